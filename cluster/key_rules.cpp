@@ -27,8 +27,7 @@ set_setting remove_key(const std::string& name) {
 
 refusal judge_key(admin_op op, const service_key& key, const cluster_map& map) {
   const bool exists
-    = std::any_of(map.keys.begin(), map.keys.end(),
-                  [&key](const auto& one) { return one.name == key.name; });
+    = std::ranges::count(map.keys, key.name, &service_key::name) > 0;
   if (op == admin_op::remove_key)
     return exists ? refusal{}
                   : refusal{errc::user_not_found, "there is no such key"};

@@ -45,8 +45,9 @@ public:
     }
     if (calm_)
       spread_replicas();
-    for (auto& row : rows_)
-      choose_leader(row);
+    for (auto& row : rows_) // the first node leads, so draining ones go last
+      std::stable_partition(row.begin(), row.end(),
+                            [this](node_id node) { return active(node); });
     if (calm_)
       spread_leaders(shard_rows(), active_);
     return changes();
@@ -67,8 +68,8 @@ private:
   }
 
   [[nodiscard]] std::size_t active_in(const nodes& row) const {
-    return static_cast<std::size_t>(std::count_if(
-      row.begin(), row.end(), [this](node_id node) { return active(node); }));
+    return static_cast<std::size_t>(std::ranges::count_if(
+      row, [this](node_id node) { return active(node); }));
   }
 
   /// Takes out removed nodes, and draining nodes that have no clients left.
@@ -147,12 +148,6 @@ private:
       return false; // only the control group could move: leave it
     std::replace(best->begin(), best->end(), from, to);
     return true;
-  }
-
-  /// Puts active nodes before draining ones. The first node leads.
-  void choose_leader(nodes& row) const {
-    std::stable_partition(row.begin(), row.end(),
-                          [this](node_id node) { return active(node); });
   }
 
   std::vector<nodes*> shard_rows() {

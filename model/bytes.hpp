@@ -59,16 +59,16 @@ public:
     return result;
   }
 
-  void fail() {
-    ok_ = false;
-    rest_ = {};
-  }
-
   [[nodiscard]] bool ok() const noexcept { return ok_; }
   /// Whether every field was valid and no input is left.
   [[nodiscard]] bool done() const noexcept { return ok_ && rest_.empty(); }
 
 private:
+  void fail() {
+    ok_ = false;
+    rest_ = {};
+  }
+
   template <class Int>
   Int fixed() {
     if (rest_.size() < sizeof(Int)) {

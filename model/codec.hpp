@@ -336,7 +336,7 @@ private:
   bool ok_ = true;
 };
 
-/// The bytes of one value. They say themselves where they end.
+/// Encodes one value. A reader can tell from the bytes where the value ends.
 template <class T>
 [[nodiscard]] std::string to_bytes(const T& x) {
   std::string bytes;

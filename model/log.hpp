@@ -26,6 +26,11 @@ struct log_entry {
   shared_bytes payload{}; // never null
 };
 
+[[nodiscard]] inline log_entry make_barrier(log_index index, log_term term) {
+  return {index, term, entry_kind::barrier,
+          std::make_shared<const std::string>()};
+}
+
 /// What a Raft server must not forget: its term and its vote (0: none).
 struct hard_state {
   log_term term{};

@@ -9,7 +9,7 @@
 
 namespace caucus {
 
-/// A setting of the control group has all webhooks, by name.
+/// One webhook. A setting of the control group lists all of them, by name.
 struct webhook {
   std::string name{};
   std::string url{};
@@ -20,8 +20,8 @@ struct webhook {
   bool operator==(const webhook&) const = default;
 };
 
-/// How far a webhook has the feed. A setting of its own, because it changes
-/// often.
+/// How much of the feed a webhook has received. A setting of its own, because
+/// it changes often.
 struct webhook_progress {
   std::string cursor{};
   unix_ms caught_up_ms = 0; // when it last had everything

@@ -41,17 +41,6 @@ std::string encode(const std::vector<member>& who) {
   return bytes;
 }
 
-/// Reads one server. Returns false if the bytes are malformed.
-bool take_member(byte_reader& in, member& out) {
-  out.id = replica_id{in.u64()};
-  while (in.u8() != 0) {
-    // skip the address: the caller compares with the canonical bytes
-  }
-  auto role = in.u8();
-  out.voter = role == voter_role;
-  return in.ok() && role <= voter_role;
-}
-
 } // namespace
 
 std::string encode_configuration(const std::vector<member>& who) {
@@ -70,10 +59,15 @@ decode_configuration(std::string_view bytes) {
   if (!in.ok() || count == 0 || count > bytes.size() / 8)
     return std::nullopt;
   std::vector<member> who(count);
-  for (auto& one : who)
-    if (!take_member(in, one))
-      return std::nullopt;
-  if (!unique_ids(who) || encode(who) != bytes)
+  for (auto& one : who) {
+    one.id = replica_id{in.u64()};
+    while (in.u8() != 0) {
+      // skips the address
+    }
+    one.voter = in.u8() == voter_role;
+  }
+  // Encoding them again checks the addresses, the roles and the padding.
+  if (!in.ok() || !unique_ids(who) || encode(who) != bytes)
     return std::nullopt;
   return who;
 }

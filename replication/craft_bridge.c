@@ -1,5 +1,5 @@
-/* C-Raft 0.22.1 behind craft_bridge.h. The ownership rules that this file keeps
- * are those of 0.22.1 and flip after it, hence the exact version. */
+/* Implements craft_bridge.h with C-Raft 0.22.1. Later versions have other rules
+ * about who frees memory, so this file needs exactly that version. */
 #include "replication/craft_bridge.h"
 
 #include <raft.h>
@@ -20,12 +20,12 @@ struct craft {
 
 enum { CRAFT_ADDRESS_SIZE = 24 };
 
-/* -- the words of craft_bridge.h as the engine's, and back ----------------- */
+/* -- converts between our types and the engine's --------------------------- */
 
 /* Versions that the engine writes into its messages (its src/message.h). */
 enum { VOTE_VERSION = 2, APPEND_RESULT_VERSION = 2 };
 
-/* Addresses are never dialled here; the engine only compares them. */
+/* Nobody connects to these addresses: the engine only compares them. */
 static void craft_address(uint64_t id, char* out) {
   char digits[CRAFT_ADDRESS_SIZE];
   int n = 0;
@@ -82,16 +82,16 @@ static void craft_export_message(const struct raft_message* from,
   }
 }
 
-/* Makes an array (free it) and one batch for all of it (raft_free it, unless
- * the engine took it). False: out of memory, nothing was made. */
+/* Makes an array of entries, and one batch with all their bytes. The caller
+ * frees the array with `free`, and the batch with `raft_free` unless the engine
+ * took it. False: out of memory, nothing was made. */
 static bool craft_import_entries(const struct craft_entry* from, unsigned count,
                                  struct raft_entry** out) {
   size_t size = 1; /* never empty: the engine takes the batch by pointer */
-  char* batch;
   struct raft_entry* entries = calloc(count, sizeof *entries);
   for (unsigned i = 0; i < count; ++i)
     size += from[i].configuration.size;
-  batch = raft_malloc(size);
+  char* batch = raft_malloc(size);
   if (entries == NULL || batch == NULL) {
     free(entries);
     raft_free(batch);
@@ -115,12 +115,11 @@ static bool craft_import_entries(const struct craft_entry* from, unsigned count,
 /* False: out of memory or malformed. No bytes: an empty configuration. */
 static bool craft_import_configuration(const struct craft_bytes* from,
                                        struct raft_configuration* to) {
-  struct raft_buffer buffer;
   raft_configuration_init(to);
   if (from->size == 0)
     return true;
-  buffer.base = (void*)from->data; /* read only */
-  buffer.len = from->size;
+  /* The engine only reads these bytes. */
+  struct raft_buffer buffer = {.base = (void*)from->data, .len = from->size};
   return raft_configuration_decode(&buffer, to) == 0;
 }
 
@@ -132,10 +131,38 @@ static bool craft_import_snapshot(const struct craft_snapshot* from,
   return craft_import_configuration(&from->configuration, &to->configuration);
 }
 
-/* Messages that own no memory: all but entries and snapshots. */
-static void craft_import_message(const struct craft_message* from,
+static bool craft_import_append(const struct craft_message* from,
+                                struct raft_append_entries* to) {
+  to->term = from->term;
+  to->prev_log_index = from->index;
+  to->prev_log_term = from->index_term;
+  to->leader_commit = from->commit;
+  to->n_entries = from->entry_count;
+  return from->entry_count == 0
+         || craft_import_entries(from->entries, from->entry_count,
+                                 &to->entries);
+}
+
+static bool craft_import_install(const struct craft_message* from,
+                                 struct raft_install_snapshot* to) {
+  to->term = from->term;
+  to->last_index = from->index;
+  to->last_term = from->index_term;
+  to->conf_index = from->configuration_index;
+  to->data.base = raft_malloc(1); /* the rows travel separately */
+  to->data.len = 1;
+  return to->data.base != NULL
+         && craft_import_configuration(&from->configuration, &to->conf);
+}
+
+/* False: out of memory or malformed. */
+static bool craft_import_message(const struct craft_message* from,
                                  struct raft_message* to) {
   switch (from->kind) {
+    case CRAFT_APPEND_ENTRIES:
+      return craft_import_append(from, &to->append_entries);
+    case CRAFT_INSTALL_SNAPSHOT:
+      return craft_import_install(from, &to->install_snapshot);
     case CRAFT_APPEND_RESULT:
       to->append_entries_result.version = APPEND_RESULT_VERSION;
       to->append_entries_result.term = from->term;
@@ -163,6 +190,7 @@ static void craft_import_message(const struct craft_message* from,
       to->timeout_now.last_log_term = from->index_term;
       break;
   }
+  return true;
 }
 
 /* -- steps ----------------------------------------------------------------- */
@@ -194,22 +222,16 @@ void craft_close(struct craft* self) {
   free(self);
 }
 
-static bool grow_messages(struct craft* self, unsigned n) {
-  struct craft_message* grown;
-  if (n <= self->message_capacity)
-    return true;
-  grown = realloc(self->messages, n * sizeof *grown);
-  if (grown == NULL)
-    return false;
-  self->messages = grown;
-  self->message_capacity = n;
-  return true;
-}
-
 static bool export_messages(struct craft* self, const struct raft_update* from,
                             struct craft_update* to) {
-  if (!grow_messages(self, from->messages.n))
-    return false;
+  if (from->messages.n > self->message_capacity) {
+    struct craft_message* grown
+      = realloc(self->messages, from->messages.n * sizeof *grown);
+    if (grown == NULL)
+      return false;
+    self->messages = grown;
+    self->message_capacity = from->messages.n;
+  }
   /* The engine's array is overwritten by the next step. */
   for (unsigned i = 0; i < from->messages.n; ++i)
     craft_export_message(&from->messages.batch[i], &self->messages[i]);
@@ -223,12 +245,12 @@ static void export_entries(struct craft* self, const struct raft_update* from,
   to->first = from->entries.index;
   to->count = from->entries.n;
   to->barrier = from->entries.batch == &self->raft.barrier;
-  /* The batch comes back to us with the update, the array does not. */
+  /* The update gives us the batch back, but not the array. */
   raft_free(from->entries.batch[0].batch);
 }
 
-/* Runs one step. On CRAFT_REFUSED and CRAFT_BROKEN the event's memory is
- * still the caller's, as 0.22.1 has it for submitted entries. */
+/* Runs one step. After CRAFT_REFUSED and CRAFT_BROKEN the caller still owns the
+ * event's memory. That is the rule of 0.22.1 for submitted entries. */
 static enum craft_status step(struct craft* self, struct raft_event* event,
                               struct craft_update* out) {
   struct raft_update update;
@@ -247,7 +269,7 @@ static enum craft_status step(struct craft* self, struct raft_event* event,
   if (update.flags & RAFT_UPDATE_ENTRIES)
     export_entries(self, &update, out);
   if (update.flags & RAFT_UPDATE_SNAPSHOT) {
-    /* Handed to us; the caller has its own copy of both. */
+    /* We own these two now, and the caller has its own copy of both. */
     raft_configuration_close(&update.snapshot.metadata.configuration);
     raft_free(update.snapshot.chunk.base);
     out->install = true;
@@ -272,7 +294,6 @@ enum craft_status craft_start(struct craft* self, uint64_t now,
   struct raft_event event = event_of(RAFT_START, now);
   struct raft_snapshot_metadata metadata;
   struct raft_entry* entries = NULL;
-  enum craft_status status;
   if (found->count != 0
       && !craft_import_entries(found->entries, found->count, &entries))
     return CRAFT_BROKEN;
@@ -286,7 +307,7 @@ enum craft_status craft_start(struct craft* self, uint64_t now,
       return CRAFT_BROKEN;
     event.start.metadata = &metadata;
   }
-  status = step(self, &event, out);
+  const enum craft_status status = step(self, &event, out);
   if (status == CRAFT_OK && entries != NULL)
     raft_free(entries[0].batch);
   free(entries);
@@ -297,62 +318,15 @@ enum craft_status craft_submit(struct craft* self, uint64_t now,
                                const struct craft_entry* entries,
                                unsigned count, struct craft_update* out) {
   struct raft_event event = event_of(RAFT_SUBMIT, now);
-  enum craft_status status;
-  void* batch;
   if (!craft_import_entries(entries, count, &event.submit.entries))
     return CRAFT_BROKEN;
-  batch = event.submit.entries[0].batch;
+  void* batch = event.submit.entries[0].batch;
   event.submit.n = count;
-  status = step(self, &event, out);
+  const enum craft_status status = step(self, &event, out);
   if (status != CRAFT_OK)
     raft_free(batch);
   free(event.submit.entries);
   return status;
-}
-
-static enum craft_status receive(struct craft* self, uint64_t now,
-                                 struct raft_message* message,
-                                 struct craft_update* out) {
-  struct raft_event event = event_of(RAFT_RECEIVE, now);
-  event.receive.message = message;
-  return step(self, &event, out);
-}
-
-static enum craft_status receive_append(struct craft* self, uint64_t now,
-                                        const struct craft_message* from,
-                                        struct raft_message* message,
-                                        struct craft_update* out) {
-  enum craft_status status;
-  struct raft_append_entries* append = &message->append_entries;
-  append->term = from->term;
-  append->prev_log_index = from->index;
-  append->prev_log_term = from->index_term;
-  append->leader_commit = from->commit;
-  append->n_entries = from->entry_count;
-  if (from->entry_count == 0)
-    return receive(self, now, message, out);
-  if (!craft_import_entries(from->entries, from->entry_count, &append->entries))
-    return CRAFT_BROKEN;
-  status = receive(self, now, message, out);
-  free(append->entries); /* the batch was the engine's, or came back */
-  return status;
-}
-
-static enum craft_status receive_snapshot(struct craft* self, uint64_t now,
-                                          const struct craft_message* from,
-                                          struct raft_message* message,
-                                          struct craft_update* out) {
-  struct raft_install_snapshot* install = &message->install_snapshot;
-  install->term = from->term;
-  install->last_index = from->index;
-  install->last_term = from->index_term;
-  install->conf_index = from->configuration_index;
-  install->data.base = raft_malloc(1); /* the bulk travels apart */
-  install->data.len = 1;
-  if (install->data.base == NULL
-      || !craft_import_configuration(&from->configuration, &install->conf))
-    return CRAFT_BROKEN;
-  return receive(self, now, message, out);
 }
 
 enum craft_status craft_receive(struct craft* self, uint64_t now,
@@ -365,12 +339,14 @@ enum craft_status craft_receive(struct craft* self, uint64_t now,
   to.type = (enum raft_message_type)message->kind;
   to.server_id = message->peer;
   to.server_address = address;
+  if (!craft_import_message(message, &to))
+    return CRAFT_BROKEN;
+  struct raft_event event = event_of(RAFT_RECEIVE, now);
+  event.receive.message = &to;
+  const enum craft_status status = step(self, &event, out);
   if (message->kind == CRAFT_APPEND_ENTRIES)
-    return receive_append(self, now, message, &to, out);
-  if (message->kind == CRAFT_INSTALL_SNAPSHOT)
-    return receive_snapshot(self, now, message, &to, out);
-  craft_import_message(message, &to);
-  return receive(self, now, &to, out);
+    free(to.append_entries.entries); /* `step` or the engine frees the batch */
+  return status;
 }
 
 void craft_forget_silent_leader(struct craft* self, uint64_t now) {
@@ -434,7 +410,7 @@ enum craft_status craft_transfer(struct craft* self, uint64_t now, uint64_t to,
   return step(self, &event, out);
 }
 
-/* -- what a server knows of itself ----------------------------------------- */
+/* -- the state of a server ------------------------------------------------- */
 
 uint64_t craft_term(const struct craft* self) {
   return raft_current_term(&self->raft);

@@ -1,14 +1,14 @@
-/* The only door to C-Raft. raft.h of 0.22.1 does not compile as C++, and its
- * rules on who frees what are easy to break: both stay behind this header,
- * which has no type of raft.h.
+/* Our only interface to C-Raft. raft.h of 0.22.1 does not compile as C++, and
+ * its rules about who frees memory are easy to break. This header hides both,
+ * and uses no type of raft.h.
  *
- * One `craft` is one server. Not thread safe; may move between threads. Every
- * step takes the time (monotonic ms, never decreasing) and answers a status;
- * the update is valid if the status is `CRAFT_OK`, its messages until the
- * next call. Nothing that the caller passes is kept. Payloads never enter the
- * engine: it needs the term and kind of an entry, and the bytes of a change. */
-#ifndef CAUCUS_REPLICATION_CRAFT_BRIDGE_H
-#define CAUCUS_REPLICATION_CRAFT_BRIDGE_H
+ * One `craft` is one server. It is not thread safe, but may move between
+ * threads. Every step takes the time (monotonic ms, never decreasing) and
+ * returns a status. The update is valid if the status is `CRAFT_OK`. Its
+ * messages are valid until the next call. The bridge keeps no pointer that the
+ * caller passes. The engine never gets payloads: it needs only the term and
+ * kind of an entry, and the bytes of a change. */
+#pragma once
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -57,7 +57,7 @@ struct craft_bytes {
   size_t size;
 };
 
-/* `configuration` of a change only: a valid encoded configuration. */
+/* Only a change has a `configuration`. It must be valid. */
 struct craft_entry {
   uint64_t term;
   enum craft_entry_kind kind;
@@ -71,7 +71,7 @@ struct craft_snapshot {
   struct craft_bytes configuration;
 };
 
-/* What the fields mean for each kind: replication/message.hpp. */
+/* replication/message.hpp says what the fields mean for each kind. */
 struct craft_message {
   enum craft_message_kind kind;
   uint64_t peer; /* to (outgoing) or from (incoming) */
@@ -84,18 +84,18 @@ struct craft_message {
   bool granted;
   bool pre_vote;
   bool disrupt_leader;
-  /* Append entries: outgoing `entries` is null, only the count is known. */
+  /* In an outgoing message `entries` is null: only the count is known. */
   unsigned entry_count;
   const struct craft_entry* entries;
   struct craft_bytes configuration; /* incoming snapshots */
 };
 
 struct craft_update {
-  /* The log changed: what was there from `first` on is void, and `count`
-   * entries take its place. */
+  /* The log changed: `count` new entries replace all entries from `first`
+   * on. */
   uint64_t first;
   unsigned count;
-  /* They are not the caller's, but one barrier of a new leader. */
+  /* The new entry is a new leader's barrier, not one of the caller's. */
   bool barrier;
   /* The snapshot that came with the message must be installed. */
   bool install;
@@ -125,16 +125,16 @@ enum craft_status craft_submit(struct craft* self, uint64_t now,
                                const struct craft_entry* entries,
                                unsigned count, struct craft_update* out);
 
-/* An `CRAFT_INSTALL_SNAPSHOT` must not come while one is being installed. */
+/* Do not pass a snapshot while another one is being installed. */
 enum craft_status craft_receive(struct craft* self, uint64_t now,
                                 const struct craft_message* message,
                                 struct craft_update* out);
 
-/* A follower that has heard nothing of its leader for an election timeout
- * knows of none any more. Not while a snapshot is being installed. */
+/* Makes a follower forget its leader after an election timeout of silence.
+ * Do not call it while a snapshot is being installed. */
 void craft_forget_silent_leader(struct craft* self, uint64_t now);
 
-/* `index` is above what was persisted before and in the log. */
+/* `index` must be in the log, and above the last one that was persisted. */
 enum craft_status craft_persisted(struct craft* self, uint64_t now,
                                   uint64_t index, struct craft_update* out);
 
@@ -147,7 +147,7 @@ enum craft_status craft_configure(struct craft* self, uint64_t now,
                                   const struct craft_bytes* configuration,
                                   struct craft_update* out);
 
-/* A snapshot of our own state exists; keep `trailing` entries behind it. */
+/* A snapshot of our own state exists; keep `trailing` entries before it. */
 enum craft_status craft_compact(struct craft* self, uint64_t now,
                                 const struct craft_snapshot* taken,
                                 unsigned trailing, struct craft_update* out);
@@ -168,11 +168,9 @@ uint64_t craft_last_index(struct craft* self);
 uint64_t craft_next_timeout(const struct craft* self);
 uint64_t craft_leader(struct craft* self); /* 0: unknown */
 enum craft_role craft_current_role(struct craft* self);
-/* Leader only: what `id` has for sure; 0 if unknown. */
+/* Leader only: the last entry that `id` certainly has; 0 if unknown. */
 uint64_t craft_match_index(const struct craft* self, uint64_t id);
 
 #ifdef __cplusplus
 }
-#endif
-
 #endif

@@ -61,18 +61,16 @@ private:
 };
 
 message export_message(const craft_message& from) {
-  message to;
-  to.kind = static_cast<message_kind>(from.kind);
-  to.term = log_term{from.term};
-  to.index = log_index{from.index};
-  to.index_term = log_term{from.index_term};
-  to.commit = log_index{from.commit};
-  to.rejected = log_index{from.rejected};
-  to.configuration_index = log_index{from.configuration_index};
-  to.granted = from.granted;
-  to.pre_vote = from.pre_vote;
-  to.disrupt_leader = from.disrupt_leader;
-  return to;
+  return {.kind = static_cast<message_kind>(from.kind),
+          .term = log_term{from.term},
+          .index = log_index{from.index},
+          .index_term = log_term{from.index_term},
+          .commit = log_index{from.commit},
+          .rejected = log_index{from.rejected},
+          .granted = from.granted,
+          .pre_vote = from.pre_vote,
+          .disrupt_leader = from.disrupt_leader,
+          .configuration_index = log_index{from.configuration_index}};
 }
 
 std::uint64_t time_of(mono_ms now) {
@@ -110,8 +108,7 @@ engine::engine(const peer_options& options)
   to.seed = options.seed;
   to.election_ms = static_cast<unsigned>(options.election.count());
   to.heartbeat_ms = static_cast<unsigned>(options.heartbeat.count());
-  to.install_ms = static_cast<unsigned>(
-    std::chrono::milliseconds{limits::raft_install_timeout}.count());
+  to.install_ms = static_cast<unsigned>(in_ms(limits::raft_install_timeout));
   to.inflight_entries_max = limits::raft_inflight_entries_max;
   require(to.id != 0 && to.heartbeat_ms > 0 && to.heartbeat_ms < to.election_ms,
           "peer_options");

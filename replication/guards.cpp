@@ -100,13 +100,10 @@ bool of_older_term(const message& message, log_term current) {
 }
 
 message rejection_of(const message& request, log_term current, log_index last) {
-  message result;
-  result.kind = message_kind::append_result;
-  result.term = current;
-  result.index = last;
-  result.rejected
-    = std::max(request.index, log_index{1}); // 0 would be a success
-  return result;
+  return {.kind = message_kind::append_result,
+          .term = current,
+          .index = last,
+          .rejected = std::max(request.index, log_index{1})}; // 0 is a success
 }
 
 bool may_change(const change_context& now,

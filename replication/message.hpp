@@ -30,17 +30,17 @@ enum class message_kind : std::uint8_t {
 struct message {
   message_kind kind = message_kind::append_entries;
   /// The sender's term. In a pre-vote request: the term it wants to start.
-  log_term term;
+  log_term term{};
   /// append_entries: the entry before `entries`. append_result: the last entry
   /// that the follower has. request_vote, timeout_now: the sender's last
   /// entry. install_snapshot: the last entry in the snapshot.
-  log_index index;
+  log_index index{};
   /// The term of `index`; not in append_result.
-  log_term index_term;
+  log_term index_term{};
   /// append_entries: how far the leader has committed.
-  log_index commit;
+  log_index commit{};
   /// append_result: the `index` that did not match, or 0 for success.
-  log_index rejected;
+  log_index rejected{};
   /// vote_result.
   bool granted = false;
   /// request_vote, vote_result.
@@ -48,10 +48,10 @@ struct message {
   /// request_vote: the old leader asked for this election, to hand over.
   bool disrupt_leader = false;
   /// append_entries: contiguous from `index + 1`.
-  std::vector<log_entry> entries;
+  std::vector<log_entry> entries{};
   /// install_snapshot: the members, and the index of the entry that set them.
-  log_index configuration_index;
-  std::string configuration;
+  log_index configuration_index{};
+  std::string configuration{};
 };
 
 /// Writes a version, the fields (model/codec.hpp) and a 64-bit checksum. The

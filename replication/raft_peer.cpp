@@ -21,6 +21,12 @@ log_term found_term(const shard_log& found) {
   return term;
 }
 
+/// The snapshot in an `install_snapshot` message.
+snapshot_meta snapshot_in(const message& message) {
+  return {message.index, message.index_term, message.configuration,
+          message.configuration_index};
+}
+
 } // namespace
 
 raft_peer::raft_peer(const peer_options& options, log_reader reader)
@@ -28,9 +34,7 @@ raft_peer::raft_peer(const peer_options& options, log_reader reader)
 
 mono_ms raft_peer::next_timeout() const noexcept {
   // G8: the engine's own value can stay in the past, which would loop.
-  auto soonest
-    = now_ + std::chrono::milliseconds{limits::raft_timer_min}.count();
-  return std::max(engine_.next_timeout(), soonest);
+  return std::max(engine_.next_timeout(), now_ + in_ms(limits::raft_timer_min));
 }
 
 role raft_peer::current_role() const noexcept {
@@ -125,8 +129,7 @@ void raft_peer::absorb(const engine_update& update,
                        std::span<log_entry> offered, output& out) {
   out.refused = update.refused;
   if (update.barrier) {
-    log_entry barrier{update.first, engine_.state().term, entry_kind::barrier,
-                      std::make_shared<const std::string>()};
+    auto barrier = make_barrier(update.first, engine_.state().term);
     absorb_entries(update, std::span{&barrier, 1}, out);
   } else if (update.count != 0) {
     absorb_entries(update, offered, out);
@@ -193,10 +196,9 @@ output raft_peer::persisted(log_index index, log_term term, mono_ms now) {
 /// send the engine a vote request from a candidate that cannot win. This starts
 /// the next term, and we drop the engine's answer.
 void raft_peer::begin_own_term() {
-  message request;
-  request.kind = message_kind::request_vote;
-  request.term = log_term{engine_.state().term.value() + 1};
-  request.disrupt_leader = true;
+  const message request{.kind = message_kind::request_vote,
+                        .term = log_term{engine_.state().term.value() + 1},
+                        .disrupt_leader = true};
   engine_.receive(self_, request, now_);
 }
 
@@ -379,9 +381,7 @@ output raft_peer::receive(replica_id from, std::string_view bytes,
     require(message->index > std::max(commit_, applied_),
             "a snapshot below the commit replaces the log");
     installing_ = true;
-    snapshot_
-      = {message->index, message->index_term, std::move(message->configuration),
-         message->configuration_index};
+    snapshot_ = snapshot_in(*message);
     trail_.restart(snapshot_.index, snapshot_.term);
     durable_ = log_index{};
     out.install = snapshot_;
@@ -392,12 +392,8 @@ output raft_peer::receive(replica_id from, std::string_view bytes,
 std::optional<snapshot_meta> offered_snapshot(std::string_view bytes) {
   if (!offers_snapshot(bytes))
     return std::nullopt;
-  auto message = decode_message(bytes);
-  if (!message)
-    return std::nullopt;
-  return snapshot_meta{message->index, message->index_term,
-                       std::move(message->configuration),
-                       message->configuration_index};
+  const auto message = decode_message(bytes);
+  return message ? std::optional{snapshot_in(*message)} : std::nullopt;
 }
 
 // -- messages to other replicas -----------------------------------------------

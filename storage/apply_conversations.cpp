@@ -1,5 +1,6 @@
 // Applies the commands that create conversations, or change their members,
 // roles and titles. Outbox rows update the conversation lists of the users.
+// Also deletes finished rows of the outbox, and old rows of the event feed.
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
@@ -142,7 +143,23 @@ struct conversation_commands : state_machine {
     return result;
   }
 
-  /// The rows of its members' lists end with the version of the deletion.
+  apply_result on(const trim_feed& command) {
+    auto& bounds = view_.feed(shard_, keys_);
+    const auto here = place_of(index_, number_);
+    // While the feed is off, events are missing: no reader may pass them.
+    const auto begin
+      = bounds.off || command.off
+          ? here
+          : std::min(std::max(command.begin, bounds.begin), here);
+    if (command.off == bounds.off && (command.off || begin == bounds.begin))
+      return {};
+    view_.erase_range(keys_.feed(bounds.begin), keys_.feed(begin));
+    bounds = {.begin = begin, .off = command.off};
+    view_.put(keys_.feed_bounds(), bounds);
+    return {.fresh = true};
+  }
+
+  /// Takes it off its members' lists, with the deletion's seq as the version.
   apply_result on(const delete_conversation& command) {
     if (!command.privileged)
       return {.error = errc::forbidden};
@@ -220,10 +237,10 @@ struct conversation_commands : state_machine {
       return errc::conv_not_found;
     if (at.error == errc::none && !at.is_admin() && !at.conv->row.open)
       return errc::forbidden;
-    const auto fresh = std::count_if(
-      command.users.begin(), command.users.end(), [&](const user_id& user) {
-        return view_.member(keys_, command.conv, user) == nullptr;
-      });
+    const auto fresh
+      = std::ranges::count_if(command.users, [&](const user_id& user) {
+          return view_.member(keys_, command.conv, user) == nullptr;
+        });
     return at.conv->row.member_count + static_cast<std::size_t>(fresh)
                > limits::members_max
              ? errc::too_many_members

@@ -31,33 +31,31 @@ std::size_t users_of(const std::vector<reaction_row>& reactions) {
   return count;
 }
 
-/// Adds the reaction. Sets `fresh` if it is new; returns an error at a limit.
-errc put_on(stored_message& target, const react_message& command, bool& fresh) {
+/// Adds the reaction. The result is `fresh` if it is new, an error at a limit.
+apply_result put_on(stored_message& target, const react_message& command) {
   auto& all = target.reactions;
   auto i = std::ranges::find(all, command.text, &reaction_row::text);
   if (i != all.end() && std::ranges::binary_search(i->users, command.from))
-    return errc::none;
+    return {};
   if ((i == all.end() && all.size() >= limits::reactions_max)
       || users_of(all) >= limits::reaction_users_max)
-    return errc::too_large;
+    return {.error = errc::too_large};
   if (i == all.end())
     i = all.insert(i, {command.text, {}});
-  auto& users = i->users;
-  users.insert(std::upper_bound(users.begin(), users.end(), command.from),
-               command.from);
-  fresh = true;
-  return errc::none;
+  i->users.insert(std::ranges::upper_bound(i->users, command.from),
+                  command.from);
+  return {.fresh = true};
 }
 
-bool take_off(stored_message& target, const react_message& command) {
+apply_result take_off(stored_message& target, const react_message& command) {
   auto& all = target.reactions;
   const auto i = std::ranges::find(all, command.text, &reaction_row::text);
   if (i == all.end())
-    return false;
+    return {};
   const bool was_there = std::erase(i->users, command.from) > 0;
   if (i->users.empty())
     all.erase(i);
-  return was_there;
+  return {.fresh = was_there};
 }
 
 struct message_commands : state_machine {
@@ -76,9 +74,8 @@ struct message_commands : state_machine {
     auto hash = message_hash(command.body, command.mentions);
     auto dedupe_key = keys_.dedupe(command.conv, command.from, command.cid);
     const auto now = log_seconds(snowflake::told_time(command.id, command.ts));
-    apply_result first;
-    if (was_done(dedupe_key, hash, now, first))
-      return first;
+    if (const auto first = first_result(dedupe_key, hash, now))
+      return *first;
     const auto seq = next_seq(*conv, command.id);
     conv->row.last_message = seq;
     view_.put(keys_.message(command.conv, seq),
@@ -118,8 +115,7 @@ struct message_commands : state_machine {
     for (auto message : command.messages) {
       auto dedupe_key = keys_.dedupe(command.conv, message.from, message.cid);
       const auto hash = message_hash(message.body, message.mentions);
-      apply_result first;
-      if (was_done(dedupe_key, hash, now, first))
+      if (first_result(dedupe_key, hash, now))
         continue; // even if the content differs
       result.seq = next_seq(*conv, message.id);
       conv->row.last_message = result.seq;
@@ -177,18 +173,17 @@ struct message_commands : state_machine {
     return fresh;
   }
 
-  /// Whether the `cid` was used before. If so, `first` is the result of that
-  /// time, or the error `conflict` if the content was different.
-  bool was_done(const std::string& dedupe_key, std::uint64_t hash,
-                std::uint32_t now, apply_result& first) {
+  /// The result of the first command with this `cid`, or the error `conflict`
+  /// if its content was different. Empty if the `cid` is new.
+  std::optional<apply_result> first_result(const std::string& dedupe_key,
+                                           std::uint64_t hash,
+                                           std::uint32_t now) {
     dedupe_row before;
     if (!view_.read(dedupe_key, before) || too_old(before, now))
-      return false;
-    if (before.body_hash == hash)
-      first = {.seq = before.seq, .id = before.id, .ts = before.ts};
-    else
-      first = {.error = errc::conflict};
-    return true;
+      return std::nullopt;
+    if (before.body_hash != hash)
+      return apply_result{.error = errc::conflict};
+    return apply_result{.seq = before.seq, .id = before.id, .ts = before.ts};
   }
 
   apply_result on(const advance_mark& command) {
@@ -237,11 +232,10 @@ struct message_commands : state_machine {
       return f();
     const auto key = keys_.dedupe(entry.conv, entry.from, entry.cid);
     const auto hash = stable_hash(content);
-    apply_result result;
     const auto now = log_seconds(snowflake::told_time(entry.id, entry.ts));
-    if (was_done(key, hash, now, result))
-      return result;
-    result = f();
+    if (const auto first = first_result(key, hash, now))
+      return *first;
+    auto result = f();
     if (result.error == errc::none)
       view_.put(key, dedupe_row{result.seq, entry.id, hash, now, entry.ts});
     return result;
@@ -318,13 +312,10 @@ struct message_commands : state_machine {
     if (!find_target(command.conv, command.target, target)
         || target.body.empty())
       return {.error = errc::message_not_found};
-    bool fresh = false;
-    if (!command.on)
-      fresh = take_off(target, command);
-    else if (const auto why = put_on(target, command, fresh); why != errc::none)
-      return {.error = why};
-    if (!fresh)
-      return {};
+    const auto change
+      = command.on ? put_on(target, command) : take_off(target, command);
+    if (!change.fresh)
+      return change;
     view_.put(keys_.message(command.conv, target.seq), target);
     return put_entry(at, {.id = command.id,
                           .from = command.from,

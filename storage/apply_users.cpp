@@ -103,14 +103,15 @@ struct user_commands : state_machine {
     // An issuer has the passwords of its users, and programs have none.
     if (command.password_hash && (login.tokens.issuer != 0 || is_service))
       return errc::forbidden;
-    // Nodes look only at the key for what its user may do: operators remove it.
+    // Only the key decides what its user may do. To stop it, remove the key.
     const bool other_rights
       = command.disabled.value_or(false) || role != row.role;
     return other_rights && login.tokens.issuer == key_issuer() ? errc::forbidden
                                                                : errc::none;
   }
 
-  /// An intruder may have registered one. Returns the number of outbox rows.
+  /// Removes all devices, because an intruder may have registered one. Returns
+  /// the number of outbox rows.
   std::uint32_t drop_devices(const user_id& user) {
     return on(set_device{user, {}, false}).outbox_rows;
   }

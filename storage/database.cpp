@@ -18,7 +18,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
-#include <exception>
+#include <stdexcept>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -33,28 +33,11 @@ bool empty(const rocks_handles& handles, rocksdb::ColumnFamilyHandle* table) {
   return !at->Valid() && at->status().ok();
 }
 
-/// Counts synced changes that recovery would miss. Recovery deletes the logs
-/// after reading them, even the intact part after a damaged record. So this
-/// check runs before it, and opens the database read-only.
-std::uint64_t count_lost(const rocksdb::DBOptions& options,
-                         const family_options& families,
-                         const std::string& rocks_dir) {
-  sync_mark mark;
-  const auto synced = mark.open(rocks_dir);
-  rocks_handles found;
-  if (synced == 0
-      || !open_rocks(options, rocks_dir, families, found, true).ok())
-    return 0; // the real attempt to open it reports why
-  const auto last = found.db->GetLatestSequenceNumber();
-  close_rocks(found);
-  return last < synced ? synced - last : 0;
-}
-
 bool has_data_file(const std::string& rocks_dir, rocksdb::Env& env) {
   std::vector<std::string> names;
   if (!env.GetChildren(rocks_dir, &names).ok())
     return false; // no folder yet
-  return std::any_of(names.begin(), names.end(), [](const std::string& name) {
+  return std::ranges::any_of(names, [](const std::string& name) {
     return name.ends_with(".sst") || name.ends_with(".log");
   });
 }
@@ -66,14 +49,10 @@ bool known(const std::string& column_family) {
 }
 
 /// Why a folder cannot be opened. `database::open` catches it.
-struct refusal {
-  open_error error;
-  std::string why;
-};
+using refusal = std::runtime_error;
 
 [[noreturn]] void refuse_damaged(const std::string& why) {
-  throw refusal{open_error::corrupt,
-                "is damaged: " + why + ". " + std::string{damage_advice}};
+  throw refusal{"is damaged: " + why + ". " + std::string{damage_advice}};
 }
 
 /// Throws if `status` is an error of RocksDB. Call it only when the folder is
@@ -83,12 +62,12 @@ void refuse_if(const rocksdb::Status& status) {
     return;
   const auto text = status.ToString();
   if (status.IsNoSpace())
-    throw refusal{open_error::unwritable, "no space left on the disk"};
+    throw refusal{"no space left on the disk"};
   // We hold our own lock, so only a RocksDB tool can hold RocksDB's.
   if (status.IsIOError() && text.find("lock") != std::string::npos)
-    throw refusal{open_error::locked, "another program uses it: " + text};
+    throw refusal{"another program uses it: " + text};
   if (status.IsIOError() && !status.IsPathNotFound())
-    throw refusal{open_error::unwritable, "cannot be used: " + text};
+    throw refusal{"cannot be used: " + text};
   refuse_damaged(text);
 }
 
@@ -105,15 +84,75 @@ void check_files(const std::string& rocks_dir, rocksdb::Env& env) {
   options.env = &env;
   std::vector<std::string> names;
   refuse_if(rocksdb::DB::ListColumnFamilies(options, rocks_dir, &names));
-  if (!std::all_of(names.begin(), names.end(), known))
-    throw refusal{open_error::newer_schema,
-                  "was written by a newer Caucus (unknown tables)"};
+  if (!std::ranges::all_of(names, known))
+    throw refusal{"was written by a newer Caucus (unknown tables)"};
+}
+
+/// Refuses the folder if recovery would miss synced changes. Recovery deletes
+/// the logs after reading them, even the intact part after a damaged record. So
+/// this check runs before it, and opens the database read-only.
+void check_synced(const rocksdb::DBOptions& options,
+                  const family_options& families,
+                  const std::string& rocks_dir) {
+  const auto synced = sync_mark{}.open(rocks_dir);
+  rocks_handles found;
+  if (synced == 0
+      || !open_rocks(options, rocks_dir, families, found, true).ok())
+    return; // the real attempt to open it reports why
+  if (const auto last = found.db->GetLatestSequenceNumber(); last < synced)
+    refuse_damaged("the disk has lost the last " + std::to_string(synced - last)
+                   + " changes that it had kept");
+}
+
+void open_stores(const database_options& options, rocksdb::Env* env,
+                 const rocksdb::CompactionFilter* filter,
+                 rocks_handles& handles) {
+  auto rocks_dir = (options.dir / "db").string();
+  env->CreateDirIfMissing(options.dir.string()).PermitUncheckedError();
+  check_files(rocks_dir, *env);
+  std::shared_ptr<rocksdb::Cache> cache;
+  if (options.block_cache_bytes > 0)
+    cache = rocksdb::NewLRUCache(options.block_cache_bytes);
+  const auto families = rocks_family_options(cache, filter);
+  const auto how = rocks_db_options(env, options.open_files_max);
+  if (env == rocksdb::Env::Default())
+    check_synced(how, families, rocks_dir);
+  refuse_if(open_rocks(how, rocks_dir, families, handles));
 }
 
 unsigned number_of(std::string_view text) {
   unsigned value = 0;
   std::from_chars(text.data(), text.data() + text.size(), value);
   return value;
+}
+
+/// Refuses an unsupported schema version. Marks a new database with ours.
+void check_schema(const rocks_handles& handles) {
+  std::string value;
+  const auto status = handles.db->Get({}, handles.node, schema_key(), &value);
+  if (status.ok()) {
+    std::string version;
+    if (!decode_fact(value, version))
+      throw refusal{"is damaged: its schema version cannot be read"};
+    if (number_of(version) > number_of(schema_version))
+      throw refusal{"was written by a newer Caucus (schema " + version
+                    + ", this program knows " + std::string{schema_version}
+                    + ")"};
+    if (version != schema_version)
+      throw refusal{"was written by an older Caucus (schema " + version
+                    + ", this program needs " + std::string{schema_version}
+                    + "): start with a new folder"};
+    return;
+  }
+  if (!status.IsNotFound())
+    refuse_if(status);
+  // A new database gets its version before any other row.
+  if (!empty(handles, handles.raft) || !empty(handles, handles.data))
+    throw refusal{"is damaged: it has data but no schema version"};
+  rocksdb::WriteOptions synced;
+  synced.sync = true;
+  refuse_if(handles.db->Put(synced, handles.node, schema_key(),
+                            encode_fact(schema_version)));
 }
 
 /// The lines before a metric in Prometheus' format.
@@ -188,13 +227,8 @@ private:
 // -- opening and closing ------------------------------------------------------
 
 struct database::parts {
-  ~parts();
-
-  // These throw a `refusal`.
+  /// Throws a `refusal`.
   void open(const database_options& options, rocksdb::Env* env);
-  void open_stores(const database_options& options, rocksdb::Env* env);
-  /// Refuses an unsupported schema version. Marks a new database with ours.
-  void check_schema();
 
   folder_lock lock;
   sync_mark mark;
@@ -205,30 +239,23 @@ struct database::parts {
   rocks_handles handles;
   log_store log{handles, table, mark};
   state_store state{handles, table};
-  std::optional<snapshot_store> snapshots{std::in_place, handles, table};
+  snapshot_store snapshots{handles, table}; // must end before `handles`
   const std::unique_ptr<node_store> node
     = std::make_unique<fact_store>(handles);
 };
 
 database::result database::open(const database_options& options,
                                 rocksdb::Env* env) {
-  const auto refuse = [&options](open_error error, const std::string& why) {
-    auto text = "data folder " + options.dir.string() + ": " + why;
+  try {
+    auto opened = std::make_unique<parts>();
+    opened->open(options, env);
+    return {.db = std::unique_ptr<database>{new database{std::move(opened)}}};
+  } catch (const std::exception& e) { // std::filesystem throws too
+    auto text = "data folder " + options.dir.string() + ": " + e.what();
     // The text must be one line, even if RocksDB's message has several.
     std::replace(text.begin(), text.end(), '\n', ' ');
-    return result{nullptr, error, std::move(text)};
-  };
-  auto opened = std::make_unique<parts>();
-  try {
-    opened->open(options, env);
-  } catch (const refusal& why) {
-    return refuse(why.error, why.why);
-  } catch (const std::exception& e) { // from std::filesystem, or out of memory
-    return refuse(open_error::unwritable, e.what());
+    return {nullptr, std::move(text)};
   }
-  return {std::unique_ptr<database>{new database{std::move(opened)}},
-          open_error::none,
-          {}};
 }
 
 void database::parts::open(const database_options& options, rocksdb::Env* env) {
@@ -240,83 +267,24 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
     switch (lock.take(dir, why)) {
       case folder_lock::outcome::taken: break;
       case folder_lock::outcome::held_by_another:
-        throw refusal{open_error::locked,
-                      "another node uses it (process " + why + ")"};
+        throw refusal{"another node uses it (process " + why + ")"};
       case folder_lock::outcome::unwritable:
-        throw refusal{open_error::unwritable, "cannot be written: " + why};
+        throw refusal{"cannot be written: " + why};
     }
   } else if (env == nullptr) {
     memory.reset(rocksdb::NewMemEnv(rocksdb::Env::Default()));
     env = memory.get();
     handles.in_memory = true;
   }
-  open_stores(options, env);
+  open_stores(options, env, filter.get(), handles);
   if (on_disk)
     mark.open(dir / "db");
-  check_schema();
+  check_schema(handles);
   auto status = table.load(handles);
   if (status.ok())
-    status = snapshots->find_leftovers();
+    status = snapshots.find_leftovers();
   if (!status.ok())
     refuse_damaged(status.error);
-}
-
-void database::parts::open_stores(const database_options& options,
-                                  rocksdb::Env* env) {
-  auto rocks_dir = (options.dir / "db").string();
-  env->CreateDirIfMissing(options.dir.string()).PermitUncheckedError();
-  check_files(rocks_dir, *env);
-  std::shared_ptr<rocksdb::Cache> cache;
-  if (options.block_cache_bytes > 0)
-    cache = rocksdb::NewLRUCache(options.block_cache_bytes);
-  const auto families = rocks_family_options(cache, filter.get());
-  const auto how = rocks_db_options(env, options.open_files_max);
-  if (const auto lost = env == rocksdb::Env::Default()
-                          ? count_lost(how, families, rocks_dir)
-                          : 0;
-      lost > 0)
-    refuse_damaged("the disk has lost the last " + std::to_string(lost)
-                   + " changes that it had kept");
-  refuse_if(open_rocks(how, rocks_dir, families, handles));
-}
-
-void database::parts::check_schema() {
-  std::string value;
-  const auto status = handles.db->Get({}, handles.node, schema_key(), &value);
-  if (status.ok()) {
-    std::string version;
-    if (!decode_fact(value, version))
-      throw refusal{open_error::corrupt,
-                    "is damaged: its schema version cannot be read"};
-    if (number_of(version) > number_of(schema_version))
-      throw refusal{open_error::newer_schema,
-                    "was written by a newer Caucus (schema " + version
-                      + ", this program knows " + std::string{schema_version}
-                      + ")"};
-    if (version != schema_version)
-      throw refusal{open_error::older_schema,
-                    "was written by an older Caucus (schema " + version
-                      + ", this program needs " + std::string{schema_version}
-                      + "): start with a new folder"};
-    return;
-  }
-  if (!status.IsNotFound())
-    refuse_if(status);
-  // A new database gets its version before any other row.
-  if (!empty(handles, handles.raft) || !empty(handles, handles.data))
-    throw refusal{open_error::corrupt,
-                  "is damaged: it has data but no schema version"};
-  rocksdb::WriteOptions synced;
-  synced.sync = true;
-  refuse_if(handles.db->Put(synced, handles.node, schema_key(),
-                            encode_fact(schema_version)));
-}
-
-database::parts::~parts() {
-  if (handles.db == nullptr)
-    return;
-  snapshots.reset(); // its RocksDB snapshots must be released first
-  close_rocks(handles);
 }
 
 database::database(std::unique_ptr<parts> opened) : parts_(std::move(opened)) {}
@@ -331,7 +299,7 @@ state_store& database::state() {
 }
 
 snapshot_store& database::snapshots() {
-  return *parts_->snapshots;
+  return parts_->snapshots;
 }
 
 node_store& database::node() {
@@ -417,7 +385,7 @@ std::string database::sizes() {
 
 std::string database::counters() {
   std::string out;
-  const auto& counts = parts_->snapshots->counts();
+  const auto& counts = parts_->snapshots.counts();
   add_metric(out, "caucus_snapshots_begun_total",
              "Copies of other nodes' tables begun here, anew ones too",
              "counter", counts.begun);

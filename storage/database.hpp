@@ -23,22 +23,6 @@ namespace caucus::storage {
 /// (docs/reference/storage_format.md). It refuses a folder of another version.
 inline constexpr std::string_view schema_version = "6";
 
-/// Why the node cannot use a data folder. The program then prints one line that
-/// names the folder, and exits with code 2.
-enum class open_error {
-  none,
-  /// Another process uses it.
-  locked,
-  /// No permission, read-only, not a folder, or no space.
-  unwritable,
-  /// Written by a newer Caucus.
-  newer_schema,
-  /// Written before the first release. No version can read it any more.
-  older_schema,
-  /// Too damaged to recover by replaying the log.
-  corrupt,
-};
-
 struct database_options {
   std::filesystem::path dir; // created if missing
   /// Shared by all reads. 0: RocksDB's default.
@@ -60,9 +44,10 @@ public:
 class database {
 public:
   struct result {
-    std::unique_ptr<database> db; // null: see `error`
-    open_error error = open_error::none;
-    std::string text; // one line for people that names the folder
+    std::unique_ptr<database> db; // null: see `text`
+    /// Why the node cannot use the folder: one line for people that names it.
+    /// The program then prints this line and exits with code 2.
+    std::string text{};
   };
 
   /// Opens or creates the node's database and checks its schema version. After

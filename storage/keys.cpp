@@ -108,11 +108,7 @@ generation_of(std::string_view key) noexcept {
 }
 
 std::uint16_t last_small_of(std::string_view key) noexcept {
-  if (key.size() < sizeof(std::uint16_t))
-    return 0;
-  auto high = static_cast<unsigned char>(key[key.size() - 2]);
-  auto low = static_cast<unsigned char>(key[key.size() - 1]);
-  return static_cast<std::uint16_t>((high << 8) | low);
+  return key.size() < 2 ? 0 : static_cast<std::uint16_t>(last_number_of(key));
 }
 
 std::uint64_t last_number_of(std::string_view key) noexcept {

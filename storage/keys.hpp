@@ -135,7 +135,7 @@ public:
     return key(data_table::former, {conv.value()});
   }
   /// The first possible key of a conversation's rows in a table that has many
-  /// rows for each. Fit for `end_of`.
+  /// rows for each. `end_of` accepts it.
   std::string begin_of(data_table which, const conv_id& conv) const {
     return key(which, {conv.value(), {}});
   }

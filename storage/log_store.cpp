@@ -14,6 +14,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 
 namespace caucus::storage {
 
@@ -94,12 +95,47 @@ std::size_t size_of(std::span<const log_write> writes) {
   return bytes;
 }
 
-bool replaces_tables(const log_write& write) {
-  return write.drop || write.install;
-}
-
 io_status refused(shard_id shard, std::string_view why) {
   return {"shard " + std::to_string(shard.value()) + ": " + std::string{why}};
+}
+
+/// Adds one write to the batch. `dropped`: shards that the batch deletes.
+io_status add_write(const rocks_handles& handles, shard_table& table,
+                    const log_write& write, rocksdb::WriteBatch& batch,
+                    std::set<shard_id>& dropped) {
+  if (!contiguous(write))
+    return refused(write.shard, "refused to write a log with a hole");
+  if (write.drop) {
+    for (auto* family : {handles.raft, handles.data})
+      batch.DeleteRange(family, shard_begin(write.shard),
+                        shard_end(write.shard));
+    dropped.insert(write.shard);
+  }
+  const raft_keys keys{write.shard};
+  if (write.create) {
+    // A shard has one replica on a node: a second one could vote a second time.
+    std::optional<replica_id> before;
+    if (!dropped.contains(write.shard))
+      if (auto status = read_row(handles, handles.raft, keys.replica(), before);
+          !status.ok())
+        return status;
+    if (before)
+      return refused(write.shard, "it was created before, as replica "
+                                    + std::to_string(before->value()));
+    batch.Put(handles.raft, keys.replica(), encode(*write.create));
+  }
+  put_shard(batch, handles.raft, write);
+  if (!write.install)
+    return {};
+  const auto* staged = table.staged(write.shard);
+  if (staged == nullptr || !staged->is_complete
+      || staged->meta != *write.install)
+    return refused(write.shard, "this snapshot is not staged");
+  batch.DeleteRange(handles.raft, keys.entry(log_index{0}), keys.entries_end());
+  batch.Put(handles.raft, keys.snapshot(), encode(staged->meta));
+  batch.Put(handles.data, shard_state_key(write.shard),
+            encode(shard_state::at(staged->meta, staged->generation)));
+  return {};
 }
 
 } // namespace
@@ -163,53 +199,16 @@ io_status log_store::read(shard_id shard, log_index from, log_index to,
 
 // -- writing ------------------------------------------------------------------
 
-io_status log_store::add(const log_write& write, rocksdb::WriteBatch& batch,
-                         std::set<shard_id>& dropped) const {
-  if (!contiguous(write))
-    return refused(write.shard, "refused to write a log with a hole");
-  if (write.drop) {
-    for (auto* family : {handles_.raft, handles_.data})
-      batch.DeleteRange(family, shard_begin(write.shard),
-                        shard_end(write.shard));
-    dropped.insert(write.shard);
-  }
-  const raft_keys keys{write.shard};
-  if (write.create) {
-    // A shard has one replica on a node: a second one could vote a second time.
-    std::optional<replica_id> before;
-    if (!dropped.contains(write.shard))
-      if (auto status
-          = read_row(handles_, handles_.raft, keys.replica(), before);
-          !status.ok())
-        return status;
-    if (before)
-      return refused(write.shard, "it was created before, as replica "
-                                    + std::to_string(before->value()));
-    batch.Put(handles_.raft, keys.replica(), encode(*write.create));
-  }
-  put_shard(batch, handles_.raft, write);
-  if (!write.install)
-    return {};
-  const auto* staged = table_.staged(write.shard);
-  if (staged == nullptr || !staged->is_complete
-      || staged->meta != *write.install)
-    return refused(write.shard, "this snapshot is not staged");
-  batch.DeleteRange(handles_.raft, keys.entry(log_index{0}),
-                    keys.entries_end());
-  batch.Put(handles_.raft, keys.snapshot(), encode(staged->meta));
-  batch.Put(handles_.data, shard_state_key(write.shard),
-            encode(staged->state()));
-  return {};
-}
-
 io_status log_store::write(std::span<const log_write> writes) {
   std::unique_lock lock{table_.mutex(), std::defer_lock};
-  if (std::any_of(writes.begin(), writes.end(), replaces_tables))
+  if (std::ranges::any_of(
+        writes, [](const auto& one) { return one.drop || one.install; }))
     lock.lock();
   rocksdb::WriteBatch batch{size_of(writes)};
   std::set<shard_id> dropped; // by this batch
   for (const auto& one : writes)
-    if (auto status = add(one, batch, dropped); !status.ok())
+    if (auto status = add_write(handles_, table_, one, batch, dropped);
+        !status.ok())
       return status;
   if (batch.Count() > 0)
     if (auto status = status_of(handles_.db->Write({}, &batch)); !status.ok())

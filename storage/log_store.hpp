@@ -4,15 +4,10 @@
 #include "model/log.hpp"
 
 #include <cstddef>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
-
-namespace rocksdb {
-class WriteBatch;
-} // namespace rocksdb
 
 namespace caucus::storage {
 
@@ -73,10 +68,6 @@ public:
                          std::size_t bytes_max, std::vector<log_entry>& out);
 
 private:
-  /// Adds one write to the batch. `dropped`: shards that the batch deletes.
-  io_status add(const log_write& write, rocksdb::WriteBatch& batch,
-                std::set<shard_id>& dropped) const;
-
   const rocks_handles& handles_;
   shard_table& table_;
   sync_mark& mark_;

@@ -48,6 +48,15 @@ struct shard_state {
   std::string configuration{};
   log_index configuration_index{};
 
+  /// The state of tables that contain exactly this snapshot.
+  static shard_state at(const snapshot_meta& meta, data_generation generation) {
+    return {generation, meta.index, meta.term, meta.configuration,
+            meta.configuration_index};
+  }
+  [[nodiscard]] snapshot_meta as_snapshot() const {
+    return {applied, term, configuration, configuration_index};
+  }
+
   bool operator==(const shard_state&) const = default;
 };
 

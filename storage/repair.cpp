@@ -163,13 +163,6 @@ public:
   repairer(const fs::path& from, const fs::path& to)
     : from_(from / "db"), to_(to), copy_(to / "damaged") {}
 
-  ~repairer() {
-    if (old_.db != nullptr)
-      close_rocks(old_);
-  }
-  repairer(const repairer&) = delete;
-  repairer& operator=(const repairer&) = delete;
-
   void run(repair_report& report) {
     copy_files(from_, copy_);
     const auto logged = read_rocks_logs(copy_); // RocksDB will delete them
@@ -181,7 +174,7 @@ public:
     stop_if({opened.text});
     const auto& fresh = opened.db->handles();
     copy_rows(fresh, report);
-    close_rocks(old_);
+    old_.close();
     fs::remove_all(copy_);
     replay_rocks_logs(fresh, logged, filter_.first, report);
     mend_schema(fresh);
@@ -248,8 +241,7 @@ private:
 
   /// Reports changes that were synced but are missing at the end of the logs.
   void find_lost_end(std::uint64_t end, repair_report& report) const {
-    sync_mark mark;
-    const auto synced = mark.open(from_);
+    const auto synced = sync_mark{}.open(from_);
     if (synced >= end)
       report.gone.push_back("the last " + std::to_string(synced + 1 - end)
                             + " changes of the database's own log: the newest "

@@ -36,6 +36,11 @@ std::optional<Row> find(const rocks_handles& handles,
   return read_row(handles, family, key, row).ok() ? row : std::nullopt;
 }
 
+std::optional<shard_state> find_state(const rocks_handles& handles,
+                                      shard_id shard) {
+  return find<shard_state>(handles, handles.data, shard_state_key(shard));
+}
+
 /// Calls `visit(key, value)` for all rows in [begin, end).
 template <class Visit>
 void visit_all(const rocks_handles& handles,
@@ -57,14 +62,8 @@ void restore_state(const rocks_handles& handles, shard_id shard,
   const auto snapshot = find_snapshot(handles, shard);
   if (!generation && !snapshot)
     return;
-  shard_state now;
-  now.generation = generation.value_or(first_generation);
-  if (snapshot) {
-    now.applied = snapshot->index;
-    now.term = snapshot->term;
-    now.configuration = snapshot->configuration;
-    now.configuration_index = snapshot->configuration_index;
-  }
+  auto now = shard_state::at(snapshot.value_or(snapshot_meta{}),
+                             generation.value_or(first_generation));
   visit_all(handles, handles.raft, keys.entry(now.applied), keys.entries_end(),
             [&now](std::string_view key, std::string_view value) {
               entry_view entry;
@@ -91,16 +90,14 @@ void restore_state(const rocks_handles& handles, shard_id shard,
 
 /// The value of an entry that does nothing.
 std::string barrier(log_term term) {
-  const auto frame = frame_of(
-    {{}, term, entry_kind::barrier, std::make_shared<const std::string>()});
+  const auto frame = frame_of(make_barrier({}, term));
   return frame.head + frame.tail;
 }
 
 void mend_log(const rocks_handles& handles, shard_id shard,
               repair_report& report) {
   const raft_keys keys{shard};
-  const auto state
-    = find<shard_state>(handles, handles.data, shard_state_key(shard));
+  const auto state = find_state(handles, shard);
   const auto now = state.value_or(shard_state{});
   rocksdb::WriteBatch changes;
   auto term = now.term;
@@ -120,9 +117,7 @@ void mend_log(const rocks_handles& handles, shard_id shard,
   visit_all(handles, handles.raft, keys.entry(log_index{next}),
             keys.entries_end(), take);
   if (state) { // no older entry is needed, so none can be missing
-    changes.Put(handles.raft, keys.snapshot(),
-                encode(snapshot_meta{now.applied, now.term, now.configuration,
-                                     now.configuration_index}));
+    changes.Put(handles.raft, keys.snapshot(), encode(now.as_snapshot()));
     changes.DeleteRange(handles.raft, keys.entry(log_index{0}),
                         keys.entry(log_index{now.applied.value() + 1}));
   }
@@ -213,7 +208,7 @@ private:
   void fill(const conversation_row& conv) {
     const auto begin
       = keys_.message(conv.conv, message_seq{conv.start.value() + 1});
-    if (conv.start != message_seq{}) // the same for a deleted one with this id
+    if (conv.start != message_seq{}) // leftovers of a deleted one with this id
       changes_.DeleteRange(handles_.data,
                            keys_.message(conv.conv, message_seq{}), begin);
     stored_message before{.seq = conv.start}; // the last one seen or filled in
@@ -307,7 +302,7 @@ std::optional<snapshot_meta> find_snapshot(const rocks_handles& handles,
 void mend_logs(const rocks_handles& handles, repair_report& report) {
   for (std::uint16_t i = 0; i < limits::group_count; ++i) {
     const shard_id shard{i};
-    if (!find<shard_state>(handles, handles.data, shard_state_key(shard)))
+    if (!find_state(handles, shard))
       restore_state(handles, shard, report);
     mend_log(handles, shard, report);
   }
@@ -316,11 +311,8 @@ void mend_logs(const rocks_handles& handles, repair_report& report) {
 void mend_tables(const rocks_handles& handles, repair_report& report) {
   for (std::uint16_t i = 0; i < limits::group_count; ++i) {
     const shard_id shard{i};
-    const auto state
-      = find<shard_state>(handles, handles.data, shard_state_key(shard));
-    table_mender{handles, shard, state.value_or(shard_state{}).generation,
-                 report}
-      .run();
+    const auto state = find_state(handles, shard).value_or(shard_state{});
+    table_mender{handles, shard, state.generation, report}.run();
   }
 }
 

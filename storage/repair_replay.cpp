@@ -114,152 +114,97 @@ std::optional<log_entry> read_entry(const rocks_handles& handles,
                    std::make_shared<const std::string>(entry.payload)};
 }
 
-/// Applies entries to tables that are in the state `now`. Returns an error or
-/// an empty string.
-std::string apply_to(const rocks_handles& handles, const shard_state& now,
-                     const apply_request& work) {
-  shard_table table;
-  table.set(work.shard, now);
-  std::vector<std::vector<applied_entry>> done;
-  return state_store{handles, table}.apply({&work, 1}, done).error;
-}
-
-class replayer {
+/// The changes of one batch that are not in the tables yet.
+class due_changes final : public rocksdb::WriteBatch::Handler {
 public:
-  replayer(const rocks_handles& handles, const first_logs& first,
-           const std::vector<logged_batch>& batches, repair_report& report)
-    : handles_(handles), first_(first), batches_(batches), report_(report) {}
+  due_changes(const rocks_handles& handles, const first_logs& first,
+              std::uint64_t log)
+    : handles_(handles), first_(first), log_(log) {}
 
-  void run() {
-    suspect_.set(); // unknown: changes before the first batch may be missing
-    std::uint64_t next = 0;
-    for (const auto& one : batches_) {
-      if (next != 0 && one.first > next) {
-        missing_ += one.first - next;
-        suspect_.set();
-      }
-      next = std::max(next, one.end);
-      put(one);
-    }
-    if (missing_ > 0)
-      report_.mended.push_back(
-        "the database's own log is damaged in the middle: "
-        + std::to_string(missing_) + " changes cannot be read, "
-        + std::to_string(batches_.size())
-        + " writes before and behind them can");
+  rocksdb::Status PutCF(std::uint32_t family, const rocksdb::Slice& key,
+                        const rocksdb::Slice& value) override {
+    auto* to = due(family);
+    if (to == nullptr)
+      return {};
+    shard_state state;
+    if (to == handles_.data
+        && table_of(key.ToStringView()) == data_table::shard_state
+        && decode(value.ToStringView(), state))
+      moved.emplace_back(generation_of(key.ToStringView())->first, state);
+    return changes.Put(to, key, value);
   }
+  rocksdb::Status DeleteCF(std::uint32_t family,
+                           const rocksdb::Slice& key) override {
+    auto* to = due(family);
+    return to == nullptr ? rocksdb::Status{} : changes.Delete(to, key);
+  }
+  rocksdb::Status DeleteRangeCF(std::uint32_t family,
+                                const rocksdb::Slice& from,
+                                const rocksdb::Slice& end) override {
+    auto* to = due(family);
+    return to == nullptr ? rocksdb::Status{}
+                         : changes.DeleteRange(to, from, end);
+  }
+  void LogData(const rocksdb::Slice&) override {}
+  rocksdb::Status MarkNoop(bool) override { return {}; }
+
+  rocksdb::WriteBatch changes;
+  std::vector<std::pair<shard_id, shard_state>> moved;
 
 private:
-  /// The changes of one batch that are not in the tables yet.
-  class part final : public rocksdb::WriteBatch::Handler {
-  public:
-    part(const rocks_handles& handles, const first_logs& first,
-         std::uint64_t log)
-      : handles_(handles), first_(first), log_(log) {}
-
-    rocksdb::Status PutCF(std::uint32_t family, const rocksdb::Slice& key,
-                          const rocksdb::Slice& value) override {
-      auto* to = due(family);
-      if (to == nullptr)
-        return {};
-      shard_state state;
-      if (to == handles_.data && table_of(key.ToStringView()) == shard_table_id
-          && decode(value.ToStringView(), state))
-        moved.emplace_back(generation_of(key.ToStringView())->first, state);
-      return changes.Put(to, key, value);
-    }
-    rocksdb::Status DeleteCF(std::uint32_t family,
-                             const rocksdb::Slice& key) override {
-      auto* to = due(family);
-      return to == nullptr ? rocksdb::Status{} : changes.Delete(to, key);
-    }
-    rocksdb::Status DeleteRangeCF(std::uint32_t family,
-                                  const rocksdb::Slice& from,
-                                  const rocksdb::Slice& end) override {
-      auto* to = due(family);
-      return to == nullptr ? rocksdb::Status{}
-                           : changes.DeleteRange(to, from, end);
-    }
-    void LogData(const rocksdb::Slice&) override {}
-    rocksdb::Status MarkNoop(bool) override { return {}; }
-
-    rocksdb::WriteBatch changes;
-    std::vector<std::pair<shard_id, shard_state>> moved;
-
-  private:
-    static constexpr auto shard_table_id = data_table::shard_state;
-
-    rocksdb::ColumnFamilyHandle* due(std::uint32_t family) const {
-      const auto first = first_.find(family);
-      if (first != first_.end() && log_ < first->second)
-        return nullptr; // already in the tables
-      // Families by order of creation, which may differ from their current ids.
-      const std::array all{static_cast<rocksdb::ColumnFamilyHandle*>(nullptr),
-                           handles_.raft, handles_.data, handles_.node};
-      return family < all.size() ? all.at(family) : nullptr;
-    }
-
-    const rocks_handles& handles_;
-    const first_logs& first_;
-    std::uint64_t log_;
-  };
-
-  void put(const logged_batch& one) {
-    part due{handles_, first_, one.log};
-    stop_if(status_of(rocksdb::WriteBatch{one.bytes}.Iterate(&due)));
-    for (const auto& [shard, state] : due.moved)
-      if (suspect_.test(shard.value())) {
-        suspect_.reset(shard.value());
-        apply_again(shard, state);
-      }
-    stop_if(status_of(handles_.db->Write({}, &due.changes)));
-  }
-
-  /// Applies the entries between the tables and the next intact batch again. It
-  /// stores `next`, and has the rows of this entry.
-  void apply_again(shard_id shard, const shard_state& next) {
-    std::string value;
-    shard_state now;
-    const auto stored
-      = handles_.db->Get({}, handles_.data, shard_state_key(shard), &value);
-    if (stored.ok() ? !decode(value, now)
-                    : newest_generation(handles_, shard).has_value())
-      return; // nobody knows which entries the tables have
-    if (now.generation != next.generation || next.applied <= now.applied)
-      return;
-    apply_request work{.shard = shard};
-    const auto snapshot = find_snapshot(handles_, shard);
-    const auto deleted = snapshot ? snapshot->index : log_index{};
-    std::uint64_t first_lost = 0;
-    std::uint64_t last_lost = 0;
-    for (auto i = now.applied.value() + 1; i < next.applied.value(); ++i) {
-      auto entry = read_entry(handles_, shard, log_index{i});
-      if (!entry && i > deleted.value()) {
-        first_lost = first_lost == 0 ? i : first_lost;
-        last_lost = i;
-      }
-      work.entries.push_back(std::move(entry).value_or(
-        log_entry{log_index{i},
-                  {},
-                  entry_kind::barrier,
-                  std::make_shared<const std::string>()}));
-    }
-    if (first_lost != 0)
-      report_entries(report_, shard, first_lost, last_lost);
-    if (auto error = apply_to(handles_, now, work); !error.empty())
-      report_entries(report_, shard, now.applied.value() + 1,
-                     next.applied.value() - 1,
-                     "cannot be applied again: " + error);
+  rocksdb::ColumnFamilyHandle* due(std::uint32_t family) const {
+    const auto first = first_.find(family);
+    if (first != first_.end() && log_ < first->second)
+      return nullptr; // already in the tables
+    // Families by order of creation, which may differ from their current ids.
+    const std::array all{static_cast<rocksdb::ColumnFamilyHandle*>(nullptr),
+                         handles_.raft, handles_.data, handles_.node};
+    return family < all.size() ? all.at(family) : nullptr;
   }
 
   const rocks_handles& handles_;
   const first_logs& first_;
-  const std::vector<logged_batch>& batches_;
-  repair_report& report_;
-  std::uint64_t missing_ = 0;
-  /// shards with a possible gap before their next batch
-  std::bitset<limits::group_count> suspect_;
+  std::uint64_t log_;
 };
+
+/// Applies again the entries whose batches are lost. Stops before the entry
+/// `next.applied`, because the next intact batch has its rows.
+void apply_again(const rocks_handles& handles, shard_id shard,
+                 const shard_state& next, repair_report& report) {
+  std::string value;
+  shard_state now;
+  const auto stored
+    = handles.db->Get({}, handles.data, shard_state_key(shard), &value);
+  if (stored.ok() ? !decode(value, now)
+                  : newest_generation(handles, shard).has_value())
+    return; // nobody knows which entries the tables have
+  if (now.generation != next.generation || next.applied <= now.applied)
+    return;
+  apply_request work{.shard = shard};
+  const auto snapshot = find_snapshot(handles, shard);
+  const auto deleted = snapshot ? snapshot->index : log_index{};
+  std::uint64_t first_lost = 0;
+  std::uint64_t last_lost = 0;
+  for (auto i = now.applied.value() + 1; i < next.applied.value(); ++i) {
+    auto entry = read_entry(handles, shard, log_index{i});
+    if (!entry && i > deleted.value()) {
+      first_lost = first_lost == 0 ? i : first_lost;
+      last_lost = i;
+    }
+    work.entries.push_back(
+      std::move(entry).value_or(make_barrier(log_index{i}, {})));
+  }
+  if (first_lost != 0)
+    report_entries(report, shard, first_lost, last_lost);
+  shard_table table;
+  table.set(shard, now);
+  std::vector<std::vector<applied_entry>> done;
+  const auto status = state_store{handles, table}.apply({&work, 1}, done);
+  if (!status.ok())
+    report_entries(report, shard, now.applied.value() + 1,
+                   next.applied.value() - 1,
+                   "cannot be applied again: " + status.error);
+}
 
 } // namespace
 
@@ -286,7 +231,31 @@ std::vector<logged_batch> read_rocks_logs(const std::filesystem::path& dir) {
 void replay_rocks_logs(const rocks_handles& handles,
                        const std::vector<logged_batch>& batches,
                        const first_logs& first, repair_report& report) {
-  replayer{handles, first, batches, report}.run();
+  // The shards that may have a gap before their next batch.
+  std::bitset<limits::group_count> suspect;
+  suspect.set(); // unknown: changes before the first batch may be missing
+  std::uint64_t missing = 0;
+  std::uint64_t next = 0;
+  for (const auto& batch : batches) {
+    if (next != 0 && batch.first > next) {
+      missing += batch.first - next;
+      suspect.set();
+    }
+    next = std::max(next, batch.end);
+    due_changes due{handles, first, batch.log};
+    stop_if(status_of(rocksdb::WriteBatch{batch.bytes}.Iterate(&due)));
+    for (const auto& [shard, state] : due.moved)
+      if (suspect.test(shard.value())) {
+        suspect.reset(shard.value());
+        apply_again(handles, shard, state, report);
+      }
+    stop_if(status_of(handles.db->Write({}, &due.changes)));
+  }
+  if (missing > 0)
+    report.mended.push_back(
+      "the database's own log is damaged in the middle: "
+      + std::to_string(missing) + " changes cannot be read, "
+      + std::to_string(batches.size()) + " writes before and behind them can");
 }
 
 bool build_tables(const rocks_handles& handles, shard_id shard) {

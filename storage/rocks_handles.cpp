@@ -153,11 +153,13 @@ rocksdb::Status open_rocks(const rocksdb::DBOptions& options,
   return status;
 }
 
-void close_rocks(rocks_handles& handles) {
-  for (auto* one : {handles.raft, handles.data, handles.node})
-    handles.db->DestroyColumnFamilyHandle(one).PermitUncheckedError();
-  handles.db->Close().PermitUncheckedError(); // nobody can act on an error
-  delete std::exchange(handles.db, nullptr);
+void rocks_handles::close() {
+  if (db == nullptr)
+    return;
+  for (auto* family : {raft, data, node})
+    db->DestroyColumnFamilyHandle(family).PermitUncheckedError();
+  db->Close().PermitUncheckedError(); // nobody can act on an error
+  delete std::exchange(db, nullptr);
 }
 
 io_status status_of(const rocksdb::Status& status) {

@@ -30,8 +30,16 @@ struct DBOptions;
 
 namespace caucus::storage {
 
-/// Owned by `database`, which outlives the stores.
+/// An open RocksDB. Owned by `database`, which outlives the stores.
 struct rocks_handles {
+  rocks_handles() = default;
+  ~rocks_handles() { close(); }
+  rocks_handles(const rocks_handles&) = delete;
+  rocks_handles& operator=(const rocks_handles&) = delete;
+
+  /// Does nothing if the database is not open.
+  void close();
+
   rocksdb::DB* db = nullptr;
   rocksdb::ColumnFamilyHandle* raft = nullptr;
   rocksdb::ColumnFamilyHandle* data = nullptr;
@@ -53,13 +61,11 @@ rocks_family_options(const std::shared_ptr<rocksdb::Cache>& cache,
 [[nodiscard]] rocksdb::DBOptions rocks_db_options(rocksdb::Env* env,
                                                   std::size_t open_files);
 
-/// Opens the RocksDB in `dir` and sets `handles`. If that succeeds, call
-/// `close_rocks` later.
+/// Opens the RocksDB in `dir` and sets `handles`.
 rocksdb::Status open_rocks(const rocksdb::DBOptions& options,
                            const std::string& dir,
                            const family_options& families,
                            rocks_handles& handles, bool read_only = false);
-void close_rocks(rocks_handles& handles);
 
 [[nodiscard]] io_status status_of(const rocksdb::Status& status);
 
@@ -126,8 +132,8 @@ void scan_rows(const rocks_handles& handles, const std::string& begin,
                const std::string& end, const row_visitor& visit,
                const rocksdb::Snapshot* as_of = nullptr);
 
-/// Reads at most `limit` rows whose keys start with `prefix`, which must be
-/// fit for `end_of`. Starts after the row whose key ends with `after`, if that
+/// Reads at most `limit` rows whose keys start with `prefix`, which `end_of`
+/// must accept. Starts after the row whose key ends with `after`, if that
 /// is not empty. `take(rest, row)` gets the rest of the key and returns the
 /// item, or nothing to skip the row.
 template <class Row, class Take>

@@ -59,7 +59,7 @@ void shard_table::installed(shard_id shard) {
   const auto one = staged_.extract(shard);
   ++replacements_;
   outdate(shard, states_[shard.value()].generation);
-  set(shard, one.mapped().state());
+  set(shard, shard_state::at(one.mapped().meta, one.mapped().generation));
 }
 
 void shard_table::outdate(shard_id shard, data_generation generation) {

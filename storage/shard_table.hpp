@@ -23,15 +23,6 @@ struct staged_tables {
   data_generation generation;
   snapshot_meta meta;
   bool is_complete = false; // all rows have arrived
-
-  /// The shard's state after the tables come into use.
-  [[nodiscard]] shard_state state() const {
-    return {.generation = generation,
-            .applied = meta.index,
-            .term = meta.term,
-            .configuration = meta.configuration,
-            .configuration_index = meta.configuration_index};
-  }
 };
 
 /// Readers need no lock. To change a shard's state row, hold `mutex` from

@@ -31,11 +31,6 @@ struct snapshot_store::frozen {
   std::atomic<bool> done = false; // somebody has read all of it
 };
 
-snapshot_store::snapshot_store(const rocks_handles& handles, shard_table& table)
-  : handles_(handles), table_(table) {}
-
-snapshot_store::~snapshot_store() = default;
-
 std::shared_ptr<snapshot_store::frozen> snapshot_store::freeze(shard_id shard,
                                                                mono_ms now) {
   auto made = std::make_shared<frozen>(handles_.db);
@@ -49,16 +44,15 @@ std::shared_ptr<snapshot_store::frozen> snapshot_store::freeze(shard_id shard,
     },
     made->as_of.snapshot());
   made->generation = state.generation;
-  made->meta = {state.applied, state.term, std::move(state.configuration),
-                state.configuration_index};
+  made->meta = state.as_snapshot();
   made->since = made->used = now;
   return made;
 }
 
 snapshot_meta snapshot_store::offer(shard_id shard, log_index at_least,
                                     mono_ms now) {
+  expire(now);
   std::lock_guard lock{mutex_};
-  expire_locked(now);
   const auto known = frozen_.find(shard);
   if (known != frozen_.end() && known->second->meta.index >= at_least) {
     known->second->used = now;
@@ -133,10 +127,6 @@ bool snapshot_store::read(shard_id shard, log_index index,
 
 void snapshot_store::expire(mono_ms now) {
   std::lock_guard lock{mutex_};
-  expire_locked(now);
-}
-
-void snapshot_store::expire_locked(mono_ms now) {
   std::erase_if(frozen_, [now](const auto& one) {
     const auto& [shard, frozen] = one;
     return now - frozen->used > in_ms(limits::snapshot_idle_max)
@@ -168,21 +158,18 @@ io_status snapshot_store::stage(shard_id shard, std::string_view rows,
   }
   const auto prefix = data_keys{shard, generation}.begin();
   rocksdb::WriteBatch batch{rows.size() + rows.size() / 4};
-  byte_reader from{rows};
   std::string key;
-  while (from.ok() && !from.done()) {
-    auto tail = from.bytes();
-    auto value = from.bytes();
-    if (tail.empty())
-      from.fail(); // a row needs a key
-    if (!from.ok())
-      break;
+  for (byte_reader from{rows}; !from.done();) {
+    const auto tail = from.bytes();
+    const auto value = from.bytes();
+    if (!from.ok() || tail.empty()) { // a row needs a key
+      how = staging::malformed;
+      return {};
+    }
     key.assign(prefix).append(tail);
     batch.Put(handles_.data, key, rocksdb::Slice{value.data(), value.size()});
   }
-  how = from.done() ? staging::good : staging::malformed;
-  if (how != staging::good)
-    return {};
+  how = staging::good;
   counts_.chunks_staged.fetch_add(1, std::memory_order_relaxed);
   if (batch.Count() == 0)
     return {};

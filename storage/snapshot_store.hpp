@@ -36,8 +36,8 @@ struct chunk_rows {
 class snapshot_store {
 public:
   /// The other stores share `table`. It and `handles` must outlive this store.
-  snapshot_store(const rocks_handles& handles, shard_table& table);
-  ~snapshot_store();
+  snapshot_store(const rocks_handles& handles, shard_table& table)
+    : handles_(handles), table_(table) {}
 
   // -- sending side -----------------------------------------------------------
   // For the node that has the tables.
@@ -106,7 +106,6 @@ private:
   struct frozen;
 
   std::shared_ptr<frozen> freeze(shard_id shard, mono_ms now);
-  void expire_locked(mono_ms now);
   bool forget_a_done_one();
 
   const rocks_handles& handles_;

@@ -2,6 +2,7 @@
 // these functions share.
 #include "storage/state_machine.hpp"
 
+#include "model/limits.hpp"
 #include "model/snowflake.hpp"
 
 #include <algorithm>
@@ -19,8 +20,6 @@ apply_result state_machine::apply(const command& command, log_index index) {
     result = apply_to_conversation(command);
   if (!result)
     result = apply_to_user(command);
-  if (!result)
-    result = apply_to_feed(command);
   return std::move(result).value_or(unknown);
 }
 
@@ -61,6 +60,27 @@ apply_result state_machine::put_entry(const place& at, stored_message entry) {
           .id = entry.id,
           .users = std::move(entry.users),
           .ts = entry.ts};
+}
+
+static_assert(limits::import_messages_max <= 1U << feed_event_bits
+                && limits::batch_commands_max
+                     <= 1U << (feed_number_bits - feed_event_bits),
+              "two events of one entry would have the same place");
+
+void state_machine::note_event(feed_kind kind, const std::string& name,
+                               message_seq seq, unix_ms at_ms) {
+  const auto now = log_seconds(at_ms);
+  put_event({.kind = kind,
+             .name = name,
+             .seq = seq,
+             .at_ms = at_ms,
+             .log_seconds = now});
+}
+
+// Every message adds a row here, so this function must be fast.
+void state_machine::put_event(const feed_row& row, std::uint64_t number) {
+  if (!view_.feed(shard_, keys_).off)
+    view_.put(keys_.feed(place_of(index_, number_, number)), row);
 }
 
 std::uint32_t state_machine::put_outbox(std::vector<outbox_row> rows) {

@@ -84,7 +84,6 @@ private:
   maybe_result apply_to_messages(const command& command);
   maybe_result apply_to_conversation(const command& command);
   maybe_result apply_to_user(const command& command);
-  maybe_result apply_to_feed(const command& command);
 };
 
 /// Calls the function `on` of `commands` for this command, if there is one.

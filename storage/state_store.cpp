@@ -48,7 +48,7 @@ std::optional<Row> find_row(const rocks_handles& handles,
   return row;
 }
 
-/// For `read_page`: the field is in the key, whose end it is.
+/// For `read_page`: sets this field of each row to the end of its key.
 template <class Row, class Id>
 auto with_name(Id Row::*field) {
   return [field](std::string name, Row& row) {

@@ -1,3 +1,4 @@
+// Tests which command the leading controller proposes next.
 #include "cluster/control_duty.hpp"
 #include "cluster/operator_rules.hpp"
 

@@ -1,3 +1,4 @@
+// Tests which answers to join requests are remembered.
 #include "cluster/join_memory.hpp"
 
 #include <doctest/doctest.h>

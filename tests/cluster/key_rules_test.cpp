@@ -1,3 +1,4 @@
+// Tests when service keys may be added and removed, and their last use.
 #include "cluster/control_duty.hpp"
 #include "cluster/key_rules.hpp"
 #include "model/codec.hpp"

@@ -1,3 +1,4 @@
+// Tests the steps from a group's members to the wanted ones.
 #include "cluster/membership_step.hpp"
 #include "toy_cluster.hpp"
 

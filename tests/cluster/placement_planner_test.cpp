@@ -1,3 +1,4 @@
+// Tests where the planner puts replicas and leaders.
 #include "cluster/map_rules.hpp"
 #include "cluster/placement_planner.hpp"
 #include "model/limits.hpp"

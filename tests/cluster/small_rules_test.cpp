@@ -1,3 +1,4 @@
+// Tests the cluster map, the pace of moves, and how clients leave a node.
 #include "cluster/client_drain.hpp"
 #include "cluster/leader_balance.hpp"
 #include "cluster/map_rules.hpp"

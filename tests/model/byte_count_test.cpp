@@ -1,3 +1,4 @@
+// Tests the count of the bytes that a user has written.
 #include "model/byte_count.hpp"
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// Tests the token bucket that limits rates.
 #include "model/rate_bucket.hpp"
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// Tests which of a user's tokens are valid.
 #include "model/token_rule.hpp"
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// Tests guard G12: the members of a group keep their order.
 #include "replication/guards.hpp"
 
 #include <doctest/doctest.h>

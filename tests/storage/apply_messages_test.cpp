@@ -193,7 +193,7 @@ TEST_CASE_FIXTURE(chat,
   CHECK_FALSE(
     run(advance_mark{group, bob, message_seq{3}, message_seq{2}}).fresh);
   run(advance_mark{group, bob, message_seq{3}, message_seq{3}, true});
-  run(said(bob, "c4", "{}")); // who writes has read everything
+  run(said(bob, "c4", "{}")); // a sender has read everything
   CHECK_FALSE(bobs().shown);
 }
 

@@ -67,8 +67,7 @@ TEST_CASE_FIXTURE(folder, "a missing folder is created") {
 
 TEST_CASE_FIXTURE(folder, "two nodes cannot use the same folder") {
   auto db = open_good();
-  refuses(open_error::locked);
-  CHECK(open().text.find("another node uses it") != std::string::npos);
+  refuses("another node uses it");
   db.reset();
   CHECK(open_good());
 }
@@ -77,9 +76,11 @@ TEST_CASE_FIXTURE(folder,
                   "a file instead of the folder is reported as unwritable") {
   auto file = dir.path() / "file";
   std::ofstream{file} << "x";
-  CHECK(database::open({.dir = file}).error == open_error::unwritable);
-  CHECK(database::open({.dir = file / "below"}).error
-        == open_error::unwritable);
+  for (const auto& path : {file, file / "below"}) {
+    const auto opened = database::open({.dir = path});
+    CHECK_FALSE(opened.db);
+    CHECK(opened.text.find("cannot be written") != std::string::npos);
+  }
 }
 
 TEST_CASE_FIXTURE(folder, "a folder of an older schema is refused") {
@@ -89,7 +90,7 @@ TEST_CASE_FIXTURE(folder, "a folder of an older schema is refused") {
     REQUIRE(
       handles.db->Put({}, handles.node, schema_key(), encode_fact("5")).ok());
   }
-  refuses(open_error::older_schema);
+  refuses("written by an older Caucus");
 }
 
 TEST_CASE_FIXTURE(folder, "a folder of a newer schema is refused") {
@@ -99,7 +100,7 @@ TEST_CASE_FIXTURE(folder, "a folder of a newer schema is refused") {
     REQUIRE(
       handles.db->Put({}, handles.node, schema_key(), encode_fact("999")).ok());
   }
-  refuses(open_error::newer_schema);
+  refuses("written by a newer Caucus");
 }
 
 TEST_CASE_FIXTURE(folder, "tables of a newer version count as a newer schema") {
@@ -110,7 +111,7 @@ TEST_CASE_FIXTURE(folder, "tables of a newer version count as a newer schema") {
     REQUIRE(rocks->CreateColumnFamily({}, "search", &made).ok());
     REQUIRE(rocks->DestroyColumnFamilyHandle(made).ok());
   }
-  refuses(open_error::newer_schema);
+  refuses("written by a newer Caucus");
 }
 
 TEST_CASE_FIXTURE(folder,

@@ -139,7 +139,7 @@ TEST_CASE_FIXTURE(feed_fixture, "each imported message has an event") {
   CHECK(all[1].place == place_of(second, 0));
   CHECK(all[2].place == place_of(second, 0, 1));
   CHECK(all[3].place == place_of(second, 1));
-  // Who begins at a time must find it, so it is that of the import.
+  // The event has the import's time, so a reader who begins then finds it.
   CHECK(all[1].at_ms == snowflake::epoch_ms + 5000);
 }
 

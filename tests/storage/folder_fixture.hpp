@@ -14,7 +14,6 @@
 namespace caucus::test {
 
 using storage::database;
-using storage::open_error;
 using storage::rocks_handles;
 
 struct folder {
@@ -26,10 +25,11 @@ struct folder {
     return std::move(opened.db);
   }
 
-  void refuses(open_error error) const {
+  /// `reason` is a part of the text.
+  void refuses(const std::string& reason) const {
     auto opened = open();
     CHECK_FALSE(opened.db);
-    CHECK_MESSAGE(opened.error == error, opened.text);
+    CHECK_MESSAGE(opened.text.find(reason) != std::string::npos, opened.text);
     CHECK(opened.text.find(dir.path().string()) != std::string::npos);
     CHECK(opened.text.find('\n') == std::string::npos);
   }

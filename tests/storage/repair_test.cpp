@@ -148,7 +148,7 @@ bool says(const std::vector<std::string>& lines, const std::string& text) {
 TEST_CASE_FIXTURE(damaged_node, "a few damaged bytes in the log lose nothing") {
   damage(newest(".log"), 4);
   const auto refused = open();
-  CHECK(refused.error == open_error::corrupt);
+  CHECK(refused.text.find("is damaged") != std::string::npos);
   CHECK(refused.text.find("caucusd --repair") != std::string::npos);
   repair_report report;
   const auto db = repaired(report);
@@ -157,7 +157,7 @@ TEST_CASE_FIXTURE(damaged_node, "a few damaged bytes in the log lose nothing") {
   CHECK(found.size() == count);
   CHECK(intact(found) == count); // the other copy was intact
   CHECK(says(report.mended, "damaged in the middle"));
-  CHECK(open().error == open_error::corrupt); // the old folder is unchanged
+  refuses("is damaged"); // the old folder is unchanged
 }
 
 TEST_CASE_FIXTURE(damaged_node,
@@ -245,7 +245,7 @@ TEST_CASE_FIXTURE(damaged_node, "a complete log replaces a damaged table") {
 TEST_CASE_FIXTURE(damaged_node,
                   "a store without its list of tables can be read") {
   std::filesystem::remove(dir.path() / "db" / "CURRENT");
-  refuses(open_error::corrupt);
+  refuses("is damaged");
   repair_report report;
   const auto db = repaired(report);
   CAPTURE(told);
@@ -257,7 +257,7 @@ TEST_CASE_FIXTURE(damaged_node,
                   "a missing table loses only the data that nothing else has") {
   open_good(); // moves the log into tables
   std::filesystem::remove(newest(".sst"));
-  refuses(open_error::corrupt);
+  refuses("is damaged");
   repair_report report;
   const auto made = repair(dir.path(), dir.path() / "new");
   CHECK_MESSAGE(made.error.empty(), made.error);
@@ -372,7 +372,7 @@ TEST_CASE_FIXTURE(damaged_node, "a lost schema version is written again") {
     const auto& handles = handles_of(*db);
     REQUIRE(handles.db->Delete({}, handles.node, schema_key()).ok());
   }
-  refuses(open_error::corrupt);
+  refuses("is damaged");
   repair_report report;
   const auto db = repaired(report);
   CHECK(intact(messages(*db)) == count);
