@@ -157,29 +157,48 @@ bool is_plain(std::string_view text) {
             });
 }
 
-std::string alternative_names(const node_subject& who) {
-  auto names = "DNS:" + who.name;
-  for (const auto& host : who.hosts)
+std::string alternative_names(const node_subject& node) {
+  auto names = "DNS:" + node.name;
+  for (const auto& host : node.hosts)
     names += (is_address(host) ? ",IP:" : ",DNS:") + host;
   return names;
 }
 
 /// Throws if a name would add other fields to the certificate.
-void check_names(const node_subject& who) {
-  if (!is_certificate_name(who.name))
-    throw std::runtime_error{"'" + who.name + "' cannot be a node's name"};
-  if (who.hosts.size() > certificate_hosts_max)
+void check_names(const node_subject& node) {
+  if (!is_certificate_name(node.name))
+    throw std::runtime_error{"'" + node.name + "' cannot be a node's name"};
+  if (node.hosts.size() > certificate_hosts_max)
     throw std::runtime_error{"a certificate is for at most "
                              + std::to_string(certificate_hosts_max)
                              + " hosts"};
-  for (const auto& host : who.hosts)
+  for (const auto& host : node.hosts)
     if (!is_host(host))
       throw std::runtime_error{"'" + host
                                + "' is neither a host's name nor an IP "
                                  "address"};
 }
 
-certified new_ca(unix_ms now, int days) {
+void check_days(int days) {
+  if (days < 1 || days > certificate_days_max)
+    throw std::runtime_error{"days must be 1 to "
+                             + std::to_string(certificate_days_max)};
+}
+
+} // namespace
+
+bool is_certificate_name(std::string_view name) {
+  return name.size() <= certificate_name_bytes_max && is_plain(name);
+}
+
+bool is_host(std::string_view host) {
+  constexpr std::size_t dns_name_bytes_max = 253;
+  return is_address(std::string{host})
+         || (host.size() <= dns_name_bytes_max && is_plain(host));
+}
+
+certified make_cluster_ca(unix_ms now, int days) try {
+  check_days(days);
   const key_ptr key{EVP_EC_gen("P-256")};
   const auto cert = new_certificate(key.get(), now, days);
   auto* self = cert.get();
@@ -196,11 +215,14 @@ certified new_ca(unix_ms now, int days) {
   extend(self, self, NID_key_usage, "critical,keyCertSign");
   extend(self, self, NID_subject_key_identifier, "hash");
   return finish(self, key.get(), key.get());
+} catch (const std::exception& error) {
+  return {{}, 0, error.what()};
 }
 
-certified new_node_certificate(const pem_pair& ca, const node_subject& who,
-                               unix_ms now, int days) {
-  check_names(who);
+certified make_node_certificate(const pem_pair& ca, const node_subject& node,
+                                unix_ms now, int days) try {
+  check_days(days);
+  check_names(node);
   const auto [issuer, issuer_key] = read_ca(ca, now);
   const key_ptr key{EVP_EC_gen("P-256")};
   const auto cert = new_certificate(key.get(), now, days);
@@ -208,7 +230,7 @@ certified new_node_certificate(const pem_pair& ca, const node_subject& who,
   if (expiry_of(self) > expiry_of(issuer.get()))
     check(X509_set1_notAfter(self, X509_get0_notAfter(issuer.get())),
           "cannot set the time of a certificate");
-  set_name(X509_get_subject_name(self), who.name);
+  set_name(X509_get_subject_name(self), node.name);
   check(X509_set_issuer_name(self, X509_get_subject_name(issuer.get())),
         "cannot set the name of a certificate");
   extend(self, issuer.get(), NID_basic_constraints, "critical,CA:FALSE");
@@ -216,42 +238,10 @@ certified new_node_certificate(const pem_pair& ca, const node_subject& who,
   extend(self, issuer.get(), NID_ext_key_usage, "serverAuth,clientAuth");
   extend(self, issuer.get(), NID_subject_key_identifier, "hash");
   extend(self, issuer.get(), NID_authority_key_identifier, "keyid:always");
-  extend(self, issuer.get(), NID_subject_alt_name, alternative_names(who));
+  extend(self, issuer.get(), NID_subject_alt_name, alternative_names(node));
   return finish(self, key.get(), issuer_key.get());
-}
-
-/// Turns exceptions into an error.
-template <class Make>
-certified try_for(int days, Make make) {
-  if (days < 1 || days > certificate_days_max)
-    return {{}, 0, "days must be 1 to " + std::to_string(certificate_days_max)};
-  try {
-    return make();
-  } catch (const std::exception& e) {
-    return {{}, 0, e.what()};
-  }
-}
-
-} // namespace
-
-bool is_certificate_name(std::string_view name) {
-  return name.size() <= certificate_name_bytes_max && is_plain(name);
-}
-
-bool is_host(std::string_view host) {
-  constexpr std::size_t dns_name_bytes_max = 253;
-  return is_address(std::string{host})
-         || (host.size() <= dns_name_bytes_max && is_plain(host));
-}
-
-certified make_cluster_ca(unix_ms now, int days) {
-  return try_for(days, [&] { return new_ca(now, days); });
-}
-
-certified make_node_certificate(const pem_pair& ca, const node_subject& who,
-                                unix_ms now, int days) {
-  return try_for(days,
-                 [&] { return new_node_certificate(ca, who, now, days); });
+} catch (const std::exception& error) {
+  return {{}, 0, error.what()};
 }
 
 } // namespace caucus::auth

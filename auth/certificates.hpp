@@ -49,7 +49,7 @@ struct node_subject {
 /// as in make_cluster_ca, but it expires no later than the CA. Fails if `ca` is
 /// no CA, has expired, or its key does not match.
 [[nodiscard]] certified make_node_certificate(const pem_pair& ca,
-                                              const node_subject& who,
+                                              const node_subject& node,
                                               unix_ms now, int days);
 
 } // namespace caucus::auth

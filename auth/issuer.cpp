@@ -286,9 +286,7 @@ errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
   if (name == own_issuer)
     return refuse(token_fault::signature,
                   "this cluster's secret (token.key) did not sign it");
-  const auto who
-    = std::find_if(issuers.begin(), issuers.end(),
-                   [&name](const issuer& one) { return one.name == name; });
+  const auto who = std::ranges::find(issuers, name, &issuer::name);
   if (who == issuers.end())
     return refuse(token_fault::issuer, "no --jwt-issuer has its `iss`");
   // The issuer demands checks that we do not know (RFC 7515, section 4.1.11).
@@ -315,8 +313,7 @@ errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
                   '`' + who->user_claim + "` of " + its_token
                     + " is missing or no user id: 1 to 64 letters, digits and "
                       "._@|+=~-");
-  using std::chrono::milliseconds;
-  if (time("nbf") > now + milliseconds{limits::jwt_clock_skew}.count())
+  if (time("nbf") > now + in_ms(limits::jwt_clock_skew))
     return refuse(token_fault::not_before,
                   its_token + " is not good yet; do the clocks agree?");
   const auto expires = time("exp");

@@ -1,8 +1,9 @@
 // The cluster's service keys on this node: finds a key by its text.
 #include "auth/key_book.hpp"
 
+#include "model/base64url.hpp"
+
 #include <algorithm>
-#include <array>
 #include <sodium.h>
 #include <utility>
 
@@ -12,22 +13,20 @@ namespace {
 
 const service_key* find_hash(const std::vector<service_key>& keys,
                              const std::string& hash) {
-  const auto i
-    = std::find_if(keys.begin(), keys.end(), [&hash](const service_key& key) {
-        return key.hash == hash;
-      });
+  const auto i = std::ranges::find(keys, hash, &service_key::hash);
   return i == keys.end() ? nullptr : &*i;
 }
 
 } // namespace
 
-std::string new_key() {
-  std::array<unsigned char, 32> bytes{};
+std::string random_text(std::size_t count) {
+  std::string bytes(count, '\0');
   randombytes_buf(bytes.data(), bytes.size());
-  std::array<char, 44> text{}; // 32 bytes become 43 characters and a zero
-  sodium_bin2base64(text.data(), text.size(), bytes.data(), bytes.size(),
-                    sodium_base64_VARIANT_URLSAFE_NO_PADDING);
-  return std::string{key_prefix} + text.data();
+  return to_base64url(bytes);
+}
+
+std::string new_key() {
+  return std::string{key_prefix} + random_text(32);
 }
 
 std::string hash_of_key(std::string_view text) {

@@ -16,10 +16,13 @@ namespace caucus::auth {
 /// Every key begins with this, and no other token does.
 inline constexpr std::string_view key_prefix = "ck_";
 
+/// `count` random bytes as base64url.
+[[nodiscard]] std::string random_text(std::size_t count);
+
 /// The text of a new key: `key_prefix` and 32 random bytes as base64url.
 [[nodiscard]] std::string new_key();
 
-/// What the cluster stores of a key's text: its SHA-256.
+/// The SHA-256 of a key's text. The cluster stores only this.
 [[nodiscard]] std::string hash_of_key(std::string_view text);
 
 [[nodiscard]] token_facts facts_of(const service_key& key) noexcept;
@@ -30,8 +33,8 @@ inline constexpr std::string_view key_prefix = "ck_";
 /// Thread safe.
 class key_book {
 public:
-  /// Takes the keys of a newer cluster map. Returns those that were valid until
-  /// now: their sessions must end.
+  /// Takes the keys of a newer cluster map. Returns the old keys that it
+  /// removes or changes: their sessions must end.
   [[nodiscard]] std::vector<service_key> take(std::vector<service_key> keys);
 
   /// Finds the key with this text, and notes that it is used today. Returns

@@ -10,7 +10,6 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdint>
 #include <cstdlib>
@@ -28,20 +27,6 @@ namespace {
 
 constexpr const char* admin_role = "admin";
 constexpr const char* invitation_role = "invitation";
-
-const unsigned char* key_of(const std::string& secret) noexcept {
-  return reinterpret_cast<const unsigned char*>(secret.data());
-}
-
-/// A unique id, so that tokens of the same second can be revoked one by one.
-std::string fresh_name() {
-  std::array<unsigned char, 18> bytes{};
-  randombytes_buf(bytes.data(), bytes.size());
-  std::array<char, 25> text{}; // 18 bytes become 24 characters and a zero
-  sodium_bin2base64(text.data(), text.size(), bytes.data(), bytes.size(),
-                    sodium_base64_VARIANT_URLSAFE_NO_PADDING);
-  return text.data();
-}
 
 constexpr std::size_t secret_bytes = 32;
 
@@ -135,54 +120,50 @@ std::string token_authority::issue_invitation(const user_id& user,
 
 errc token_authority::verify(std::string_view token, unix_ms now,
                              claims& out) const {
-  token_refusal refusal;
-  const auto code = judge(token, now, out, refusal);
-  if (code != errc::none && refusals_)
-    refusals_->add(refusal);
-  return code;
-}
-
-errc token_authority::judge(std::string_view token, unix_ms now, claims& out,
-                            token_refusal& refusal) const {
   if (token.starts_with(key_prefix))
-    return judge_key(token, now, out, refusal);
+    return verify_key(token, now, out);
   grants found;
   const auto code = open(token, now, found);
-  if (code == errc::bad_token) {
-    static const std::vector<issuer> nobody;
-    const auto others = others_ ? others_->get() : nullptr;
-    return verify_external(others ? *others : nobody, token, now, out, refusal);
-  }
-  if (code != errc::none) {
-    refusal = {token_fault::expired, "a token of this cluster has expired"};
-    return code;
-  }
-  if (!found.role.empty() || !valid_user_id(found.user)) {
-    refusal = {token_fault::role, "an operator's token or an invitation opens "
-                                  "no session"};
-    return errc::bad_token;
-  }
+  if (code == errc::bad_token)
+    return verify_other(token, now, out);
+  if (code != errc::none)
+    return note(code, token_fault::expired,
+                "a token of this cluster has expired");
+  if (!found.role.empty() || !valid_user_id(found.user))
+    return note(errc::bad_token, token_fault::role,
+                "an operator's token or an invitation opens no session");
   out = claims{user_id{found.user},
                found.expires_ms,
                {hash_of(token), found.epoch, found.issued_ms, 0}};
   return errc::none;
 }
 
-errc token_authority::judge_key(std::string_view text, unix_ms now, claims& out,
-                                token_refusal& refusal) const {
+errc token_authority::verify_other(std::string_view token, unix_ms now,
+                                   claims& out) const {
+  static const std::vector<issuer> nobody;
+  const auto others = others_ ? others_->get() : nullptr;
+  token_refusal refusal;
+  const auto code
+    = verify_external(others ? *others : nobody, token, now, out, refusal);
+  return code == errc::none ? code
+                            : note(code, refusal.fault, std::move(refusal.why));
+}
+
+errc token_authority::verify_key(std::string_view text, unix_ms now,
+                                 claims& out) const {
   service_key key;
   const auto code = keys_ ? keys_->find(text, now, key) : errc::bad_token;
-  if (code == errc::none)
-    out = {user_id{key.name},
-           key.expires_ms != 0 ? key.expires_ms
-                               : now + in_ms(limits::key_life_max),
-           facts_of(key), key.role};
-  else if (code == errc::token_expired)
-    refusal = {token_fault::expired, "a service key has expired"};
-  else
-    refusal = {token_fault::key, "this cluster has no such service key: was it "
-                                 "removed? (caucus admin key list)"};
-  return code;
+  if (code == errc::token_expired)
+    return note(code, token_fault::expired, "a service key has expired");
+  if (code != errc::none)
+    return note(code, token_fault::key,
+                "this cluster has no such service key: was it removed? "
+                "(caucus admin key list)");
+  out
+    = {user_id{key.name},
+       key.expires_ms != 0 ? key.expires_ms : now + in_ms(limits::key_life_max),
+       facts_of(key), key.role};
+  return errc::none;
 }
 
 errc token_authority::verify_invitation(std::string_view invitation,
@@ -202,40 +183,42 @@ errc token_authority::verify_admin(std::string_view token, unix_ms now) const {
     const auto code = verify(token, now, who);
     if (code != errc::none || who.role == user_role::admin)
       return code;
-    note(token_fault::role, "this takes a service key with the role admin");
-    return errc::forbidden;
+    return note(errc::forbidden, token_fault::role,
+                "this takes a service key with the role admin");
   }
   grants found;
   const auto code = open(token, now, found);
   if (code == errc::token_expired)
-    note(token_fault::expired, "an operator's token has expired");
-  else if (code != errc::none)
-    note(token_fault::signature,
-         "this cluster's secret (token.key) did not sign an operator's token");
+    return note(code, token_fault::expired, "an operator's token has expired");
   if (code != errc::none)
-    return code;
+    return note(
+      code, token_fault::signature,
+      "this cluster's secret (token.key) did not sign an operator's token");
   if (found.user.empty() && found.role == admin_role)
     return errc::none;
-  note(token_fault::role, "a user's token is not an operator's");
-  return errc::forbidden;
+  return note(errc::forbidden, token_fault::role,
+              "a user's token is not an operator's");
 }
 
 errc token_authority::refuse(errc verdict) const {
   if (verdict == errc::bad_token)
-    note(token_fault::ended, "it was logged out, or the password was changed");
-  else if (verdict == errc::forbidden)
-    note(token_fault::owner, "the account belongs to another issuer, or to a "
-                             "password (docs/guides/accounts.md)");
-  else if (verdict == errc::user_not_found)
-    note(token_fault::user, "there is no such user in this cluster");
-  else
-    return verdict;
-  return errc::bad_token;
+    return note(errc::bad_token, token_fault::ended,
+                "it was logged out, or the password was changed");
+  if (verdict == errc::forbidden)
+    return note(errc::bad_token, token_fault::owner,
+                "the account belongs to another issuer, or to a password "
+                "(docs/guides/accounts.md)");
+  if (verdict == errc::user_not_found)
+    return note(errc::bad_token, token_fault::user,
+                "there is no such user in this cluster");
+  return verdict;
 }
 
-void token_authority::note(token_fault fault, std::string why) const {
+errc token_authority::note(errc code, token_fault fault,
+                           std::string why) const {
   if (refusals_)
     refusals_->add({fault, std::move(why)});
+  return code;
 }
 
 std::string token_authority::sign(const grants& grants, unix_ms now) const {
@@ -247,13 +230,15 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
   if (!grants.user.empty()) {
     jwt_add_grant(raw, "sub", grants.user.c_str());
     jwt_add_grant_int(raw, "epoch", static_cast<long>(grants.epoch));
-    jwt_add_grant(raw, "jti", fresh_name().c_str());
+    // A unique id, so that tokens of the same second can be revoked one by one.
+    jwt_add_grant(raw, "jti", random_text(18).c_str());
   }
   if (!grants.role.empty())
     jwt_add_grant(raw, "role", grants.role.c_str());
   jwt_add_grant_int(raw, "iat", static_cast<long>(now / 1000));
   jwt_add_grant_int(raw, "exp", static_cast<long>(grants.expires_ms / 1000));
-  if (jwt_set_alg(raw, JWT_ALG_HS256, key_of(secret_),
+  if (jwt_set_alg(raw, JWT_ALG_HS256,
+                  reinterpret_cast<const unsigned char*>(secret_.data()),
                   static_cast<int>(secret_.size()))
       != 0)
     return {};

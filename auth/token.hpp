@@ -45,7 +45,7 @@ struct claims {
   user_id user;
   unix_ms expires_ms = 0;
   token_facts token{};
-  /// Not `member`: a service_key. The key itself says so, not the user's shard.
+  /// A service key brings its own role. All other tokens have `member` here.
   user_role role = user_role::member;
 };
 
@@ -68,7 +68,7 @@ public:
   /// Checks form, algorithm, signature, user and expiry, but not whether the
   /// token was revoked: only the user's shard knows (model/token_rule.hpp).
   /// Returns errc::none and fills `out`, or returns bad_token or
-  /// token_expired. A service key is a token, too, and needs no such question.
+  /// token_expired. Also accepts service keys, which no shard needs to confirm.
   [[nodiscard]] errc verify(std::string_view token, unix_ms now,
                             claims& out) const;
 
@@ -100,11 +100,10 @@ private:
   [[nodiscard]] std::string sign(const grants& grants, unix_ms now) const;
   [[nodiscard]] errc open(std::string_view token, unix_ms now,
                           grants& out) const;
-  [[nodiscard]] errc judge(std::string_view token, unix_ms now, claims& out,
-                           token_refusal& refusal) const;
-  [[nodiscard]] errc judge_key(std::string_view text, unix_ms now, claims& out,
-                               token_refusal& refusal) const;
-  void note(token_fault fault, std::string why) const;
+  errc verify_other(std::string_view token, unix_ms now, claims& out) const;
+  errc verify_key(std::string_view text, unix_ms now, claims& out) const;
+  /// Records why a token is refused, and returns `code`.
+  errc note(errc code, token_fault fault, std::string why) const;
 
   std::string secret_;
   std::shared_ptr<const issuer_book> others_;

@@ -1,3 +1,4 @@
+// Parses the allowed origins, and writes the headers for their pages.
 #include "net/allowed_origins.hpp"
 
 #include "net/http_message.hpp"
@@ -58,7 +59,7 @@ std::string origin_in(std::string_view text) {
 bool is_for_operators(std::string_view target) noexcept {
   return target.starts_with(admin_prefix)
          || target.starts_with("/api/v1/webhooks")
-         || target.substr(0, target.find('?')) == "/metrics";
+         || path_of(target) == "/metrics";
 }
 
 } // namespace
@@ -117,7 +118,7 @@ std::vector<http_header> allowed_origins::headers(std::string_view origin,
 
 std::string_view
 allowed_origins::content_policy(std::string_view target) const noexcept {
-  const bool is_embed = target.substr(0, target.find('?')) == "/embed.html";
+  const bool is_embed = path_of(target) == "/embed.html";
   return is_embed && !embed_policy_.empty() ? embed_policy_ : closed_policy;
 }
 

@@ -1,5 +1,5 @@
-// Converts JSON to CBOR and back (RFC 8949, section 6). Inside the node all is
-// JSON: docs/internals/decisions/0018*.
+// Converts JSON to CBOR and back (RFC 8949, section 6). The node itself uses
+// only JSON: docs/internals/decisions/0018*.
 #pragma once
 
 #include "model/message.hpp"

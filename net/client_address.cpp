@@ -1,3 +1,4 @@
+// Parses IP addresses and networks, and finds the client behind proxies.
 #include "net/client_address.hpp"
 
 #include "net/http_message.hpp"
@@ -35,9 +36,8 @@ std::string_view without_port(std::string_view text) noexcept {
 }
 
 bool has(const std::vector<network>& all, const ip_bytes& address) noexcept {
-  return std::any_of(all.begin(), all.end(), [&address](const network& one) {
-    return one.has(address);
-  });
+  return std::ranges::any_of(
+    all, [&](const network& one) { return one.has(address); });
 }
 
 /// The first 64 bits of IPv6. For a mapped IPv4 address the last 64 bits, which

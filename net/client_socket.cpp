@@ -1,3 +1,4 @@
+// Reads and writes a client's socket, through OpenSSL if it has TLS.
 #include "net/client_socket.ipp"
 
 #include "net/tcp_progress.hpp"

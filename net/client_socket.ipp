@@ -180,7 +180,7 @@ public:
   friend void beast_close_socket(client_socket& stream) { stream.cut(); }
 
 private:
-  /// What OpenSSL waits for. Then call it again.
+  /// The state of the socket that OpenSSL needs before the next call.
   enum class wants : std::uint8_t { nothing, read, write };
 
   /// The result of one OpenSSL call.

@@ -6,7 +6,7 @@
 #include "net/cbor.hpp"
 #include "net/field_reader.hpp"
 #include "net/frame_codec.hpp"
-#include "net/visible_text.hpp"
+#include "net/utf8.hpp"
 
 #include <algorithm>
 #include <string>
@@ -22,8 +22,8 @@ constexpr auto own_statuses
   = {presence_status::online, presence_status::away, presence_status::busy,
      presence_status::invisible};
 
-/// Whom `presence.watch` and `presence.unwatch` name. Neither `users` nor
-/// `conv`: everybody.
+/// Reads `presence.watch` and `presence.unwatch`. Without `users` and `conv`,
+/// the command means everybody.
 frame::op read_watch(field_reader& in, bool on) {
   frame::presence_watch result{.users = {}, .on = on};
   if (in.has("users") && in.has("conv"))
@@ -129,18 +129,19 @@ frame::op read_group(field_reader& in) {
 
 frame::op read_import(field_reader& in) {
   frame::msg_import result{in.conv("conv")};
-  in.objects("messages", limits::import_messages_max, [&](field_reader& one) {
-    const auto ts = one.number("ts", required).value_or(0);
-    if (ts == 0 || ts > limits::import_time_max)
-      one.fail(errc::bad_request, "`ts` must be a time in ms since 1970");
-    result.messages.push_back({
-      .from = one.user("from"),
-      .cid = one.text("cid", limits::cid_bytes_max),
-      .body = one.object("body", limits::body_bytes_max),
-      .mentions = one.users("mentions", limits::mentions_max, optional),
-      .ts = static_cast<unix_ms>(ts),
+  in.objects(
+    "messages", limits::import_messages_max, [&](field_reader& message) {
+      const auto ts = message.number("ts", required).value_or(0);
+      if (ts == 0 || ts > limits::import_time_max)
+        message.fail(errc::bad_request, "`ts` must be a time in ms since 1970");
+      result.messages.push_back({
+        .from = message.user("from"),
+        .cid = message.text("cid", limits::cid_bytes_max),
+        .body = message.object("body", limits::body_bytes_max),
+        .mentions = message.users("mentions", limits::mentions_max, optional),
+        .ts = static_cast<unix_ms>(ts),
+      });
     });
-  });
   return result;
 }
 

@@ -1,3 +1,4 @@
+// The thread that looks for other nodes by DNS and multicast.
 #include "net/discovery.hpp"
 
 #include "model/limits.hpp"

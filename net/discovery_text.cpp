@@ -1,13 +1,13 @@
+// Writes and parses the multicast messages of discovery.
 #include "net/discovery_text.hpp"
 
 #include "model/limits.hpp"
-
-#include <boost/algorithm/string/split.hpp>
 
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <cstdio>
+#include <ranges>
 #include <vector>
 
 namespace caucus::net {
@@ -26,17 +26,7 @@ bool parse_cluster(std::string_view text, cluster_id& out) {
   return true;
 }
 
-} // namespace
-
-bool valid_cluster_name(std::string_view name) noexcept {
-  const auto fits = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-           || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
-  };
-  return !name.empty() && name.size() <= limits::cluster_name_bytes_max
-         && std::all_of(name.begin(), name.end(), fits);
-}
-
+/// Whether `text` looks like HOST:PORT: printable, not too long, a valid port.
 bool plausible_address(std::string_view text) noexcept {
   const auto colon = text.rfind(':');
   if (text.size() > limits::address_bytes_max || colon == 0
@@ -50,6 +40,17 @@ bool plausible_address(std::string_view text) noexcept {
   const auto [last, error]
     = std::from_chars(text.data() + colon + 1, end, port);
   return error == std::errc{} && last == end && port != 0;
+}
+
+} // namespace
+
+bool valid_cluster_name(std::string_view name) noexcept {
+  const auto fits = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
+           || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
+  };
+  return !name.empty() && name.size() <= limits::cluster_name_bytes_max
+         && std::all_of(name.begin(), name.end(), fits);
 }
 
 std::string encode_note(const discovery_note& note) {
@@ -67,7 +68,8 @@ std::optional<discovery_note> parse_note(std::string_view datagram) {
   if (datagram.size() > limits::discovery_datagram_bytes_max)
     return std::nullopt;
   std::vector<std::string> words;
-  boost::split(words, datagram, [](char c) { return c == ' '; });
+  for (const auto word : std::views::split(datagram, ' '))
+    words.emplace_back(word.begin(), word.end());
   if (words.size() < 3 || words[0] != magic || !valid_cluster_name(words[2]))
     return std::nullopt;
   discovery_note note{discovery_note::kind::ask, words[2]};

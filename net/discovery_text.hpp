@@ -25,9 +25,6 @@ struct discovery_note {
 /// Allows 1 to limits::cluster_name_bytes_max letters, digits, `.`, `_`, `-`.
 [[nodiscard]] bool valid_cluster_name(std::string_view name) noexcept;
 
-/// Whether `text` looks like HOST:PORT: printable, not too long, a valid port.
-[[nodiscard]] bool plausible_address(std::string_view text) noexcept;
-
 /// One line of text: `caucus1 ask NAME` or
 /// `caucus1 here NAME CLUSTER-ID-IN-HEX HOST:PORT`.
 [[nodiscard]] std::string encode_note(const discovery_note& note);

@@ -1,6 +1,8 @@
+// Checks the fields of a command, and writes the texts of `bad_request`.
 #include "net/field_reader.hpp"
 
-#include "net/visible_text.hpp"
+#include "model/base64url.hpp"
+#include "net/utf8.hpp"
 
 #include <algorithm>
 #include <map>
@@ -11,7 +13,7 @@ namespace caucus::net {
 namespace {
 
 bool printable(std::string_view text) noexcept {
-  return std::none_of(text.begin(), text.end(), [](char c) {
+  return std::ranges::none_of(text, [](char c) {
     return static_cast<unsigned char>(c) < 0x20 || c == 0x7F;
   });
 }
@@ -21,27 +23,6 @@ bool printable(std::string_view text) noexcept {
 constexpr std::string_view rights[]
   = {"as",   "conversations", "disabled", "expires_s",
      "open", "password_hash", "role",     "ttl_s"};
-
-/// Decodes base64url without padding, as browsers send it. Empty if malformed.
-std::string from_base64url(std::string_view text) {
-  constexpr std::string_view digits
-    = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-  std::string out;
-  std::size_t held = 0;
-  int bits = 0;
-  for (const char c : text) {
-    const auto digit = digits.find(c);
-    if (digit == std::string_view::npos)
-      return {};
-    held = held << 6 | digit;
-    bits += 6;
-    if (bits >= 8) {
-      bits -= 8;
-      out += static_cast<char>(held >> bits & 0xff);
-    }
-  }
-  return out;
-}
 
 } // namespace
 
@@ -88,6 +69,14 @@ const json_value* field_reader::find_or_fail(std::string_view name, need how) {
   if (found == nullptr && how == need::required)
     wrong(name, "is missing");
   return found;
+}
+
+json_walk field_reader::elements(std::string_view name, need how,
+                                 json_kind kind, std::string_view why) {
+  const auto* found = find_or_fail(name, how);
+  if (found != nullptr && found->kind != kind)
+    wrong(name, why);
+  return json_walk{found != nullptr ? *found : json_value{}};
 }
 
 void field_reader::fail(errc code, std::string text) {
@@ -219,15 +208,12 @@ user_id field_reader::user(std::string_view name) {
 std::vector<user_id> field_reader::users(std::string_view name, std::size_t max,
                                          need how, errc beyond) {
   std::vector<user_id> result;
-  auto found = find_or_fail(name, how);
-  if (found == nullptr)
-    return result;
-  if (found->kind != json_kind::array)
-    wrong(name, "must be a list of user names");
-  for (json_walk walk{*found}; ok() && walk.next();) {
+  constexpr auto why = "must be a list of user names";
+  auto walk = elements(name, how, json_kind::array, why);
+  while (ok() && walk.next()) {
     auto user = json_string(walk.value());
     if (!user || !valid_user_id(*user))
-      wrong(name, "must be a list of user names");
+      wrong(name, why);
     else if (result.size() == max)
       fail(beyond, "`" + std::string{name} + "` has too many names");
     else
@@ -240,16 +226,13 @@ std::vector<user_id> field_reader::users(std::string_view name, std::size_t max,
 
 frame::since_list field_reader::since(std::string_view name) {
   std::map<conv_id, message_seq> result;
-  const auto* found = find_or_fail(name, need::optional);
-  if (found == nullptr)
-    return {};
-  if (found->kind != json_kind::object)
-    wrong(name, "must be an object of numbers");
-  for (json_walk walk{*found}; ok() && walk.next();) {
+  constexpr auto why = "must be an object of numbers";
+  auto walk = elements(name, need::optional, json_kind::object, why);
+  while (ok() && walk.next()) {
     auto conv = json_unescape(walk.key());
     auto seq = json_uint(walk.value());
     if (!valid_conv_id(conv) || !seq)
-      wrong(name, "must be an object of numbers");
+      wrong(name, why);
     else if (result.size() == limits::since_max)
       wrong(name, "has too many conversations");
     else
@@ -291,12 +274,9 @@ std::optional<std::string> field_reader::data(std::string_view name) {
 std::vector<std::string> field_reader::texts(std::string_view name,
                                              std::size_t max) {
   std::vector<std::string> result;
-  const auto* found = find_or_fail(name, need::optional);
-  if (found == nullptr)
-    return result;
-  if (found->kind != json_kind::array)
-    wrong(name, "must be a list of strings");
-  for (json_walk walk{*found}; ok() && walk.next();) {
+  auto walk = elements(name, need::optional, json_kind::array,
+                       "must be a list of strings");
+  while (ok() && walk.next()) {
     auto text = json_string(walk.value());
     if (!text || text->empty() || text->size() > limits::conv_bytes_max)
       wrong(name, "must be a list of short strings");
@@ -324,15 +304,12 @@ std::vector<std::string> field_reader::event_types(std::string_view name) {
 
 void field_reader::objects(std::string_view name, std::size_t max,
                            const std::function<void(field_reader&)>& read) {
-  const auto* found = find_or_fail(name, need::required);
-  if (found == nullptr)
-    return;
-  if (found->kind != json_kind::array)
-    wrong(name, "must be a list of objects");
+  constexpr auto why = "must be a list of objects";
+  auto walk = elements(name, need::required, json_kind::array, why);
   std::size_t count = 0;
-  for (json_walk walk{*found}; ok() && walk.next(); ++count) {
+  for (; ok() && walk.next(); ++count) {
     if (walk.value().kind != json_kind::object)
-      return wrong(name, "must be a list of objects");
+      return wrong(name, why);
     if (count == max)
       return wrong(name, "has too many objects");
     field_reader object{walk.value()};
@@ -359,8 +336,9 @@ std::string field_reader::hex(std::string_view name, std::size_t bytes_max) {
 }
 
 std::string field_reader::base64url(std::string_view name, std::size_t count) {
-  auto result = from_base64url(text(name, limits::frame_bytes_max));
-  if (result.size() != count)
+  std::string result;
+  if (!from_base64url(text(name, limits::frame_bytes_max), result)
+      || result.size() != count)
     wrong(name, "is not " + std::to_string(count) + " bytes in base64url");
   return result;
 }

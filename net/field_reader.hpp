@@ -131,6 +131,10 @@ private:
   [[nodiscard]] const json_value* find_any(std::string_view name) const;
   [[nodiscard]] const json_value* find(std::string_view name) const;
   const json_value* find_or_fail(std::string_view name, need how);
+  /// Iterates over a list or an object. Fails with `why` if the field has
+  /// another kind.
+  json_walk elements(std::string_view name, need how, json_kind kind,
+                     std::string_view why);
   void wrong(std::string_view name, std::string_view why);
   void must_be_one_of(std::string_view name,
                       const std::vector<std::string_view>& words);

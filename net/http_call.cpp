@@ -1,10 +1,15 @@
+// Maps the paths of the HTTP API to commands, and their replies to responses.
 #include "net/http_call.hpp"
 
 #include "model/error.hpp"
 #include "model/limits.hpp"
+#include "net/field_reader.hpp"
+#include "net/frame_codec.hpp"
 #include "net/json_writer.hpp"
 
 #include <algorithm>
+#include <array>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -14,7 +19,7 @@ namespace {
 
 // -- reading a request --------------------------------------------------------
 
-/// A thin name for a command. The parts in braces become its fields.
+/// The path of a command. The parts in braces become its fields.
 struct resource {
   http_method method;
   std::string_view path;
@@ -40,12 +45,16 @@ constexpr resource resources[] = {
   {http_method::post, "/api/v1/users/{user}/token", "user.token"},
 };
 
-asked_command refused(http_response why) {
-  return {std::nullopt, std::move(why)};
-}
-
-asked_command bad(std::string_view why) {
-  return refused(http_error(errc::bad_request, why));
+/// Begins a command with the fields of `object`, and lacks its closing brace.
+/// `as`: for whom a service acts, unless the fields say so. Empty: nobody.
+std::string begin_command(std::string_view as, json_value object) {
+  std::string result = "{";
+  json_fields put{result};
+  if (!as.empty())
+    put("as", as);
+  if (json_walk{object}.next())
+    put.inner(object.raw);
+  return result;
 }
 
 /// Adds the parts of the path to a command. Returns false if one is malformed.
@@ -74,11 +83,8 @@ void write_field(std::string_view name, std::string_view value,
   const bool is_text = name == "as" || (name == "after" && op != "msg.history");
   if (name == "types") {
     std::vector<std::string_view> types;
-    for (std::size_t end = 0; end != std::string_view::npos;) {
-      end = value.find(',');
-      types.push_back(value.substr(0, end));
-      value.remove_prefix(std::min(types.back().size() + 1, value.size()));
-    }
+    for (const auto type : std::views::split(value, ','))
+      types.emplace_back(type.begin(), type.end());
     put("types", types);
   } else if (!is_text
              && json_fault(value, limits::json_depth_max - 1).empty()) {
@@ -93,21 +99,17 @@ bool read_query(std::string_view target, std::string_view op,
                 std::string& out) {
   out = "{";
   json_fields put{out};
-  for (auto at = target.find('?'); at != std::string_view::npos;
-       at = target.find('&')) {
-    target.remove_prefix(at + 1);
-    const auto field = target.substr(0, target.find('&'));
-    const auto equals = std::min(field.find('='), field.size());
-    const auto name = url_decoded(field.substr(0, equals));
-    const auto value = url_decoded(field.substr(equals));
+  take_part(target, '?');
+  while (!target.empty()) {
+    auto field = take_part(target, '&');
+    const auto name = url_decoded(take_part(field, '='));
+    const auto value = url_decoded(field);
     if (!name || !value)
       return false;
-    std::string_view after_equals{*value};
-    after_equals.remove_prefix(std::min<std::size_t>(1, value->size()));
     // An empty value counts as absent. But without a name in `as`, the service
     // would act as itself: that is an error.
-    if (!after_equals.empty() || *name == "as")
-      write_field(*name, after_equals, op, put);
+    if (!value->empty() || *name == "as")
+      write_field(*name, *value, op, put);
   }
   out.push_back('}');
   return true;
@@ -127,18 +129,17 @@ bool read_wait(std::string_view seconds, std::chrono::milliseconds& out) {
 }
 
 /// Turns the fields of a request into those of its command. Knows few of them:
-/// `decode_frame` checks them later.
-asked_command read_fields(const http_request& request, const resource& wanted,
-                          std::string_view path) {
-  http_command command{
-    std::string{bearer_token(request.authorization)}, {}, {}};
+/// `decode_frame` checks them later. Returns why the request is refused, or
+/// nothing (empty).
+std::string_view read_fields(const http_request& request,
+                             const resource& wanted, http_command& command) {
   std::string fields = request.body.empty() ? "{}" : std::string{request.body};
   if (request.method == http_method::get
       && !read_query(request.target, wanted.op, fields))
-    return bad("the query is malformed");
+    return "the query is malformed";
   if (!json_fault(fields, limits::json_depth_max).empty()
       || json_root(fields).kind != json_kind::object)
-    return bad("the body must be a JSON object");
+    return "the body must be a JSON object";
   auto& text = command.text;
   text = begin_command(request.as, json_root(fields));
   // If a name occurs twice, the last value counts. So a request cannot change
@@ -146,45 +147,66 @@ asked_command read_fields(const http_request& request, const resource& wanted,
   json_fields put{text};
   put("op", wanted.op);
   put("rid", http_command::rid);
-  if (!write_parts(wanted, path, put))
-    return bad("the path is malformed");
+  if (!write_parts(wanted, path_of(request.target), put))
+    return "the path is malformed";
   text.push_back('}');
   if (wanted.op == "sync")
     for (json_walk walk{json_root(text)}; walk.next();)
       if (json_key_is(walk.key(), "wait_s")
           && !read_wait(walk.value().raw, command.wait))
-        return bad("`wait_s` must be a whole number");
-  return {std::move(command), std::nullopt};
-}
-
-asked_command read_batch(const http_request& request) {
-  http_command command{
-    std::string{bearer_token(request.authorization)}, {}, {}};
-  const auto why
-    = command.batch.emplace().read(request.body, request.as, http_command::rid);
-  if (!why.empty())
-    return bad(why);
-  return {std::move(command), std::nullopt};
+        return "`wait_s` must be a whole number";
+  return {};
 }
 
 // -- running its command ------------------------------------------------------
 
 constexpr std::uint64_t hello_rid = 1;
 
+/// Commands that change only the session, which ends with the request.
+constexpr std::array<std::string_view, 4> session_ops{
+  "hello", "token.renew", "presence.watch", "presence.unwatch"};
+
+errc failure_code(std::string_view err) {
+  errc code = errc::internal;
+  field_reader in{json_root(err)};
+  // An unknown name leaves `internal`.
+  (void)from_string(
+    in.opaque("code", limits::frame_bytes_max, field_reader::need::optional),
+    code);
+  return code;
+}
+
+/// A problem document for the `err` of a reply.
+http_response http_failure(std::string_view err) {
+  using enum field_reader::need;
+  field_reader in{json_root(err)};
+  const auto why = in.opaque("text", limits::frame_bytes_max, optional);
+  const auto after = in.number("retry_after_ms", optional).value_or(0);
+  auto result = http_error(failure_code(err), why);
+  if (after > 0)
+    result.retry_after_s = seconds_of(static_cast<std::uint32_t>(after));
+  return result;
+}
+
 } // namespace
 
 asked_command read_http_command(const http_request& request) {
-  const auto path = request.target.substr(0, request.target.find('?'));
   std::string allowed;
-  const auto* found = find_resource(resources, request.method, path, allowed);
+  const auto* found = find_resource(resources, request.method,
+                                    path_of(request.target), allowed);
   if (found == nullptr)
     return allowed.empty() ? asked_command{}
-                           : refused(http_bad_method(allowed));
-  auto result = found->op.empty() ? read_batch(request)
-                                  : read_fields(request, *found, path);
-  if (result.command && result.command->token.empty())
-    return refused(http_error(errc::bad_token, {}));
-  return result;
+                           : asked_command{.refusal = http_bad_method(allowed)};
+  http_command command{
+    std::string{bearer_token(request.authorization)}, {}, {}};
+  const auto why = found->op.empty()
+                     ? command.batch.emplace().read(request.body, request.as)
+                     : read_fields(request, *found, command);
+  if (!why.empty())
+    return {.refusal = http_error(errc::bad_request, why)};
+  if (command.token.empty())
+    return {.refusal = http_error(errc::bad_token, {})};
+  return {.command = std::move(command)};
 }
 
 bool without_news(std::string_view page) noexcept {
@@ -200,8 +222,145 @@ bool without_news(std::string_view page) noexcept {
   return true;
 }
 
+reply_view read_reply(std::string_view frame) noexcept {
+  reply_view result;
+  for (json_walk walk{json_root(frame)}; walk.next();) {
+    const auto value = walk.value();
+    if (walk.key() == "re")
+      result.re = json_uint(value);
+    else if (walk.key() == "ok")
+      result.ok = value.raw;
+    else if (walk.key() == "err")
+      result.err = value.raw;
+  }
+  return result;
+}
+
+// -- many commands in one request ---------------------------------------------
+
+std::string_view command_batch::read(std::string_view body,
+                                     std::string_view as) {
+  // `decode_frame` finds flaws that concern only one of the commands.
+  json_flaws flaws;
+  if (!json_fault(body, limits::json_depth_max + 1, flaws).empty())
+    return "the body must be a JSON object or an array of them";
+  const auto root = json_root(body);
+  is_list_ = root.kind == json_kind::array;
+  if (!is_list_) {
+    add(root, as);
+    return {};
+  }
+  for (json_walk walk{root}; walk.next();) {
+    if (items_.size() == limits::frame_commands_max)
+      return "too many commands in one request";
+    add(walk.value(), as);
+  }
+  return items_.empty() ? "no command" : "";
+}
+
+void command_batch::add(json_value command, std::string_view as) {
+  auto& item = items_.emplace_back();
+  item.answer = "{";
+  if (command.kind != json_kind::object)
+    return refuse("a command must be an object");
+  std::string op;
+  json_value rid;
+  for (json_walk walk{command}; walk.next();) {
+    if (json_key_is(walk.key(), "op"))
+      op = json_string(walk.value()).value_or("");
+    else if (json_key_is(walk.key(), "rid"))
+      rid = walk.value();
+  }
+  if (rid.kind != json_kind::null) {
+    if (!json_uint(rid))
+      return refuse("`rid` must be a whole number, 0 or more");
+    json_fields{item.answer}("re", raw_json{rid.raw});
+  }
+  if (std::ranges::find(session_ops, op) != session_ops.end())
+    return refuse("`" + op + "` needs a WebSocket");
+  item.command = begin_command(as, command);
+  // If a name occurs twice, the last value counts.
+  json_fields{item.command}("rid", http_command::rid + items_.size() - 1);
+  item.command.push_back('}');
+}
+
+/// Answers the last command.
+void command_batch::refuse(std::string_view why) {
+  const auto rid = http_command::rid + items_.size() - 1;
+  take(read_reply(encode_failure(rid, {errc::bad_request, std::string{why}})));
+}
+
+std::size_t command_batch::count(stage state) const noexcept {
+  return static_cast<std::size_t>(
+    std::ranges::count(items_, state, &item::state));
+}
+
+std::string command_batch::frame() const {
+  std::string result;
+  for (const auto& item : items_)
+    if (item.state != stage::answered)
+      result.append(result.empty() ? "[" : ",").append(item.command);
+  return result.empty() ? result : result + "]";
+}
+
+std::string_view command_batch::take(const reply_view& reply) {
+  const auto at = reply.re.value_or(0) - http_command::rid;
+  if (!reply.re || at >= items_.size() || items_[at].state == stage::answered)
+    return {};
+  auto& item = items_[at];
+  // The node limits the pages in flight. Further ones wait for another answer.
+  if (!reply.err.empty() && count(stage::sent) > 1
+      && failure_code(reply.err) == errc::too_many_in_flight) {
+    item.state = stage::postponed;
+    return {};
+  }
+  if (reply.ok.size() > limits::short_answer_bytes_max
+      && bytes_ + reply.ok.size() > limits::answers_bytes_max) {
+    constexpr auto why = "the answers are too long; send fewer commands";
+    return take(read_reply(encode_failure(*reply.re, {errc::too_large, why})));
+  }
+  json_fields put{item.answer};
+  if (reply.err.empty())
+    put("ok", raw_json{reply.ok});
+  else
+    put("err", raw_json{reply.err});
+  item.answer.push_back('}');
+  item.state = stage::answered;
+  bytes_ += item.answer.size();
+  const auto next = std::ranges::find(items_, stage::postponed, &item::state);
+  if (next == items_.end())
+    return {};
+  next->state = stage::sent;
+  return next->command;
+}
+
+void command_batch::give_up() {
+  for (std::size_t i = 0; i < items_.size(); ++i)
+    take(
+      read_reply(encode_failure(http_command::rid + i, {errc::timeout, {}})));
+}
+
+http_response command_batch::response() const {
+  if (is_list_) {
+    std::string body;
+    for (const auto& item : items_)
+      body.append(body.empty() ? "[" : ",").append(item.answer);
+    return http_json(body + "]");
+  }
+  const auto& answer = items_.front().answer;
+  const auto err = read_reply(answer).err;
+  if (err.empty())
+    return http_json(answer);
+  auto result = http_failure(err);
+  result.body.back() = ','; // adds the answer's fields to the problem document
+  result.body.append(answer, 1);
+  return result;
+}
+
+// -- the session of a request -------------------------------------------------
+
 http_call::http_call(http_command command, on_response done, defer later)
-  : what_(std::move(command)), done_(std::move(done)),
+  : command_(std::move(command)), done_(std::move(done)),
     later_(std::move(later)) {}
 
 void http_call::start(std::shared_ptr<session_events> owner) {
@@ -217,7 +376,7 @@ void http_call::start(std::shared_ptr<session_events> owner) {
   put("rid", hello_rid);
   put("quiet", true);
   put("agent", "http");
-  put("token", what_.token);
+  put("token", command_.token);
   hello.push_back('}');
   owner_->on_message(hello);
 }
@@ -240,19 +399,19 @@ void http_call::push(const outgoing& outgoing) {
 
 void http_call::ask() {
   asking_ = true;
-  if (!what_.batch)
-    owner_->on_message(what_.text);
-  else if (what_.batch->complete()) // none may run
-    finish(what_.batch->response());
+  if (!command_.batch)
+    owner_->on_message(command_.text);
+  else if (command_.batch->complete()) // none may run
+    finish(command_.batch->response());
   else
-    owner_->on_message(what_.batch->frame());
+    owner_->on_message(command_.batch->frame());
 }
 
 void http_call::answered(const reply_view& reply) {
-  if (what_.batch && reply.re != hello_rid) {
-    const auto again = what_.batch->take(reply);
-    if (what_.batch->complete())
-      finish(what_.batch->response());
+  if (command_.batch && reply.re != hello_rid) {
+    const auto again = command_.batch->take(reply);
+    if (command_.batch->complete())
+      finish(command_.batch->response());
     else if (!again.empty())
       owner_->on_message(again);
   } else if (reply.ok.empty()) {
@@ -263,7 +422,7 @@ void http_call::answered(const reply_view& reply) {
 }
 
 void http_call::answered_page(std::string_view page) {
-  if (what_.wait.count() == 0 || !without_news(page))
+  if (command_.wait.count() == 0 || !without_news(page))
     return finish(http_json(std::string{page}));
   page_ = page;
   asking_ = false;
@@ -273,7 +432,7 @@ void http_call::answered_page(std::string_view page) {
 }
 
 void http_call::time_is_up() {
-  what_.wait = {};
+  command_.wait = {};
   if (owner_ && !asking_ && !page_.empty())
     finish(http_json(std::move(page_)));
 }
@@ -282,11 +441,11 @@ void http_call::close(close_code code) {
   if (!owner_)
     return;
   const bool lost_token = code == close_code::unauthorized;
-  if (!what_.batch || !asking_)
+  if (!command_.batch || !asking_)
     return finish(
       http_error(lost_token ? errc::bad_token : errc::unavailable, {}));
-  what_.batch->give_up();
-  finish(what_.batch->response());
+  command_.batch->give_up();
+  finish(command_.batch->response());
 }
 
 void http_call::finish(http_response response) {

@@ -3,20 +3,75 @@
 #pragma once
 
 #include "net/http_message.hpp"
-#include "net/http_reply.hpp"
+#include "net/json_reader.hpp"
 #include "net/outbox.hpp"
 #include "net/session_events.hpp"
 
 #include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace caucus::net {
 
-/// What a request asks of the node, as a WebSocket client would send it.
+/// The parts of a frame from the node. They are views into the frame.
+struct reply_view {
+  std::optional<std::uint64_t> re; // none: an event
+  std::string_view ok;             // an object; empty: the command failed
+  std::string_view err;
+};
+
+/// `frame` must be valid JSON.
+[[nodiscard]] reply_view read_reply(std::string_view frame) noexcept;
+
+/// The commands of one `POST /api/v1/commands`, and their answers. Clients may
+/// leave out the `rid` or repeat one, so each command gets a new one.
+class command_batch {
+public:
+  /// Returns why the whole request is refused, or nothing (empty).
+  std::string_view read(std::string_view body, std::string_view as);
+
+  /// The commands to run, as one frame. Empty: there is none.
+  [[nodiscard]] std::string frame() const;
+
+  /// Takes an answer. Returns a command that must be sent again, or nothing.
+  std::string_view take(const reply_view& reply);
+
+  [[nodiscard]] bool complete() const noexcept {
+    return count(stage::answered) == items_.size();
+  }
+
+  /// The connection has ended: the other outcomes are unknown.
+  void give_up();
+
+  /// One answer for a single command, an array of them for an array.
+  [[nodiscard]] http_response response() const;
+
+private:
+  /// `postponed`: the node had no room for the command yet.
+  enum class stage : std::uint8_t { sent, postponed, answered };
+
+  struct item {
+    std::string command; // empty: refused without asking the node
+    std::string answer;  // begins with the client's own `rid`
+    stage state = stage::sent;
+  };
+
+  void add(json_value command, std::string_view as);
+  void refuse(std::string_view why);
+  [[nodiscard]] std::size_t count(stage state) const noexcept;
+
+  std::vector<item> items_;
+  std::size_t bytes_ = 0; // of all answers
+  bool is_list_ = false;
+};
+
+/// The command of a request, as a WebSocket client would send it.
 struct http_command {
   static constexpr std::uint64_t rid = 2;
 
@@ -28,10 +83,11 @@ struct http_command {
   std::optional<command_batch> batch{};
 };
 
-/// A command, or the reason for refusing it. Neither: it is another request.
+/// A command, or the reason for refusing it. Both are empty if the request is
+/// not a command.
 struct asked_command {
-  std::optional<http_command> command;
-  std::optional<http_response> refusal;
+  std::optional<http_command> command{};
+  std::optional<http_response> refusal{};
 };
 
 /// Reads a request for a command: `/api/v1/commands`, or one of the resources
@@ -65,7 +121,7 @@ public:
   bool abandon();
 
   [[nodiscard]] std::chrono::milliseconds wait() const noexcept {
-    return what_.wait;
+    return command_.wait;
   }
 
   // outbox
@@ -82,7 +138,7 @@ private:
   void answered_page(std::string_view page);
   void finish(http_response response);
 
-  http_command what_;
+  http_command command_;
   on_response done_;
   defer later_;
   std::shared_ptr<session_events> owner_; // null before and after the session

@@ -1,3 +1,4 @@
+// Parses the parts of HTTP requests, and builds responses and their headers.
 #include "net/http_message.hpp"
 
 #include "net/json_writer.hpp"
@@ -21,37 +22,24 @@ std::string_view without_default_port(std::string_view host,
   return host;
 }
 
-/// The reason phrases of the error codes we use (RFC 9110, section 15).
-std::string_view phrase_of(unsigned status) noexcept {
-  switch (status) {
-    case 400: return "Bad Request";
-    case 401: return "Unauthorized";
-    case 403: return "Forbidden";
-    case 404: return "Not Found";
-    case 405: return "Method Not Allowed";
-    case 409: return "Conflict";
-    case 410: return "Gone";
-    case 413: return "Content Too Large";
-    case 429: return "Too Many Requests";
-    case 503: return "Service Unavailable";
-    case 504: return "Gateway Timeout";
-    default: return "Internal Server Error";
-  }
+/// Beast has the reason phrases from before RFC 9110.
+std::string_view phrase_of(unsigned status) {
+  namespace http = boost::beast::http;
+  return http::obsolete_reason(http::int_to_status(status));
 }
 
 /// A problem document (RFC 9457). Older clients read its member `error`.
 http_response problem(unsigned status, errc code, std::string_view text) {
-  http_response result;
-  result.status = status;
-  result.content_type = "application/problem+json";
-  if (status == 503 || status == 429)
-    result.retry_after_s = 1;
+  http_response result{.status = status,
+                       .content_type = "application/problem+json",
+                       .retry_after_s
+                       = status == 503 || status == 429 ? 1U : 0U};
   if (text.empty())
     text = describe(code);
   result.body = "{";
   json_fields put{result.body};
   put("type", "about:blank");
-  put("title", phrase_of(status));
+  put("title", status == 413 ? "Content Too Large" : phrase_of(status));
   put("status", status);
   put("detail", text);
   put("code", to_string(code));
@@ -85,11 +73,10 @@ choose_subprotocol(std::string_view asked) noexcept {
   if (trimmed(asked).empty())
     return std::string_view{};
   while (!asked.empty()) {
-    auto comma = std::min(asked.find(','), asked.size());
+    const auto name = trimmed(take_part(asked, ','));
     for (auto known : {json_subprotocol, cbor_subprotocol})
-      if (trimmed(asked.substr(0, comma)) == known)
+      if (name == known)
         return known;
-    asked.remove_prefix(std::min(comma + 1, asked.size()));
   }
   return std::nullopt;
 }
@@ -105,14 +92,11 @@ std::string_view bearer_token(std::string_view authorization) noexcept {
 
 std::string_view query_field(std::string_view target,
                              std::string_view name) noexcept {
-  auto at = target.find('?');
-  while (at != std::string_view::npos) {
-    target.remove_prefix(at + 1);
-    const auto field = target.substr(0, target.find('&'));
-    if (field.size() > name.size() && field.starts_with(name)
-        && field[name.size()] == '=')
+  take_part(target, '?');
+  while (!target.empty()) {
+    const auto field = take_part(target, '&');
+    if (field.starts_with(name) && field.substr(name.size()).starts_with('='))
       return field.substr(name.size() + 1);
-    at = target.find('&');
   }
   return {};
 }
@@ -152,10 +136,14 @@ std::string_view method_name(http_method method) noexcept {
   }
 }
 
-std::string_view take_part(std::string_view& path) noexcept {
-  const auto part = path.substr(0, path.find('/'));
-  path.remove_prefix(std::min(part.size() + 1, path.size()));
+std::string_view take_part(std::string_view& text, char separator) noexcept {
+  const auto part = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(part.size() + 1, text.size()));
   return part;
+}
+
+std::string_view path_of(std::string_view target) noexcept {
+  return take_part(target, '?');
 }
 
 bool fits_path(std::string_view pattern, std::string_view path) noexcept {
@@ -183,17 +171,13 @@ http_response http_no_endpoint() {
 }
 
 http_response http_text(unsigned status, std::string text) {
-  http_response result;
-  result.status = status;
-  result.body = std::move(text);
-  return result;
+  return {.status = status,
+          .body = std::move(text),
+          .retry_after_s = status == 503 ? 1U : 0U};
 }
 
 http_response http_json(std::string body) {
-  http_response result;
-  result.content_type = "application/json";
-  result.body = std::move(body);
-  return result;
+  return {.content_type = "application/json", .body = std::move(body)};
 }
 
 http_response http_error(errc code, std::string_view text) {
@@ -244,10 +228,8 @@ unsigned http_status_of(errc code) noexcept {
 
 std::string head_of(const http_response& answer, bool keep_alive,
                     const std::vector<http_header>& others) {
-  const auto reason = boost::beast::http::obsolete_reason(
-    boost::beast::http::int_to_status(answer.status));
   std::string head = "HTTP/1.1 " + std::to_string(answer.status);
-  head.append(" ").append(reason).append("\r\n");
+  head.append(" ").append(phrase_of(answer.status)).append("\r\n");
   const auto put = [&head](std::string_view name, std::string_view value) {
     if (!value.empty())
       head.append(name).append(": ").append(value).append("\r\n");

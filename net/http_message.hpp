@@ -59,11 +59,11 @@ struct http_response {
   unsigned status = 200;
   std::string_view content_type = "text/plain; charset=utf-8";
   /// The body, unless `file` is set.
-  std::string body;
+  std::string body{};
   /// A body that is compiled into the program, so it is never copied.
-  std::string_view file;
-  std::string_view etag;      // empty: none
-  std::string allow;          // for 405: the allowed methods
+  std::string_view file{};
+  std::string_view etag{};    // empty: none
+  std::string allow{};        // for 405: the allowed methods
   unsigned retry_after_s = 0; // 0: no header
 
   [[nodiscard]] std::string_view bytes() const noexcept {
@@ -105,8 +105,13 @@ bearer_token(std::string_view authorization) noexcept;
 
 [[nodiscard]] std::string_view method_name(http_method method) noexcept;
 
-/// Removes the first part of a path and returns it.
-std::string_view take_part(std::string_view& path) noexcept;
+/// Removes the text up to the first separator, and the separator. Returns that
+/// text.
+std::string_view take_part(std::string_view& text,
+                           char separator = '/') noexcept;
+
+/// A request's target without its query.
+[[nodiscard]] std::string_view path_of(std::string_view target) noexcept;
 
 /// Whether `path` has the form `pattern`. A part in braces fits any text.
 [[nodiscard]] bool fits_path(std::string_view pattern,
@@ -146,7 +151,7 @@ const Entry* find_resource(const Entry (&table)[Size], http_method method,
 /// 404 as a problem document, for the API.
 [[nodiscard]] http_response http_no_endpoint();
 
-/// Plain text for people and proxies.
+/// Plain text for people and proxies. A 503 asks them to retry after a second.
 [[nodiscard]] http_response http_text(unsigned status, std::string text);
 
 /// A success with JSON.

@@ -1,8 +1,9 @@
+// Answers HTTP requests for accounts, operators, webhooks, health and files.
 #include "net/http_router.hpp"
 
+#include "model/feed_limits.hpp"
 #include "model/limits.hpp"
 #include "net/field_reader.hpp"
-#include "net/http_webhooks.hpp"
 #include "net/json_writer.hpp"
 
 #include <algorithm>
@@ -10,6 +11,7 @@
 #include <charconv>
 #include <optional>
 #include <utility>
+#include <variant>
 
 namespace caucus::net {
 
@@ -151,12 +153,72 @@ admin_service::on_answer answer_api(on_response done) {
   };
 }
 
+// -- webhooks -----------------------------------------------------------------
+
+constexpr std::string_view webhooks_path = "/api/v1/webhooks";
+constexpr std::string_view webhooks_prefix = "/api/v1/webhooks/";
+constexpr std::string_view rewind_suffix = "/rewind";
+
+void read_definition(field_reader& in, webhook& into) {
+  into.url = in.url("url", limits::webhook_url_bytes_max);
+  into.types = in.event_types("types");
+  for (const auto& type : into.types)
+    if (type == "mark" || type == "typing" || type == "presence")
+      in.fail(errc::bad_request,
+              "a webhook gets only stored events, so not `" + type + '`');
+  for (auto& conv :
+       in.texts("conversations", limits::webhook_conversations_max)) {
+    if (!valid_conv_id(conv))
+      in.fail(errc::bad_request, "`conversations` has a malformed id");
+    into.conversations.emplace_back(std::move(conv));
+  }
+}
+
+/// Returns what the request asks for, or the error to answer.
+std::variant<webhook_call, http_response>
+read_webhook_call(std::string_view path, const http_request& request) {
+  webhook_call call;
+  if (path == webhooks_path) {
+    if (request.method != http_method::get)
+      return http_bad_method("GET");
+    return call;
+  }
+  path.remove_prefix(webhooks_prefix.size());
+  const bool rewinds = path.ends_with(rewind_suffix);
+  if (rewinds)
+    path.remove_suffix(rewind_suffix.size());
+  if (!valid_own_name(path) || path.size() > limits::webhook_name_bytes_max)
+    return http_error(errc::bad_request,
+                      "a webhook's name has letters a-z, digits and _ . -");
+  call.hook.name = path;
+  if (rewinds && request.method != http_method::post)
+    return http_bad_method("POST");
+  if (!rewinds && request.method == http_method::del) {
+    call.op = webhook_op::remove;
+    return call;
+  }
+  if (!rewinds && request.method != http_method::put)
+    return http_bad_method("PUT, DELETE");
+  auto in = field_reader::of_body(request.body);
+  if (rewinds) {
+    call.op = webhook_op::rewind;
+    call.to_ms = static_cast<unix_ms>(
+      in.number("to", field_reader::need::required).value_or(0));
+  } else {
+    call.op = webhook_op::put;
+    read_definition(in, call.hook);
+  }
+  if (!in.ok())
+    return refusal_of(in);
+  return call;
+}
+
 } // namespace
 
 bool is_about_account(const http_request& request) noexcept {
   constexpr std::array<std::string_view, 4> paths{
     "/api/v1/login", "/api/v1/register", "/api/v1/password", "/api/v1/token"};
-  const auto path = request.target.substr(0, request.target.find('?'));
+  const auto path = path_of(request.target);
   return request.method == http_method::post
          && std::find(paths.begin(), paths.end(), path) != paths.end();
 }
@@ -167,7 +229,7 @@ http_router::http_router(http_service& service, admin_service& admin,
     origins_(std::move(origins)) {}
 
 void http_router::route(const http_request& request, on_response done) const {
-  const auto path = request.target.substr(0, request.target.find('?'));
+  const auto path = path_of(request.target);
   if (path.starts_with("/api/"))
     return route_api(path, request, std::move(done));
   if (!reads(request)) {
@@ -194,7 +256,7 @@ void http_router::route_api(std::string_view path, const http_request& request,
   if (path.starts_with(admin_prefix))
     return administrate(path.substr(admin_prefix.size()), request,
                         std::move(done));
-  if (is_about_webhooks(path))
+  if (path == webhooks_path || path.starts_with(webhooks_prefix))
     return manage_webhooks(path, request, std::move(done));
   if (path == "/api/v1/route")
     return find_route(request, std::move(done));
@@ -319,9 +381,8 @@ http_response http_router::page(std::string_view path,
   const auto found = files_ ? files_(path) : std::nullopt;
   if (!found)
     return http_text(404, "not found\n");
-  http_response result;
-  result.content_type = found->content_type;
-  result.etag = found->etag;
+  http_response result{.content_type = found->content_type,
+                       .etag = found->etag};
   if (!found->etag.empty()
       && (request.if_none_match == "*"
           || request.if_none_match.find(found->etag) != std::string_view::npos))
@@ -332,14 +393,10 @@ http_response http_router::page(std::string_view path,
 }
 
 http_response http_router::readiness() const {
-  if (service_.ready()) {
-    const auto limitation = service_.limitation();
-    return http_text(200,
-                     limitation.empty() ? "ready" : "ready; " + limitation);
-  }
-  auto result = http_text(503, "not ready");
-  result.retry_after_s = 1;
-  return result;
+  if (!service_.ready())
+    return http_text(503, "not ready");
+  const auto limitation = service_.limitation();
+  return http_text(200, limitation.empty() ? "ready" : "ready; " + limitation);
 }
 
 } // namespace caucus::net

@@ -55,15 +55,12 @@ public:
         call_->time_is_up();
       return wake_after(limits::http_timeout);
     }
-    auto keep_alive = this->shared_from_this();
-    cut();
+    on_shutdown();
   }
 
   void on_drain() override {
-    if (!reading_)
-      return;
-    auto keep_alive = this->shared_from_this();
-    cut();
+    if (reading_)
+      on_shutdown();
   }
 
   void on_shutdown() override {
@@ -242,16 +239,7 @@ private:
 
   /// The owner of a new session. Null if the node is full or stopping.
   std::shared_ptr<session_events> accept() {
-    if (context_.lane.draining())
-      return nullptr;
-    const auto agent = header(http::field::user_agent);
-    peer_info peer{stream_.address(),
-                   std::string{agent.substr(0, limits::agent_bytes_max)}};
-    // The header may contain any bytes, but the agent must be printable ASCII.
-    std::replace_if(
-      peer.agent.begin(), peer.agent.end(),
-      [](char c) { return c < 0x20 || c > 0x7E; }, '?');
-    return context_.acceptor.accept(context_.lane.index(), peer);
+    return context_.lane.draining() ? nullptr : context_.acceptor.accept();
   }
 
   /// Joins all lines of this header, because each proxy may have added one.
@@ -264,8 +252,7 @@ private:
   }
 
   std::optional<http_response> upgrade_fault() const {
-    auto target = parser_->get().target();
-    if (target.substr(0, target.find('?')) != "/ws")
+    if (path_of(parser_->get().target()) != "/ws")
       return http_text(404, "not found\n");
     if (!origins().may_use(header(http::field::origin),
                            header(http::field::host)))
@@ -292,9 +279,7 @@ private:
       slot_.count(std::move(admitted.held));
     if (auto owner = accept())
       return hand_over(std::move(owner));
-    auto full = http_text(503, "no room, come back later\n");
-    full.retry_after_s = 1;
-    respond_and_end(std::move(full));
+    respond_and_end(http_text(503, "no room, come back later\n"));
   }
 
   void hand_over(std::shared_ptr<session_events> owner) {

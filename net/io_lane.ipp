@@ -24,6 +24,12 @@ namespace caucus::net {
 
 namespace asio = boost::asio;
 
+/// Has no type-erased executor, which is slow to compile.
+using lane_timer
+  = asio::basic_waitable_timer<std::chrono::steady_clock,
+                               asio::wait_traits<std::chrono::steady_clock>,
+                               asio::io_context::executor_type>;
+
 /// The buffers of one write in flight. Idle sockets have none: the lane lends
 /// them.
 struct write_state {
@@ -45,12 +51,11 @@ public:
 class io_lane {
 public:
   /// `seed`: for the jitter of pings. `now`: the monotonic clock, in ms.
-  io_lane(std::size_t index, std::uint64_t seed, mono_ms now)
-    : index_(index), context_(1), // 1: a single thread runs it
+  io_lane(std::uint64_t seed, mono_ms now)
+    : context_(1), // 1: a single thread runs it
       ticker_(context_), wheel_(now),
       random_(static_cast<std::minstd_rand::result_type>(seed)) {}
 
-  [[nodiscard]] std::size_t index() const noexcept { return index_; }
   [[nodiscard]] asio::io_context& context() noexcept { return context_; }
   [[nodiscard]] timer_wheel& wheel() noexcept { return wheel_; }
   [[nodiscard]] cbor_frames& cbor() noexcept { return cbor_; }
@@ -137,16 +142,12 @@ private:
     flushing_.clear();
   }
 
-  std::size_t index_;
   // Declared before the context: handlers that it destroys may return some.
   std::vector<std::unique_ptr<write_state>> spare_writes_;
   cbor_frames cbor_;
   server_counters counters_;
   asio::io_context context_;
-  asio::basic_waitable_timer<std::chrono::steady_clock,
-                             asio::wait_traits<std::chrono::steady_clock>,
-                             asio::io_context::executor_type>
-    ticker_;
+  lane_timer ticker_;
   std::vector<std::shared_ptr<flushable>> dirty_;
   std::vector<std::shared_ptr<flushable>> flushing_;
   timer_wheel wheel_;

@@ -1,8 +1,10 @@
+// Checks JSON, and reads its values in place.
 #include "net/json_reader.hpp"
 
 #include "net/utf8.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <system_error>
 
@@ -126,13 +128,9 @@ private:
              && std::string_view{"\"\\/bfnrt"}.find(text_[at_++])
                   != std::string_view::npos;
     for (int i = 0; i < 4; ++i, ++at_)
-      if (!is_hex(peek()))
+      if (std::isxdigit(static_cast<unsigned char>(peek())) == 0)
         return false;
     return true;
-  }
-
-  static bool is_hex(char c) noexcept {
-    return (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'f');
   }
 
   bool digits() noexcept {

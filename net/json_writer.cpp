@@ -1,3 +1,4 @@
+// Escapes strings for JSON.
 #include "net/json_writer.hpp"
 
 #include <algorithm>

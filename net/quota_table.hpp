@@ -4,9 +4,9 @@
 
 #include "model/byte_count.hpp"
 #include "model/rate_bucket.hpp"
+#include "model/time.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -93,32 +93,30 @@ public:
   /// Counts one more connection of `key`, or refuses it.
   admission enter(const Key& key, time now) {
     std::lock_guard guard{mutex_};
-    auto* one = find(key, now);
-    if (one == nullptr)
+    auto* found = find(key, now);
+    if (found == nullptr)
       return {};
-    if (limits_.open_max != 0 && one->open >= limits_.open_max)
-      return {{},
-              static_cast<std::uint32_t>(
-                std::chrono::milliseconds{limits::crowded_wait}.count())};
-    if (const auto wait = one->opens.take(limits_.opens, now); wait != 0)
+    if (limits_.open_max != 0 && found->open >= limits_.open_max)
+      return {{}, static_cast<std::uint32_t>(in_ms(limits::crowded_wait))};
+    if (const auto wait = found->opens.take(limits_.opens, now); wait != 0)
       return {{}, wait};
-    ++one->open;
-    return {pass{*one, this}, 0};
+    ++found->open;
+    return {pass{*found, this}, 0};
   }
 
   /// Counts one action. Returns 0 if it may go on, else the ms to wait.
   std::uint32_t use(const Key& key, time now) {
     std::lock_guard guard{mutex_};
-    auto* one = find(key, now);
-    return one == nullptr ? 0 : one->uses.take(limits_.uses, now);
+    auto* found = find(key, now);
+    return found == nullptr ? 0 : found->uses.take(limits_.uses, now);
   }
 
   /// Calls `f` with the byte count of the key, if the key is counted.
   template <class F>
   void with_bytes(const Key& key, time now, F f) {
     std::lock_guard guard{mutex_};
-    if (auto* one = find(key, now))
-      f(one->bytes);
+    if (auto* found = find(key, now))
+      f(found->bytes);
   }
 
   [[nodiscard]] std::size_t counted() const {
@@ -133,8 +131,8 @@ private:
       return &i->second;
     // A sweep costs O(entries), so it runs only after as many new keys.
     if (++newcomers_ > std::max(limits::counted_sweep_min, left_)) {
-      std::erase_if(all_, [now](const auto& one) {
-        const entry& x = one.second;
+      std::erase_if(all_, [now](const auto& item) {
+        const entry& x = item.second;
         return x.open == 0 && x.opens.is_full(now) && x.uses.is_full(now)
                && x.bytes.may_forget(now);
       });

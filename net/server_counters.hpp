@@ -22,7 +22,7 @@ private:
   std::atomic<std::uint64_t> value_{0};
 };
 
-/// What the client port counts. Messages, frames and bytes: WebSocket only.
+/// The counters. Messages, frames and bytes count only on WebSockets.
 template <class Number>
 struct server_numbers {
   Number accepted{};       // TCP connections

@@ -4,18 +4,10 @@
 #include "net/close_code.hpp"
 #include "net/outbox.hpp"
 
-#include <cstddef>
 #include <memory>
-#include <string>
 #include <string_view>
 
 namespace caucus::net {
-
-/// Facts about a client before its first message.
-struct peer_info {
-  std::string address; // numeric, without port
-  std::string agent;   // the request's User-Agent, cut to `agent_bytes_max`
-};
 
 /// The owner of one WebSocket session. Every call comes on the socket's I/O
 /// thread. The session keeps its owner alive until `on_closed` has returned.
@@ -42,11 +34,9 @@ class session_acceptor {
 public:
   virtual ~session_acceptor() = default;
 
-  /// Called on the I/O thread `io_index`, which will own the socket. Returns
-  /// null if the node is full or stopping. Then the client gets HTTP 503.
-  virtual std::shared_ptr<session_events> accept(std::size_t io_index,
-                                                 const peer_info& peer)
-    = 0;
+  /// Called on the I/O thread that will own the socket. Returns null if the
+  /// node is full or stopping. Then the client gets HTTP 503.
+  virtual std::shared_ptr<session_events> accept() = 0;
 };
 
 } // namespace caucus::net

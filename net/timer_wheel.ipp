@@ -6,7 +6,9 @@
 
 #include <boost/intrusive/list.hpp>
 
+#include <algorithm>
 #include <array>
+#include <cstddef>
 
 namespace caucus::net {
 
@@ -46,17 +48,50 @@ public:
     : now_(now), step_(now / step_ms) {}
 
   /// Adds `entry`, or moves it to another time.
-  void schedule(timer_entry& entry, mono_ms due_ms) noexcept;
+  void schedule(timer_entry& entry, mono_ms due_ms) noexcept {
+    entry.unlink();
+    entry.due_ms_ = due_ms;
+    // Rounds up, and skips the slot that `advance` has handled already.
+    slot_of(std::max((due_ms + step_ms - 1) / step_ms, step_ + 1))
+      .push_back(entry);
+  }
+
   void cancel(timer_entry& entry) noexcept { entry.unlink(); }
 
   /// Calls `on_timer` of all entries that are due. They may change the wheel.
-  void advance(mono_ms now);
+  void advance(mono_ms now) {
+    const auto last = now / step_ms;
+    if (last <= step_)
+      return;
+    now_ = now;
+    // After a long pause, visit each slot only once.
+    auto step = std::max(step_, last - static_cast<mono_ms>(slots_.size()));
+    step_ = last;
+    list found;
+    while (step < last)
+      found.splice(found.end(), slot_of(++step));
+    take_each(found, [this, now](timer_entry& entry) {
+      if (entry.due_ms_ > now)
+        schedule(entry, entry.due_ms_); // due in a later round
+      else
+        entry.on_timer(now);
+    });
+  }
 
   /// Calls `on_drain` of all entries.
-  void drain();
+  void drain() {
+    auto all = take_all();
+    take_each(all, [this](timer_entry& entry) {
+      schedule(entry, entry.due_ms_);
+      entry.on_drain();
+    });
+  }
 
   /// Removes all entries and calls their `on_shutdown`.
-  void shutdown();
+  void shutdown() {
+    auto all = take_all();
+    take_each(all, [](timer_entry& entry) { entry.on_shutdown(); });
+  }
 
   /// The time of the last `advance`. The thread's sessions use it as the clock.
   [[nodiscard]] mono_ms now() const noexcept { return now_; }
@@ -66,8 +101,26 @@ private:
     = boost::intrusive::list<timer_entry,
                              boost::intrusive::constant_time_size<false>>;
 
-  [[nodiscard]] list& slot_of(mono_ms step) noexcept;
-  [[nodiscard]] list take_all() noexcept;
+  [[nodiscard]] list& slot_of(mono_ms step) noexcept {
+    return slots_[static_cast<std::size_t>(step) % slots_.size()];
+  }
+
+  [[nodiscard]] list take_all() noexcept {
+    list all;
+    for (auto& slot : slots_)
+      all.splice(all.end(), slot);
+    return all;
+  }
+
+  /// `visit` may destroy any entry, so this looks only at the first one left.
+  template <class Visit>
+  static void take_each(list& entries, Visit visit) {
+    while (!entries.empty()) {
+      auto& entry = entries.front();
+      entries.pop_front();
+      visit(entry);
+    }
+  }
 
   std::array<list, 128> slots_;
   mono_ms now_;

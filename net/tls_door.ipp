@@ -32,10 +32,10 @@ public:
     if (guests_.size() >= limits::tls_handshakes_max)
       guests_.front()->on_shutdown();
     const auto keys = keys_.get();
-    auto one = std::make_shared<guest>(
+    auto newest = std::make_shared<guest>(
       *this, client_socket{std::move(socket), keys.get()}, std::move(slot));
-    guests_.push_back(one);
-    one->start(std::prev(guests_.end()));
+    guests_.push_back(newest);
+    newest->start(std::prev(guests_.end()));
   }
 
   [[nodiscard]] std::size_t waiting() const noexcept { return guests_.size(); }
@@ -54,10 +54,8 @@ private:
     void start(guest_list::iterator place) {
       place_ = place;
       auto& lane = door_.lane_;
-      using std::chrono::milliseconds;
-      lane.wheel().schedule(
-        *this,
-        lane.now() + milliseconds{limits::tls_handshake_timeout}.count());
+      lane.wheel().schedule(*this,
+                            lane.now() + in_ms(limits::tls_handshake_timeout));
       stream_.async_handshake(
         [self = this->shared_from_this()](boost::system::error_code error,
                                           std::size_t) { self->end(error); });

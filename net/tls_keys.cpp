@@ -1,3 +1,4 @@
+// Sets up OpenSSL for clients' connections.
 #include "net/tls_keys.hpp"
 
 #include <openssl/err.h>

@@ -1,4 +1,5 @@
-// Reads and writes single characters of UTF-8 (RFC 3629).
+// Reads and writes the characters of UTF-8 (RFC 3629), and tells which of them
+// people can see.
 #pragma once
 
 #include <cstddef>
@@ -23,5 +24,14 @@ struct utf8_piece {
 
 /// Appends a code point, which must not be a surrogate.
 void append_utf8(std::string& out, char32_t point);
+
+/// Whether people can see anything of `text` (UTF-8). Not visible: blanks,
+/// control and zero-width characters, and marks without a letter.
+[[nodiscard]] bool shows_something(std::string_view text);
+
+/// The one form of all reactions that look like `text`: an emoji has U+FE0F
+/// wherever Unicode's "fully qualified" form has it, letters are in NFC, and
+/// nothing invisible is at the ends or in between. `text` is UTF-8.
+[[nodiscard]] std::string reaction_form(std::string_view text);
 
 } // namespace caucus::net

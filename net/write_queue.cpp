@@ -1,3 +1,4 @@
+// Queues the frames of one socket, and joins them into messages.
 #include "net/write_queue.hpp"
 
 #include "model/limits.hpp"
@@ -38,10 +39,7 @@ write_queue::pushed write_queue::keep_latest(const outgoing& outgoing) {
   if (outgoing.topic == 0)
     return pushed::dropped;
   auto& latest = late().latest;
-  const auto i
-    = std::find_if(latest.begin(), latest.end(), [&](const auto& one) {
-        return one.first == outgoing.topic;
-      });
+  const auto i = std::ranges::find(latest, outgoing.topic, &topic_frame::first);
   if (i != latest.end())
     i->second = outgoing.frame;
   else if (latest.size() < limits::outbox_latest_max)
@@ -52,9 +50,12 @@ write_queue::pushed write_queue::keep_latest(const outgoing& outgoing) {
 }
 
 /// Puts the heads into `into`, and the kept ephemeral frames into the queue.
-void write_queue::tell_late(std::vector<shared_bytes>& into) {
+void write_queue::catch_up(std::vector<shared_bytes>& into) {
   if (!late_->heads.empty()) {
-    into.push_back(heads_frame());
+    frame::heads_event event{{late_->heads.begin(), late_->heads.end()}};
+    std::ranges::sort(event.heads);
+    into.push_back(
+      std::make_shared<const std::string>(encode_event(std::move(event))));
     taken_bytes_ += into.front()->size();
   }
   frames_.clear();
@@ -69,7 +70,7 @@ void write_queue::tell_late(std::vector<shared_bytes>& into) {
 void write_queue::take(std::vector<shared_bytes>& into) {
   into.clear();
   if (next_ == frames_.size() && late_) {
-    tell_late(into);
+    catch_up(into);
     if (!into.empty())
       return;
   }
@@ -92,13 +93,6 @@ void write_queue::take(std::vector<shared_bytes>& into) {
                   frames_.begin() + static_cast<std::ptrdiff_t>(next_));
     next_ = 0;
   }
-}
-
-shared_bytes write_queue::heads_frame() const {
-  frame::heads_event event;
-  event.heads.assign(late_->heads.begin(), late_->heads.end());
-  std::sort(event.heads.begin(), event.heads.end());
-  return std::make_shared<const std::string>(encode_event(std::move(event)));
 }
 
 void write_queue::clear() noexcept {

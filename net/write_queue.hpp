@@ -49,8 +49,7 @@ public:
 
   /// Moves out the next frames, which leave in one write: one frame, or more up
   /// to `limits::coalesce_frames_max` frames and `limits::coalesce_bytes_max`
-  /// bytes. They count as waiting until the caller calls
-  /// `written`.
+  /// bytes. They count as waiting until the caller calls `written`.
   void take(std::vector<shared_bytes>& into);
 
   /// Call this when the socket has taken the frames from the last `take`.
@@ -69,17 +68,18 @@ public:
   void shrink() noexcept;
 
 private:
+  using topic_frame = std::pair<std::uint64_t, shared_bytes>;
+
   /// What the client gets after the queued frames.
   struct lateness {
     std::unordered_map<conv_id, message_seq> heads;
-    std::vector<std::pair<std::uint64_t, shared_bytes>> latest; // by topic
+    std::vector<topic_frame> latest;
   };
 
   pushed keep_head(const outgoing& outgoing);
   pushed keep_latest(const outgoing& outgoing);
   lateness& late();
-  void tell_late(std::vector<shared_bytes>& into);
-  [[nodiscard]] shared_bytes heads_frame() const;
+  void catch_up(std::vector<shared_bytes>& into);
 
   std::vector<shared_bytes> frames_;
   std::size_t next_ = 0; // index of the first frame not taken yet

@@ -17,7 +17,6 @@
 #include <boost/asio/post.hpp>
 #include <boost/beast/core/bind_handler.hpp>
 #include <boost/beast/core/error.hpp>
-#include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/message.hpp>
 #include <boost/beast/http/string_body.hpp>
 #include <boost/beast/websocket/error.hpp>
@@ -29,23 +28,12 @@
 #include <array>
 #include <cstddef>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 
 namespace caucus::net {
-
-/// Refers to an array of buffers, because Beast copies buffer sequences often.
-struct buffers_view {
-  using value_type = asio::const_buffer;
-  using const_iterator = const asio::const_buffer*;
-
-  const_iterator first = nullptr;
-  const_iterator last = nullptr;
-
-  [[nodiscard]] const_iterator begin() const noexcept { return first; }
-  [[nodiscard]] const_iterator end() const noexcept { return last; }
-};
 
 /// One client's socket after the upgrade. Its owner sends through the `outbox`
 /// and receives events through `session_events`.
@@ -255,7 +243,8 @@ private:
     join_frames(frames, cbor_, joined, pieces);
     for (const auto piece : pieces)
       buffers.emplace_back(piece.data(), piece.size());
-    const buffers_view bytes{buffers.data(), buffers.data() + buffers.size()};
+    // A view, because Beast copies buffer sequences often.
+    const std::span<const asio::const_buffer> bytes{buffers};
     auto& counters = lane_.counters();
     counters.frames_out.add(frames.size());
     counters.bytes_out.add(asio::buffer_size(bytes));

@@ -1,6 +1,7 @@
 // Sends push requests with libcurl. One thread sends many at the same time, so
 // a slow one does not delay others.
 #include "model/limits.hpp"
+#include "model/time.hpp"
 #include "push/sender.hpp"
 
 #include <curl/curl.h>
@@ -8,8 +9,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <chrono>
-#include <cstdlib>
 #include <deque>
 #include <map>
 #include <mutex>
@@ -17,7 +16,6 @@
 #include <stdexcept>
 #include <string>
 #include <thread>
-#include <unistd.h>
 #include <utility>
 
 namespace caucus::push {
@@ -39,9 +37,9 @@ struct transfer {
 /// Checks the address that libcurl connects to, not the host name: a name could
 /// resolve to another address a moment later.
 curl_socket_t open_socket(void* data, curlsocktype, curl_sockaddr* where) {
-  auto& one = *static_cast<transfer*>(data);
-  if (!one.private_addresses && !is_public(where->addr)) {
-    one.result.forbidden = true;
+  auto& call = *static_cast<transfer*>(data);
+  if (!call.private_addresses && !is_public(where->addr)) {
+    call.result.forbidden = true;
     return CURL_SOCKET_BAD;
   }
   return ::socket(where->family, where->socktype | SOCK_CLOEXEC,
@@ -60,23 +58,23 @@ std::size_t keep_body(char* bytes, std::size_t, std::size_t count, void* data) {
 /// Throws if libcurl refuses an option, for example because it was built
 /// without HTTP/2, or because a device's URL is malformed.
 template <class T>
-void set(transfer& one, CURLoption option, T value) {
-  const auto code = curl_easy_setopt(one.handle.get(), option, value);
+void set(transfer& call, CURLoption option, T value) {
+  const auto code = curl_easy_setopt(call.handle.get(), option, value);
   if (code != CURLE_OK)
     throw std::runtime_error{curl_easy_strerror(code)};
 }
 
-void set_headers(transfer& one) {
+void set_headers(transfer& call) {
   // Else libcurl may wait for a `100 Continue` before it sends the body.
-  one.http_request.headers.emplace_back("Expect:");
-  for (const auto& line : one.http_request.headers) {
-    auto* longer = curl_slist_append(one.headers.get(), line.c_str());
+  call.http_request.headers.emplace_back("Expect:");
+  for (const auto& line : call.http_request.headers) {
+    auto* longer = curl_slist_append(call.headers.get(), line.c_str());
     if (longer == nullptr)
       throw std::bad_alloc{};
-    (void)one.headers.release();
-    one.headers.reset(longer);
+    (void)call.headers.release();
+    call.headers.reset(longer);
   }
-  set(one, CURLOPT_HTTPHEADER, one.headers.get());
+  set(call, CURLOPT_HTTPHEADER, call.headers.get());
 }
 
 /// TLS negotiates the version. Without TLS, HTTP/2 must be assumed.
@@ -88,59 +86,57 @@ int http_version(const request& request) {
            : CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE;
 }
 
-void prepare(transfer& one) {
-  if (!one.handle)
+void prepare(transfer& call) {
+  if (!call.handle)
     throw std::bad_alloc{};
-  set(one, CURLOPT_URL, one.http_request.url.c_str());
-  set(one, CURLOPT_PROTOCOLS_STR,
-      one.private_addresses ? "http,https" : "https");
-  set(one, CURLOPT_POSTFIELDSIZE_LARGE,
-      static_cast<curl_off_t>(one.http_request.body.size()));
-  set(one, CURLOPT_POSTFIELDS, one.http_request.body.data());
-  set(one, CURLOPT_FOLLOWLOCATION, 0L);
-  set(one, CURLOPT_PROXY, ""); // a proxy would hide the address that we check
-  set(one, CURLOPT_NOSIGNAL, 1L);
-  set(one, CURLOPT_QUICK_EXIT, 1L); // do not wait for DNS when the node stops
-  set(one, CURLOPT_USERAGENT, "caucus");
-  set(
-    one, CURLOPT_TIMEOUT_MS,
-    static_cast<long>(std::chrono::milliseconds{limits::push_timeout}.count()));
-  set(one, CURLOPT_HTTP_VERSION,
-      static_cast<long>(http_version(one.http_request)));
-  set(one, CURLOPT_OPENSOCKETFUNCTION, open_socket);
-  set(one, CURLOPT_OPENSOCKETDATA, &one);
-  set(one, CURLOPT_WRITEFUNCTION, keep_body);
-  set(one, CURLOPT_WRITEDATA, &one);
-  set_headers(one);
+  set(call, CURLOPT_URL, call.http_request.url.c_str());
+  set(call, CURLOPT_PROTOCOLS_STR,
+      call.private_addresses ? "http,https" : "https");
+  set(call, CURLOPT_POSTFIELDSIZE_LARGE,
+      static_cast<curl_off_t>(call.http_request.body.size()));
+  set(call, CURLOPT_POSTFIELDS, call.http_request.body.data());
+  set(call, CURLOPT_FOLLOWLOCATION, 0L);
+  set(call, CURLOPT_PROXY, ""); // a proxy would hide the address that we check
+  set(call, CURLOPT_NOSIGNAL, 1L);
+  set(call, CURLOPT_QUICK_EXIT, 1L); // do not wait for DNS when the node stops
+  set(call, CURLOPT_USERAGENT, "caucus");
+  set(call, CURLOPT_TIMEOUT_MS, static_cast<long>(in_ms(limits::push_timeout)));
+  set(call, CURLOPT_HTTP_VERSION,
+      static_cast<long>(http_version(call.http_request)));
+  set(call, CURLOPT_OPENSOCKETFUNCTION, open_socket);
+  set(call, CURLOPT_OPENSOCKETDATA, &call);
+  set(call, CURLOPT_WRITEFUNCTION, keep_body);
+  set(call, CURLOPT_WRITEDATA, &call);
+  set_headers(call);
 }
 
-void read_result(transfer& one, CURLcode code) {
+void read_result(transfer& call, CURLcode code) {
   long status = 0;
   curl_off_t wait = 0;
-  curl_easy_getinfo(one.handle.get(), CURLINFO_RESPONSE_CODE, &status);
-  curl_easy_getinfo(one.handle.get(), CURLINFO_RETRY_AFTER, &wait);
+  curl_easy_getinfo(call.handle.get(), CURLINFO_RESPONSE_CODE, &status);
+  curl_easy_getinfo(call.handle.get(), CURLINFO_RETRY_AFTER, &wait);
   // The status counts even if the text was too long, but not after a timeout.
   const bool whole = code == CURLE_OK || code == CURLE_WRITE_ERROR;
-  one.result.status = whole ? static_cast<int>(status) : 0;
+  call.result.status = whole ? static_cast<int>(status) : 0;
   if (!whole)
-    one.result.text.clear(); // half an answer does not say why it failed
+    call.result.text.clear(); // half an answer does not say why it failed
   constexpr curl_off_t day_s = 24 * 60 * 60;
-  one.result.retry_after_s
+  call.result.retry_after_s
     = static_cast<std::uint32_t>(std::clamp<curl_off_t>(wait, 0, day_s));
   if (status != 0)
-    one.result.forbidden = false; // another address of the host was allowed
-  else if (one.result.forbidden)
-    one.result.text = "an address of a private network";
+    call.result.forbidden = false; // another address of the host was allowed
+  else if (call.result.forbidden)
+    call.result.text = "an address of a private network";
   else if (code == CURLE_UNSUPPORTED_PROTOCOL || code == CURLE_URL_MALFORMAT)
-    one.result.forbidden = true;
-  if (!whole && one.result.text.empty())
-    one.result.text = curl_easy_strerror(code);
+    call.result.forbidden = true;
+  if (!whole && call.result.text.empty())
+    call.result.text = curl_easy_strerror(code);
 }
 
 /// Owns the thread. All calls of libcurl run there, except the wakeup.
 class curl_sender final : public sender {
 public:
-  explicit curl_sender(sender_options how) : how_(how) {
+  explicit curl_sender(sender_options options) : options_(options) {
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
       throw std::bad_alloc{};
     multi_ = curl_multi_init();
@@ -153,7 +149,7 @@ public:
     stopped_ = true;
     curl_multi_wakeup(multi_);
     thread_.join();
-    for (const auto& [handle, one] : under_way_)
+    for (const auto& [handle, call] : under_way_)
       curl_multi_remove_handle(multi_, handle);
     under_way_.clear();
     curl_multi_cleanup(multi_);
@@ -163,13 +159,13 @@ public:
   curl_sender& operator=(const curl_sender&) = delete;
 
   void send(request request, on_answer done) override {
-    auto one = std::make_unique<transfer>();
-    one->http_request = std::move(request);
-    one->done = std::move(done);
-    one->private_addresses = how_.private_addresses;
+    auto call = std::make_unique<transfer>();
+    call->http_request = std::move(request);
+    call->done = std::move(done);
+    call->private_addresses = options_.private_addresses;
     {
       const std::lock_guard lock{mutex_};
-      fresh_.push_back(std::move(one));
+      fresh_.push_back(std::move(call));
     }
     curl_multi_wakeup(multi_);
   }
@@ -192,26 +188,26 @@ private:
       const std::lock_guard lock{mutex_};
       fresh.swap(fresh_);
     }
-    for (auto& one : fresh)
-      begin(std::move(one));
+    for (auto& call : fresh)
+      begin(std::move(call));
   }
 
   /// Reports a request that cannot start, and continues with the next one.
-  void begin(std::unique_ptr<transfer> one) {
+  void begin(std::unique_ptr<transfer> call) {
     std::string fault;
     try {
-      prepare(*one);
-      const auto code = curl_multi_add_handle(multi_, one->handle.get());
+      prepare(*call);
+      const auto code = curl_multi_add_handle(multi_, call->handle.get());
       if (code == CURLM_OK) {
-        auto* handle = one->handle.get();
-        under_way_.emplace(handle, std::move(one));
+        auto* handle = call->handle.get();
+        under_way_.emplace(handle, std::move(call));
         return;
       }
       fault = curl_multi_strerror(code);
     } catch (const std::exception& why) {
       fault = why.what();
     }
-    one->done({.text = "libcurl refuses: " + fault});
+    call->done({.text = "libcurl refuses: " + fault});
   }
 
   void finish_done() {
@@ -221,15 +217,15 @@ private:
         continue;
       const auto code = news->data.result;
       const auto i = under_way_.find(news->easy_handle);
-      const auto one = std::move(i->second);
+      const auto call = std::move(i->second);
       under_way_.erase(i);
-      read_result(*one, code);
-      curl_multi_remove_handle(multi_, one->handle.get());
-      one->done(std::move(one->result));
+      read_result(*call, code);
+      curl_multi_remove_handle(multi_, call->handle.get());
+      call->done(std::move(call->result));
     }
   }
 
-  sender_options how_;
+  sender_options options_;
   CURLM* multi_ = nullptr;
   std::atomic<bool> stopped_{false};
   std::mutex mutex_;
@@ -240,8 +236,8 @@ private:
 
 } // namespace
 
-std::unique_ptr<sender> start_sender(sender_options how) {
-  return std::make_unique<curl_sender>(how);
+std::unique_ptr<sender> start_sender(sender_options options) {
+  return std::make_unique<curl_sender>(options);
 }
 
 } // namespace caucus::push

@@ -1,4 +1,4 @@
-// Builds requests to Google's push service and gets the tokens for them.
+// Reads an account of Google's push service and gets its access tokens.
 #include "push/fcm.hpp"
 
 #include <nlohmann/json.hpp>
@@ -61,7 +61,7 @@ public:
       return pass_on({std::move(request), std::move(done)}, token);
     }
     waiting_.push_back({std::move(request), std::move(done)});
-    if (std::exchange(asking_, true))
+    if (waiting_.size() > 1) // the first one has asked for a token
       return;
     lock.unlock();
     ask();
@@ -85,10 +85,10 @@ private:
                  [this](const answer& got) { got_token(got); });
   }
 
-  void pass_on(job one, const std::string& token) {
-    one.http_request.headers.push_back("Authorization: Bearer " + token);
-    below_->send(std::move(one.http_request),
-                 [this, done = std::move(one.done)](answer got) {
+  void pass_on(job job, const std::string& token) {
+    job.http_request.headers.push_back("Authorization: Bearer " + token);
+    below_->send(std::move(job.http_request),
+                 [this, done = std::move(job.done)](answer got) {
                    constexpr int unauthorized = 401;
                    if (got.status == unauthorized) {
                      forget_token();
@@ -103,7 +103,6 @@ private:
     const auto token = text_of(said, "access_token");
     const auto life = said.find("expires_in");
     std::unique_lock lock{mutex_};
-    asking_ = false;
     token_ = token;
     // Renew a minute early, because requests may be under way at the end.
     const auto life_s = life != said.end() && life->is_number_integer()
@@ -113,13 +112,13 @@ private:
       = now_() + (std::clamp(life_s, unix_ms{60}, hour_s) - 60) * 1000;
     auto waiting = std::exchange(waiting_, {});
     lock.unlock(); // `done` may call `send` again
-    for (auto& one : waiting) {
+    for (auto& job : waiting) {
       if (token.empty())
-        one.done({.text = "no token from " + account_.token_url + ": "
+        job.done({.text = "no token from " + account_.token_url + ": "
                           + (got.status == 0 ? got.text
                                              : std::to_string(got.status))});
       else
-        pass_on(std::move(one), token);
+        pass_on(std::move(job), token);
     }
   }
 
@@ -133,7 +132,6 @@ private:
   std::mutex mutex_;
   std::string token_;
   unix_ms good_until_ = 0;
-  bool asking_ = false;
   /// Bounded, like all pending requests, by limits::push_requests_max.
   std::vector<job> waiting_;
   std::unique_ptr<sender> below_; // destroyed first, because it calls back
@@ -154,23 +152,6 @@ std::optional<fcm_account> read_fcm_account(std::string_view text,
     base = "https://fcm.googleapis.com";
   return fcm_account{std::move(email), std::move(*key), std::move(token_url),
                      base + "/v1/projects/" + project + "/messages:send"};
-}
-
-request to_fcm(const fcm_account& account, const push_device& to,
-               const notice& notice) {
-  const auto tag = topic_of(notice.conv);
-  const json body{{"message",
-                   {{"token", to.target},
-                    {"notification",
-                     {{"title", title_of(notice)}, {"body", words_of(notice)}}},
-                    {"data", {{"caucus", to_json(notice)}}},
-                    {"android",
-                     {{"collapse_key", tag},
-                      {"priority", "high"},
-                      {"notification", {{"tag", tag}}}}}}}};
-  return {account.send_url,
-          {"Content-Type: application/json"},
-          body.dump(-1, ' ', false, json::error_handler_t::replace)};
 }
 
 std::unique_ptr<sender> with_fcm_tokens(fcm_account account,

@@ -1,10 +1,8 @@
-// Builds requests to Google's push service: Firebase Cloud Messaging, HTTP v1.
+// Accounts and access tokens of Google's Firebase Cloud Messaging, HTTP v1.
 #pragma once
 
-#include "model/message.hpp"
 #include "model/time.hpp"
 #include "push/keys.hpp"
-#include "push/notice.hpp"
 #include "push/sender.hpp"
 
 #include <memory>
@@ -25,10 +23,6 @@ struct fcm_account {
 /// `json`: the file's text. `base`: the service's URL; empty: Google's.
 [[nodiscard]] std::optional<fcm_account> read_fcm_account(std::string_view json,
                                                           std::string base);
-
-/// Has no header `Authorization`: `with_fcm_tokens` adds it.
-[[nodiscard]] request to_fcm(const fcm_account& account, const push_device& to,
-                             const notice& notice);
 
 /// Returns a sender that passes all requests to `below`. Requests for the
 /// account's `send_url` wait until it has a valid token, which it adds.

@@ -1,6 +1,7 @@
 // Keys that sign and encrypt, by OpenSSL.
 #include "push/keys.hpp"
 
+#include "model/base64url.hpp"
 #include "model/freed_by.hpp"
 
 #include <openssl/bn.h>
@@ -11,7 +12,6 @@
 #include <openssl/pem.h>
 #include <openssl/rand.h>
 
-#include <algorithm>
 #include <stdexcept>
 #include <utility>
 
@@ -64,16 +64,6 @@ std::string to_raw(const std::string& der) {
 
 } // namespace
 
-std::string to_base64url(std::string_view bytes) {
-  std::string out((bytes.size() + 2) / 3 * 4 + 1, '\0'); // and a final zero
-  out.resize(static_cast<std::size_t>(EVP_EncodeBlock(
-    bytes_of(out), bytes_of(bytes), static_cast<int>(bytes.size()))));
-  out.resize(out.find_last_not_of('=') + 1);
-  std::replace(out.begin(), out.end(), '+', '-');
-  std::replace(out.begin(), out.end(), '/', '_');
-  return out;
-}
-
 std::string hmac_sha256(std::string_view key, std::string_view text) {
   std::string out(EVP_MAX_MD_SIZE, '\0');
   unsigned size = 0;
@@ -81,6 +71,28 @@ std::string hmac_sha256(std::string_view key, std::string_view text) {
             bytes_of(text), text.size(), bytes_of(out), &size)
        != nullptr);
   out.resize(size);
+  return out;
+}
+
+std::string aes128gcm(std::string_view key, std::string_view nonce,
+                      std::string_view text) {
+  constexpr std::size_t tag_bytes = 16;
+  const owned<EVP_CIPHER_CTX, EVP_CIPHER_CTX_free> context{
+    EVP_CIPHER_CTX_new()};
+  std::string out(text.size() + tag_bytes, '\0');
+  auto* to = bytes_of(out);
+  int size = 0;
+  need(context
+       && EVP_EncryptInit_ex(context.get(), EVP_aes_128_gcm(), nullptr,
+                             bytes_of(key), bytes_of(nonce))
+            == 1
+       && EVP_EncryptUpdate(context.get(), to, &size, bytes_of(text),
+                            static_cast<int>(text.size()))
+            == 1
+       && EVP_EncryptFinal_ex(context.get(), to + size, &size) == 1
+       && EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_GCM_GET_TAG, tag_bytes,
+                              to + text.size())
+            == 1);
   return out;
 }
 

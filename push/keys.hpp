@@ -9,12 +9,12 @@
 
 namespace caucus::push {
 
-/// Base64url without padding (RFC 4648, section 5), as browsers and tokens need
-/// it.
-[[nodiscard]] std::string to_base64url(std::string_view bytes);
-
 [[nodiscard]] std::string hmac_sha256(std::string_view key,
                                       std::string_view text);
+
+/// Returns the encrypted text, followed by its tag.
+[[nodiscard]] std::string
+aes128gcm(std::string_view key, std::string_view nonce, std::string_view text);
 
 /// Cryptographically secure random bytes.
 [[nodiscard]] std::string random_bytes(std::size_t count);

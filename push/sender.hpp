@@ -60,6 +60,6 @@ struct sender_options {
                                     bool private_addresses);
 
 /// Returns a sender with its own thread. Its destructor drops pending requests.
-[[nodiscard]] std::unique_ptr<sender> start_sender(sender_options how);
+[[nodiscard]] std::unique_ptr<sender> start_sender(sender_options options);
 
 } // namespace caucus::push

@@ -1,17 +1,13 @@
 // Encrypts notifications for browsers, and signs the requests.
 #include "push/web_push.hpp"
 
-#include <nlohmann/json.hpp>
-#include <openssl/evp.h>
+#include "model/base64url.hpp"
 
-#include <memory>
-#include <stdexcept>
+#include <nlohmann/json.hpp>
 
 namespace caucus::push {
 
 namespace {
-
-constexpr std::size_t tag_bytes = 16;
 
 // HKDF-Expand (RFC 5869) for at most one block.
 std::string expand(std::string_view key, std::string_view info,
@@ -19,31 +15,6 @@ std::string expand(std::string_view key, std::string_view info,
   std::string text{info};
   text += '\x01';
   return hmac_sha256(key, text).substr(0, size);
-}
-
-std::string aes128gcm(std::string_view key, std::string_view nonce,
-                      std::string_view text) {
-  const std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)> context{
-    EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
-  const auto in = [](std::string_view x) {
-    return reinterpret_cast<const unsigned char*>(x.data());
-  };
-  std::string out(text.size() + tag_bytes, '\0');
-  auto* to = reinterpret_cast<unsigned char*>(out.data());
-  int size = 0;
-  if (!context
-      || EVP_EncryptInit_ex(context.get(), EVP_aes_128_gcm(), nullptr, in(key),
-                            in(nonce))
-           != 1
-      || EVP_EncryptUpdate(context.get(), to, &size, in(text),
-                           static_cast<int>(text.size()))
-           != 1
-      || EVP_EncryptFinal_ex(context.get(), to + size, &size) != 1
-      || EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_GCM_GET_TAG, tag_bytes,
-                             to + text.size())
-           != 1)
-    throw std::runtime_error{"OpenSSL refuses"};
-  return out;
 }
 
 std::string_view origin_of(std::string_view url) {
@@ -56,15 +27,15 @@ std::string_view origin_of(std::string_view url) {
 } // namespace
 
 // Follows RFC 8291, section 3.4. The comments below name its variables.
-std::string seal(std::string_view text, const browser_keys& to,
+std::string seal(std::string_view text, const browser_keys& browser,
                  const curve_key& fresh, std::string_view salt) {
-  const auto both = fresh.shared_with(to.point); // ecdh_secret
+  const auto both = fresh.shared_with(browser.point); // ecdh_secret
   if (both.empty())
     return {};
   std::string info{"WebPush: info\0", 14};
-  info.append(to.point).append(fresh.point());
-  const auto start = expand(hmac_sha256(to.secret, both), info, 32); // IKM
-  const auto key = hmac_sha256(salt, start);                         // PRK
+  info.append(browser.point).append(fresh.point());
+  const auto start = expand(hmac_sha256(browser.secret, both), info, 32); // IKM
+  const auto key = hmac_sha256(salt, start);                              // PRK
   const auto cipher = expand(key, {"Content-Encoding: aes128gcm\0", 28}, 16);
   const auto nonce = expand(key, {"Content-Encoding: nonce\0", 24}, 12);
   std::string out{salt};

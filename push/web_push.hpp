@@ -18,7 +18,8 @@ struct browser_keys {
 
 /// Encrypts `text` into the body of a request. Use a new `fresh` and `salt` (16
 /// bytes) for each message. Empty if the browser's key is invalid.
-[[nodiscard]] std::string seal(std::string_view text, const browser_keys& to,
+[[nodiscard]] std::string seal(std::string_view text,
+                               const browser_keys& browser,
                                const curve_key& fresh, std::string_view salt);
 
 /// The header `Authorization` for a request to `url`. `contact` is a mailto: or

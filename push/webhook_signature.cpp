@@ -1,9 +1,8 @@
 // Signs webhooks as the Standard Webhooks specification says.
 #include "push/webhook_signature.hpp"
 
+#include "model/base64url.hpp"
 #include "push/keys.hpp"
-
-#include <openssl/evp.h>
 
 #include <algorithm>
 #include <stdexcept>
@@ -16,23 +15,19 @@ constexpr std::string_view secret_prefix = "whsec_";
 
 std::string to_base64(std::string_view bytes) {
   auto text = to_base64url(bytes);
-  std::replace(text.begin(), text.end(), '-', '+');
-  std::replace(text.begin(), text.end(), '_', '/');
+  std::ranges::replace(text, '-', '+');
+  std::ranges::replace(text, '_', '/');
   text.append((4 - text.size() % 4) % 4, '=');
   return text;
 }
 
-std::string from_base64(std::string_view text) {
-  std::string bytes(text.size(), '\0');
-  const auto size
-    = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
-                      reinterpret_cast<const unsigned char*>(text.data()),
-                      static_cast<int>(text.size()));
-  if (size < 0)
+std::string from_base64(std::string text) {
+  std::ranges::replace(text, '+', '-');
+  std::ranges::replace(text, '/', '_');
+  std::erase(text, '=');
+  std::string bytes;
+  if (!from_base64url(text, bytes))
     throw std::runtime_error{"a webhook's secret is damaged"};
-  // OpenSSL decodes the padding too.
-  const auto padding = std::count(text.begin(), text.end(), '=');
-  bytes.resize(static_cast<std::size_t>(size - padding));
   return bytes;
 }
 
@@ -52,7 +47,8 @@ std::vector<std::string> webhook_headers(std::string_view secret,
   const auto time = std::to_string(now / 1000);
   std::string text{id};
   text.append(".").append(time).append(".").append(body);
-  const auto key = from_base64(secret.substr(secret_prefix.size()));
+  const auto key
+    = from_base64(std::string{secret.substr(secret_prefix.size())});
   return {"content-type: application/json", "webhook-id: " + std::string{id},
           "webhook-timestamp: " + time,
           "webhook-signature: v1," + to_base64(hmac_sha256(key, text))};

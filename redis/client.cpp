@@ -360,8 +360,7 @@ private:
 
 } // namespace
 
-std::shared_ptr<net::session_events> acceptor::accept(std::size_t,
-                                                      const net::peer_info&) {
+std::shared_ptr<net::session_events> acceptor::accept() {
   return std::make_shared<socket_owner>(sys, unit, shared);
 }
 

@@ -19,8 +19,7 @@ struct world {
 struct acceptor : net::session_acceptor {
   acceptor(caf::actor_system& sys, io_unit& unit, world& shared)
     : sys(sys), unit(unit), shared(shared) {}
-  std::shared_ptr<net::session_events> accept(std::size_t,
-                                              const net::peer_info&) override;
+  std::shared_ptr<net::session_events> accept() override;
 
   caf::actor_system& sys;
   io_unit& unit;

@@ -46,8 +46,7 @@ public:
                      std::shared_ptr<const connection_world> world)
     : sys_(sys), unit_(unit), world_(std::move(world)) {}
 
-  std::shared_ptr<net::session_events> accept(std::size_t,
-                                              const net::peer_info&) override {
+  std::shared_ptr<net::session_events> accept() override {
     return std::make_shared<socket_bridge>(sys_, unit_, world_);
   }
 

@@ -2,6 +2,7 @@
 #include "actors/shard/feed_pager.hpp"
 
 #include "actors/shard/feed_lanes.hpp"
+#include "model/base64url.hpp"
 #include "model/codec.hpp"
 #include "model/feed_limits.hpp"
 
@@ -14,41 +15,6 @@ namespace {
 
 constexpr std::uint8_t cursor_version = 1;
 constexpr feed_place number_mask = (feed_place{1} << feed_number_bits) - 1;
-
-constexpr std::string_view letters
-  = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
-std::string to_base64url(std::string_view bytes) {
-  std::string out;
-  std::uint32_t bits = 0;
-  unsigned count = 0;
-  for (const unsigned char byte : bytes) {
-    bits = bits << 8 | byte;
-    for (count += 8; count >= 6; count -= 6)
-      out.push_back(letters[bits >> (count - 6) & 63]);
-  }
-  if (count > 0)
-    out.push_back(letters[bits << (6 - count) & 63]);
-  return out;
-}
-
-/// False: a letter is wrong. Ignores the bits that fill the last letter.
-bool from_base64url(std::string_view text, std::string& bytes) {
-  std::uint32_t bits = 0;
-  unsigned count = 0;
-  for (const char letter : text) {
-    const auto value = letters.find(letter);
-    if (value == std::string_view::npos)
-      return false;
-    bits = bits << 6 | static_cast<std::uint32_t>(value);
-    count += 6;
-    if (count >= 8) {
-      count -= 8;
-      bytes.push_back(static_cast<char>(bits >> count & 255));
-    }
-  }
-  return true;
-}
 
 /// Most places are at the start of a log entry: their number needs no byte.
 void put_place(encoder& to, feed_place place) {

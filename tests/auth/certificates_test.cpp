@@ -1,4 +1,4 @@
-// Behaviour of auth/certificates.hpp.
+// Tests the certificates of a cluster's CA and of its nodes.
 #include "auth/certificates.hpp"
 #include "x509.hpp"
 

@@ -1,3 +1,4 @@
+// Tests the ids of groups.
 #include "auth/group_id.hpp"
 #include "model/ids.hpp"
 

@@ -1,3 +1,4 @@
+// Tests the options and keys of external issuers.
 #include "issuer_rig.hpp"
 #include "support/temp_dir.hpp"
 

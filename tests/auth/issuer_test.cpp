@@ -1,3 +1,4 @@
+// Tests the tokens of external issuers.
 #include "issuer_rig.hpp"
 
 namespace issuer_test {

@@ -1,3 +1,4 @@
+// Tests the hashes of passwords.
 #include "auth/password.hpp"
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// Tests the cluster's tokens and its secret.
 #include "auth/password.hpp"
 #include "auth/token.hpp"
 #include "support/temp_dir.hpp"

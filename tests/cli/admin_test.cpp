@@ -54,10 +54,7 @@ public:
 };
 
 class nobody final : public net::session_acceptor {
-  std::shared_ptr<net::session_events> accept(std::size_t,
-                                              const net::peer_info&) override {
-    return nullptr;
-  }
+  std::shared_ptr<net::session_events> accept() override { return nullptr; }
 };
 
 net::api_answer state(const char* state, int leaders, int replicas) {

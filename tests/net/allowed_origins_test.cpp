@@ -1,3 +1,4 @@
+// Tests which pages of other sites may use the node.
 #include "fake_service.hpp"
 #include "net/allowed_origins.hpp"
 #include "net/http_router.hpp"

@@ -1,3 +1,4 @@
+// Tests the conversion between JSON and CBOR.
 #include "hex.hpp"
 #include "model/limits.hpp"
 #include "net/cbor.hpp"

@@ -1,3 +1,4 @@
+// Tests writes to a client's socket.
 #include "net/client_socket.ipp"
 
 #include <boost/asio/buffer.hpp>

@@ -1,3 +1,4 @@
+// Tests which address a joining node tries next, and when.
 #include "model/limits.hpp"
 #include "net/discovery_schedule.hpp"
 

@@ -1,3 +1,4 @@
+// Tests how nodes find each other.
 #include "net/discovery.hpp"
 #include "net/discovery_text.hpp"
 

@@ -1,3 +1,4 @@
+// Tests the multicast messages of discovery.
 #include "model/limits.hpp"
 #include "net/discovery_text.hpp"
 

@@ -1,3 +1,4 @@
+// Tests how frames become commands.
 #include "decoded.hpp"
 #include "model/limits.hpp"
 

@@ -1,3 +1,4 @@
+// Tests the JSON of replies and events.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "net/frame_codec.hpp"

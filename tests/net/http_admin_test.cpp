@@ -1,3 +1,4 @@
+// Tests the HTTP endpoints for operators.
 #include "fake_service.hpp"
 #include "net/http_router.hpp"
 

@@ -1,3 +1,4 @@
+// Tests the answers to HTTP requests that are not commands.
 #include "fake_service.hpp"
 #include "net/http_message.hpp"
 #include "net/http_router.hpp"

@@ -1,3 +1,4 @@
+// Tests HTTP connections and their upgrade to WebSocket.
 #include "session_rig.hpp"
 
 #include <doctest/doctest.h>
@@ -211,14 +212,6 @@ TEST_CASE("a known subprotocol is confirmed") {
   CHECK(has(rig.received_raw(), "101 Switching Protocols"));
   CHECK(has(rig.received_raw(), "Sec-WebSocket-Protocol: caucus.v1.json\r\n"));
   CHECK(rig.owner->opened == 1);
-}
-
-TEST_CASE("the user agent is shortened and cleaned") {
-  session_rig rig;
-  rig.send_raw(std::string{upgrade_head} + "User-Agent: a\xFF"
-               + std::string(500, 'b') + "\r\n\r\n");
-  CHECK(rig.peer.agent.size() == limits::agent_bytes_max);
-  CHECK(rig.peer.agent.substr(0, 3) == "a?b");
 }
 
 TEST_CASE("a forbidden upgrade is refused with a reason") {

@@ -1,3 +1,4 @@
+// Tests how JSON is checked and read.
 #include "net/json_reader.hpp"
 #include "net/utf8.hpp"
 

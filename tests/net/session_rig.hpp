@@ -89,8 +89,7 @@ public:
   explicit session_rig(std::size_t fail_at = 0, allowed_origins origins = {});
   ~session_rig() override;
 
-  std::shared_ptr<session_events> accept(std::size_t,
-                                         const peer_info& info) override;
+  std::shared_ptr<session_events> accept() override;
 
   /// Runs everything that is ready, and what follows from it.
   void run();
@@ -111,7 +110,7 @@ public:
 
   void say_goodbye();
 
-  io_lane lane{0, 1, 0};
+  io_lane lane{1, 0};
   mono_ms now = 0;
   beast::test::fail_count fails;
   fake_service service;
@@ -121,7 +120,6 @@ public:
   http_context context{router, lane, *this, guard};
   connection_gauge gauge;
   std::shared_ptr<recorder> owner = std::make_shared<recorder>();
-  peer_info peer;
   int accepts = 0;
   bool full = false;
 

@@ -36,9 +36,7 @@ session_rig::~session_rig() {
   run();
 }
 
-std::shared_ptr<session_events> session_rig::accept(std::size_t,
-                                                    const peer_info& info) {
-  peer = info;
+std::shared_ptr<session_events> session_rig::accept() {
   if (full)
     return nullptr;
   ++accepts;

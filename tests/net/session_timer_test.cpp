@@ -1,3 +1,4 @@
+// Tests the pings and timeouts of a session.
 #include "net/session_timer.hpp"
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// Tests the timers and flushes of an I/O thread.
 #include "net/io_lane.ipp"
 
 #include <doctest/doctest.h>
@@ -142,7 +143,7 @@ TEST_CASE("a burst is flushed once, and each socket once") {
     void flush() override { ++flushed; }
     int flushed = 0;
   };
-  io_lane lane{0, 1, start};
+  io_lane lane{1, start};
   auto a = std::make_shared<socket>();
   auto b = std::make_shared<socket>();
   lane.flush_later(a);

@@ -1,3 +1,4 @@
+// Tests TLS for clients: keys, handshakes and data.
 #include "net/tls_door.ipp"
 #include "tls_rig.hpp"
 
@@ -54,7 +55,7 @@ struct rig {
 
   tls_pair pair;
   tls_keys keys;
-  io_lane lane{0, 1, 0};
+  io_lane lane{1, 0};
   connection_gauge gauge;
   std::optional<client_socket> inside;
   tls_door door{lane, keys, [this](client_socket stream, connection_slot) {

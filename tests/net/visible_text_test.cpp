@@ -1,4 +1,5 @@
-#include "net/visible_text.hpp"
+// Tests which characters people can see.
+#include "net/utf8.hpp"
 
 #include <doctest/doctest.h>
 

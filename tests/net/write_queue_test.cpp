@@ -1,3 +1,4 @@
+// Tests the frames that wait for a socket.
 #include "model/limits.hpp"
 #include "net/write_queue.hpp"
 

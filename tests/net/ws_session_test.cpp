@@ -1,3 +1,4 @@
+// Tests WebSocket sessions, from the upgrade to the close.
 #include "session_rig.hpp"
 
 #include <doctest/doctest.h>
@@ -24,7 +25,6 @@ TEST_CASE("a session starts with the upgrade and ends with a close frame") {
   REQUIRE(rig.handshake);
   CHECK_FALSE(*rig.handshake);
   CHECK(rig.owner->opened == 1);
-  CHECK(rig.peer.address == "test");
   rig.say_goodbye();
   CHECK(rig.owner->closed == 1);
   CHECK(rig.owner->code == close_code::normal);

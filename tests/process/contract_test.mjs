@@ -155,8 +155,7 @@ describe("docs/reference/asyncapi.yaml", () => {
 
 describe("docs/reference/openapi.yaml", () => {
   test("has the routes of the node", () => {
-    const files = ["net/http_router.cpp", "net/http_router.hpp", "net/http_call.cpp",
-      "net/http_webhooks.hpp"];
+    const files = ["net/http_router.cpp", "net/http_router.hpp", "net/http_call.cpp"];
     const texts = found(/"(\/(?:api\/v1\/[a-z/{}]+|healthz|readyz|metrics))"/g,
       ...files);
     const prefixes = texts.filter((text) => text.endsWith("/"));

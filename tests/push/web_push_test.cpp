@@ -1,4 +1,5 @@
 // Tests the encryption of messages to browsers.
+#include "model/base64url.hpp"
 #include "push/keys.hpp"
 #include "push/web_push.hpp"
 
@@ -8,6 +9,7 @@
 
 namespace web_push_test {
 
+using caucus::to_base64url;
 using namespace caucus::push;
 
 namespace {
