@@ -9,6 +9,12 @@
 
 namespace caucus::cli {
 
+/// Converts seconds to a duration of the steady clock.
+inline std::chrono::steady_clock::duration span_of(double seconds) {
+  return std::chrono::duration_cast<std::chrono::steady_clock::duration>(
+    std::chrono::duration<double>{seconds});
+}
+
 /// Functions to call later, sorted by time.
 class agenda {
 public:

@@ -1,6 +1,8 @@
 // The node that a command talks to: its address, and whom TLS trusts.
 #include "cli/target.hpp"
 
+#include "net/client_address.hpp"
+
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ssl/context.hpp>
 
@@ -37,6 +39,10 @@ std::optional<target> parse_url(std::string_view url) {
   while (result.base.ends_with('/'))
     result.base.pop_back();
   return result;
+}
+
+bool is_exposed(const target& where) {
+  return !where.tls && !net::is_loopback(where.host);
 }
 
 std::string authority(const target& where) {

@@ -32,6 +32,9 @@ struct target {
 /// 80, or 443 with TLS. Empty if the URL has another form.
 [[nodiscard]] std::optional<target> parse_url(std::string_view url);
 
+/// Whether requests would cross the network unencrypted.
+[[nodiscard]] bool is_exposed(const target& where);
+
 /// `host:port`. An IPv6 address gets brackets.
 [[nodiscard]] std::string authority(const target& where);
 

@@ -93,8 +93,8 @@ bool is_web_url(const std::string& text) {
 
 constexpr int usage_error = 2;
 
-/// Variables that are no options: they name the file, or belong to other
-/// programs, scripts and tests around the node, which also use `CAUCUS_TEST_*`.
+/// `CAUCUS_` variables that are not options: the path of the configuration
+/// file, and those of other programs and scripts. Tests use `CAUCUS_TEST_*`.
 constexpr std::array<std::string_view, 9> other_envs{
   "CAUCUS_ADMIN_TOKEN", "CAUCUS_BENCH_DIR", "CAUCUS_CONFIG",
   "CAUCUS_KEY",         "CAUCUS_PASSWORD",  "CAUCUS_REDIS_PASSWORD",
@@ -445,13 +445,12 @@ std::string unknown_env(const CLI::App& app) {
   for (char** at = environ; at != nullptr && *at != nullptr; ++at) {
     const std::string_view entry{*at};
     const auto name = entry.substr(0, entry.find('='));
-    if (name.rfind(env_prefix, 0) != 0 || name.rfind("CAUCUS_TEST_", 0) == 0
+    if (!name.starts_with(env_prefix) || name.starts_with("CAUCUS_TEST_")
         || std::ranges::find(other_envs, name) != other_envs.end())
       continue;
-    const auto options = app.get_options();
     const auto has_name
       = [name](const auto* option) { return option->get_envname() == name; };
-    if (std::none_of(options.begin(), options.end(), has_name))
+    if (app.get_options(has_name).empty())
       result.append(result.empty() ? "" : ", ").append(name);
   }
   return result;

@@ -101,8 +101,9 @@ void choose_multicast(cluster_config& cluster, const std::string& text) {
                   text + " is not off, auto, or GROUP:PORT of IPv4 multicast");
 }
 
-/// The interface on which other nodes connect to this one. The kernel would
-/// take that of the default route. Empty: no option has an IPv4 address of one.
+/// The interface on which other nodes connect to this one. Without it, the
+/// kernel would use the default route's. Empty if no option has its IPv4
+/// address.
 std::string own_interface(const cluster_config& cluster) {
   const auto& listen = cluster.listen->first;
   if (is_ipv4(listen) && !is_any_address(listen))

@@ -114,7 +114,7 @@ std::string begin_groups(storage::log_store& log, node_id node) {
       status = log.create(shard, self, &first);
     }
     if (!status.ok())
-      return "shard " + std::to_string(i) + ": " + status.error;
+      return shard_label(i) + status.error;
   }
   return {};
 }

@@ -21,6 +21,11 @@ inline void stop_if(const std::string& error, const std::string& where = {}) {
     stop_with(where + error);
 }
 
+/// Begins an error about a shard.
+inline std::string shard_label(std::uint16_t shard) {
+  return "shard " + std::to_string(shard) + ": ";
+}
+
 /// Stored among the facts that a node keeps about itself.
 struct identity {
   /// Not set: the folder is new. Never changes, because with another node's

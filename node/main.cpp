@@ -36,8 +36,9 @@ sigset_t set_of(std::initializer_list<int> signals) {
 
 /// The signals that stop the node.
 const sigset_t stop_signals = set_of({SIGTERM, SIGINT, SIGQUIT});
-/// These, and signals from a closing terminal or from tools such as systemctl,
-/// logrotate and certbot, which ask a program to read or open its files again.
+/// The signals that the main thread waits for: the stop signals, and those from
+/// a closing terminal or from tools such as systemctl, logrotate and certbot,
+/// which ask a program to read or open its files again.
 const sigset_t taken_signals
   = set_of({SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGUSR2});
 

@@ -84,6 +84,10 @@ remoting_options remoting_of(const cluster_config& cluster) {
   return out;
 }
 
+std::uint32_t random_seed() {
+  return static_cast<std::uint32_t>(random_number());
+}
+
 std::optional<net::static_file> find_asset(std::string_view path) {
   const auto* found = web::find(path);
   if (found == nullptr)
@@ -116,7 +120,7 @@ private:
 /// Returns the addresses that discovery has found since the last call, and
 /// starts a new search. An address without a cluster comes from the operator.
 std::function<std::vector<std::string>()>
-places_of(const std::weak_ptr<net::discovery>& from, cluster_id cluster) {
+address_finder(const std::weak_ptr<net::discovery>& from, cluster_id cluster) {
   return [from, cluster] {
     std::vector<std::string> places;
     if (const auto discovery = from.lock()) {
@@ -133,10 +137,9 @@ places_of(const std::weak_ptr<net::discovery>& from, cluster_id cluster) {
 std::string copy_store_to(storage::database& db, const std::string& dir) {
   const auto begun = std::chrono::steady_clock::now();
   auto error = db.checkpoint(dir).error;
-  const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(
-    std::chrono::steady_clock::now() - begun);
+  const auto took_ms = in_ms(std::chrono::steady_clock::now() - begun);
   if (error.empty())
-    spdlog::info("what=store_copied dir={} ms={}", dir, took.count());
+    spdlog::info("what=store_copied dir={} ms={}", dir, took_ms);
   else
     spdlog::warn("what=store_not_copied dir={} why=\"{}\"", dir, error);
   return error;
@@ -169,8 +172,8 @@ node::~node() {
 
 // -- starting -----------------------------------------------------------------
 
-/// What the actors need from disk. Comes before any of them, so that there is
-/// nothing to undo if it fails.
+/// The data that the actors need from disk. `start` loads it before the first
+/// actor exists, so that there is nothing to undo if loading fails.
 struct node::found_on_disk {
   unix_ms horizon_ms = 0;
   std::vector<shard_log> logs{}; // by shard
@@ -183,8 +186,8 @@ std::string node::start(const std::function<bool()>& stopped) {
     const auto bound = server_->bind();
     stop_if(bound.error);
     port_ = bound.port;
-    settle(stopped);
-    stop_if(load(found));
+    find_identity(stopped);
+    load(found);
   } catch (const std::exception& why) {
     return why.what();
   }
@@ -199,23 +202,22 @@ std::string node::start(const std::function<bool()>& stopped) {
   return error;
 }
 
-std::string node::load(found_on_disk& out) const {
+void node::load(found_on_disk& out) const {
   const auto horizon = load_horizon(db_->node());
   if (!horizon)
-    return "data folder " + settings_.data.string()
-           + ": the sequencer's mark is damaged";
+    stop_with(data_folder() + "the sequencer's mark is damaged");
   out.horizon_ms = *horizon;
   out.logs.resize(limits::group_count);
   for (std::uint16_t i = 0; i < limits::group_count; ++i) {
     auto& log = out.logs[i];
     if (auto status = db_->log().load(shard_id{i}, log); !status.ok())
-      return "shard " + std::to_string(i) + ": " + status.error + ". "
-             + std::string{storage::damage_advice};
+      stop_with(shard_label(i) + status.error + ". "
+                + std::string{storage::damage_advice});
     if (log.replica != replica_id{} && node_of(log.replica) != identity_.node)
-      return "shard " + std::to_string(i) + ": its replica is of another node";
+      stop_with(shard_label(i) + "its replica is of another node");
   }
   out.accounts.secret = secret_;
-  return load_push_accounts(settings_.push, out.accounts);
+  stop_if(load_push_accounts(settings_.push, out.accounts));
 }
 
 void node::spawn_all(found_on_disk found) {
@@ -225,7 +227,6 @@ void node::spawn_all(found_on_disk found) {
   world_->feed_ms = in_ms(std::chrono::days{settings_.feed_days});
   spawn_disk(found.horizon_ms);
   spawn_pusher(std::move(found.accounts));
-  spawn_webhooks();
   spawn_shards(std::move(found.logs));
   spawn_sockets();
   spawn_cluster();
@@ -276,14 +277,11 @@ void node::spawn_pusher(push::accounts accounts) {
     = std::make_shared<const push::request_maker>(std::move(accounts));
   world_->pusher = spawn<pusher_impl, caf::detached>(
     pusher_deps{world_, &db_->state(), std::move(sender), push_maker_,
-                push_stats_, static_cast<std::uint32_t>(random_number())});
-}
-
-/// Its own sender, so that slow receivers do not delay pushes.
-void node::spawn_webhooks() {
+                push_stats_, random_seed()});
+  // Webhooks have their own sender, so that slow receivers do not delay pushes.
   world_->webhooks = spawn<webhooks_impl>(webhooks_deps{
     world_, push::start_sender({settings_.push.private_addresses}),
-    static_cast<std::uint32_t>(random_number())});
+    random_seed()});
 }
 
 /// The shards must end before their replicas, so they are registered last.
@@ -294,15 +292,14 @@ void node::spawn_shards(std::vector<shard_log> logs) {
     deps.shard = shard_id{i};
     deps.found = std::move(logs[i]);
     deps.options.id = deps.found.replica;
-    deps.options.seed = static_cast<std::uint32_t>(random_number());
+    deps.options.seed = random_seed();
     deps.options.election = limits::raft_election;
     deps.options.heartbeat = limits::raft_heartbeat;
     deps.owner = world_->shards.emplace_back(
       system_->spawn<shard_impl>(world_, shard_id{i}));
     world_->replicas.push_back(spawn<replica_impl>(std::move(deps)));
   }
-  world_->courier
-    = spawn<courier_impl>(world_, static_cast<std::uint32_t>(random_number()));
+  world_->courier = spawn<courier_impl>(world_, random_seed());
   world_->router = spawn<router_impl>(world_);
   for (const auto& shard : world_->shards)
     keep<shard_impl>(shard);
@@ -380,8 +377,7 @@ void node::spawn_disk_guard() {
 }
 
 void node::spawn_cluster() {
-  world_->steward = spawn<steward_impl>(
-    world_, identity_.map, static_cast<std::uint32_t>(random_number()));
+  world_->steward = spawn<steward_impl>(world_, identity_.map, random_seed());
   controller_deps deps;
   if (settings_.cluster.listen) {
     keeper_ = spawn<link_keeper_impl>(
@@ -394,7 +390,7 @@ void node::spawn_cluster() {
                        .on_removed = [this] { leave(); }});
     deps.keeper = keeper_;
     deps.dialer = spawn_dialer(*system_);
-    deps.places = places_of(discovery_, identity_.cluster);
+    deps.places = address_finder(discovery_, identity_.cluster);
     keep<dialer_impl>(deps.dialer);
   }
   deps.world = world_;
@@ -488,7 +484,7 @@ void node::send_clients_away() {
 /// Ends the actors from the sockets down to the disk, so that those that are
 /// still working can reach the actors that they need.
 void node::end_actors() {
-  // It ends first: it would abort the process when another actor ends.
+  // The supervisor ends first: it aborts the process when another actor ends.
   caf::anon_send_exit(supervisor_, caf::exit_reason::user_shutdown);
   {
     caf::scoped_actor self{*system_}; // must end before `await_all_actors_done`

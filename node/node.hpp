@@ -86,23 +86,22 @@ private:
   };
 
   // node_join.cpp
-  void settle(const std::function<bool()>& stopped);
+  void find_identity(const std::function<bool()>& stopped);
   std::string check_folder();
-  void look_around();
+  void start_discovery();
   void join(const std::function<bool()>& stopped);
-  void begin();
-  void take_secret();
+  void begin_cluster();
+  void load_secret();
   std::string load_issuers();
   [[nodiscard]] std::string data_folder() const;
   [[nodiscard]] cluster::node_address address() const;
 
   struct found_on_disk;
-  std::string load(found_on_disk& out) const;
+  void load(found_on_disk& out) const;
   // `spawn_all` calls the others
   void spawn_all(found_on_disk found);
   void spawn_disk(unix_ms horizon_ms);
   void spawn_pusher(push::accounts accounts);
-  void spawn_webhooks();
   void spawn_shards(std::vector<shard_log> logs);
   void spawn_sockets();
   void spawn_cluster();

@@ -99,14 +99,14 @@ private:
 
 // A start that cannot go on throws: see `stop_with`.
 
-void node::settle(const std::function<bool()>& stopped) {
+void node::find_identity(const std::function<bool()>& stopped) {
   stop_if(load_issuers());
   stop_if(check_folder(), data_folder());
   if (settings_.cluster.listen)
-    look_around();
+    start_discovery();
   if (!identity_.node)
     join(stopped);
-  take_secret();
+  load_secret();
 }
 
 /// Begins an error about the data folder.
@@ -140,7 +140,7 @@ std::string node::check_folder() {
 
 /// Makes sure that links work and that others can reach this node. Otherwise
 /// the cluster could get a member that never appears.
-void node::look_around() {
+void node::start_discovery() {
   stop_if(problem_of(remoting_));
   stop_if(remoting_problem_);
   stop_if(cluster_port_.take(remoting_.host, remoting_.port));
@@ -182,7 +182,7 @@ void node::join(const std::function<bool()>& stopped) {
     joined = work.run(stopped, given.bootstrap);
   }
   if (!joined)
-    return begin();
+    return begin_cluster();
   stop_if(
     auth::store_secret(settings_.data / "token.key", joined->token_secret));
   identity_ = {joined->node, joined->cluster, joined->map};
@@ -191,7 +191,7 @@ void node::join(const std::function<bool()>& stopped) {
   stop_if(save_identity(db_->node(), identity_));
 }
 
-void node::begin() {
+void node::begin_cluster() {
   identity_.node = node_id{settings_.node.value_or(0)};
   identity_.cluster = cluster_id{random_number()};
   stop_if(begin_groups(db_->log(), *identity_.node), data_folder());
@@ -199,7 +199,7 @@ void node::begin() {
 }
 
 /// Loads the secret that signs tokens. All nodes of a cluster have the same.
-void node::take_secret() {
+void node::load_secret() {
   const auto file = settings_.data / "token.key";
   if (knows_others(identity_.map, *identity_.node)
       && !std::filesystem::exists(file))

@@ -67,19 +67,16 @@ public:
 
   /// Throws if a node cannot start from the store.
   void run() {
-    const auto name = [](std::uint16_t shard) {
-      return "shard " + std::to_string(shard) + ": ";
-    };
     for (std::uint16_t i = 0; i < limits::group_count; ++i) {
       shard_log log;
-      stop_if(db_.log().load(shard_id{i}, log).error, name(i));
+      stop_if(db_.log().load(shard_id{i}, log).error, shard_label(i));
       groups_.push_back(group_of(log));
     }
     stop_if(find_identity());
     if (!who_.node)
       return;
     for (std::uint16_t i = 0; i < limits::group_count; ++i)
-      stop_if(mend(shard_id{i}).error, name(i));
+      stop_if(mend(shard_id{i}).error, shard_label(i));
     if (alone())
       stop_if(begin_groups(db_.log(), *who_.node));
   }
@@ -100,7 +97,7 @@ public:
   }
 
 private:
-  /// Loads what the node knows about itself. The groups know it too.
+  /// Loads the node's identity. If it is lost, derives it from the groups.
   std::string find_identity() {
     if (auto error = load_identity(db_.node(), who_); !error.empty())
       return error;
@@ -126,7 +123,7 @@ private:
       return db_.log().create(shard, self->id, nullptr);
     if (!members.empty() || !alone())
       return {};
-    gone_.push_back("shard " + std::to_string(shard.value()) + ": all of it");
+    gone_.push_back(shard_label(shard.value()) + "all of it");
     return db_.log().drop(shard);
   }
 

@@ -24,7 +24,8 @@ namespace {
 
 using storage::snapshot_store;
 
-/// Time step for each shard, so that the frozen state before it expires.
+/// The fake clock advances by this step for each shard, so that the snapshot of
+/// the previous shard expires.
 constexpr mono_ms moment
   = std::chrono::milliseconds{limits::snapshot_age_max}.count() + 1;
 
@@ -142,7 +143,7 @@ std::vector<command> read_back_ends(storage::state_store& from) {
   return out;
 }
 
-void look_at(copy& one, const restore_progress& progress) {
+void inspect_copy(copy& one, const restore_progress& progress) {
   const auto where = one.dir.string() + ": ";
   const auto db = open(one.dir);
   identity who;
@@ -158,8 +159,7 @@ void look_at(copy& one, const restore_progress& progress) {
   for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
     const shard_id shard{i};
     shard_log log;
-    stop_if(db->log().load(shard, log).error,
-            where + "shard " + std::to_string(i) + ": ");
+    stop_if(db->log().load(shard, log).error, where + shard_label(i));
     if (log.replica != replica_id{})
       one.groups.push_back({shard, db->state().applied(shard)});
   }
@@ -191,13 +191,11 @@ void choose_shards(std::vector<copy>& copies) {
     stop_with("no copy contains these shards: " + missing);
 }
 
-/// Writes the commands behind the first entry of the new control group. The
-/// node applies them when it starts.
+/// Appends the commands for keys and webhooks to the new control group's log.
+/// The node applies them when it starts.
 void write_back_ends(const std::vector<copy>& copies, storage::log_store& log,
                      const restore_progress& progress) {
-  const auto newest = std::max_element(
-    copies.begin(), copies.end(),
-    [](const copy& a, const copy& b) { return a.control < b.control; });
+  const auto newest = std::ranges::max_element(copies, {}, &copy::control);
   if (newest->control == log_index{})
     progress("no copy contains the service keys and webhooks");
   log_write job{.shard = control_shard};
@@ -215,7 +213,7 @@ void write_store(const std::vector<copy>& copies, const fs::path& to,
                  const restore_progress& progress) {
   const auto fresh = open(to);
   const auto self = copies.front().node;
-  // With an earlier one than the latest, new ids could repeat old ones.
+  // Take the latest horizon, or new ids could repeat old ones.
   unix_ms horizon_ms = 0;
   std::size_t done = 0;
   for (const auto& one : copies) {
@@ -223,8 +221,7 @@ void write_store(const std::vector<copy>& copies, const fs::path& to,
     const auto old = one.chosen.empty() ? nullptr : open(one.dir);
     for (const auto shard : one.chosen) {
       stop_if(copy_shard(*old, *fresh, self, shard),
-              one.dir.string() + ": shard " + std::to_string(shard.value())
-                + ": ");
+              one.dir.string() + ": " + shard_label(shard.value()));
       progress(std::to_string(++done) + " of "
                + std::to_string(limits::shard_count) + " shards");
     }
@@ -281,7 +278,7 @@ std::string restore(const std::vector<std::filesystem::path>& from,
       stop_with("these are more than "
                 + std::to_string(limits::restore_copies_max) + " copies");
     for (auto& one : copies)
-      look_at(one, progress);
+      inspect_copy(one, progress);
     choose_shards(copies);
     make_folder(copies, to, progress);
     return {};

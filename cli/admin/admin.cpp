@@ -3,15 +3,14 @@
 
 #include "auth/token.hpp"
 #include "cli/admin/answers.hpp"
+#include "cli/commands.hpp"
 #include "cli/http_client.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
-#include "net/client_address.hpp"
 #include "node/address_file.hpp"
 #include "node/clock.hpp"
 #include "node/restore.hpp"
 
-#include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -31,7 +30,6 @@ namespace {
 using nlohmann::json;
 using std::chrono::seconds;
 using std::chrono::steady_clock;
-using wrong_options = std::invalid_argument;
 
 /// Longest wait for an answer. The node itself times out 5 s earlier.
 constexpr seconds request_time = limits::admin_timeout + seconds{5};
@@ -104,7 +102,7 @@ target node_to_ask(const admin_options& options) {
     = parse_url(options.url.empty() ? "http://127.0.0.1:8080" : options.url);
   if (!where)
     throw wrong_options{"--url must be http://HOST:PORT or https://HOST:PORT"};
-  if (!where->tls && !options.allow_remote && !net::is_loopback(where->host))
+  if (!options.allow_remote && is_exposed(*where))
     throw wrong_options{"the token would be sent over the network unencrypted; "
                         "use https://, or allow it with --allow-remote"};
   return *where;
@@ -532,7 +530,9 @@ unix_ms read_time(const std::string& text) {
     "--to must be a time in UTC, such as 2026-12-20 or 2026-12-20T18:30"};
 }
 
-void add_admin(CLI::App& app, admin_options& into) {
+runner add_admin(CLI::App& app) {
+  const auto options = std::make_shared<admin_options>();
+  auto& into = *options;
   auto& admin = *app.add_subcommand("admin", "Manages a cluster");
   admin.require_subcommand(1);
   add_tokens(admin, into);
@@ -542,18 +542,14 @@ void add_admin(CLI::App& app, admin_options& into) {
   add_copies(admin, into);
   add_webhooks(admin, into);
   add_certs(admin, into);
-}
-
-int admin(const admin_options& options) {
-  try {
-    return options.command(options);
-  } catch (const wrong_options& problem) {
-    std::cerr << "caucus admin: " << problem.what() << '\n';
-    return 2;
-  } catch (const json::exception& why) {
-    throw std::runtime_error{std::string{"this is not a Caucus node: "}
-                             + why.what()};
-  }
+  return [options] {
+    try {
+      return options->command(*options);
+    } catch (const json::exception& why) {
+      throw std::runtime_error{std::string{"this is not a Caucus node: "}
+                               + why.what()};
+    }
+  };
 }
 
 } // namespace caucus::cli

@@ -8,10 +8,6 @@
 #include <string>
 #include <vector>
 
-namespace CLI {
-class App;
-} // namespace CLI
-
 namespace caucus::cli {
 
 /// Each command uses some of these.
@@ -46,14 +42,6 @@ struct admin_options {
   std::vector<std::string> hosts{}; // names or addresses that every node has
   int cert_days = 3650;
 };
-
-/// Adds `caucus admin` with its sub-commands and their flags.
-void add_admin(CLI::App& app, admin_options& into);
-
-/// Runs the command and returns the exit code; 2 if the options are wrong.
-/// Results go to stdout, progress to stderr. Throws std::runtime_error with a
-/// text for the user.
-[[nodiscard]] int admin(const admin_options& options);
 
 /// `caucus admin certs`, in certs.cpp. Makes DIR/ca.pem and DIR/ca.key if there
 /// are none, and NAME.pem and NAME.key for each node. Keys have mode 0600.

@@ -93,7 +93,7 @@ std::string lines_of_webhooks(const json& answer, unix_ms now) {
       = std::max<unix_ms>(now - hook.value("caught_up", unix_ms{0}), 0) / 1000;
     const auto error = hook.value("error", "");
     out += field_text(hook, "name") + "  " + field_text(hook, "url") + "  ";
-    // A webhook without news looks for some every few seconds.
+    // An idle webhook checks for new events only every few seconds.
     if (error.empty() && late_s < 10)
       out += "up to date";
     else

@@ -54,8 +54,7 @@ void write_new(const fs::path& file, const std::string& text, mode_t mode) {
   checked(::fsync(out.raw()), file.c_str());
 }
 
-/// Reads a certificate, or a key if `secret`: others must not be able to read
-/// it.
+/// Reads a certificate or a key. Refuses a `secret` file that others can read.
 std::string read_pem(const fs::path& file, bool secret) {
   constexpr auto others = fs::perms::group_all | fs::perms::others_all;
   if (secret && (fs::status(file).permissions() & others) != fs::perms::none)
@@ -82,7 +81,7 @@ void save(const admin_options& options, const std::string& name,
             << std::put_time(std::gmtime(&seconds), "%Y-%m-%d") << '\n';
 }
 
-void look_first(const admin_options& options) {
+void refuse_existing_files(const admin_options& options) {
   for (const auto& name : options.node_names) {
     const auto node = files_of(options.dir, name);
     for (const auto& file : {node.key, node.certificate})
@@ -99,7 +98,7 @@ void make_folder(const fs::path& dir) {
   fs::permissions(dir, fs::perms::owner_all);
 }
 
-auth::pem_pair take_ca(const admin_options& options, unix_ms now) {
+auth::pem_pair load_or_create_ca(const admin_options& options, unix_ms now) {
   const auto ca = files_of(options.dir, ca_name);
   const auto have_key = is_there(ca.key);
   if (have_key != is_there(ca.certificate))
@@ -112,7 +111,7 @@ auth::pem_pair take_ca(const admin_options& options, unix_ms now) {
   return std::move(fresh.pem);
 }
 
-void tell_use(const admin_options& options) {
+void print_usage(const admin_options& options) {
   const auto ca = files_of(options.dir, ca_name);
   if (!options.node_names.empty())
     std::cout << "start the nodes with:\n";
@@ -156,14 +155,14 @@ int make_certs(const admin_options& options) {
   check_options(options);
   try {
     const auto now = node::now_ms();
-    look_first(options);
+    refuse_existing_files(options);
     make_folder(options.dir);
-    const auto ca = take_ca(options, now);
+    const auto ca = load_or_create_ca(options, now);
     for (const auto& name : options.node_names)
       save(options, name,
            auth::make_node_certificate(ca, {name, options.hosts}, now,
                                        options.cert_days));
-    tell_use(options);
+    print_usage(options);
     return 0;
   } catch (const std::exception& e) {
     std::cerr << "caucus admin certs: " << e.what() << '\n';

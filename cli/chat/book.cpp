@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <functional>
 #include <utility>
 
 namespace caucus::cli::chat {
@@ -29,7 +30,7 @@ void conversation::take_row(const row& from) {
 }
 
 void conversation::follow(const entry& one, const std::string& me) {
-  // The count in a row includes the messages up to its head.
+  // A row's unread count already includes the messages up to its head.
   const auto counted = one.seq <= about.head;
   if (one.kind == entry_kind::message) {
     active_at = std::max(active_at, one.ts);
@@ -58,9 +59,8 @@ bool conversation::raise_read(std::uint64_t to) {
     return false;
   read = to;
   delivered = std::max(delivered, read);
-  const auto& lines = log.lines();
   const auto above
-    = std::count_if(lines.begin(), lines.end(), [this](const entry& one) {
+    = std::ranges::count_if(log.lines(), [this](const entry& one) {
         return one.kind == entry_kind::message && one.removed == 0
                && !one.imported && one.seq > read;
       });
@@ -121,9 +121,7 @@ std::vector<conversation*> book::sorted() {
   for (auto& [conv, one] : all_)
     if (one.known())
       result.push_back(&one);
-  std::stable_sort(result.begin(), result.end(), [](auto* a, auto* b) {
-    return a->active_at > b->active_at;
-  });
+  std::ranges::stable_sort(result, std::greater{}, &conversation::active_at);
   return result;
 }
 

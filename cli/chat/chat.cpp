@@ -4,12 +4,11 @@
 #include "cli/chat/presenter.hpp"
 #include "cli/chat/safe_text.hpp"
 #include "cli/chat/screen/screen_view.hpp"
+#include "cli/commands.hpp"
 #include "cli/target.hpp"
 #include "cli/ws_session.hpp"
 #include "model/ids.hpp"
-#include "net/client_address.hpp"
 
-#include <CLI/CLI.hpp>
 #include <boost/asio/error.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
@@ -103,8 +102,8 @@ public:
       client().run(clock::now());
       if (login_due_)
         log_in();
-      feed();
-      look_for_end();
+      run_waiting_lines();
+      check_for_end();
       wait_for_input();
       if (screen_ != nullptr)
         screen_->draw();
@@ -127,10 +126,8 @@ private:
   void connect(const std::string& url) override {
     cut();
     const auto where = parse_url(url);
-    const auto allowed
-      = where
-        && (where->tls || flags_.allow_remote || net::is_loopback(where->host));
-    if (!allowed) // a node sent us there by `goaway`
+    // A node may have sent us there by `goaway`.
+    if (!where || (!flags_.allow_remote && is_exposed(*where)))
       return client().on_closed(1006, "refuses to connect to " + url,
                                 clock::now());
     session_ = open_session(io_, *this, *where, flags_.ca_file);
@@ -214,7 +211,7 @@ private:
       ends_ = true;
   }
 
-  void feed() {
+  void run_waiting_lines() {
     for (auto line = lines_.next();
          line && !presenter_.quits() && presenter_.takes(*line);
          line = lines_.next()) {
@@ -224,7 +221,7 @@ private:
     }
   }
 
-  void look_for_end() {
+  void check_for_end() {
     if (client().state() == client_state::stopped && !ends_)
       return fail(client().reason());
     if (screen_ == nullptr && !std::cout)
@@ -286,9 +283,35 @@ double random_share() {
   return std::uniform_real_distribution<double>{0, 1}(engine);
 }
 
-} // namespace
+void check_flags(const options& flags) {
+  for (const auto& url : flags.urls) {
+    const auto where = parse_url(url);
+    if (!where)
+      throw wrong_options{
+        "--url must be http://HOST:PORT or https://HOST:PORT, not " + url};
+    if (!flags.allow_remote && is_exposed(*where))
+      throw wrong_options{
+        "everything would be sent over the network unencrypted; use https://, "
+        "or allow it with --allow-remote"};
+  }
+  if (!flags.token_file.empty() && flags.registers)
+    throw wrong_options{
+      "--register needs a password, so it does not work with --token-file"};
+  if (!flags.token_file.empty())
+    return;
+  if (flags.user.empty())
+    throw wrong_options{"give --user or --token-file"};
+  if (!valid_user_id(flags.user))
+    throw wrong_options{
+      "a user name consists of 1 to 64 letters, digits and ._@|+=~-"};
+  if (flags.registers && !valid_own_name(flags.user))
+    throw wrong_options{"a new user name consists of a-z, 0-9, '_', '.' and "
+                        "'-', and begins with a letter or a digit"};
+}
 
-int chat(options flags) {
+/// Logs in and runs until the user or a signal ends it.
+int run_chat(options flags) {
+  check_flags(flags);
   use_utf8_locale();
   // A write reports a closed pipe. The other signals would kill the client.
   for (const int one : {SIGPIPE, SIGALRM, SIGUSR1, SIGUSR2})
@@ -316,9 +339,12 @@ int chat(options flags) {
   return problems.empty() ? 0 : 1;
 }
 
-// -- options ------------------------------------------------------------------
+} // namespace
 
-void add_chat_flags(CLI::App& chat, options& into) {
+runner add_chat(CLI::App& app) {
+  const auto flags = std::make_shared<options>();
+  auto& into = *flags;
+  auto& chat = *app.add_subcommand("chat", "Chats in a terminal");
   chat
     .add_option(
       "--url", into.urls,
@@ -343,29 +369,7 @@ void add_chat_flags(CLI::App& chat, options& into) {
                 "unencrypted");
   chat.footer("The password comes from CAUCUS_PASSWORD, or the client asks for "
               "it. In the client, /help lists the commands.");
-}
-
-std::string problem_of(const options& flags) {
-  for (const auto& url : flags.urls) {
-    const auto where = parse_url(url);
-    if (!where)
-      return "--url must be http://HOST:PORT or https://HOST:PORT, not " + url;
-    if (!where->tls && !flags.allow_remote && !net::is_loopback(where->host))
-      return "everything would be sent over the network unencrypted; use "
-             "https://, or allow it with --allow-remote";
-  }
-  if (flags.token_file.empty()) {
-    if (flags.user.empty())
-      return "give --user or --token-file";
-    if (!valid_user_id(flags.user))
-      return "a user name consists of 1 to 64 letters, digits and ._@|+=~-";
-    if (flags.registers && !valid_own_name(flags.user))
-      return "a new user name consists of a-z, 0-9, '_', '.' and '-', and "
-             "begins with a letter or a digit";
-  } else if (flags.registers) {
-    return "--register needs a password, so it does not work with --token-file";
-  }
-  return {};
+  return [flags] { return run_chat(*flags); };
 }
 
 } // namespace caucus::cli::chat

@@ -1,6 +1,7 @@
 // Runs `caucus chat`, a client for terminals and scripts.
 //
 //   chat.cpp        waits for the socket, the keyboard and timers
+//   login.cpp       gets the token, with the functions below
 //   client.hpp      speaks the protocol, and keeps all conversations (book.hpp)
 //   presenter.hpp   runs what the user types, and tells the view what happens
 //   view.hpp        draws: plain_view prints lines, screen/ fills the terminal
@@ -8,10 +9,6 @@
 
 #include <string>
 #include <vector>
-
-namespace CLI {
-class App;
-} // namespace CLI
 
 namespace caucus::cli::chat {
 
@@ -25,19 +22,6 @@ struct options {
   bool plain = false;
   bool allow_remote = false;
 };
-
-/// Adds the flags of `caucus chat` to its sub-command.
-void add_chat_flags(CLI::App& chat, options& into);
-
-/// Says what is wrong with the options. Empty if they are valid.
-[[nodiscard]] std::string problem_of(const options& flags);
-
-/// Logs in and runs until the user or a signal ends it. Returns the exit code
-/// of the process: 0 success, 1 failure or unsent messages. Throws
-/// std::runtime_error with a text for the user.
-[[nodiscard]] int chat(options flags);
-
-// -- login.cpp
 
 /// Returns the token from the file, or logs in with the password at the first
 /// node that answers. Registers the user first if the flags say so. Blocks for

@@ -50,7 +50,7 @@ client::client(client_options options, client_port& port,
                client_watcher& watcher)
   : options_(std::move(options)), port_(port), watcher_(watcher) {}
 
-void client::become(client_state to, const std::string& why) {
+void client::set_state(client_state to, const std::string& why) {
   state_ = to;
   reason_ = why;
   watcher_.state_changed();
@@ -75,7 +75,7 @@ void client::start(clock::time_point now) {
 }
 
 void client::stop() {
-  tell_marks();
+  send_marks();
   const auto open = has_socket();
   state_ = client_state::stopped;
   if (open)
@@ -84,7 +84,7 @@ void client::stop() {
 
 void client::open() {
   ++connection_;
-  become(client_state::connecting, reason_);
+  set_state(client_state::connecting, reason_);
   later(open_timeout, [this] {
     if (state_ == client_state::connecting)
       lose("no answer");
@@ -100,10 +100,10 @@ void client::on_open(clock::time_point now) {
                {"token", options_.token},
                {"device", "terminal"},
                {"agent", "caucus chat"}},
-              [this](const packet& answer) { greeted(answer); });
+              [this](const packet& answer) { on_hello(answer); });
 }
 
-void client::greeted(const packet& answer) {
+void client::on_hello(const packet& answer) {
   if (state_ != client_state::connecting)
     return;
   if (answer.refused) {
@@ -118,20 +118,20 @@ void client::greeted(const packet& answer) {
     return give_up("the node says: " + code + ' ' + text);
   }
   options_.user = answer.user;
-  become(client_state::catching_up);
+  set_state(client_state::catching_up);
   catch_up({});
 }
 
-void client::ready() {
+void client::go_online() {
   if (state_ != client_state::catching_up)
     return;
   attempt_ = 0;
   has_list_ = true;
-  become(client_state::online);
+  set_state(client_state::online);
   for (auto& [conv, conversation] : book_.all())
-    look_at_hole(conversation, 0ms);
-  tell_marks();
-  pump();
+    plan_fill(conversation, 0ms);
+  send_marks();
+  send_drafts();
 }
 
 void client::on_frame(std::string_view text, clock::time_point now) {
@@ -145,7 +145,7 @@ void client::on_frame(std::string_view text, clock::time_point now) {
     if (packet.ev.empty())
       take_answer(packet);
     else
-      take(packet);
+      take_event(packet);
   }
 }
 
@@ -197,7 +197,7 @@ void client::on_closed(std::uint16_t code, const std::string& why,
 
 void client::give_up(const std::string& why) {
   port_.cut();
-  become(client_state::stopped, why);
+  set_state(client_state::stopped, why);
 }
 
 // -- commands and answers -----------------------------------------------------
@@ -256,7 +256,7 @@ void client::tell(const json& command) {
 
 // -- events and rows ----------------------------------------------------------
 
-void client::take(const packet& packet) {
+void client::take_event(const packet& packet) {
   const auto& ev = packet.ev;
   if (ev == "conv.added") {
     load_row(packet.content.conv);
@@ -286,9 +286,8 @@ void client::take(const packet& packet) {
 }
 
 void client::take_entry(const entry& entry) {
-  const auto& gone = entry.members;
   if (entry.kind == entry_kind::member_removed
-      && std::find(gone.begin(), gone.end(), options_.user) != gone.end())
+      && std::ranges::count(entry.members, options_.user) > 0)
     return drop(entry.conv, {.code = "not_member"});
   auto& conversation = book_.ensure(entry.conv, entry.seq - 1);
   if (conversation.known())
@@ -306,7 +305,7 @@ void client::take_row(const row& from) {
   // Marks get no answer. This node lacks ours, so we send it again.
   if (conversation.read > from.read)
     owe_mark(from.conv);
-  look_at_hole(conversation, 0ms);
+  plan_fill(conversation, 0ms);
   deliver(conversation, messages);
 }
 
@@ -316,7 +315,7 @@ void client::take_heads(const packet& packet) {
     if (!conversation.known())
       load_row(conv);
     conversation.log.note_head(head);
-    look_at_hole(conversation, 0ms);
+    plan_fill(conversation, 0ms);
   }
 }
 
@@ -367,7 +366,7 @@ void client::deliver(conversation& conversation,
   }
   if (!joined.empty())
     watcher_.joined(conversation, joined);
-  look_at_hole(conversation, hole_grace);
+  plan_fill(conversation, hole_grace);
 }
 
 void client::drop(const std::string& conv, const failure& why) {
@@ -387,13 +386,13 @@ void client::mark_read(conversation& conversation) {
 
 void client::owe_mark(const std::string& conv) {
   if (marks_owed_.empty() && state_ == client_state::online)
-    later(marks_delay, [this] { tell_marks(); });
+    later(marks_delay, [this] { send_marks(); });
   marks_owed_.insert(conv);
 }
 
-void client::tell_marks() {
+void client::send_marks() {
   if (state_ != client_state::online)
-    return; // `ready` calls this again
+    return; // `go_online` calls this again
   for (const auto& conv : std::exchange(marks_owed_, {}))
     if (const auto* conversation = book_.at(conv)) {
       // `mark.read` also moves the delivered mark.
@@ -449,7 +448,7 @@ void client::catch_up(const std::string& after) {
       take_row(row);
     }
     if (page.next.empty())
-      ready();
+      go_online();
     else
       catch_up(page.next);
   });
@@ -470,8 +469,8 @@ void client::load_row(const std::string& conv) {
       });
 }
 
-void client::look_at_hole(conversation& conversation,
-                          std::chrono::milliseconds delay) {
+void client::plan_fill(conversation& conversation,
+                       std::chrono::milliseconds delay) {
   if (conversation.filling || conversation.log.missing() == 0 || !connected())
     return;
   conversation.filling = true;
@@ -517,7 +516,7 @@ void client::fill_hole(const std::string& conv) {
       // The missing ones belonged to a deleted conversation with this id.
       if (!page.messages.empty() && page.messages.front().seq > before + 1)
         still->log = message_log{still->log.head()};
-      look_at_hole(*still, still->log.seen() > before ? 0ms : retry_delay);
+      plan_fill(*still, still->log.seen() > before ? 0ms : retry_delay);
     });
 }
 
@@ -545,11 +544,11 @@ bool client::send(const std::string& conv, const std::string& text) {
   const auto cid = options_.cid_prefix + '-' + std::to_string(next_cid_++);
   if (!outbox_.add({.cid = cid, .conv = conv, .text = text}))
     return false;
-  pump();
+  send_drafts();
   return true;
 }
 
-void client::pump() {
+void client::send_drafts() {
   if (state_ != client_state::online)
     return;
   for (const auto& draft : outbox_.take_turn()) {
@@ -576,7 +575,7 @@ void client::sent(const draft& draft, const packet& answer) {
     if (auto* conversation = book_.at(draft.conv);
         conversation != nullptr && own.seq > 0)
       deliver(*conversation, {own});
-    return pump();
+    return send_drafts();
   }
   const auto& why = *answer.refused;
   if (why.code == disconnected)
@@ -586,14 +585,14 @@ void client::sent(const draft& draft, const packet& answer) {
           && outbox_.is_hopeless_after_fault(draft.cid))) {
     if (outbox_.settle(draft.cid))
       watcher_.not_sent(draft, why);
-    return pump();
+    return send_drafts();
   }
   // The message counts as under way until then, so that no later one passes it.
   const auto ms = why.retry_after_ms == 0 ? resend_ms : why.retry_after_ms;
   later(std::chrono::milliseconds{ms} + random_up_to(ms / 2),
         [this, cid = draft.cid] {
           outbox_.put_back(cid);
-          pump();
+          send_drafts();
         });
 }
 

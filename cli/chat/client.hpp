@@ -170,21 +170,21 @@ private:
   }
   /// Calls `task` after `delay`, unless there is another connection by then.
   void later(clock::duration delay, std::function<void()> task);
-  /// So that clients do not all act at the same moment.
+  /// Jitter, so that clients do not all act at the same moment.
   [[nodiscard]] clock::duration random_up_to(std::uint64_t ms) const;
   void open();
-  void greeted(const packet& answer);
-  void ready();
+  void on_hello(const packet& answer);
+  void go_online();
   void lose(const std::string& why);
   void give_up(const std::string& why);
-  void become(client_state to, const std::string& why = {});
+  void set_state(client_state to, const std::string& why = {});
   // -- commands and answers
   /// Gives a command its `rid`, and returns that.
   std::uint64_t add_request(json command, answer then);
   void send_requests();
   void take_answer(const packet& packet);
   // -- events and rows
-  void take(const packet& packet);
+  void take_event(const packet& packet);
   void take_entry(const entry& entry);
   void take_heads(const packet& packet);
   void take_mark(const packet& packet);
@@ -192,22 +192,21 @@ private:
   void deliver(conversation& conversation, const std::vector<entry>& entries);
   void drop(const std::string& conv, const failure& why);
   void owe_mark(const std::string& conv);
-  void tell_marks();
+  void send_marks();
   // -- what is missing
   /// Asks for what is new, or for all conversations the first time. The answer
   /// has pages: this one comes after the conversation `after`.
   void catch_up(const std::string& after);
   [[nodiscard]] std::map<std::string, std::uint64_t>
   since(const std::string& after);
-  void look_at_hole(conversation& conversation,
-                    std::chrono::milliseconds delay);
+  void plan_fill(conversation& conversation, std::chrono::milliseconds delay);
   void fill_hole(const std::string& conv);
   /// `side`: whether to ask for entries `before` or `after` this `seq`.
   void ask_history(const conversation& of, const char* side, std::uint64_t seq,
                    answer then);
   void load_row(const std::string& conv);
   // -- messages of the user
-  void pump();
+  void send_drafts();
   void sent(const draft& draft, const packet& answer);
 
   client_options options_;
@@ -229,7 +228,7 @@ private:
   std::size_t url_ = 0;
   std::string next_url_; // from `goaway`; empty: use `options_.urls`
   std::uint64_t goaway_delay_ms_ = 0;
-  bool has_list_ = false; // of all conversations: only news are missing
+  bool has_list_ = false; // the full list has arrived: `sync` is enough
   std::uint64_t next_cid_ = 1;
 };
 

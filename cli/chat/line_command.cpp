@@ -152,8 +152,7 @@ line_command read_line(std::string_view line) {
   while (line.ends_with(' '))
     line.remove_suffix(1);
   const auto* const known
-    = std::find_if(std::begin(commands), std::end(commands),
-                   [&name](const auto& one) { return one.name == name; });
+    = std::ranges::find(commands, name, &known_command::name);
   if (known == std::end(commands))
     return {.action = verb::wrong,
             .text = "there is no command /" + name + "; /help shows them"};

@@ -2,6 +2,7 @@
 #include "cli/chat/message_log.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 namespace caucus::cli::chat {
@@ -17,8 +18,7 @@ void react(reaction_table& on, const entry& change) {
   auto& users = on[change.reaction];
   std::erase(users, change.from);
   if (change.on)
-    users.insert(std::lower_bound(users.begin(), users.end(), change.from),
-                 change.from);
+    users.insert(std::ranges::lower_bound(users, change.from), change.from);
   if (users.empty())
     on.erase(change.reaction);
 }
@@ -69,8 +69,7 @@ std::vector<entry> message_log::offer(entry one) {
 
 void message_log::change(const entry& one) {
   const auto message
-    = std::lower_bound(lines_.begin(), lines_.end(), one.target,
-                       [](const entry& a, auto b) { return a.seq < b; });
+    = std::ranges::lower_bound(lines_, one.target, {}, &entry::seq);
   if (message != lines_.end() && message->seq == one.target)
     return apply_change(*message, one);
   if (one.target > base_)
@@ -83,8 +82,7 @@ void message_log::change(const entry& one) {
 }
 
 void message_log::prepend(std::vector<entry> page) {
-  std::sort(page.begin(), page.end(),
-            [](const auto& a, const auto& b) { return a.seq > b.seq; });
+  std::ranges::sort(page, std::greater{}, &entry::seq);
   for (auto& one : page) {
     if (one.seq != base_ || base_ == 0)
       continue;

@@ -3,7 +3,9 @@
 
 #include <cstdint>
 #include <list>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace caucus::cli::chat {
@@ -23,28 +25,68 @@ class outbox {
 public:
   /// Beyond this, the user must wait.
   static constexpr std::size_t drafts_max = 1000;
+  static constexpr int faults_max = 20;
 
   /// Adds a message. Returns false if the outbox is full.
-  [[nodiscard]] bool add(draft one);
+  [[nodiscard]] bool add(draft one) {
+    if (drafts_.size() >= drafts_max)
+      return false;
+    drafts_.push_back(std::move(one));
+    return true;
+  }
 
   /// Returns the messages to send now, and notes that they are under way.
-  [[nodiscard]] std::vector<draft> take_turn();
+  [[nodiscard]] std::vector<draft> take_turn() {
+    std::vector<draft> turn;
+    std::set<std::string> passed; // only the first of each may go
+    for (auto& one : drafts_) {
+      if (!passed.insert(one.conv).second || one.under_way)
+        continue;
+      one.under_way = true;
+      turn.push_back(one);
+    }
+    return turn;
+  }
 
   /// Removes a message that was stored or refused for good. False: unknown.
-  bool settle(const std::string& cid);
+  bool settle(const std::string& cid) {
+    return std::erase_if(drafts_,
+                         [&cid](const auto& one) { return one.cid == cid; })
+           > 0;
+  }
 
   /// The node answered `internal`, perhaps because of this message. Returns
   /// whether to give it up, so that it does not block the others.
-  [[nodiscard]] bool is_hopeless_after_fault(const std::string& cid);
-  static constexpr int faults_max = 20;
+  [[nodiscard]] bool is_hopeless_after_fault(const std::string& cid) {
+    for (auto& one : drafts_)
+      if (one.cid == cid)
+        return ++one.faults >= faults_max;
+    return false;
+  }
 
   /// After a temporary failure: `take_turn` returns the message again.
-  void put_back(const std::string& cid);
+  void put_back(const std::string& cid) {
+    for (auto& one : drafts_)
+      if (one.cid == cid)
+        one.under_way = false;
+  }
+
   /// After a lost connection: `take_turn` returns all messages again.
-  void put_all_back();
+  void put_all_back() {
+    for (auto& one : drafts_)
+      one.under_way = false;
+  }
 
   /// The user has left this conversation. Removes and returns its messages.
-  std::vector<draft> drop(const std::string& conv);
+  std::vector<draft> drop(const std::string& conv) {
+    std::vector<draft> lost;
+    std::erase_if(drafts_, [&](const auto& one) {
+      if (one.conv == conv)
+        lost.push_back(one);
+      return one.conv == conv;
+    });
+    return lost;
+  }
 
   [[nodiscard]] std::size_t size() const noexcept { return drafts_.size(); }
   [[nodiscard]] bool empty() const noexcept { return drafts_.empty(); }

@@ -144,8 +144,7 @@ void presenter::ask(const json& command,
     --under_way_;
     if (!answer.refused)
       return next(answer);
-    view_.problem(
-      safe_text(answer.refused->text + " (" + answer.refused->code + ')'));
+    problem(answer.refused->text + " (" + answer.refused->code + ')');
   });
 }
 
@@ -160,7 +159,7 @@ void presenter::list() {
 void presenter::open_named(const std::string& name) {
   const auto found = client_.book().find(name);
   if (found.one == nullptr)
-    return view_.problem(safe_text(found.problem));
+    return problem(found.problem);
   open(*found.one);
 }
 
@@ -214,9 +213,8 @@ void presenter::show_older(std::size_t count, std::uint64_t base_before) {
   if (conversation == nullptr)
     return;
   const auto& lines = conversation->log.lines();
-  const auto end = std::partition_point(
-    lines.begin(), lines.end(),
-    [this](const auto& entry) { return entry.seq < shown_from_; });
+  const auto end
+    = std::ranges::lower_bound(lines, shown_from_, {}, &entry::seq);
   const auto held = static_cast<std::size_t>(end - lines.begin());
   const auto base = conversation->log.base();
   if (held < count && base > 0 && base != base_before)

@@ -1,3 +1,4 @@
+// Chooses ids and cuts texts, for all kinds of exports.
 #include "cli/import/chat_export.hpp"
 
 #include "model/ids.hpp"

@@ -1,10 +1,13 @@
-// What `caucus import` takes from another chat system. All ids derive from the
-// export's own, so a second import finds what the first one has made.
+// The data that `caucus import` takes from other chat systems, and its readers.
+// All ids derive from the export's ids, so a second import creates no
+// duplicates.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <iosfwd>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -41,8 +44,8 @@ struct old_post {
 /// Which field of a person becomes the user's id.
 enum class id_source { name, email, id };
 
-/// Returns the chosen id, or another one if it cannot be a user's id. `id` can
-/// always be one, unless the export is broken.
+/// Returns the wanted field if it is a valid user id. Otherwise falls back to
+/// `name`, then to `id`, which is valid unless the export is broken.
 [[nodiscard]] std::string choose_user_id(id_source wanted,
                                          const std::string& name,
                                          const std::string& email,
@@ -71,8 +74,8 @@ public:
   std::vector<old_room> rooms{};
   /// What Caucus does not take, and how often it occurs.
   std::map<std::string, std::uint64_t> left_out{};
-  /// People still write there. The next import takes only what is newer than
-  /// the last one's messages.
+  /// Whether people still write in the old system. If so, an import takes only
+  /// the messages that are newer than those of the last import.
   bool is_live = false;
 
   // How much of the messages was read, in `unit`.
@@ -80,5 +83,52 @@ public:
   std::uint64_t done = 0;
   std::uint64_t total = 0;
 };
+
+// The functions below throw std::runtime_error with a text for the user.
+
+// -- Slack and Mattermost -----------------------------------------------------
+
+/// The files of a zip archive, or those of a test.
+struct file_source {
+  std::vector<std::string> names{};
+  std::function<std::string(const std::string& name)> read{};
+};
+
+[[nodiscard]] file_source open_zip(const std::string& path);
+
+/// Throws if this is not an export of Slack.
+[[nodiscard]] std::unique_ptr<chat_export> open_slack(file_source files,
+                                                      id_source ids);
+
+/// Throws if this is not an export of Mattermost. `file` must outlive the
+/// result.
+[[nodiscard]] std::unique_ptr<chat_export> open_mattermost(std::istream& file,
+                                                           id_source ids);
+
+// -- Redis --------------------------------------------------------------------
+
+/// A reply of Redis. Numbers come as text. Empty if the key does not exist.
+struct redis_answer {
+  std::string text{};
+  std::vector<redis_answer> list{};
+};
+
+/// Runs one command.
+using redis_runner
+  = std::function<redis_answer(const std::vector<std::string>& command)>;
+
+/// Where other programs keep their messages.
+struct redis_layout {
+  std::string match = "chat:room:*"; // keys of rooms
+  std::string user_field = "user";
+  std::string text_field = "msg";
+};
+
+/// Connects to `redis://[[USER]:PASSWORD@]HOST[:PORT][/DB]`.
+[[nodiscard]] redis_runner connect_redis(const std::string& url);
+
+/// Throws if no key matches.
+[[nodiscard]] std::unique_ptr<chat_export> open_redis(redis_runner run,
+                                                      redis_layout layout);
 
 } // namespace caucus::cli

@@ -1,15 +1,11 @@
-#include "cli/import/import.hpp"
-
+// `caucus import`: brings people, conversations and messages from another chat
+// system to a running node.
+#include "cli/commands.hpp"
 #include "cli/http_client.hpp"
 #include "cli/import/importer.hpp"
 #include "cli/import/json_parts.hpp"
-#include "cli/import/mattermost_export.hpp"
-#include "cli/import/redis_link.hpp"
-#include "cli/import/zip_files.hpp"
 #include "cli/load/progress.hpp"
-#include "net/client_address.hpp"
 
-#include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
 #include <fstream>
@@ -28,6 +24,18 @@ constexpr seconds answer_patience{30};
 /// How long to try again while no node can carry out the commands.
 constexpr seconds outage_patience{120};
 constexpr seconds pause_between_tries{1};
+
+struct import_options {
+  std::string source{}; // slack, mattermost or redis
+  std::string file{};
+  std::string redis_url{};
+  redis_layout redis{};
+  std::string url = "http://127.0.0.1:8080";
+  std::string key{};
+  std::string ca_file{};
+  id_source ids = id_source::name;
+  bool allow_remote = false;
+};
 
 /// The node has answered, so another try makes no sense.
 struct refused : std::logic_error {
@@ -52,7 +60,7 @@ std::string refusal_text(const http_reply& reply) {
            : detail;
 }
 
-/// Sends the commands again after an outage: none does anything twice.
+/// Retries after an outage. That is safe: all commands are idempotent.
 std::string run_commands(const import_options& options, const target& where,
                          const std::string& commands) {
   const auto until = steady_clock::now() + outage_patience;
@@ -85,14 +93,13 @@ std::string run_commands(const import_options& options, const target& where,
 std::unique_ptr<chat_export> open_export(const import_options& options,
                                          std::ifstream& file) {
   if (options.source == "redis")
-    return std::make_unique<redis_export>(connect_redis(options.redis_url),
-                                          options.redis);
+    return open_redis(connect_redis(options.redis_url), options.redis);
   if (options.source == "slack")
-    return std::make_unique<slack_export>(open_zip(options.file), options.ids);
+    return open_slack(open_zip(options.file), options.ids);
   file.open(options.file, std::ios::binary);
   if (!file)
     throw std::runtime_error{"cannot open " + options.file};
-  return std::make_unique<mattermost_export>(file, options.ids);
+  return open_mattermost(file, options.ids);
 }
 
 void print_counts(const char* title,
@@ -107,19 +114,41 @@ void print_counts(const char* title,
   }
 }
 
+int import_chats(const import_options& options) {
+  const auto where = parse_url(options.url);
+  if (!where)
+    throw wrong_options{"--url must be http://HOST:PORT or https://HOST:PORT"};
+  if (options.key.empty())
+    throw wrong_options{
+      "give the key of a service with --key, or set CAUCUS_KEY"};
+  if (!options.allow_remote && is_exposed(*where))
+    throw wrong_options{"the key would be sent over the network unencrypted; "
+                        "use https://, or allow it with --allow-remote"};
+  std::ifstream file;
+  const auto from = open_export(options, file);
+  progress meter{from->unit};
+  const auto result = import_history(
+    *from,
+    [&](const std::string& commands) {
+      return run_commands(options, *where, commands);
+    },
+    [&] { meter.show(from->done, from->total); });
+  std::cout << "new: " << result.people << " users and " << result.messages
+            << " messages, in " << result.rooms << " conversations\n";
+  if (result.known > 0)
+    std::cout << "there already: " << result.known << " messages\n";
+  print_counts("not taken", from->left_out);
+  print_counts("refused by the node", result.refused);
+  return result.refused.empty() ? 0 : 1;
+}
+
 void add_file_options(CLI::App& source, import_options& into) {
-  static const std::map<std::string, id_source> sources{
-    {"name", id_source::name},
-    {"email", id_source::email},
-    {"id", id_source::id}};
   source.add_option("file", into.file, "The export")->required();
-  source
-    .add_option_function<std::string>(
-      "--users",
-      [&into](const std::string& name) { into.ids = sources.at(name); },
-      "What becomes a person's user id")
-    ->check(CLI::IsMember(sources))
-    ->default_str("name");
+  add_choice(source, "--users", into.ids,
+             {{"name", id_source::name},
+              {"email", id_source::email},
+              {"id", id_source::id}},
+             "What becomes a person's user id");
 }
 
 void add_redis_options(CLI::App& source, import_options& into) {
@@ -142,7 +171,9 @@ void add_redis_options(CLI::App& source, import_options& into) {
 
 } // namespace
 
-void add_import(CLI::App& app, import_options& into) {
+runner add_import(CLI::App& app) {
+  const auto options = std::make_shared<import_options>();
+  auto& into = *options;
   auto& command
     = *app.add_subcommand("import", "Brings messages from another chat system");
   command.require_subcommand(1);
@@ -170,38 +201,7 @@ void add_import(CLI::App& app, import_options& into) {
                    "Allow http:// to another machine, although it sends the "
                    "key unencrypted");
   }
-}
-
-std::string problem_of(const import_options& options) {
-  const auto where = parse_url(options.url);
-  if (!where)
-    return "--url must be http://HOST:PORT or https://HOST:PORT";
-  if (options.key.empty())
-    return "give the key of a service with --key, or set CAUCUS_KEY";
-  if (!where->tls && !options.allow_remote && !net::is_loopback(where->host))
-    return "the key would be sent over the network unencrypted; use https://, "
-           "or allow it with --allow-remote";
-  return {};
-}
-
-int import_chats(const import_options& options) {
-  const auto where = parse_url(options.url).value();
-  std::ifstream file;
-  const auto from = open_export(options, file);
-  progress meter{from->unit};
-  const auto result = import_history(
-    *from,
-    [&](const std::string& commands) {
-      return run_commands(options, where, commands);
-    },
-    [&] { meter.show(from->done, from->total); });
-  std::cout << "new: " << result.people << " users and " << result.messages
-            << " messages, in " << result.rooms << " conversations\n";
-  if (result.known > 0)
-    std::cout << "there already: " << result.known << " messages\n";
-  print_counts("not taken", from->left_out);
-  print_counts("refused by the node", result.refused);
-  return result.refused.empty() ? 0 : 1;
+  return [options] { return import_chats(*options); };
 }
 
 } // namespace caucus::cli

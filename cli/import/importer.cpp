@@ -1,3 +1,4 @@
+// Sends the people, conversations and messages of an export to a node.
 #include "cli/import/importer.hpp"
 
 #include "cli/import/json_parts.hpp"
@@ -73,6 +74,10 @@ private:
     return ask(dump(commands), commands.size());
   }
 
+  json ask_one(const json& command) {
+    return ask(json::array({command})).front();
+  }
+
   json ask(const std::string& commands, std::size_t count) {
     auto answers = parse_json(run_(commands));
     if (!answers.is_array() || answers.size() != count)
@@ -88,8 +93,8 @@ private:
     return error.is_null();
   }
 
-  /// Creates those who do not exist. Those who have not logged in yet get the
-  /// password that they have now. Nobody else is changed.
+  /// Creates missing users. A user who has not logged in yet gets the current
+  /// password from the old system. Other users stay unchanged.
   void add_people(std::size_t first) {
     const auto last
       = std::min(first + limits::frame_commands_max, from_.people.size());
@@ -139,8 +144,7 @@ private:
                          {"as", people.front().value()},
                          {"kind", "direct"},
                          {"members", json::array({people.back().value()})}};
-      return is_done(ask(json::array({command})).front(),
-                     "a direct conversation");
+      return is_done(ask_one(command), "a direct conversation");
     }
     json command{{"op", "conv.put"}, {"conv", room.conv}, {"open", room.open}};
     if (const auto title = label_of(room.title, limits::title_bytes_max);
@@ -154,14 +158,14 @@ private:
         if (users_.contains(*next)) // one unknown name would stop all
           some.push_back(*next);
       command["members"] = std::move(some);
-      if (!is_done(ask(json::array({command})).front(), room.conv))
+      if (!is_done(ask_one(command), room.conv))
         return false;
     } while (next != room.members.end());
     return true;
   }
 
-  /// After the messages, so that these have the same places as in the old
-  /// system.
+  /// Call it after the messages are imported, so that they get the same
+  /// positions as in the old system.
   void put_owner(const old_room& room) {
     if (!users_.contains(room.owner))
       return;
@@ -169,12 +173,11 @@ private:
                        {"conv", room.conv},
                        {"members", json::array({room.owner})},
                        {"role", "owner"}};
-    (void)is_done(ask(json::array({command})).front(),
-                  "the owner of " + room.conv);
+    (void)is_done(ask_one(command), "the owner of " + room.conv);
   }
 
-  /// Finds what the last import has brought. The node would skip it too, but
-  /// only for a week, and not as fast.
+  /// Finds the messages of the last import. The node would also skip
+  /// duplicates, but only for a week, and more slowly.
   bool find_newest(const std::string& conv) {
     newest_.clear();
     known_until_ = -1;
@@ -182,7 +185,7 @@ private:
                        {"conv", conv},
                        {"limit", limits::history_page_max},
                        {"linearizable", true}};
-    const auto answer = ask(json::array({command})).front();
+    const auto answer = ask_one(command);
     const auto& page = part_of(answer, "ok");
     std::int64_t first = 0;
     std::int64_t last = 0;
@@ -193,7 +196,7 @@ private:
       last = part_of(one, "ts").get<std::int64_t>();
       first = first == 0 ? last : first;
     }
-    // If the whole page has one time, others of that time may still be missing.
+    // If the whole page has one timestamp, others with it may be missing.
     if (flag_in(page, "more") && first > 0)
       known_until_ = first < last ? first : first - 1;
     return is_done(answer, "the history of " + conv);
@@ -252,8 +255,8 @@ private:
   std::string messages_;        // not sent yet, with commas between them
   std::size_t count_ = 0;       // of these
   std::set<std::string> users_; // all who exist in Caucus
-  // What Caucus has of this room: all until a time, in ms, and newer messages
-  // by author and cid.
+  // Caucus has all messages of this room until `known_until_` (ms). `newest_`
+  // has the author and cid of its newer messages.
   std::int64_t known_until_ = -1;
   std::set<std::string> newest_;
   import_result result_;

@@ -1,3 +1,4 @@
+// Reads parts of JSON that may have any form.
 #include "cli/import/json_parts.hpp"
 
 #include <nlohmann/json.hpp>

@@ -1,5 +1,5 @@
-#include "cli/import/redis_link.hpp"
-
+// A connection to Redis, with hiredis.
+#include "cli/import/chat_export.hpp"
 #include "net/http_message.hpp"
 
 #include <hiredis/hiredis.h>
@@ -14,7 +14,7 @@ namespace {
 
 constexpr timeval redis_patience{30, 0};
 
-/// A key of another type has nothing for us, like one that does not exist.
+/// Treats a key of another type like a key that does not exist.
 redis_answer read_reply(const redisReply& reply) {
   const std::string text{reply.str == nullptr ? "" : reply.str, reply.len};
   if (reply.type == REDIS_REPLY_ERROR && !text.starts_with("WRONGTYPE"))

@@ -1,4 +1,5 @@
-#include "cli/import/zip_files.hpp"
+// Reads the files in a zip archive, with libzip.
+#include "cli/import/chat_export.hpp"
 
 #include <memory>
 #include <stdexcept>

@@ -20,7 +20,7 @@ namespace {
 constexpr std::size_t read_bytes = 256 * 1024;
 constexpr std::size_t events_max = 512;
 constexpr std::size_t upgrade_answer_max = 16 * 1024;
-/// `pace` looks this often at what is due.
+/// How often `pace` checks for calls that are due.
 constexpr std::chrono::milliseconds pace_tick{1};
 
 /// The key is the example of RFC 6455: we do not check the answer to it.
@@ -39,10 +39,7 @@ timespec time_left(loop::clock::duration span) {
   using namespace std::chrono;
   const auto left = std::max(nanoseconds{span}, nanoseconds{0});
   const auto whole = duration_cast<seconds>(left);
-  timespec out{};
-  out.tv_sec = whole.count();
-  out.tv_nsec = (left - whole).count();
-  return out;
+  return {.tv_sec = whole.count(), .tv_nsec = (left - whole).count()};
 }
 
 std::string error_text(const char* doing, int error) {
@@ -78,9 +75,7 @@ std::shared_ptr<lean_session> loop::open(session_owner& owner) {
 }
 
 void loop::pace(double rate, paced_task task) {
-  pace_on(clock::now(),
-          std::chrono::duration_cast<clock::duration>(
-            std::chrono::duration<double>{1 / rate}),
+  pace_on(clock::now(), span_of(1 / rate),
           std::make_shared<paced_task>(std::move(task)));
 }
 
@@ -178,7 +173,7 @@ void lean_session::flush() {
     if (sent < 0 && errno == EAGAIN)
       return; // epoll reports when there is room again
     if (sent < 0)
-      return end({.why = error_text("send", errno)});
+      return end(error_text("send", errno));
     leaving_.erase(0, static_cast<std::size_t>(sent));
   }
 }
@@ -220,9 +215,9 @@ void lean_session::read(bool to_the_end) {
     if (got < 0 && errno == EAGAIN)
       return;
     if (got < 0)
-      return end({.why = error_text("receive", errno)});
+      return end(error_text("receive", errno));
     if (got == 0)
-      return end({.why = "the server has hung up"});
+      return end("the server has hung up");
     const auto size = static_cast<std::size_t>(got);
     take({buffer.data(), size});
     if (size < buffer.size() && !to_the_end)
@@ -251,11 +246,11 @@ std::string_view lean_session::read_upgrade(std::string_view bytes) {
   const auto at = bytes.find(end_of_head);
   if (at == std::string_view::npos) {
     if (bytes.size() > upgrade_answer_max)
-      end({.why = "the upgrade's answer has no end"});
+      end("the upgrade's answer has no end");
     return bytes;
   }
   if (!bytes.starts_with("HTTP/1.1 101")) {
-    end({.why = "upgrade: " + std::string{bytes.substr(0, bytes.find('\r'))}});
+    end("upgrade: " + std::string{bytes.substr(0, bytes.find('\r'))});
     return {};
   }
   open_ = true;
@@ -272,7 +267,7 @@ std::string_view lean_session::read_frames(std::string_view bytes) {
     if (next == ws_next::incomplete)
       return bytes;
     if (next == ws_next::broken)
-      end({.code = 1002, .why = "the server sent no WebSocket frame"});
+      end("the server sent no WebSocket frame");
     else
       on_frame(frame);
   }
@@ -292,7 +287,7 @@ void lean_session::on_frame(const ws_frame& frame) {
     return owner_.on_frame(frame.payload);
   message_ += frame.payload;
   if (message_.size() > ws_payload_max)
-    return end({.code = 1009, .why = "the server sent too large a message"});
+    return end("the server sent too large a message");
   if (!frame.last)
     return;
   const auto whole = std::exchange(message_, {});
@@ -301,13 +296,11 @@ void lean_session::on_frame(const ws_frame& frame) {
 
 void lean_session::on_close_frame(std::string_view payload) {
   if (payload.size() < 2)
-    return end({.code = 1005, .why = "closed"});
-  const auto code
-    = static_cast<std::uint16_t>(static_cast<std::uint8_t>(payload[0]) << 8U
-                                 | static_cast<std::uint8_t>(payload[1]));
-  end({.code = code,
-       .why = "closed with " + std::to_string(code) + ' '
-              + std::string{payload.substr(2)}});
+    return end("closed");
+  const auto code = static_cast<std::uint8_t>(payload[0]) << 8U
+                    | static_cast<std::uint8_t>(payload[1]);
+  end("closed with " + std::to_string(code) + ' '
+      + std::string{payload.substr(2)});
 }
 
 void lean_session::cut() {
@@ -315,11 +308,11 @@ void lean_session::cut() {
   socket_ = fd{};
 }
 
-void lean_session::end(closing how) {
+void lean_session::end(const std::string& why) {
   if (ended_)
     return;
   cut();
-  owner_.on_closed(how);
+  owner_.on_closed({.why = why});
 }
 
 } // namespace caucus::cli

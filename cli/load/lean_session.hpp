@@ -104,7 +104,7 @@ private:
   void on_close_frame(std::string_view payload);
   void gather();
   void want_flush();
-  void end(closing how);
+  void end(const std::string& why);
 
   loop& loop_;
   session_owner& owner_;

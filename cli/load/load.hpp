@@ -1,4 +1,4 @@
-// `caucus load`: its options, and one measurement with them.
+// The options of `caucus load`.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +25,7 @@ enum class scenario : std::uint8_t {
   mixed,
 };
 
-/// What the scenarios differ in. The numbers are defaults for `load_options`.
+/// The properties of a scenario. The numbers are defaults for `load_options`.
 struct scenario_traits {
   const char* name;
   const char* unit; // what the report divides the CPU time by
@@ -60,12 +60,5 @@ struct load_options {
 /// Fills in the defaults of the scenario and checks the options. Returns what
 /// is wrong, or an empty string.
 [[nodiscard]] std::string complete(load_options& options);
-
-/// Runs one measurement with options that `complete` has accepted. It takes
-/// `seconds`, plus at most two minutes for each step before and after it. The
-/// report goes to stdout, progress to stderr. Returns 0, or 1 if the node did
-/// not do what `good` in report.hpp demands. Throws std::runtime_error if the
-/// run fails.
-[[nodiscard]] int load(const load_options& options);
 
 } // namespace caucus::cli

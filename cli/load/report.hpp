@@ -10,6 +10,8 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 namespace caucus::cli {
 
@@ -41,8 +43,26 @@ struct read_back_counts {
   bool whole = true;         // whether all pages were read
 };
 
-/// Latencies are in nanoseconds, from when a request was due. They and the two
-/// counts beside them belong to the measured time.
+/// Counts how often each message of a run was found.
+class tally {
+public:
+  /// Each `cid` is `run` followed by the message's number.
+  tally(const std::string& run, std::vector<bool> acknowledged);
+
+  /// Counts the messages of one answer to `msg.history`. Returns the `seq`
+  /// before which to read on, or 0 if the page has no message of this run.
+  std::uint64_t take(std::string_view page);
+
+  [[nodiscard]] read_back_counts counts() const;
+
+private:
+  std::string key_;
+  std::vector<bool> acknowledged_;
+  std::vector<std::uint32_t> found_;
+};
+
+/// Latencies are in nanoseconds, from when a request was due. The latencies,
+/// `acked` and `delivered` cover only the measured time.
 struct load_report {
   load_options options;
   double seconds = 0; // length of the measured time
@@ -58,6 +78,11 @@ struct load_report {
   usage_span server;
   usage_span sessions; // while the sessions connected
 };
+
+/// Runs one measurement (run.cpp) with options that `complete` has accepted. It
+/// takes `seconds`, plus at most two minutes for each step before and after it.
+/// Progress goes to stderr. Throws std::runtime_error if the run fails.
+[[nodiscard]] load_report run_load(const load_options& options);
 
 /// Whether the node worked as promised: no session was lost, nothing failed,
 /// each message got an answer, and each acknowledged message was delivered

@@ -1,7 +1,8 @@
 // `caucus probe`: measures how long one fdatasync takes, and what it costs to
-// send a frame to a socket.
-#include "cli/probe/probe.hpp"
-
+// send a frame to a socket. Compare the results of `caucus load` with these
+// limits.
+#include "cli/agenda.hpp"
+#include "cli/commands.hpp"
 #include "cli/fd.hpp"
 #include "cli/load/histogram.hpp"
 #include "node/file_limit.hpp"
@@ -17,6 +18,7 @@
 #include <cstring>
 #include <ctime>
 #include <functional>
+#include <iostream>
 #include <memory>
 #include <stdexcept>
 #include <string>
@@ -36,6 +38,21 @@ using asio::ip::tcp;
 using nlohmann::json;
 using std::chrono::steady_clock;
 using tcp_sockets = std::vector<tcp::socket>;
+
+/// How the sockets probe sends.
+enum class send_way : std::uint8_t {
+  send, // one system call for each socket
+  uring // io_uring: one for up to 1024 sockets
+};
+
+struct probe_options {
+  std::string dir = ".";
+  std::size_t bytes = 256; // in each write
+  double seconds = 2;
+  std::size_t connections = 100; // sockets
+  double rate = 0;               // sockets: rounds per second; 0: no pause
+  send_way by = send_way::send;
+};
 
 /// Opens a temporary file without a name: it vanishes even after a crash.
 fd nameless_file(const std::string& dir) {
@@ -139,11 +156,6 @@ double thread_cpu_seconds() {
          + static_cast<double>(spent.tv_nsec) / 1e9;
 }
 
-steady_clock::duration span(double seconds) {
-  return std::chrono::duration_cast<steady_clock::duration>(
-    std::chrono::duration<double>{seconds});
-}
-
 /// Sends `rate` rounds per second, or as many as possible if `rate` is 0.
 json send_rounds(tcp_sockets& writers, const probe_options& options) {
   const std::string bytes(options.bytes, 'x');
@@ -151,11 +163,11 @@ json send_rounds(tcp_sockets& writers, const probe_options& options) {
   const auto begin = steady_clock::now();
   const auto cpu = thread_cpu_seconds();
   double rounds = 0;
-  while (steady_clock::now() < begin + span(options.seconds)) {
+  while (steady_clock::now() < begin + span_of(options.seconds)) {
     round();
     ++rounds;
     if (options.rate > 0)
-      std::this_thread::sleep_until(begin + span(rounds / options.rate));
+      std::this_thread::sleep_until(begin + span_of(rounds / options.rate));
   }
   const auto sends = rounds * static_cast<double>(writers.size());
   const std::chrono::duration<double> passed = steady_clock::now() - begin;
@@ -168,13 +180,13 @@ json send_rounds(tcp_sockets& writers, const probe_options& options) {
           {"cpu_us_per_send", (thread_cpu_seconds() - cpu) * 1e6 / sends}};
 }
 
-} // namespace
-
+/// Appends `bytes` to a file in `dir` and calls fdatasync, again and again. No
+/// durable message can be faster than this.
 json probe_disk(const probe_options& options) {
   const auto file = nameless_file(options.dir);
   const std::string bytes(options.bytes, 'x');
   histogram syncs;
-  const auto end = steady_clock::now() + span(options.seconds);
+  const auto end = steady_clock::now() + span_of(options.seconds);
   for (auto now = steady_clock::now(); now < end;) {
     checked(::write(file.raw(), bytes.data(), bytes.size()), "write");
     checked(::fdatasync(file.raw()), "fdatasync");
@@ -187,6 +199,8 @@ json probe_disk(const probe_options& options) {
   return result;
 }
 
+/// One thread sends to each of `connections` loopback TCP sockets, and another
+/// one reads them. No fan-out can be cheaper.
 json probe_sockets(const probe_options& options) {
   (void)node::raise_file_limit(); // if it is too low, connecting fails
   asio::io_context io{1};
@@ -200,6 +214,47 @@ json probe_sockets(const probe_options& options) {
       io.run_for(std::chrono::milliseconds{10});
   }};
   return send_rounds(writers, options);
+}
+
+} // namespace
+
+runner add_probe(CLI::App& app) {
+  const auto options = std::make_shared<probe_options>();
+  auto& into = *options;
+  auto& probe = *app.add_subcommand(
+    "probe", "Measures what the machine allows, without a node");
+  probe.require_subcommand(1);
+  auto& disk = *probe.add_subcommand(
+    "disk", "Appends to a file and calls fdatasync, one at a time");
+  disk.add_option("--dir", into.dir, "Folder for the temporary file")
+    ->capture_default_str();
+  auto& sockets = *probe.add_subcommand(
+    "sockets", "Sends the same bytes to each of many sockets in a bare loop");
+  sockets.add_option("--connections", into.connections, "Number of sockets")
+    ->capture_default_str()
+    ->check(CLI::Range(1, 20000));
+  sockets
+    .add_option("--rate", into.rate,
+                "Rounds per second. Each round sends to all sockets; 0: no "
+                "pause between them")
+    ->check(CLI::Range(0.0, 1e9));
+  add_choice(sockets, "--by", into.by,
+             {{"send", send_way::send}, {"uring", send_way::uring}},
+             "System calls in a round. send: one for each socket; uring: one "
+             "for up to 1024 sockets, if the kernel allows io_uring");
+  for (auto* each : {&disk, &sockets}) {
+    each->add_option("--bytes", into.bytes, "Bytes in each write")
+      ->capture_default_str()
+      ->check(CLI::Range(1, 1 << 20));
+    each->add_option("--seconds", into.seconds, "How long to measure")
+      ->capture_default_str()
+      ->check(CLI::Range(0.1, 60.0));
+  }
+  return [options, &disk] {
+    const auto chosen = disk.parsed() ? probe_disk : probe_sockets;
+    std::cout << chosen(*options).dump(2) << '\n';
+    return 0;
+  };
 }
 
 } // namespace caucus::cli

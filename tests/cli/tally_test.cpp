@@ -1,4 +1,5 @@
-#include "cli/load/tally.hpp"
+// Behaviour of `tally` in cli/load/report.hpp.
+#include "cli/load/report.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,6 @@
 // Treats any bytes as an export of Mattermost, and as the files of an export of
 // Slack, with a form feed between them.
-#include "cli/import/mattermost_export.hpp"
-#include "cli/import/slack_export.hpp"
+#include "cli/import/chat_export.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -39,14 +38,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   const std::string text{reinterpret_cast<const char*>(data), size};
   try {
-    slack_export slack{split_files(text), id_source::email};
-    read_all(slack);
+    read_all(*open_slack(split_files(text), id_source::email));
   } catch (const std::runtime_error&) { // no export: the user gets an error
   }
   try {
     std::istringstream in{text};
-    mattermost_export mattermost{in, id_source::name};
-    read_all(mattermost);
+    read_all(*open_mattermost(in, id_source::name));
   } catch (const std::runtime_error&) {
   }
   return 0;

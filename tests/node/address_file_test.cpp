@@ -1,3 +1,4 @@
+// Behaviour of node/address_file.hpp.
 #include "node/address_file.hpp"
 #include "support/temp_dir.hpp"
 

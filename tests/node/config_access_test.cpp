@@ -1,3 +1,4 @@
+// The options of a node for clients: how they connect and log in.
 #include "config_rig.hpp"
 
 #include <doctest/doctest.h>

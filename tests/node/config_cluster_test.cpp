@@ -1,3 +1,4 @@
+// The options of a node for its cluster, and which of them go together.
 #include "config_rig.hpp"
 #include "node/config_checks.hpp"
 

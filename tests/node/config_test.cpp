@@ -1,3 +1,4 @@
+// How a node reads its options from flags, the environment and a file.
 #include "node/config.hpp"
 #include "support/temp_dir.hpp"
 

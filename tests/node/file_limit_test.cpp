@@ -1,3 +1,4 @@
+// Behaviour of node/file_limit.hpp.
 #include "model/limits.hpp"
 #include "node/file_limit.hpp"
 

@@ -1,3 +1,4 @@
+// Behaviour of node/http_frontend.hpp.
 #include "actors/type_ids.hpp"
 #include "auth/key_book.hpp"
 #include "model/limits.hpp"

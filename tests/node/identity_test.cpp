@@ -1,3 +1,4 @@
+// Behaviour of node/identity.hpp.
 #include "model/limits.hpp"
 #include "node/identity.hpp"
 

@@ -1,3 +1,4 @@
+// Behaviour of node/metrics.hpp.
 #include "node/metrics.hpp"
 #include "support/deterministic.hpp"
 

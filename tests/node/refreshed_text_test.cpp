@@ -1,3 +1,4 @@
+// Behaviour of node/refreshed_text.hpp.
 #include "node/refreshed_text.hpp"
 
 #include <doctest/doctest.h>

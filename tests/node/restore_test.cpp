@@ -1,3 +1,4 @@
+// Behaviour of node/restore.hpp.
 #include "model/codec.hpp"
 #include "model/snowflake.hpp"
 #include "model/webhook.hpp"

@@ -1,3 +1,4 @@
+// Behaviour of cli/chat/message_log.hpp.
 #include "cli/chat/message_log.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // Reads small chats from a fake Redis.
-#include "cli/import/redis_export.hpp"
+#include "cli/import/chat_export.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 
@@ -89,14 +89,16 @@ struct fake_redis {
   std::map<std::string, std::map<std::string, std::string>> hashes;
 };
 
-std::vector<old_post> read_all(redis_export& from, std::size_t room = 0) {
+std::vector<old_post> read_all(chat_export& from, std::size_t room = 0) {
   std::vector<old_post> posts;
   from.read(room, [&](old_post post) { posts.push_back(std::move(post)); });
   return posts;
 }
 
-redis_export open_chat(fake_redis& redis, const redis_layout& layout = {}) {
-  return {[&redis](const names& command) { return redis(command); }, layout};
+std::unique_ptr<chat_export> open_chat(fake_redis& redis,
+                                       const redis_layout& layout = {}) {
+  return open_redis([&redis](const names& command) { return redis(command); },
+                    layout);
 }
 
 /// What `caucus-redis` writes.
@@ -125,19 +127,19 @@ fake_redis our_chat() {
 TEST_CASE("a chat of caucus-redis keeps its ids, accounts and messages") {
   auto redis = our_chat();
   auto from = open_chat(redis);
-  REQUIRE(from.rooms.size() == 2);
-  CHECK(from.rooms[0].conv == "d:ann:bob");
-  CHECK(from.rooms[0].owner.empty());
-  CHECK(from.rooms[1].conv == "a:tea");
-  CHECK(from.rooms[1].title == "Tea");
-  CHECK(from.rooms[1].owner == "ann");
-  CHECK(from.rooms[1].members == names{"ann", "bob"});
-  REQUIRE(from.people.size() == 3); // `cat` is in no room
-  CHECK(from.people[0].name == "Ann");
-  CHECK(from.people[0].password_hash == hash_with("65536"));
-  CHECK(from.people[2].user == "cat");
-  CHECK(from.total == 2);
-  const auto posts = read_all(from);
+  REQUIRE(from->rooms.size() == 2);
+  CHECK(from->rooms[0].conv == "d:ann:bob");
+  CHECK(from->rooms[0].owner.empty());
+  CHECK(from->rooms[1].conv == "a:tea");
+  CHECK(from->rooms[1].title == "Tea");
+  CHECK(from->rooms[1].owner == "ann");
+  CHECK(from->rooms[1].members == names{"ann", "bob"});
+  REQUIRE(from->people.size() == 3); // `cat` is in no room
+  CHECK(from->people[0].name == "Ann");
+  CHECK(from->people[0].password_hash == hash_with("65536"));
+  CHECK(from->people[2].user == "cat");
+  CHECK(from->total == 2);
+  const auto posts = read_all(*from);
   REQUIRE(posts.size() == 2);
   CHECK(posts[0].from == "ann");
   CHECK(posts[0].ts == 1678901234500);
@@ -145,9 +147,9 @@ TEST_CASE("a chat of caucus-redis keeps its ids, accounts and messages") {
   CHECK(posts[0].text == "Hi");
   CHECK(posts[0].body.empty());
   CHECK(posts[1].body == R"({"x":1,"text":"Look"})");
-  CHECK(from.done == 2);
-  CHECK(from.left_out.empty());
-  CHECK(from.is_live);
+  CHECK(from->done == 2);
+  CHECK(from->left_out.empty());
+  CHECK(from->is_live);
 }
 
 TEST_CASE("other programs' rooms get their authors as members") {
@@ -160,26 +162,26 @@ TEST_CASE("other programs' rooms get their authors as members") {
   redis.hashes["user:Alice"] = {{"password", hash_with("262144")}};
   redis.hashes["user:Bob"] = {{"password", "$2b$10$x"}};
   auto from = open_chat(redis);
-  REQUIRE(from.rooms.size() == 1);
-  CHECK(from.rooms[0].conv == "a:123");
-  CHECK(from.rooms[0].title == "123");
-  CHECK(from.rooms[0].members == names{"7", "Alice", "Bob", "Dan"});
-  for (const auto& person : from.people)
+  REQUIRE(from->rooms.size() == 1);
+  CHECK(from->rooms[0].conv == "a:123");
+  CHECK(from->rooms[0].title == "123");
+  CHECK(from->rooms[0].members == names{"7", "Alice", "Bob", "Dan"});
+  for (const auto& person : from->people)
     CHECK(person.password_hash.empty());
-  CHECK(from.left_out["passwords whose hash Caucus does not accept"] == 2);
-  const auto posts = read_all(from);
+  CHECK(from->left_out["passwords whose hash Caucus does not accept"] == 2);
+  const auto posts = read_all(*from);
   REQUIRE(posts.size() == 3);
   // Their `cid` may be the same in all messages, which would be lost.
   CHECK(posts[0].cid != posts[1].cid);
-  CHECK(posts[0].cid == read_all(from)[0].cid);
+  CHECK(posts[0].cid == read_all(*from)[0].cid);
 }
 
 TEST_CASE("fields and keys may have other names") {
   fake_redis redis;
   redis.sorted_sets["app/tea"] = {{1, R"({"from":"ann","text":"Hi"})"}};
   auto from = open_chat(redis, {"app/*", "from", "text"});
-  CHECK(from.rooms[0].conv.starts_with("a:app_tea~"));
-  CHECK(read_all(from)[0].text == "Hi");
+  CHECK(from->rooms[0].conv.starts_with("a:app_tea~"));
+  CHECK(read_all(*from)[0].text == "Hi");
   CHECK_THROWS_AS(open_chat(redis, {"other*", "from", "text"}),
                   std::runtime_error);
 }
@@ -192,12 +194,12 @@ TEST_CASE("scores are seconds, or smaller parts of the same time") {
        {-5.0, 0.0, 1678901234.0, 1678901234567.0, 1678901234567890.0, 1e308})
     room.emplace_back(score, member + std::to_string(score) + "\"}");
   auto from = open_chat(redis);
-  const auto posts = read_all(from);
+  const auto posts = read_all(*from);
   REQUIRE(posts.size() == 3);
   CHECK(posts[0].ts == 1678901234000);
   CHECK(posts[1].ts == 1678901234567);
   CHECK(posts[2].ts == 1678901234568);
-  CHECK(from.left_out["messages whose score is not a time"] == 3);
+  CHECK(from->left_out["messages whose score is not a time"] == 3);
 }
 
 TEST_CASE("what cannot be taken is counted") {
@@ -209,11 +211,11 @@ TEST_CASE("what cannot be taken is counted") {
                                       {5, R"({"user":"ann","msg":{}})"},
                                       {6, R"({"user":"ann","msg":"Hi"})"}};
   auto from = open_chat(redis);
-  CHECK(read_all(from).size() == 1);
-  CHECK(from.left_out["messages that are not JSON objects"] == 2);
-  CHECK(from.left_out["messages without the field user"] == 1);
-  CHECK(from.left_out["messages without the field msg"] == 2);
-  CHECK(from.done == from.total);
+  CHECK(read_all(*from).size() == 1);
+  CHECK(from->left_out["messages that are not JSON objects"] == 2);
+  CHECK(from->left_out["messages without the field user"] == 1);
+  CHECK(from->left_out["messages without the field msg"] == 2);
+  CHECK(from->done == from->total);
 }
 
 TEST_CASE("each name becomes a valid id, and never that of somebody else") {
@@ -223,7 +225,7 @@ TEST_CASE("each name becomes a valid id, and never that of somebody else") {
   redis.sorted_sets["chat:room:1"] = {};
   const auto first = open_chat(redis);
   std::set<std::string> ids;
-  for (const auto& person : first.people) {
+  for (const auto& person : first->people) {
     CHECK(valid_user_id(person.user));
     ids.insert(person.user);
   }
@@ -231,12 +233,12 @@ TEST_CASE("each name becomes a valid id, and never that of somebody else") {
   CHECK(ids.contains("Bob_Jones"));
   // Somebody takes the id of `Bob Jones` as a name.
   const auto bob
-    = std::ranges::find(first.people, "Bob Jones", &old_person::name);
-  REQUIRE(bob != first.people.end());
+    = std::ranges::find(first->people, "Bob Jones", &old_person::name);
+  REQUIRE(bob != first->people.end());
   redis.sets["chat:room:1:members"] = {"Bob Jones", bob->user};
   const auto second = open_chat(redis);
-  CHECK(second.people[0].user == bob->user);
-  CHECK(second.people[1].user != bob->user);
+  CHECK(second->people[0].user == bob->user);
+  CHECK(second->people[1].user != bob->user);
 }
 
 TEST_CASE("a large room is read in pages, although many scores are equal") {
@@ -246,7 +248,7 @@ TEST_CASE("a large room is read in pages, although many scores are equal") {
     room.emplace_back(1000 + i / 1500,
                       R"({"user":"ann","msg":")" + std::to_string(i) + "\"}");
   auto from = open_chat(redis);
-  const auto posts = read_all(from);
+  const auto posts = read_all(*from);
   REQUIRE(posts.size() == 4500);
   for (int i = 0; i < 4500; ++i)
     CHECK(posts[i].text == std::to_string(i));

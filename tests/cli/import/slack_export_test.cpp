@@ -1,5 +1,5 @@
 // Reads small exports of Slack.
-#include "cli/import/slack_export.hpp"
+#include "cli/import/chat_export.hpp"
 
 #include <doctest/doctest.h>
 
@@ -43,31 +43,31 @@ std::vector<old_post> read_all(chat_export& from, std::size_t room = 0) {
 }
 
 std::string text_of(const std::string& slack_text) {
-  slack_export from{
+  const auto from = open_slack(
     files(channel(R"([{"type":"message","user":"U1","ts":"1512085950.000216",)"
                   R"("text":")"
                   + slack_text + "\"}]")),
-    id_source::name};
-  const auto posts = read_all(from);
+    id_source::name);
+  const auto posts = read_all(*from);
   return posts.empty() ? "" : posts.front().text;
 }
 
 } // namespace
 
 TEST_CASE("people and channels get ids that derive from Slack's") {
-  const slack_export from{files(channel("[]")), id_source::name};
-  REQUIRE(from.people.size() == 2);
-  CHECK(from.people[0].user == "ann");
-  CHECK(from.people[0].name == "Ann");
-  CHECK(from.people[1].user == "U2"); // the name cannot be an id
-  CHECK(from.people[1].disabled);
-  REQUIRE(from.rooms.size() == 1);
-  CHECK(from.rooms[0].conv == "a:slack-C1");
-  CHECK(from.rooms[0].title == "tea");
-  CHECK(from.rooms[0].open);
-  CHECK(from.rooms[0].members == std::vector<std::string>{"ann", "U2"});
-  const slack_export by_email{files(channel("[]")), id_source::email};
-  CHECK(by_email.people[0].user == "ann@x.org");
+  const auto from = open_slack(files(channel("[]")), id_source::name);
+  REQUIRE(from->people.size() == 2);
+  CHECK(from->people[0].user == "ann");
+  CHECK(from->people[0].name == "Ann");
+  CHECK(from->people[1].user == "U2"); // the name cannot be an id
+  CHECK(from->people[1].disabled);
+  REQUIRE(from->rooms.size() == 1);
+  CHECK(from->rooms[0].conv == "a:slack-C1");
+  CHECK(from->rooms[0].title == "tea");
+  CHECK(from->rooms[0].open);
+  CHECK(from->rooms[0].members == std::vector<std::string>{"ann", "U2"});
+  const auto by_email = open_slack(files(channel("[]")), id_source::email);
+  CHECK(by_email->people[0].user == "ann@x.org");
 }
 
 TEST_CASE("a direct conversation needs two known people") {
@@ -76,15 +76,15 @@ TEST_CASE("a direct conversation needs two known people") {
                         {"id":"D2","members":["U1","U9"]}])";
   all["D1/2017-12-01.json"]
     = R"([{"user":"U2","ts":"1512085950.000216","text":"hi"}])";
-  slack_export from{files(all), id_source::name};
-  REQUIRE(from.rooms.size() == 2);
-  CHECK(from.rooms[1].conv == "d:U2:ann");
-  CHECK(read_all(from, 1).size() == 1);
-  CHECK(from.left_out.size() == 1);
+  const auto from = open_slack(files(all), id_source::name);
+  REQUIRE(from->rooms.size() == 2);
+  CHECK(from->rooms[1].conv == "d:U2:ann");
+  CHECK(read_all(*from, 1).size() == 1);
+  CHECK(from->left_out.size() == 1);
 }
 
 TEST_CASE("messages come in the order of time, and replies quote") {
-  slack_export from{files(channel(R"([
+  const auto from = open_slack(files(channel(R"([
     {"user":"U2","ts":"1512085960.000100","text":"me","thread_ts":"1512085950.000216"},
     {"user":"U1","ts":"1512085950.000216","text":"tea?\nnow","thread_ts":"1512085950.000216",
      "reactions":[{"name":"tea","users":["U2","U3"]}]},
@@ -92,8 +92,8 @@ TEST_CASE("messages come in the order of time, and replies quote") {
     {"bot_id":"B1","subtype":"bot_message","ts":"1512085970.000100","text":"",
      "attachments":[{"fallback":"news"}]},
     {"user":"U1","ts":"never","text":"lost"}, [], null])")),
-                    id_source::name};
-  const auto posts = read_all(from);
+                               id_source::name);
+  const auto posts = read_all(*from);
   REQUIRE(posts.size() == 3);
   CHECK(posts[0].text == "tea?\nnow");
   CHECK(posts[0].ts == 1512085950000);
@@ -103,9 +103,9 @@ TEST_CASE("messages come in the order of time, and replies quote") {
   CHECK(posts[1].parent_cid == posts[0].cid);
   CHECK(posts[2].from == "B1");
   CHECK(posts[2].text == "news");
-  CHECK(from.left_out["reactions"] == 2);
-  CHECK(from.left_out["notices, such as who joined"] == 1);
-  CHECK(from.done == from.total);
+  CHECK(from->left_out["reactions"] == 2);
+  CHECK(from->left_out["notices, such as who joined"] == 1);
+  CHECK(from->done == from->total);
 }
 
 TEST_CASE("Slack's markup becomes plain text") {
@@ -119,10 +119,11 @@ TEST_CASE("Slack's markup becomes plain text") {
 }
 
 TEST_CASE("another archive is refused") {
-  CHECK_THROWS_AS((slack_export{files({{"a.txt", ""}}), id_source::name}),
+  CHECK_THROWS_AS((void)open_slack(files({{"a.txt", ""}}), id_source::name),
                   std::runtime_error);
-  CHECK_THROWS_AS((slack_export{files({{"users.json", "{"}}), id_source::name}),
-                  std::runtime_error);
+  CHECK_THROWS_AS(
+    (void)open_slack(files({{"users.json", "{"}}), id_source::name),
+    std::runtime_error);
 }
 
 } // namespace slack_export_test

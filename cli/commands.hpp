@@ -1,0 +1,48 @@
+// The sub-commands of `caucus`. Each `add_` function adds one with its flags,
+// and returns the function that runs it.
+#pragma once
+
+#include <CLI/CLI.hpp>
+
+#include <functional>
+#include <map>
+#include <stdexcept>
+#include <string>
+
+namespace caucus::cli {
+
+/// Call it after the flags are parsed. Returns the exit code. Throws
+/// `wrong_options` or std::runtime_error, with a text for the user.
+using runner = std::function<int()>;
+using wrong_options = std::invalid_argument;
+
+namespace chat {
+/// Exit code 1: a failure, or unsent messages.
+[[nodiscard]] runner add_chat(CLI::App& app);
+} // namespace chat
+/// Exit code 1: the node did not do what `good` in load/report.hpp demands.
+[[nodiscard]] runner add_load(CLI::App& app);
+[[nodiscard]] runner add_probe(CLI::App& app);
+[[nodiscard]] runner add_admin(CLI::App& app);
+/// Exit code 1: the node has refused a part.
+[[nodiscard]] runner add_import(CLI::App& app);
+
+/// Adds an option that takes one of the words in `names`. CLI11's own support
+/// for enums would show their numbers in --help.
+template <class Value>
+void add_choice(CLI::App& app, const std::string& flag, Value& into,
+                const std::map<std::string, Value>& names,
+                const std::string& text) {
+  auto& option
+    = *app
+         .add_option_function<std::string>(
+           flag,
+           [&into, names](const std::string& name) { into = names.at(name); },
+           text)
+         ->check(CLI::IsMember(names));
+  for (const auto& [name, value] : names)
+    if (value == into)
+      option.default_str(name);
+}
+
+} // namespace caucus::cli
