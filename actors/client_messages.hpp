@@ -135,10 +135,10 @@ struct presence_news {
 
 /// A frame for every session of these users on the relay's thread.
 struct fan_out {
-  std::shared_ptr<const std::vector<user_id>> users;
+  std::shared_ptr<const std::vector<user_id>> users{};
   delivery content;
   /// Skips this user's sessions (for typing). Empty: skips nobody.
-  user_id except;
+  user_id except{};
   /// INTERNAL, between links: the number of the `users` list. A peer that has
   /// the list gets only this number (actors/link/list_slots.hpp). 0: none.
   std::uint16_t list = 0;
@@ -193,9 +193,7 @@ struct frame_in {
   std::string text;
 };
 
-struct socket_closed {
-  net::close_code code;
-};
+struct socket_closed {};
 
 /// The client must leave this node: tell it so, then close the connection.
 struct go_away {
@@ -224,7 +222,7 @@ struct presence_changed {
   std::uint64_t handled = 0;
 };
 
-/// The shard's outbox has rows, or its event feed has what no client hears of.
+/// The shard's outbox has rows, or its feed has events that no client is sent.
 struct outbox_ready {
   shard_id shard;
   std::uint32_t rows = 0; // new ones

@@ -39,30 +39,30 @@ void event_log::add(log_level level, std::string_view event,
   auto i = groups_.find(event);
   if (i == groups_.end())
     i = groups_.emplace(event, group{}).first;
-  auto& one = i->second;
-  one.level = std::max(one.level, level);
-  one.kind = about.kind;
+  auto& events = i->second;
+  events.level = std::max(events.level, level);
+  events.kind = about.kind;
   if (!about.kind.empty())
-    one.numbers.insert(about.number);
-  one.why = why;
-  ++one.times;
+    events.numbers.insert(about.number);
+  events.why = why;
+  ++events.times;
 }
 
 std::vector<event_log::line> event_log::take(mono_ms now) {
   const std::lock_guard lock{mutex_};
   std::vector<line> out;
   for (auto i = groups_.begin(); i != groups_.end();) {
-    auto& one = i->second;
-    if (one.due == 0)
-      one.due = now + in_ms(limits::event_gather);
-    if (now < one.due) {
+    auto& events = i->second;
+    if (events.due == 0)
+      events.due = now + in_ms(limits::event_gather);
+    if (now < events.due) {
       ++i;
-    } else if (one.times == 0) {
+    } else if (events.times == 0) {
       i = groups_.erase(i);
     } else {
-      out.push_back(line_of(i->first, one));
-      one = {};
-      one.due = now + in_ms(limits::event_repeat_min);
+      out.push_back(line_of(i->first, events));
+      events = {};
+      events.due = now + in_ms(limits::event_repeat_min);
       ++i;
     }
   }
@@ -72,23 +72,24 @@ std::vector<event_log::line> event_log::take(mono_ms now) {
 std::vector<event_log::line> event_log::take_all() {
   const std::lock_guard lock{mutex_};
   std::vector<line> out;
-  for (const auto& [event, one] : groups_)
-    if (one.times > 0)
-      out.push_back(line_of(event, one));
+  for (const auto& [event, events] : groups_)
+    if (events.times > 0)
+      out.push_back(line_of(event, events));
   groups_.clear();
   return out;
 }
 
-event_log::line event_log::line_of(const std::string& event, const group& one) {
+event_log::line event_log::line_of(const std::string& event,
+                                   const group& events) {
   auto text = "what=" + event;
-  if (!one.numbers.empty())
-    text += ' ' + one.kind + (one.numbers.size() > 1 ? "s=" : "=")
-            + ranges(one.numbers);
-  if (one.times > std::max<std::size_t>(one.numbers.size(), 1))
-    text += " times=" + std::to_string(one.times);
-  if (!one.why.empty())
-    text += " why=" + quoted(one.why);
-  return {one.level, std::move(text)};
+  if (!events.numbers.empty())
+    text += ' ' + events.kind + (events.numbers.size() > 1 ? "s=" : "=")
+            + ranges(events.numbers);
+  if (events.times > std::max<std::size_t>(events.numbers.size(), 1))
+    text += " times=" + std::to_string(events.times);
+  if (!events.why.empty())
+    text += " why=" + quoted(events.why);
+  return {events.level, std::move(text)};
 }
 
 } // namespace caucus

@@ -54,7 +54,7 @@ private:
     mono_ms due = 0; // 0: `take` has not seen it yet
   };
 
-  static line line_of(const std::string& event, const group& one);
+  static line line_of(const std::string& event, const group& events);
 
   std::mutex mutex_;
   std::map<std::string, group, std::less<>> groups_;

@@ -24,12 +24,12 @@ public:
     : self_(self), world_(std::move(world)), write_(std::move(write)) {}
 
   event_writer_actor::behavior_type make_behavior() {
-    look();
-    return {[this](caf::tick_atom) { look(); }};
+    write_due_lines();
+    return {[this](caf::tick_atom) { write_due_lines(); }};
   }
 
 private:
-  void look() {
+  void write_due_lines() {
     for (const auto& line : world_->events.take(mono_now(self_)))
       write_(line);
     self_->delayed_send(self_, std::chrono::seconds{1}, caf::tick_atom_v);

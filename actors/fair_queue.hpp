@@ -27,7 +27,7 @@ public:
     found->second->jobs.push_back(std::move(job));
     if (++size_ <= jobs_max_)
       return std::nullopt;
-    // Of equals the last one: who comes now, rather than who was there.
+    // Of equal lanes, the last one loses a job: a new key, not an old one.
     const auto longest
       = std::prev(std::max_element(lanes_.rbegin(), lanes_.rend(),
                                    [](const lane& a, const lane& b) {
@@ -36,7 +36,7 @@ public:
                     .base());
     auto dropped = std::move(longest->jobs.back());
     longest->jobs.pop_back();
-    leave_if_done(longest);
+    erase_if_empty(longest);
     --size_;
     return dropped;
   }
@@ -49,7 +49,7 @@ public:
     auto job = std::move(first->jobs.front());
     first->jobs.pop_front();
     lanes_.splice(lanes_.end(), lanes_, first);
-    leave_if_done(first);
+    erase_if_empty(first);
     --size_;
     return job;
   }
@@ -61,18 +61,18 @@ private:
     Key key;
     std::deque<Job> jobs; // never empty
   };
-  using place = typename std::list<lane>::iterator;
+  using lane_iterator = typename std::list<lane>::iterator;
 
-  void leave_if_done(place which) {
-    if (!which->jobs.empty())
+  void erase_if_empty(lane_iterator position) {
+    if (!position->jobs.empty())
       return;
-    by_key_.erase(which->key);
-    lanes_.erase(which);
+    by_key_.erase(position->key);
+    lanes_.erase(position);
   }
 
   const std::size_t jobs_max_;
   std::list<lane> lanes_; // the next turn first
-  std::unordered_map<Key, place> by_key_;
+  std::unordered_map<Key, lane_iterator> by_key_;
   std::size_t size_ = 0;
 };
 

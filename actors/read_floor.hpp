@@ -104,9 +104,9 @@ private:
     std::atomic<life> lives{0};
   };
 
-  static void raise(number& floor, std::uint64_t to) noexcept {
+  static void raise(number& floor, std::uint64_t value) noexcept {
     auto now = floor.load();
-    while (now < to && !floor.compare_exchange_weak(now, to)) {
+    while (now < value && !floor.compare_exchange_weak(now, value)) {
       // The exchange has failed, and has put the new value into `now`.
     }
   }

@@ -109,7 +109,7 @@ public:
     world_->now = [] { return unix_ms{1'800'000'000'000}; };
     world_->router
       = system_.spawn<router_actor::stateful_impl<quiet_router_state>>();
-    relay_ = spawn_pinned<relay_impl>(system_, unit_, world_);
+    relay_ = spawn_relay(unit_, world_);
     world_->relays.push_back(relay_);
     seat(people);
   }
@@ -148,8 +148,8 @@ private:
     shared->relay = relay_;
     for (std::size_t i = 0; i < people; ++i) {
       const user_id user{"user" + std::to_string(i)};
-      auto conn = spawn_pinned<connection_impl>(
-        system_, unit_, shared, std::make_shared<counting_outbox>(frames_));
+      auto conn = spawn_connection(unit_, shared,
+                                   std::make_shared<counting_outbox>(frames_));
       caf::anon_send(relay_, caf::open_atom_v, conn);
       caf::anon_send(relay_, session_up{user, session_id{i + 1}, {}}, conn);
       users->push_back(user);

@@ -19,8 +19,8 @@ void lease_ids_by_actor(benchmark::State& state) {
     = world.system().spawn([]() -> horizon_keeper_actor::behavior_type {
         return {[](std::int64_t horizon_ms) { return horizon_ms; }};
       });
-  const auto sequencer = world.spawn<sequencer_impl>(
-    sequencer_deps{node_id{1}, [] { return now; }, 0, keeper});
+  const auto sequencer = world.keep(spawn_sequencer(
+    world.system(), {node_id{1}, [] { return now; }, 0, keeper}));
   message_id floor;
   for (auto _ : state) {
     const auto lease = world.ask<id_lease>(sequencer, lease_ids{count, floor});

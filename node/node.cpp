@@ -227,6 +227,7 @@ void node::spawn_all(found_on_disk found) {
   world_->feed_ms = in_ms(std::chrono::days{settings_.feed_days});
   spawn_disk(found.horizon_ms);
   spawn_pusher(std::move(found.accounts));
+  spawn_webhooks();
   spawn_shards(std::move(found.logs));
   spawn_sockets();
   spawn_cluster();
@@ -254,8 +255,9 @@ void node::spawn_disk(unix_ms horizon_ms) {
     = spawn<applier_impl, caf::detached>(&db.state(), apply_stats_, die);
   world_->log_writer
     = spawn<log_writer_impl, caf::detached>(&db.log(), log_stats_, die);
-  world_->sequencer = spawn<sequencer_impl>(sequencer_deps{
-    world_->node, world_->now, horizon_ms, keeper, &world_->events});
+  world_->sequencer
+    = keep(spawn_sequencer(*system_, {world_->node, world_->now, horizon_ms,
+                                      keeper, &world_->events}));
   world_->snapshots = &db.snapshots();
   world_->snapshot_source
     = spawn<snapshot_source_impl, caf::detached>(world_->snapshots);
@@ -275,13 +277,16 @@ void node::spawn_pusher(push::accounts accounts) {
     world_->unreachable.push_back(push_kind::fcm);
   push_maker_
     = std::make_shared<const push::request_maker>(std::move(accounts));
-  world_->pusher = spawn<pusher_impl, caf::detached>(
-    pusher_deps{world_, &db_->state(), std::move(sender), push_maker_,
-                push_stats_, random_seed()});
-  // Webhooks have their own sender, so that slow receivers do not delay pushes.
-  world_->webhooks = spawn<webhooks_impl>(webhooks_deps{
-    world_, push::start_sender({settings_.push.private_addresses}),
-    random_seed()});
+  world_->pusher = keep(
+    caucus::spawn_pusher(*system_, {world_, &db_->state(), std::move(sender),
+                                    push_maker_, push_stats_, random_seed()}));
+}
+
+/// Its own sender, so that slow receivers do not delay pushes.
+void node::spawn_webhooks() {
+  world_->webhooks = keep(caucus::spawn_webhooks(
+    *system_, {world_, push::start_sender({settings_.push.private_addresses}),
+               random_seed()}));
 }
 
 /// The shards must end before their replicas, so they are registered last.
@@ -295,14 +300,14 @@ void node::spawn_shards(std::vector<shard_log> logs) {
     deps.options.seed = random_seed();
     deps.options.election = limits::raft_election;
     deps.options.heartbeat = limits::raft_heartbeat;
-    deps.owner = world_->shards.emplace_back(
-      system_->spawn<shard_impl>(world_, shard_id{i}));
+    deps.owner
+      = world_->shards.emplace_back(spawn_shard(*system_, world_, shard_id{i}));
     world_->replicas.push_back(spawn<replica_impl>(std::move(deps)));
   }
-  world_->courier = spawn<courier_impl>(world_, random_seed());
-  world_->router = spawn<router_impl>(world_);
+  world_->courier = keep(spawn_courier(*system_, world_, random_seed()));
+  world_->router = keep(spawn_router(*system_, world_));
   for (const auto& shard : world_->shards)
-    keep<shard_impl>(shard);
+    keep(shard);
 }
 
 void node::spawn_sockets() {
@@ -313,9 +318,8 @@ void node::spawn_sockets() {
       *system_, [&context](std::function<void()> work) {
         boost::asio::post(context, std::move(work));
       }));
-    auto relay = spawn_pinned<relay_impl>(*system_, *units_.back(), world_);
+    auto relay = keep(spawn_relay(*units_.back(), world_));
     world_->relays.push_back(relay);
-    keep<relay_impl>(relay);
     auto shared = std::make_shared<connection_world>();
     shared->services = world_;
     shared->relay = relay;
@@ -331,8 +335,8 @@ void node::spawn_sockets() {
           return cid.empty() ? auth::new_group_id()
                              : auth::group_id_for(secret, user, cid);
         };
-    acceptors_.push_back(std::make_shared<connection_spawner>(
-      *system_, *units_.back(), std::move(shared)));
+    acceptors_.push_back(
+      std::make_shared<connection_spawner>(*units_.back(), std::move(shared)));
   }
 }
 
@@ -340,7 +344,7 @@ void node::spawn_accounts() {
   accounts_deps deps{world_, tokens_, {}, settings_.access.mode()};
   for (std::size_t i = 0; i < settings_.account_threads; ++i)
     deps.hashers.push_back(spawn<hasher_impl, caf::detached>());
-  auto accounts = spawn<accounts_impl>(std::move(deps));
+  auto accounts = keep(caucus::spawn_accounts(*system_, std::move(deps)));
   frontend_.open({world_, std::move(accounts), tokens_,
                   [this] { return metrics_text(); }, push_stats_,
                   push_maker_->public_key(), settings_.access.mode(),
@@ -377,7 +381,8 @@ void node::spawn_disk_guard() {
 }
 
 void node::spawn_cluster() {
-  world_->steward = spawn<steward_impl>(world_, identity_.map, random_seed());
+  world_->steward
+    = keep(spawn_steward(*system_, world_, identity_.map, random_seed()));
   controller_deps deps;
   if (settings_.cluster.listen) {
     keeper_ = spawn<link_keeper_impl>(
@@ -389,9 +394,8 @@ void node::spawn_cluster() {
                        .on_report = link_log{},
                        .on_removed = [this] { leave(); }});
     deps.keeper = keeper_;
-    deps.dialer = spawn_dialer(*system_);
+    deps.dialer = keep(spawn_dialer(*system_));
     deps.places = address_finder(discovery_, identity_.cluster);
-    keep<dialer_impl>(deps.dialer);
   }
   deps.world = world_;
   deps.cluster = identity_.cluster;

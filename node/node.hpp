@@ -102,6 +102,7 @@ private:
   void spawn_all(found_on_disk found);
   void spawn_disk(unix_ms horizon_ms);
   void spawn_pusher(push::accounts accounts);
+  void spawn_webhooks();
   void spawn_shards(std::vector<shard_log> logs);
   void spawn_sockets();
   void spawn_cluster();
@@ -111,19 +112,18 @@ private:
   void leave();
 
   /// Registers an actor that lives as long as the node. The log shows its name.
-  template <class Impl, class Handle>
-  void keep(const Handle& handle) {
+  template <class Handle>
+  Handle keep(Handle handle) {
     core_.push_back({caf::actor_cast<caf::strong_actor_ptr>(handle),
-                     decltype(Impl::state)::name});
+                     caf::actor_cast<caf::local_actor*>(handle)->name()});
+    return handle;
   }
 
   /// Starts an actor that lives as long as the node.
   template <class Impl, caf::spawn_options Options = caf::no_spawn_options,
             class... Args>
   auto spawn(Args&&... args) {
-    auto handle = system_->spawn<Impl, Options>(std::forward<Args>(args)...);
-    keep<Impl>(handle);
-    return handle;
+    return keep(system_->spawn<Impl, Options>(std::forward<Args>(args)...));
   }
 
   [[nodiscard]] std::string metrics_text();

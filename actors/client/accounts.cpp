@@ -2,16 +2,22 @@
 #include "actors/client/accounts.hpp"
 
 #include "actors/actor_clock.hpp"
+#include "actors/client/retry_policy.hpp"
+#include "actors/client/wrong_passwords.hpp"
+#include "actors/fair_queue.hpp"
 #include "actors/fresh_seed.hpp"
 #include "actors/proposal.hpp"
 #include "actors/type_ids.hpp"
-#include "auth/password.hpp"
 #include "model/command.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>
 #include <atomic>
+#include <functional>
+#include <list>
+#include <memory>
 #include <random>
+#include <vector>
 
 #if defined(__GNUC__) && !defined(__clang__)
 // GCC 12 warns wrongly: it misses that only a callback's last owner deletes it.
@@ -25,7 +31,7 @@ namespace caucus {
 namespace {
 
 /// Why these credentials are invalid, as a text for people. Empty: valid.
-std::string_view objection(const net::credentials& who) {
+std::string_view credentials_fault(const net::credentials& who) {
   if (!valid_own_name(who.user))
     return "user: 1 to 64 of a-z 0-9 _ . -, the first a letter or a digit";
   if (who.name.size() > limits::name_bytes_max)
@@ -53,402 +59,444 @@ auto refuse_with(account_callback done) {
   return [done](errc why) { done(account_refusal(why)); };
 }
 
-} // namespace
+/// Creates users, and issues and revokes tokens. Never blocks: each hasher
+/// works on one password at a time. Addresses take turns. Every second turn
+/// belongs to users with a valid token, so that a flood of logins from
+/// strangers does not delay them.
+class accounts_state {
+  /// Stands first, because `make_behavior` needs its deduced type.
+  template <class Request>
+  auto handler() {
+    return [this](const Request& request, const account_callback& done) {
+      on(request, done);
+    };
+  }
 
-template <class Request>
-auto accounts_state::handler() {
-  return [this](const Request& request, const account_callback& done) {
-    on(request, done);
+public:
+  static inline const char* name = "accounts";
+
+  accounts_state(accounts_actor::pointer self, accounts_deps deps)
+    : self_(self), world_(std::move(deps.world)),
+      tokens_(std::move(deps.tokens)), mode_(deps.mode),
+      idle_(std::move(deps.hashers)) {}
+
+  accounts_actor::behavior_type make_behavior() {
+    return {handler<register_account>(), handler<login_account>(),
+            handler<logout_account>(), handler<refresh_token>(),
+            handler<change_password>()};
+  }
+
+private:
+  struct asker {
+    account_callback done; // gets an error if the job is dropped
+    net::caller from;
+    std::string user;
+    bool has_token = false;
   };
-}
 
-accounts_state::accounts_state(accounts_actor::pointer self, accounts_deps deps)
-  : self_(self), world_(std::move(deps.world)), tokens_(std::move(deps.tokens)),
-    mode_(deps.mode), idle_(std::move(deps.hashers)) {}
-
-accounts_actor::behavior_type accounts_state::make_behavior() {
-  return {handler<register_account>(), handler<login_account>(),
-          handler<logout_account>(), handler<refresh_token>(),
-          handler<change_password>()};
-}
-
-/// Asks the router, and retries while another try may help. Each try waits at
-/// most limits::command_timeout. Calls either `on_answer` with the answer or
-/// `on_failure` with an errc, unless the actor ends first.
-template <class Message, class F, class E>
-void accounts_state::ask_again(Message message, retry_policy policy,
-                               F on_answer, E on_failure) {
-  self_->request(world_->router, limits::command_timeout, message)
-    .then(on_answer, [=, this](const caf::error& error) mutable {
-      const auto why = to_errc(error);
-      std::minstd_rand rng{fresh_seed()};
-      const auto wait = policy.next(why, mono_now(self_), rng);
-      if (!wait)
-        return on_failure(policy.outcome(why));
-      const auto place = paused_.insert(paused_.end(), [=, this] {
-        ask_again(message, policy, on_answer, on_failure);
-      });
-      self_->run_delayed(*wait, [this, place] {
-        const auto next_try = std::move(*place);
-        paused_.erase(place);
-        next_try();
-      });
-    });
-}
-
-/// Reads the user's password hash and token rule.
-template <class F, class E>
-void accounts_state::read(const user_id& user, F f, E on_failure) {
-  ask_again(read_credentials{user}, retry_policy{mono_now(self_)}, f,
-            on_failure);
-}
-
-template <class F, class E>
-void accounts_state::propose_again(const user_id& user, const command& command,
-                                   retry_kind kind, F f, E on_failure) {
-  auto bytes = std::make_shared<const std::string>(encode_command(command));
-  ask_again(propose{shard_of(user), std::move(bytes)},
-            retry_policy{mono_now(self_), kind}, f, on_failure);
-}
-
-void accounts_state::on(const register_account& request,
-                        const account_callback& done) {
-  const auto& who = request.who;
-  const user_id user{who.user};
-  // Checked first, so that a closed server does not reveal which names exist.
-  if (mode_ == registration::closed)
-    return done(account_refusal(errc::forbidden,
-                                "Registration is closed on this server."));
-  if (auto text = objection(who); !text.empty())
-    return done(account_refusal(errc::bad_request, text));
-  if (mode_ == registration::invite
-      && tokens_->verify_invitation(who.invitation, user, world_->now())
-           != errc::none)
-    return done(account_refusal(errc::forbidden,
-                                who.invitation.empty()
-                                  ? "Registration here needs an invitation."
-                                  : "This invitation has expired, or it is for "
-                                    "another user name."));
-  // Looks for a taken name before the slow hash. Apply makes the final check.
-  read(
-    user,
-    [done](const storage::credentials_row&) {
-      done(account_refusal(errc::user_exists));
-    },
-    [this, who, done](errc why) {
-      if (why != errc::user_not_found) {
-        done(account_refusal(why));
-        return;
-      }
-      make_password({done, who.from, who.user}, who.password,
-                    [this, who, done](std::string hash) {
-                      create(who, std::move(hash), done);
-                    });
-    });
-}
-
-void accounts_state::create(const net::credentials& who, std::string hash,
-                            account_callback done) {
-  const user_id user{who.user};
-  const create_user row{user, who.name.empty() ? who.user : who.name, hash,
-                        world_->now()};
-  propose_again(
-    user, row, retry_kind::idempotent,
-    [this, user, hash, done](const apply_result& result) {
-      if (result.error == errc::none)
-        done(account_success(user));
-      else if (result.error != errc::user_exists)
-        done(account_refusal(result.error));
-      else // perhaps an earlier try, whose answer was lost
-        find_own(user, hash, done);
-    },
-    refuse_with(done));
-}
-
-/// The name is taken. If it has this hash, our own try has taken it, because
-/// each hash has a salt of its own.
-void accounts_state::find_own(const user_id& user, const std::string& hash,
-                              account_callback done) {
-  read(
-    user,
-    [user, hash, done](const storage::credentials_row& found) {
-      done(found.password_hash == hash ? account_success(user)
-                                       : account_refusal(errc::user_exists));
-    },
-    [done](errc) { done(account_refusal(errc::user_exists)); });
-}
-
-/// Unknown and disabled users, and users without a password here, take the same
-/// path. So neither the answer nor its timing reveals which users exist.
-void accounts_state::on(const login_account& request,
-                        const account_callback& done) {
-  const auto& who = request.who;
-  if (!valid_user_id(who.user)
-      || who.password.size() > limits::password_typed_bytes_max)
-    return done(account_refusal(errc::bad_credentials));
-  const auto check = [this, who, done](const storage::credentials_row& row) {
-    check_password(
-      {done, who.from, who.user}, row.tokens.disabled ? "" : row.password_hash,
-      who.password, [this, row, done](bool good) {
-        done(good ? issue(row) : account_refusal(errc::bad_credentials));
-      });
+  struct job {
+    asker who;
+    mono_ms until = 0;
+    bool is_guess = false;
+    std::function<void(const hasher_actor&)> work;
   };
-  read(user_id{who.user}, check, [check, done](errc why) {
-    if (why == errc::user_not_found)
-      check({});
-    else
-      done(account_refusal(why));
-  });
-}
 
-net::account_answer accounts_state::issue(const storage::credentials_row& row) {
-  const auto now = world_->now();
-  auto ok = account_success(row.user);
-  ok.expires_ms = now + in_ms(limits::token_lifetime);
-  ok.expires_ms -= ok.expires_ms % 1000; // a token stores whole seconds
-  token_facts facts;
-  facts.epoch = row.tokens.epoch;
-  ok.token = tokens_->issue({row.user, ok.expires_ms, facts}, now);
-  return ok.token.empty() ? account_refusal(errc::internal) : ok;
-}
+  using queue = fair_queue<std::uint64_t, job>;
 
-// -- users with a token -------------------------------------------------------
-// Logout, refresh, and a new password.
+  /// Asks the router, and retries while another try may help. Each try waits at
+  /// most limits::command_timeout. Calls either `on_answer` with the answer or
+  /// `on_failure` with an errc, unless the actor ends first.
+  template <class Message, class F, class E>
+  void ask_with_retries(Message message, retry_policy policy, F on_answer,
+                        E on_failure) {
+    self_->request(world_->router, limits::command_timeout, message)
+      .then(on_answer, [=, this](const caf::error& error) mutable {
+        const auto why = to_errc(error);
+        std::minstd_rand rng{fresh_seed()};
+        const auto wait = policy.next(why, mono_now(self_), rng);
+        if (!wait)
+          return on_failure(policy.outcome(why));
+        const auto paused = paused_.insert(paused_.end(), [=, this] {
+          ask_with_retries(message, policy, on_answer, on_failure);
+        });
+        self_->run_delayed(*wait, [this, paused] {
+          const auto next_try = std::move(*paused);
+          paused_.erase(paused);
+          next_try();
+        });
+      });
+  }
 
-/// Calls `f(claims, row)` if both this node and the user's shard
-/// accept the token. Otherwise answers with an error.
-template <class F>
-void accounts_state::with_token(const std::string& token,
-                                const account_callback& done, F f) {
-  auth::claims who;
-  if (const auto code = tokens_->verify(token, world_->now(), who);
-      code != errc::none)
-    return done(account_refusal(code));
-  if (who.role != user_role::member)
-    return done(account_refusal(
-      errc::forbidden, "A service key is no login: operators remove it."));
-  read(
-    who.user,
-    [this, who, done, f](const storage::credentials_row& row) {
-      if (row.tokens.allows(who.token))
-        f(who, row);
-      else
-        done(account_refusal(tokens_->refuse(
-          row.tokens.issuer == who.token.issuer ? errc::bad_token
-                                                : errc::forbidden)));
-    },
-    [this, done](errc why) { done(account_refusal(tokens_->refuse(why))); });
-}
+  /// Reads the user's password hash and token rule.
+  template <class F, class E>
+  void read(const user_id& user, F f, E on_failure) {
+    ask_with_retries(read_credentials{user}, retry_policy{mono_now(self_)}, f,
+                     on_failure);
+  }
 
-/// Commits a command that revokes tokens, closes the sessions that have them,
-/// and calls `f(row)`. If the outcome is unknown, the caller is told so, but
-/// the sessions whose tokens are invalid by then are closed all the same.
-template <class F>
-void accounts_state::revoke(const user_id& user, const command& command,
-                            retry_kind kind, account_callback done, F f) {
-  const auto close_sessions = [this, user, done](auto then) {
+  template <class F, class E>
+  void propose_with_retries(const user_id& user, const command& command,
+                            retry_kind kind, F f, E on_failure) {
+    auto bytes = std::make_shared<const std::string>(encode_command(command));
+    ask_with_retries(propose{shard_of(user), std::move(bytes)},
+                     retry_policy{mono_now(self_), kind}, f, on_failure);
+  }
+
+  void on(const register_account& request, const account_callback& done) {
+    const auto& who = request.who;
+    const user_id user{who.user};
+    // Checked first, so that a closed server does not reveal which names exist.
+    if (mode_ == registration::closed)
+      return done(account_refusal(errc::forbidden,
+                                  "Registration is closed on this server."));
+    if (auto text = credentials_fault(who); !text.empty())
+      return done(account_refusal(errc::bad_request, text));
+    if (mode_ == registration::invite
+        && tokens_->verify_invitation(who.invitation, user, world_->now())
+             != errc::none)
+      return done(account_refusal(
+        errc::forbidden, who.invitation.empty()
+                           ? "Registration here needs an invitation."
+                           : "This invitation has expired, or it is for "
+                             "another user name."));
+    // Looks for a taken name before the slow hash. Apply makes the final check.
     read(
       user,
-      [this, then](const storage::credentials_row& row) {
-        end_sessions(self_, *world_, row);
-        then(row);
+      [done](const storage::credentials_row&) {
+        done(account_refusal(errc::user_exists));
+      },
+      [this, who, done](errc why) {
+        if (why != errc::user_not_found) {
+          done(account_refusal(why));
+          return;
+        }
+        make_password({done, who.from, who.user}, who.password,
+                      [this, who, done](std::string hash) {
+                        create(who, std::move(hash), done);
+                      });
+      });
+  }
+
+  void create(const net::credentials& who, std::string hash,
+              account_callback done) {
+    const user_id user{who.user};
+    const create_user row{user, who.name.empty() ? who.user : who.name, hash,
+                          world_->now()};
+    propose_with_retries(
+      user, row, retry_kind::idempotent,
+      [this, user, hash, done](const apply_result& result) {
+        if (result.error == errc::none)
+          done(account_success(user));
+        else if (result.error != errc::user_exists)
+          done(account_refusal(result.error));
+        else // perhaps an earlier try, whose answer was lost
+          find_own(user, hash, done);
       },
       refuse_with(done));
-  };
-  propose_again(
-    user, command, kind,
-    [close_sessions, done, f](const apply_result& result) {
-      if (result.error == errc::none)
-        close_sessions(f);
+  }
+
+  /// The name is taken. If it has this hash, our own try has taken it, because
+  /// each hash has a salt of its own.
+  void find_own(const user_id& user, const std::string& hash,
+                account_callback done) {
+    read(
+      user,
+      [user, hash, done](const storage::credentials_row& found) {
+        done(found.password_hash == hash ? account_success(user)
+                                         : account_refusal(errc::user_exists));
+      },
+      [done](errc) { done(account_refusal(errc::user_exists)); });
+  }
+
+  /// Unknown and disabled users, and users without a password here, take the
+  /// same path. So neither the answer nor its timing reveals which users exist.
+  void on(const login_account& request, const account_callback& done) {
+    const auto& who = request.who;
+    if (!valid_user_id(who.user)
+        || who.password.size() > limits::password_typed_bytes_max)
+      return done(account_refusal(errc::bad_credentials));
+    const auto check = [this, who, done](const storage::credentials_row& row) {
+      check_password({done, who.from, who.user},
+                     row.tokens.disabled ? "" : row.password_hash, who.password,
+                     [this, row, done](bool good) {
+                       done(good ? issue(row)
+                                 : account_refusal(errc::bad_credentials));
+                     });
+    };
+    read(user_id{who.user}, check, [check, done](errc why) {
+      if (why == errc::user_not_found)
+        check({});
       else
-        done(account_refusal(result.error));
-    },
-    [this, user, close_sessions, done](errc why) {
-      done(account_refusal(why));
-      if (why != errc::timeout)
-        return;
-      // It may still be committed. An empty command stands behind it in the
-      // log. A new leader has all sessions checked anyway.
-      propose_command(self_, *world_, shard_of(user), finish_outbox{},
-                      [close_sessions](const apply_result&) {
-                        close_sessions([](const storage::credentials_row&) {});
-                      });
+        done(account_refusal(why));
     });
-}
+  }
 
-/// A retry is harmless: it revokes whatever tokens exist by then.
-void accounts_state::on(const logout_account& request,
-                        const account_callback& done) {
-  with_token(request.token, done,
-             [this, done, everywhere = request.everywhere](
-               const auth::claims& who, const storage::credentials_row&) {
-               // An external issuer's clock may be ahead of ours. `max` makes
-               // sure that the token of this request is revoked, too.
-               const end_tokens end{
-                 who.user, everywhere ? 0 : who.token.hash, who.expires_ms,
-                 std::max(world_->now(), who.token.issued_ms)};
-               revoke(who.user, end, retry_kind::idempotent, done,
-                      [done](const storage::credentials_row& row) {
-                        done(account_success(row.user));
-                      });
-             });
-}
+  net::account_answer issue(const storage::credentials_row& row) {
+    const auto now = world_->now();
+    auto ok = account_success(row.user);
+    ok.expires_ms = now + in_ms(limits::token_lifetime);
+    ok.expires_ms -= ok.expires_ms % 1000; // a token stores whole seconds
+    token_facts facts;
+    facts.epoch = row.tokens.epoch;
+    ok.token = tokens_->issue({row.user, ok.expires_ms, facts}, now);
+    return ok.token.empty() ? account_refusal(errc::internal) : ok;
+  }
 
-void accounts_state::on(const refresh_token& request,
-                        const account_callback& done) {
-  with_token(
-    request.token, done,
-    [this, done](const auth::claims& who, const storage::credentials_row& row) {
-      // Only a password gives a right to further tokens. Otherwise the back end
-      // or the external issuer decides how long its users stay logged in.
-      if (who.token.issuer == 0 && !row.password_hash.empty())
-        done(issue(row));
-      else
-        done(account_refusal(errc::forbidden,
-                             "ask whoever made this token for the next one"));
-    });
-}
+  // -- users with a token -----------------------------------------------------
+  // Logout, refresh, and a new password.
 
-void accounts_state::on(const change_password& request,
-                        const account_callback& done) {
-  if (!auth::is_acceptable(request.new_password))
-    return done(
-      account_refusal(errc::bad_request, "new_password: 8 to 256 bytes"));
-  with_token(
-    request.token, done,
-    [this, request, done](const auth::claims& who,
-                          const storage::credentials_row& row) {
-      if (who.token.issuer != 0) {
-        done(account_refusal(errc::forbidden,
-                             "the issuer of this token has the password"));
-        return;
-      }
-      const asker user{done, request.from, who.user.value(), true};
-      check_password(
-        user, row.password_hash, request.password,
-        [this, done, user, row, fresh = request.new_password](bool good) {
-          if (!good)
-            done(account_refusal(errc::bad_credentials));
-          else
-            make_password(user, fresh, [this, row, done](std::string hash) {
-              set(row, std::move(hash), done);
-            });
-        });
-    });
-}
+  /// Calls `f(claims, row)` if both this node and the user's shard
+  /// accept the token. Otherwise answers with an error.
+  template <class F>
+  void with_token(const std::string& token, const account_callback& done, F f) {
+    auth::claims who;
+    if (const auto code = tokens_->verify(token, world_->now(), who);
+        code != errc::none)
+      return done(account_refusal(code));
+    if (who.role != user_role::member)
+      return done(account_refusal(
+        errc::forbidden, "A service key is no login: operators remove it."));
+    read(
+      who.user,
+      [this, who, done, f](const storage::credentials_row& row) {
+        if (row.tokens.allows(who.token))
+          f(who, row);
+        else
+          done(account_refusal(tokens_->refuse(
+            row.tokens.issuer == who.token.issuer ? errc::bad_token
+                                                  : errc::forbidden)));
+      },
+      [this, done](errc why) { done(account_refusal(tokens_->refuse(why))); });
+  }
 
-void accounts_state::set(const storage::credentials_row& row, std::string hash,
-                         account_callback done) {
-  // Retried only if nothing was done. If the first try had succeeded unnoticed,
-  // a second one would find that the epoch has changed.
-  revoke(
-    row.user,
-    set_password{row.user, std::move(hash), row.tokens.epoch, world_->now()},
-    retry_kind::once, done,
-    [this, done](const storage::credentials_row& now) { done(issue(now)); });
-}
-
-// -- which password the hashers work on next ----------------------------------
-
-/// Calls `then` with true if the password is right. Counts wrong passwords.
-void accounts_state::check_password(const asker& who, std::string hash,
-                                    std::string password,
-                                    std::function<void(bool)> then) {
-  wait_for_turn<bool>(who, check_hash{std::move(hash), std::move(password)},
-                      [this, user = who.user, address = who.from.address,
-                       then = std::move(then)](bool good) {
-                        if (good)
-                          wrong_.forget(user, address);
-                        else
-                          wrong_.add(user, address, mono_now(self_));
-                        then(good);
-                      });
-}
-
-/// Calls `then` with the password's hash, unless there is no memory for it.
-void accounts_state::make_password(const asker& who, std::string password,
-                                   std::function<void(std::string)> then) {
-  wait_for_turn<std::string>(
-    who, make_hash{std::move(password)},
-    [done = who.done, then = std::move(then)](std::string& hash) {
-      if (hash.empty())
-        done(
-          account_refusal(errc::unavailable, "no memory to hash a password"));
-      else
-        then(std::move(hash));
-    });
-}
-
-template <class R, class What, class F>
-void accounts_state::wait_for_turn(const asker& who, What request, F then) {
-  const auto work = [this, done = who.done, request = std::move(request),
-                     then = std::move(then)](const hasher_actor& hasher) {
-    self_->request(hasher, caf::infinite, request)
-      .then(
-        [this, hasher, then](R& found) {
-          idle_.push_back(hasher);
-          then(found);
-          take_turns();
+  /// Commits a command that revokes tokens, closes the sessions that have them,
+  /// and calls `f(row)`. If the outcome is unknown, the caller is told so, but
+  /// the sessions whose tokens are invalid by then are closed all the same.
+  template <class F>
+  void revoke(const user_id& user, const command& command, retry_kind kind,
+              account_callback done, F f) {
+    const auto close_sessions = [this, user, done](auto then) {
+      read(
+        user,
+        [this, then](const storage::credentials_row& row) {
+          end_sessions(self_, *world_, row);
+          then(row);
         },
-        [this, hasher, done](const caf::error&) {
-          idle_.push_back(hasher);
-          done(account_refusal(errc::internal));
-          take_turns();
-        });
-  };
-  auto dropped
-    = (who.has_token ? users_ : strangers_)
-        .push(who.has_token ? stable_hash(who.user)
-                            : net::site_of(who.from.address),
-              {who, mono_now(self_) + in_ms(limits::password_turn_time),
-               std::is_same_v<What, check_hash>, work});
-  if (dropped)
-    dropped->who.done(account_refusal(errc::unavailable));
-  take_turns();
-}
-
-void accounts_state::take_turns() {
-  while (!idle_.empty()) {
-    const auto next = next_job();
-    if (!next)
-      return;
-    const auto hasher = idle_.back();
-    idle_.pop_back();
-    next->work(hasher);
+        refuse_with(done));
+    };
+    propose_with_retries(
+      user, command, kind,
+      [close_sessions, done, f](const apply_result& result) {
+        if (result.error == errc::none)
+          close_sessions(f);
+        else
+          done(account_refusal(result.error));
+      },
+      [this, user, close_sessions, done](errc why) {
+        done(account_refusal(why));
+        if (why != errc::timeout)
+          return;
+        // It may still be committed, so wait for an empty command that follows
+        // it in the log. A new leader has all sessions checked anyway.
+        propose_command(self_, *world_, shard_of(user), finish_outbox{},
+                        [close_sessions](const apply_result&) {
+                          close_sessions(
+                            [](const storage::credentials_row&) {});
+                        });
+      });
   }
-}
 
-/// The next job to run. Refuses jobs that are too late or must wait.
-std::optional<accounts_state::job> accounts_state::next_job() {
-  for (;;) {
-    auto& first = strangers_turn_ ? strangers_ : users_;
-    auto& second = strangers_turn_ ? users_ : strangers_;
-    auto next = first.pop();
-    if (!next)
-      next = second.pop();
-    if (!next)
-      return std::nullopt;
-    if (auto why = refusal_of(*next); why.error != errc::none) {
-      next->who.done(std::move(why));
-      continue;
+  /// A retry is harmless: it revokes whatever tokens exist by then.
+  void on(const logout_account& request, const account_callback& done) {
+    with_token(request.token, done,
+               [this, done, everywhere = request.everywhere](
+                 const auth::claims& who, const storage::credentials_row&) {
+                 // An external issuer's clock may be ahead of ours. `max` makes
+                 // sure that the token of this request is revoked, too.
+                 const end_tokens end{
+                   who.user, everywhere ? 0 : who.token.hash, who.expires_ms,
+                   std::max(world_->now(), who.token.issued_ms)};
+                 revoke(who.user, end, retry_kind::idempotent, done,
+                        [done](const storage::credentials_row& row) {
+                          done(account_success(row.user));
+                        });
+               });
+  }
+
+  void on(const refresh_token& request, const account_callback& done) {
+    with_token(
+      request.token, done,
+      [this, done](const auth::claims& who,
+                   const storage::credentials_row& row) {
+        // Only a password gives a right to further tokens. Otherwise the back
+        // end or the external issuer decides how long its users stay logged in.
+        if (who.token.issuer == 0 && !row.password_hash.empty())
+          done(issue(row));
+        else
+          done(account_refusal(errc::forbidden,
+                               "ask whoever made this token for the next one"));
+      });
+  }
+
+  void on(const change_password& request, const account_callback& done) {
+    if (!auth::is_acceptable(request.new_password))
+      return done(
+        account_refusal(errc::bad_request, "new_password: 8 to 256 bytes"));
+    with_token(
+      request.token, done,
+      [this, request, done](const auth::claims& who,
+                            const storage::credentials_row& row) {
+        if (who.token.issuer != 0) {
+          done(account_refusal(errc::forbidden,
+                               "the issuer of this token has the password"));
+          return;
+        }
+        const asker user{done, request.from, who.user.value(), true};
+        check_password(
+          user, row.password_hash, request.password,
+          [this, done, user, row, fresh = request.new_password](bool good) {
+            if (!good)
+              done(account_refusal(errc::bad_credentials));
+            else
+              make_password(user, fresh, [this, row, done](std::string hash) {
+                store_password(row, std::move(hash), done);
+              });
+          });
+      });
+  }
+
+  void store_password(const storage::credentials_row& row, std::string hash,
+                      account_callback done) {
+    // Retried only if nothing was done. If the first try had succeeded
+    // unnoticed, a second one would find that the epoch has changed.
+    revoke(
+      row.user,
+      set_password{row.user, std::move(hash), row.tokens.epoch, world_->now()},
+      retry_kind::once, done,
+      [this, done](const storage::credentials_row& now) { done(issue(now)); });
+  }
+
+  // -- which password the hashers work on next --------------------------------
+
+  /// Calls `then` with true if the password is right. Counts wrong passwords.
+  void check_password(const asker& who, std::string hash, std::string password,
+                      std::function<void(bool)> then) {
+    wait_for_turn<bool>(who, check_hash{std::move(hash), std::move(password)},
+                        [this, user = who.user, address = who.from.address,
+                         then = std::move(then)](bool good) {
+                          if (good)
+                            wrong_.forget(user, address);
+                          else
+                            wrong_.add(user, address, mono_now(self_));
+                          then(good);
+                        });
+  }
+
+  /// Calls `then` with the password's hash, unless there is no memory for it.
+  void make_password(const asker& who, std::string password,
+                     std::function<void(std::string)> then) {
+    wait_for_turn<std::string>(
+      who, make_hash{std::move(password)},
+      [done = who.done, then = std::move(then)](std::string& hash) {
+        if (hash.empty())
+          done(
+            account_refusal(errc::unavailable, "no memory to hash a password"));
+        else
+          then(std::move(hash));
+      });
+  }
+
+  template <class R, class Request, class F>
+  void wait_for_turn(const asker& who, Request request, F then) {
+    const auto work = [this, done = who.done, request = std::move(request),
+                       then = std::move(then)](const hasher_actor& hasher) {
+      self_->request(hasher, caf::infinite, request)
+        .then(
+          [this, hasher, then](R& found) {
+            idle_.push_back(hasher);
+            then(found);
+            take_turns();
+          },
+          [this, hasher, done](const caf::error&) {
+            idle_.push_back(hasher);
+            done(account_refusal(errc::internal));
+            take_turns();
+          });
+    };
+    auto dropped
+      = (who.has_token ? users_ : strangers_)
+          .push(who.has_token ? stable_hash(who.user)
+                              : net::site_of(who.from.address),
+                {who, mono_now(self_) + in_ms(limits::password_turn_time),
+                 std::is_same_v<Request, check_hash>, work});
+    if (dropped)
+      dropped->who.done(account_refusal(errc::unavailable));
+    take_turns();
+  }
+
+  void take_turns() {
+    while (!idle_.empty()) {
+      const auto next = next_job();
+      if (!next)
+        return;
+      const auto hasher = idle_.back();
+      idle_.pop_back();
+      next->work(hasher);
     }
-    strangers_turn_ = next->who.has_token;
-    return next;
   }
-}
 
-net::account_answer accounts_state::refusal_of(const job& job) const {
-  const auto now = mono_now(self_);
-  if (job.who.from.client.has_left() || job.until <= now)
-    return account_refusal(errc::unavailable);
-  const auto wait
-    = job.is_guess ? wrong_.wait(job.who.user, job.who.from.address, now) : 0;
-  if (wait == 0)
-    return {};
-  auto result = account_refusal(errc::rate_limited,
-                                "Too many wrong passwords; wait a moment.");
-  result.retry_after_ms = static_cast<std::uint32_t>(wait);
-  return result;
+  /// The next job to run. Refuses jobs that are too late or must wait.
+  std::optional<job> next_job() {
+    for (;;) {
+      auto& first = strangers_turn_ ? strangers_ : users_;
+      auto& second = strangers_turn_ ? users_ : strangers_;
+      auto next = first.pop();
+      if (!next)
+        next = second.pop();
+      if (!next)
+        return std::nullopt;
+      if (auto why = refusal_of(*next); why.error != errc::none) {
+        next->who.done(std::move(why));
+        continue;
+      }
+      strangers_turn_ = next->who.has_token;
+      return next;
+    }
+  }
+
+  [[nodiscard]] net::account_answer refusal_of(const job& job) const {
+    const auto now = mono_now(self_);
+    if (job.who.from.client.has_left() || job.until <= now)
+      return account_refusal(errc::unavailable);
+    const auto wait
+      = job.is_guess ? wrong_.wait(job.who.user, job.who.from.address, now) : 0;
+    if (wait == 0)
+      return {};
+    auto result = account_refusal(errc::rate_limited,
+                                  "Too many wrong passwords; wait a moment.");
+    result.retry_after_ms = static_cast<std::uint32_t>(wait);
+    return result;
+  }
+
+  accounts_actor::pointer self_;
+  services_ptr world_;
+  std::shared_ptr<const auth::token_authority> tokens_;
+  const registration mode_;
+  /// Requests that wait for their next try. They are not kept in CAF's timer,
+  /// because it outlives this actor and their callers would get no answer.
+  std::list<std::function<void()>> paused_;
+  std::vector<hasher_actor> idle_;
+  wrong_passwords wrong_;
+  queue strangers_{limits::passwords_waiting_max}; // by address
+  queue users_{limits::passwords_waiting_max};     // by user
+  bool strangers_turn_ = true;
+};
+
+} // namespace
+
+accounts_actor spawn_accounts(caf::actor_system& system, accounts_deps deps) {
+  return system.spawn<accounts_actor::stateful_impl<accounts_state>>(
+    std::move(deps));
 }
 
 // -- answers to HTTP ----------------------------------------------------------

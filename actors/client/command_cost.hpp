@@ -2,7 +2,7 @@
 // `quota_cost` in model/frame_ops.hpp explains the units.
 #pragma once
 
-#include "actors/client/connection_world.hpp"
+#include "actors/client/connection.hpp"
 #include "model/frame.hpp"
 
 namespace caucus {

@@ -46,7 +46,7 @@ public:
     auto node = calls_.extract(id);
     const auto i = stalled_.find(node.mapped().key);
     if (i != stalled_.end() && i->second.probe == id)
-      go_on(i, worked, next);
+      end_probe(i, worked, next);
     return std::move(node.mapped().call);
   }
 
@@ -113,7 +113,7 @@ private:
   }
 
   /// If the probe worked, all others follow. If not, the next one probes.
-  void go_on(typename stalls::iterator i, bool worked, tickets& next) {
+  void end_probe(typename stalls::iterator i, bool worked, tickets& next) {
     auto& s = i->second;
     s.probe = 0;
     if (!worked && !s.waiting.empty()) {

@@ -30,7 +30,7 @@ public:
   std::optional<std::chrono::milliseconds> next(errc why, mono_ms now,
                                                 Rng& rng) {
     unknown_ = unknown_ || why == errc::timeout;
-    if (!passing(why))
+    if (!is_transient(why))
       return std::nullopt;
     const auto wait = delay_.next(rng);
     if (now + wait.count() > until_)
@@ -41,11 +41,11 @@ public:
   /// What the caller must hear if `why` was the last error. `unavailable` means
   /// that nothing was done, but an earlier try may have succeeded.
   [[nodiscard]] errc outcome(errc why) const noexcept {
-    return unknown_ && passing(why) ? errc::timeout : why;
+    return unknown_ && is_transient(why) ? errc::timeout : why;
   }
 
 private:
-  [[nodiscard]] bool passing(errc why) const noexcept {
+  [[nodiscard]] bool is_transient(errc why) const noexcept {
     return why == errc::unavailable || why == errc::not_leader
            || (why == errc::timeout && kind_ == retry_kind::idempotent);
   }

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "actors/client/connection.hpp"
-#include "actors/pinned.hpp"
 #include "actors/type_ids.hpp"
 #include "net/session_events.hpp"
 
@@ -11,27 +10,24 @@ namespace caucus {
 /// Passes the events of one socket to its connection actor.
 class socket_bridge : public net::session_events {
 public:
-  socket_bridge(caf::actor_system& sys, io_unit& unit,
-                std::shared_ptr<const connection_world> world)
-    : sys_(sys), unit_(unit), world_(std::move(world)) {}
+  socket_bridge(io_unit& unit, std::shared_ptr<const connection_world> world)
+    : unit_(unit), world_(std::move(world)) {}
 
   void on_open(std::shared_ptr<net::outbox> out) override {
-    conn_ = spawn_pinned<connection_impl>(sys_, unit_, std::move(world_),
-                                          std::move(out));
+    conn_ = spawn_connection(unit_, std::move(world_), std::move(out));
   }
 
   void on_message(std::string_view text) override {
     caf::anon_send(conn_, frame_in{std::string{text}});
   }
 
-  void on_closed(net::close_code code) override {
+  void on_closed(net::close_code) override {
     if (conn_)
-      caf::anon_send(conn_, socket_closed{code});
+      caf::anon_send(conn_, socket_closed{});
     conn_ = nullptr;
   }
 
 private:
-  caf::actor_system& sys_;
   io_unit& unit_;
   std::shared_ptr<const connection_world> world_; // until on_open
   connection_actor conn_;
@@ -42,16 +38,15 @@ private:
 /// Thread: the I/O thread. Lives as long as the thread's `io_unit`.
 class connection_spawner : public net::session_acceptor {
 public:
-  connection_spawner(caf::actor_system& sys, io_unit& unit,
+  connection_spawner(io_unit& unit,
                      std::shared_ptr<const connection_world> world)
-    : sys_(sys), unit_(unit), world_(std::move(world)) {}
+    : unit_(unit), world_(std::move(world)) {}
 
   std::shared_ptr<net::session_events> accept() override {
-    return std::make_shared<socket_bridge>(sys_, unit_, world_);
+    return std::make_shared<socket_bridge>(unit_, world_);
   }
 
 private:
-  caf::actor_system& sys_;
   io_unit& unit_;
   std::shared_ptr<const connection_world> world_;
 };

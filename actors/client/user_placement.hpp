@@ -13,16 +13,16 @@ template <class Usable>
 const node_row* place_user(const cluster_map& map, const user_id& user,
                            Usable usable) {
   const node_row* best = nullptr;
-  std::uint64_t most = 0;
+  std::uint64_t best_draw = 0;
   for (const auto& row : map.nodes) {
     if (row.state != node_state::active || row.client_url.empty()
         || !usable(row.node))
       continue;
     const auto draw
       = stable_hash(user.value() + '@' + std::to_string(row.node.value()));
-    if (best == nullptr || draw > most) {
+    if (best == nullptr || draw > best_draw) {
       best = &row;
-      most = draw;
+      best_draw = draw;
     }
   }
   return best;

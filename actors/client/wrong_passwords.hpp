@@ -1,10 +1,12 @@
 // Slows down password guessing: how long to wait after wrong passwords.
 #pragma once
 
+#include "model/bytes.hpp"
 #include "model/limits.hpp"
 #include "model/time.hpp"
 #include "net/client_address.hpp"
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -19,25 +21,80 @@ class wrong_passwords {
 public:
   /// Milliseconds until this address may try a password of this user; 0: now.
   [[nodiscard]] mono_ms wait(std::string_view user, net::address_key from,
-                             mono_ms now) const;
+                             mono_ms now) const {
+    const auto* mine = find(key_of(user, from), now);
+    if (mine == nullptr)
+      return 0;
+    const auto* all = find(key_of(user, anywhere), now);
+    const auto free
+      = all != nullptr && all->wrong >= limits::wrong_passwords_crowd
+          ? 1
+          : limits::wrong_passwords_free;
+    if (mine->wrong < free)
+      return 0;
+    const auto doubled = std::min(mine->wrong - free, 30U);
+    const auto pause
+      = std::min(in_ms(limits::wrong_password_pause_min) << doubled,
+                 in_ms(limits::wrong_password_pause_max));
+    return std::max<mono_ms>(0, mine->last_ms + pause - now);
+  }
 
-  void add(std::string_view user, net::address_key from, mono_ms now);
+  void add(std::string_view user, net::address_key from, mono_ms now) {
+    for (const auto& key : {key_of(user, from), key_of(user, anywhere)}) {
+      if (counts_.size() >= limits::wrong_passwords_max
+          && !counts_.contains(key)) {
+        drop_old(now);
+        if (counts_.size() >= limits::wrong_passwords_max)
+          counts_.erase(counts_.begin());
+      }
+      const bool is_recent = find(key, now) != nullptr;
+      auto& entry = counts_[key];
+      entry.wrong = is_recent ? entry.wrong + 1 : 1;
+      entry.last_ms = now;
+    }
+  }
 
   /// The password was right: forgets the wrong ones of this address.
-  void forget(std::string_view user, net::address_key from);
+  void forget(std::string_view user, net::address_key from) {
+    counts_.erase(key_of(user, from));
+  }
 
   [[nodiscard]] std::size_t size() const noexcept { return counts_.size(); }
 
 private:
+  /// Stands for all addresses: counts the guesses at a user from everywhere.
+  static constexpr net::address_key anywhere = ~net::address_key{0};
+
   struct count {
     std::uint32_t wrong = 0;
     mono_ms last_ms = 0;
   };
 
-  static std::string key_of(std::string_view user, net::address_key from);
+  static std::string key_of(std::string_view user, net::address_key from) {
+    std::string both;
+    byte_writer{both}.u64(from);
+    both.append(user);
+    return both;
+  }
+
   /// Null if there is no count, or only an old one.
-  [[nodiscard]] const count* find(const std::string& key, mono_ms now) const;
-  void drop_old(mono_ms now);
+  [[nodiscard]] const count* find(const std::string& key, mono_ms now) const {
+    const auto i = counts_.find(key);
+    return i == counts_.end()
+               || i->second.last_ms + in_ms(limits::wrong_passwords_kept) <= now
+             ? nullptr
+             : &i->second;
+  }
+
+  /// Checks all counts, so it runs at most once per second.
+  void drop_old(mono_ms now) {
+    if (now < next_drop_ms_)
+      return;
+    next_drop_ms_ = now + 1000;
+    std::erase_if(counts_, [now](const auto& entry) {
+      return entry.second.last_ms + in_ms(limits::wrong_passwords_kept) <= now;
+    });
+  }
 
   std::unordered_map<std::string, count> counts_;
   mono_ms next_drop_ms_ = 0;

@@ -51,26 +51,24 @@ void backup_state::copy(const std::string& dir, copied then) {
   if (!dir.starts_with('/') || dir.size() > limits::admin_dir_bytes_max)
     return then(caf::make_error(
       errc::bad_request, std::string{"not a folder's name from the root"}));
-  look([this, dir, then = std::move(then)](const seen& before) {
+  read_statuses([this, dir, then = std::move(then)](const seen& before) {
     auto why = deps_.copy(folder_of(dir, deps_.world->node));
     if (!why.empty())
       return then(caf::make_error(errc::conflict, std::move(why)));
-    look([before, then](const seen& after) {
+    read_statuses([before, then](const seen& after) {
       then(store_copy{groups_of(before, after)});
     });
   });
 }
 
 /// Calls `then` with the status of all replicas of this node, by shard.
-void backup_state::look(std::function<void(seen)> then) {
+void backup_state::read_statuses(std::function<void(seen)> then) {
   const auto& replicas = deps_.world->replicas;
   struct progress {
     seen found;
     std::size_t missing;
   };
-  auto job = std::make_shared<progress>();
-  job->found.resize(replicas.size());
-  job->missing = replicas.size();
+  auto job = std::make_shared<progress>(seen(replicas.size()), replicas.size());
   const auto one_more = [job, then = std::move(then)] {
     if (--job->missing == 0)
       then(std::move(job->found));
@@ -104,9 +102,9 @@ caf::result<backup_report> backup_state::on_back_up(const back_up& request) {
   if (std::exchange(busy_, true))
     return caf::make_error(errc::conflict,
                            std::string{"a backup is being made already"});
-  auto job = std::make_shared<gathering>();
-  job->whom = self_->make_response_promise<backup_report>();
-  job->report.dir = request.dir;
+  auto job
+    = std::make_shared<gathering>(self_->make_response_promise<backup_report>(),
+                                  backup_report{request.dir, {}});
   const auto self = deps_.world->node;
   bool listed = false;
   if (const auto map = deps_.world->map.get())

@@ -37,7 +37,7 @@ private:
   struct gathering;
 
   void copy(const std::string& dir, copied then);
-  void look(std::function<void(seen)> then);
+  void read_statuses(std::function<void(seen)> then);
   [[nodiscard]] static groups groups_of(const seen& before, const seen& after);
   caf::result<backup_report> on_back_up(const back_up& request);
   void ask_others(const std::shared_ptr<gathering>& job);

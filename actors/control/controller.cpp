@@ -1,14 +1,14 @@
-// Manages the cluster's nodes and the placement of shards.
+// Manages the cluster's nodes, its service keys and the placement of shards.
+// long: one actor, whose duties all read and change the cluster map.
 #include "actors/control/controller.hpp"
 
 #include "actors/actor_clock.hpp"
 #include "actors/proposal.hpp"
 #include "actors/type_ids.hpp"
-#include "cluster/map_rules.hpp"
+#include "cluster/key_rules.hpp"
 #include "cluster/operator_rules.hpp"
 
 #include <algorithm>
-#include <map>
 
 namespace caucus {
 
@@ -25,6 +25,11 @@ constexpr auto claim_time
   = in_ms(limits::link_retry_max + limits::link_connect_timeout
           + limits::link_hello_timeout);
 
+/// The error with its usual text for people.
+caf::error with_description(errc code) {
+  return caf::make_error(code, std::string{describe(code)});
+}
+
 } // namespace
 
 controller_state::controller_state(controller_actor::pointer self,
@@ -33,7 +38,7 @@ controller_state::controller_state(controller_actor::pointer self,
 
 controller_actor::behavior_type controller_state::make_behavior() {
   return {
-    [this](const cluster_map& map) { take(map); },
+    [this](const cluster_map& map) { take_map(map); },
     [this](const node_report& report) { on_report(report); },
     [this](const admin_call& call) { return on_admin(call); },
     [this](const join_request& request) { return on_join(request); },
@@ -48,8 +53,8 @@ void controller_state::tick() {
     return;
   const auto now = mono_now(self_);
   if (report_at_ == 0)
-    tell_here(); // the first tick: the map from disk
-  look();
+    share_map_here(); // the first tick: the map from disk
+  ask_who_leads();
   drain(now);
   drop_claims(now);
   if (keeper_at_ && now >= *keeper_at_)
@@ -65,7 +70,7 @@ void controller_state::tick() {
 
 // -- the map --------------------------------------------------------------
 
-void controller_state::take(const cluster_map& heard) {
+void controller_state::take_map(const cluster_map& heard) {
   if (ended_ || !cluster::replaces(heard, map_))
     return;
   map_ = heard;
@@ -75,21 +80,20 @@ void controller_state::take(const cluster_map& heard) {
     deps_.fatal("what=map_not_kept why=\"" + why + '"', false);
     return;
   }
-  tell_here();
+  share_map_here();
   if (ready())
     publish();
 }
 
-void controller_state::tell_here() {
+void controller_state::share_map_here() {
   if (map_.version == 0)
     return;
   if (!cluster::may_speak(map_, deps_.world->node))
-    return end();
+    return leave_cluster();
   // A removed node must still get this map, so its link ends a bit later.
-  const auto leaving = std::any_of(
-    map_.nodes.begin(), map_.nodes.end(), [this](const auto& row) {
-      return row.state == node_state::removed && is_up(row.node);
-    });
+  const auto leaving = std::ranges::any_of(map_.nodes, [this](const auto& row) {
+    return row.state == node_state::removed && is_up(row.node);
+  });
   keeper_at_ = mono_now(self_) + interval;
   if (!leaving)
     tell_keeper();
@@ -98,7 +102,7 @@ void controller_state::tell_here() {
 }
 
 /// This node was removed from the cluster.
-void controller_state::end() {
+void controller_state::leave_cluster() {
   ended_ = true;
   deps_.on_removed();
 }
@@ -187,12 +191,12 @@ void controller_state::send_away(std::size_t clients) {
     return;
   const auto share = (clients + relays.size() - 1) / relays.size();
   for (const auto& relay : relays)
-    self_->send(relay, go_away{come_elsewhere_ms, elsewhere(),
+    self_->send(relay, go_away{come_elsewhere_ms, next_client_url(),
                                static_cast<std::uint32_t>(share)});
 }
 
 /// The URL of another active node that can be reached, in turn. Empty: none.
-std::string controller_state::elsewhere() {
+std::string controller_state::next_client_url() {
   std::vector<const node_row*> found;
   for (const auto& row : map_.nodes)
     if (row.state == node_state::active && row.node != deps_.world->node
@@ -204,7 +208,7 @@ std::string controller_state::elsewhere() {
 
 // -- the work of the leading controller ---------------------------------------
 
-void controller_state::look() {
+void controller_state::ask_who_leads() {
   if (std::exchange(asked_, true))
     return;
   const auto& replica = deps_.world->replicas.at(control_shard.value());
@@ -217,7 +221,7 @@ void controller_state::look() {
           caught_up_ = false;
         leads_ = seen.leads();
         term_ = seen.term;
-        work();
+        do_next_duty();
       },
       // The replica goes down, and the node with it.
       [this](const caf::error&) { asked_ = false; });
@@ -225,7 +229,7 @@ void controller_state::look() {
 
 /// Writes one command at a time. In a new term the first one repeats the
 /// cluster's id: once that is applied, so is all that was committed before.
-void controller_state::work() {
+void controller_state::do_next_duty() {
   if (!leads_ || busy_ || ended_)
     return;
   if (!caught_up_) {
@@ -269,7 +273,7 @@ void controller_state::write(const command& command, written then) {
       self_->request(deps_.world->background(), caf::infinite, read_cluster{})
         .then(
           [this, then, result](const cluster_map& found) {
-            take(found);
+            take_map(found);
             then(result);
           },
           // The next duty reads again.
@@ -299,8 +303,8 @@ cluster::duty_facts controller_state::facts() const {
 // -- requests -----------------------------------------------------------------
 
 /// Forwards a request to the leading controller, but never a second time.
-template <class R, class What>
-caf::result<R> controller_state::pass_on(const What& request) {
+template <class R, class Request>
+caf::result<R> controller_state::pass_on(const Request& request) {
   const auto links = leading_links();
   if (request.forwarded || links.empty())
     return caf::make_error(errc::unavailable,
@@ -368,8 +372,7 @@ void controller_state::introduced() {
 }
 
 bool controller_state::is_up_at(const std::string& address) const {
-  const auto& rows = map_.nodes;
-  return std::any_of(rows.begin(), rows.end(), [&](const node_row& row) {
+  return std::ranges::any_of(map_.nodes, [&](const node_row& row) {
     return row.cluster_address == address && is_up(row.node);
   });
 }
@@ -382,12 +385,12 @@ void controller_state::introduce_at(const gate_actor& gate) {
                            deps_.attempt})
     .then(
       [this](const join_answer& answer) {
-        take(answer.map);
+        take_map(answer.map);
         introduced();
       },
       [this](const caf::error& why) {
         if (to_errc(why) == errc::node_removed && !ended_)
-          end();
+          leave_cluster();
         introduced();
       });
 }
@@ -411,22 +414,23 @@ controller_state::on_join(const join_request& request) {
                            std::string{"the cluster is only just beginning"});
   auto promise = self_->make_response_promise<join_answer>();
   if (const auto known = joins_.find(request.attempt, request.wanted)) {
-    judged(promise, request, *known);
+    finish_join(promise, request, *known);
     return promise;
   }
   const admit_node wish{request.cluster_address, request.client_url,
                         request.wanted, deps_.world->now(), request.attempt};
   write(wish, [this, request, promise](const apply_result& result) {
     joins_.keep(request.attempt, request.wanted, result);
-    judged(promise, request, result);
+    finish_join(promise, request, result);
   });
   return promise;
 }
 
-void controller_state::judged(join_promise whom, const join_request& request,
-                              const apply_result& result) {
+void controller_state::finish_join(join_promise whom,
+                                   const join_request& request,
+                                   const apply_result& result) {
   if (result.error != errc::none || result.fresh)
-    return admitted(whom, result);
+    return answer_join(whom, result);
   // The node has joined before: `attempt` has shown that.
   auto known = result;
   const auto* row = cluster::find_node(map_, known.node);
@@ -435,23 +439,23 @@ void controller_state::judged(join_promise whom, const join_request& request,
   if (known.error != errc::none
       || (row != nullptr && row->cluster_address == request.cluster_address
           && row->client_url == request.client_url))
-    return admitted(whom, known);
+    return answer_join(whom, known);
   write(
     set_node_address{known.node, request.cluster_address, request.client_url},
     [this, whom, known](const apply_result& moved) mutable {
       known.fresh = moved.fresh;
       known.error = moved.error == errc::node_not_found ? errc::node_removed
                                                         : moved.error;
-      admitted(whom, known);
+      answer_join(whom, known);
     });
 }
 
-void controller_state::admitted(join_promise whom, const apply_result& result) {
+void controller_state::answer_join(join_promise whom,
+                                   const apply_result& result) {
   if (result.fresh)
     plan_at_ = 0; // a new node for replicas
   if (result.error != errc::none)
-    whom.deliver(
-      caf::make_error(result.error, std::string{describe(result.error)}));
+    whom.deliver(with_description(result.error));
   else
     whom.deliver(
       join_answer{result.node, deps_.cluster, deps_.token_secret, map_});
@@ -530,16 +534,19 @@ caf::result<admin_answer> controller_state::on_admin(const admin_call& call) {
   auto promise = self_->make_response_promise<admin_answer>();
   operator_writes_ = true;
   write(set_node_state{call.node, state_after(call.op)},
-        [this, promise](const apply_result& result) mutable {
+        [this, promise](const apply_result& result) {
           operator_writes_ = false;
           plan_at_ = 0;
-          if (result.error != errc::none)
-            promise.deliver(caf::make_error(
-              result.error, std::string{describe(result.error)}));
-          else
-            promise.deliver(answer());
+          answer_operator(promise, result.error);
         });
   return promise;
+}
+
+void controller_state::answer_operator(admin_promise whom, errc outcome) {
+  if (outcome == errc::none)
+    whom.deliver(answer());
+  else
+    whom.deliver(with_description(outcome));
 }
 
 admin_answer controller_state::answer() const {
@@ -563,6 +570,72 @@ admin_answer controller_state::answer() const {
     found.nodes.push_back(std::move(one));
   }
   return found;
+}
+
+// -- service keys -------------------------------------------------------------
+
+/// From here on, this node refuses the keys that are gone. Then it ends their
+/// sessions, so that none can begin in between.
+void controller_state::take_keys() {
+  for (const auto& gone : deps_.keys->take(map_.keys))
+    for (const auto& relay : deps_.world->relays)
+      self_->send(
+        relay, revoke_sessions{user_id{gone.name}, auth::rule_against(gone)});
+}
+
+/// Does not wait for operations on nodes, nor they for this: the user's shard
+/// may have no leader until an operator replaces a node.
+caf::result<admin_answer> controller_state::on_key(const admin_call& call) {
+  if (const auto no = cluster::judge_key(call.op, call.key, map_);
+      no.code != errc::none)
+    return caf::make_error(no.code, no.text);
+  auto promise = self_->make_response_promise<admin_answer>();
+  if (call.op == admin_op::remove_key)
+    write_key(promise, cluster::remove_key(call.key.name));
+  else
+    make_key_user(call.key, [this, promise, key = call.key](errc why) mutable {
+      if (why == errc::none)
+        write_key(promise, cluster::store_key(key));
+      else if (why == errc::user_exists)
+        promise.deliver(
+          caf::make_error(why, "there is already a user " + key.name));
+      else
+        answer_operator(promise, why);
+    });
+  return promise;
+}
+
+/// Creates the user that the key's program acts as. Only a key can log in as
+/// this user. It outlives the key, because messages may name it, so an earlier
+/// key may have created it already.
+void controller_state::make_key_user(const service_key& key,
+                                     std::function<void(errc)> then) {
+  const user_id user{key.name};
+  const auto issuer = key_issuer();
+  const create_user row{user,   key.name, {}, deps_.world->now(),
+                        issuer, key.role};
+  propose_command(
+    self_, *deps_.world, shard_of(user), row,
+    [this, user, then = std::move(then)](const apply_result& made) {
+      if (made.error != errc::user_exists)
+        return then(made.error);
+      self_
+        ->request(deps_.world->router, limits::command_timeout,
+                  read_credentials{user})
+        .then(
+          [then](const storage::credentials_row& owner) {
+            then(owner.tokens.issuer == key_issuer() ? errc::none
+                                                     : errc::user_exists);
+          },
+          [then](const caf::error& why) { then(to_errc(why)); });
+    });
+}
+
+void controller_state::write_key(admin_promise whom,
+                                 const set_setting& change) {
+  write(change, [this, whom](const apply_result& result) {
+    answer_operator(whom, result.error);
+  });
 }
 
 } // namespace caucus

@@ -63,6 +63,7 @@ public:
 private:
   using written = std::function<void(const apply_result&)>;
   using join_promise = caf::typed_response_promise<join_answer>;
+  using admin_promise = caf::typed_response_promise<admin_answer>;
 
   /// The address that a node says it has moved to. Dialed until `until`.
   struct claim {
@@ -72,21 +73,21 @@ private:
 
   // the map, reports, clients that leave
   void tick();
-  void take(const cluster_map& heard); // keeps the map if it is newer
-  void tell_here();                    // gives the map to this node's actors
-  void end();
+  void take_map(const cluster_map& heard); // keeps the map if it is newer
+  void share_map_here(); // gives the map to this node's actors
+  void leave_cluster();
   void publish();
   void report();
   void on_report(const node_report& report);
   void on_link(const link_changed& change);
   void drain(mono_ms now);
   void send_away(std::size_t clients);
-  [[nodiscard]] std::string elsewhere();
+  [[nodiscard]] std::string next_client_url();
   [[nodiscard]] std::vector<link_actor> leading_links();
 
   // the work of the leading controller
-  void look(); // asks whether this node leads the control group
-  void work(); // does the next duty of the leading controller
+  void ask_who_leads(); // asks whether this node leads the control group
+  void do_next_duty();  // does the next duty of the leading controller
   void write(const command& command, written then);
   [[nodiscard]] cluster::duty_facts facts() const;
   [[nodiscard]] bool is_up(node_id node) const {
@@ -94,8 +95,8 @@ private:
   }
   /// It leads, and its map has all that was committed before.
   [[nodiscard]] bool ready() const noexcept { return leads_ && caught_up_; }
-  template <class R, class What>
-  caf::result<R> pass_on(const What& request);
+  template <class R, class Request>
+  caf::result<R> pass_on(const Request& request);
 
   // nodes that join or report a new address
   void introduce(); // tells nodes without a link where this node is
@@ -104,19 +105,19 @@ private:
   void introduced();
   [[nodiscard]] bool is_up_at(const std::string& address) const;
   caf::result<join_answer> on_join(const join_request& request);
-  void judged(join_promise whom, const join_request& request,
-              const apply_result& result);
-  void admitted(join_promise whom, const apply_result& result);
+  void finish_join(join_promise whom, const join_request& request,
+                   const apply_result& result);
+  void answer_join(join_promise whom, const apply_result& result);
   void tell_moved(node_id node, const std::string& address);
   void drop_claims(mono_ms now);
   void tell_keeper();
 
   // requests of operators
   caf::result<admin_answer> on_admin(const admin_call& call);
+  void answer_operator(admin_promise whom, errc outcome);
   [[nodiscard]] admin_answer answer() const;
 
-  // service keys (controller_keys.cpp)
-  using admin_promise = caf::typed_response_promise<admin_answer>;
+  // service keys
   void take_keys();
   caf::result<admin_answer> on_key(const admin_call& call);
   void make_key_user(const service_key& key, std::function<void(errc)> then);

@@ -5,6 +5,7 @@
 #include "model/limits.hpp"
 #include "model/time.hpp"
 
+#include <algorithm>
 #include <array>
 #include <map>
 
@@ -13,11 +14,45 @@ namespace caucus {
 /// The newest report of each node that can be reached.
 using node_reports = std::map<node_id, node_report>;
 
-[[nodiscard]] bool is_led(shard_id shard, const node_reports& reports);
+[[nodiscard]] inline const replica_brief* replica_in(const node_report& report,
+                                                     shard_id shard) {
+  const auto i
+    = std::ranges::find(report.replicas, shard, &replica_brief::shard);
+  return i == report.replicas.end() ? nullptr : &*i;
+}
+
+[[nodiscard]] inline bool is_led(shard_id shard, const node_reports& reports) {
+  return std::ranges::any_of(reports, [shard](const auto& one) {
+    const auto* replica = replica_in(one.second, shard);
+    return replica != nullptr && replica->leads;
+  });
+}
+
+/// A node that has sent a report lacks the replica that the map places on it.
+[[nodiscard]] inline bool lacks_replica(const placement_row& row,
+                                        const node_reports& reports) {
+  return std::ranges::any_of(row.nodes, [&](node_id node) {
+    const auto i = reports.find(node);
+    return i != reports.end() && replica_in(i->second, row.shard) == nullptr;
+  });
+}
 
 /// How many groups do not have their replicas where the map wants them.
-[[nodiscard]] std::uint16_t unsettled(const cluster_map& map,
-                                      const node_reports& reports);
+[[nodiscard]] inline std::uint16_t unsettled(const cluster_map& map,
+                                             const node_reports& reports) {
+  std::vector<bool> settled(limits::group_count);
+  for (const auto& [node, report] : reports)
+    for (const auto& replica : report.replicas)
+      if (replica.leads && replica.settled
+          && replica.shard.value() < settled.size())
+        settled[replica.shard.value()] = true;
+  // A leader may have judged by an older map, so check the replicas as well.
+  for (const auto& row : map.placement)
+    if (row.shard.value() < settled.size() && lacks_replica(row, reports))
+      settled[row.shard.value()] = false;
+  return static_cast<std::uint16_t>(
+    std::count(settled.begin(), settled.end(), false));
+}
 
 /// Counts the committed entries that a node's replicas have not applied. Nodes
 /// report at different times, so a replica is compared with the position that
@@ -27,10 +62,32 @@ using node_reports = std::map<node_id, node_report>;
 class lag_table {
 public:
   /// Takes a node's report. The order of nodes does not matter.
-  void heard(const node_report& report, mono_ms now);
+  void heard(const node_report& report, mono_ms now) {
+    // A node also reports when a link comes up: that one comes too soon.
+    constexpr auto apart = in_ms(limits::control_interval / 2);
+    std::uint64_t lag = 0;
+    for (const auto& replica : report.replicas) {
+      if (replica.shard.value() >= groups_.size())
+        continue;
+      auto& group = groups_[replica.shard.value()];
+      if (replica.leads
+          && (group.last_at == 0 || now - group.last_at >= apart)) {
+        group.before = group.last;
+        // A new leader may know of fewer committed entries at first.
+        group.last = std::max(group.last, replica.commit);
+        group.last_at = now;
+      }
+      lag += std::max(group.before, replica.applied).value()
+             - replica.applied.value();
+    }
+    lags_[report.node] = lag;
+  }
 
   /// How many entries the node's replicas lacked together at its last report.
-  [[nodiscard]] std::uint64_t of(node_id node) const;
+  [[nodiscard]] std::uint64_t of(node_id node) const {
+    const auto i = lags_.find(node);
+    return i == lags_.end() ? 0 : i->second;
+  }
 
 private:
   struct group {

@@ -1,275 +1,26 @@
-// Takes a conversation's calls and answers them. Loads the conversation from
-// disk, and unloads it when it is idle.
+// The actor of one conversation: loads it from disk, puts what its members do
+// in order, tells them, and ends when it is idle.
+// long: one class, with a part for each kind of command.
 #include "actors/conversation/conversation.hpp"
 
 #include "actors/actor_clock.hpp"
+#include "actors/conversation/call_deadlines.hpp"
+#include "actors/conversation/conversation_log.hpp"
+#include "actors/conversation/entries.hpp"
+#include "actors/conversation/id_pool.hpp"
 #include "actors/proposal.hpp"
 #include "actors/type_ids.hpp"
+#include "model/command.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "model/snowflake.hpp"
 #include "net/frame_codec.hpp"
+#include "net/outbox.hpp"
 
+#include <algorithm>
 #include <unordered_map>
 
 namespace caucus {
-
-conversation_state::conversation_state(conversation_actor::pointer self,
-                                       services_ptr world, conv_id conv,
-                                       shard_actor shard, log_term term)
-  : self_(self), world_(std::move(world)), conv_(std::move(conv)),
-    shard_(std::move(shard)), origin_{shard_of(conv_), term} {}
-
-conversation_actor::behavior_type conversation_state::make_behavior() {
-  return {
-    [this](const conv_call& call) { return on_call(call); },
-    [this](caf::tick_atom) { retire_if_quiet(); },
-    [this](caf::timeout_atom) { on_deadline(); },
-  };
-}
-
-caf::result<frame::reply> conversation_state::on_call(const conv_call& call) {
-  ++handled_;
-  if (pending_ >= limits::conversation_pending_max)
-    return caf::make_error(errc::unavailable);
-  ++pending_;
-  auto promise = self_->make_response_promise<frame::reply>();
-  if (phase_ == phase::unloaded)
-    load();
-  if (phase_ == phase::loading)
-    queued_.emplace_back(call, promise);
-  else
-    run_command(call, promise);
-  return promise;
-}
-
-// -- how long a caller waits --------------------------------------------------
-// A caller gets errc::timeout after limits::command_timeout.
-
-/// Starts the deadline of a caller that waits for a commit.
-void conversation_state::start_deadline(const reply_promise& promise) {
-  deadlines_.add(promise, mono_now(self_));
-  arm_timer();
-}
-
-/// One timer for all calls, so that a busy conversation starts it only once in
-/// `limits::command_timeout`.
-void conversation_state::arm_timer() {
-  const auto due = timer_armed_ ? std::nullopt : deadlines_.next();
-  if (!due)
-    return;
-  timer_armed_ = true;
-  self_->delayed_send(self_, std::chrono::milliseconds{*due - mono_now(self_)},
-                      caf::timeout_atom_v);
-}
-
-/// Only the callers give up. The members still hear of what is committed.
-void conversation_state::on_deadline() {
-  timer_armed_ = false;
-  for (auto& promise : deadlines_.expired(mono_now(self_)))
-    promise.deliver(caf::make_error(errc::timeout));
-  arm_timer();
-}
-
-/// What this actor remembers may be wrong: the outcome of a proposal is
-/// unknown, or the conversation was deleted. So this actor ends. The next call
-/// starts a new one from disk, after the shard has applied its log.
-void conversation_state::lose_track() {
-  refuse_drafts(errc::unavailable); // they were never proposed
-  for (auto& promise : deadlines_.abandon())
-    promise.deliver(caf::make_error(errc::timeout));
-  self_->quit();
-}
-
-/// Reads the conversation from disk at the first call. Further calls wait.
-void conversation_state::load() {
-  phase_ = phase::loading;
-  self_->request(world_->reader(), caf::infinite, read_conversation{conv_})
-    .then(
-      [this](const conv_snapshot& found) {
-        if (found.row)
-          cached_.emplace(*found.row, found.members);
-        phase_ = cached_ ? phase::present : phase::absent;
-        for (auto& [call, promise] : std::exchange(queued_, {}))
-          run_command(call, std::move(promise));
-      },
-      [this](const caf::error& why) {
-        phase_ = phase::unloaded; // the next call tries again
-        for (auto& [call, promise] : std::exchange(queued_, {}))
-          refuse(promise, why);
-      });
-}
-
-// -- calls --------------------------------------------------------------------
-// Commands of members, and the few that others may send.
-
-/// One overload per kind of call by a member.
-struct conversation_state::dispatch {
-  conversation_state* conv;
-  const conv_call& call;
-  reply_promise promise;
-
-  void operator()(const frame::msg_history& request) {
-    conv->read_page(call, request, promise);
-  }
-  void operator()(const frame::mark_set& request) {
-    conv->set_mark(call, request, promise);
-  }
-  void operator()(const frame::typing_set& request) {
-    conv->send_typing(call, request, promise);
-  }
-  void operator()(const frame::conv_members& request) {
-    conv->list_members(call.user, request, promise);
-  }
-  void operator()(const frame::conv_info&) { conv->read_info(call, promise); }
-  void operator()(const frame::conv_delete&) {
-    conv->remove_all(call, promise);
-  }
-  /// Only a member's call gets here. The relays do the rest.
-  void operator()(const frame::presence_watch&) {
-    if (conv->cached_->is_direct())
-      conv->refuse(promise, errc::bad_request, "watch the other one by name");
-    else
-      conv->finish(promise, frame::done{});
-  }
-  template <class Other>
-  void operator()(const Other&) {
-    conv->add_entry(call, promise);
-  }
-};
-
-/// Services and admins need not be members. Others may join an open group if
-/// they know its secret id. They may also write first in a direct conversation
-/// that the other person has created.
-bool conversation_state::lets_in(const conv_call& call) const {
-  if (call.privileged || cached_->member(call.user) != nullptr)
-    return true;
-  const auto& about = cached_->row();
-  if (const auto* people = std::get_if<frame::conv_people>(&call.op))
-    return people->add && people->members.empty() && about.open
-           && is_secret(conv_);
-  return about.unannounced && std::holds_alternative<frame::msg_send>(call.op)
-         && !peer_in(conv_, call.user).value().empty();
-}
-
-/// Others get errc::conv_not_found, so they do not learn that it exists.
-void conversation_state::run_command(const conv_call& call,
-                                     reply_promise promise) {
-  if (const auto* request = std::get_if<frame::conv_create>(&call.op))
-    create(call, *request, std::move(promise));
-  else if (!cached_ || !lets_in(call))
-    refuse(promise, errc::conv_not_found);
-  else
-    std::visit(dispatch{this, call, std::move(promise)}, call.op);
-}
-
-void conversation_state::finish(reply_promise promise, frame::reply reply) {
-  --pending_;
-  promise.deliver(std::move(reply));
-}
-
-void conversation_state::refuse(reply_promise promise, errc why,
-                                std::string text) {
-  --pending_;
-  promise.deliver(text.empty() ? caf::make_error(why)
-                               : caf::make_error(why, std::move(text)));
-  if (phase_ == phase::absent) // nothing to keep in memory
-    retire_if_quiet();
-}
-
-void conversation_state::refuse(reply_promise promise, const caf::error& why) {
-  refuse(std::move(promise), to_errc(why));
-}
-
-void conversation_state::retire_if_quiet() {
-  if (pending_ > 0 || retiring_)
-    return;
-  retiring_ = true;
-  self_->request(shard_, caf::infinite, retire{conv_, handled_})
-    .then(
-      [this](bool granted) {
-        retiring_ = false;
-        if (granted)
-          self_->quit();
-      },
-      [this](const caf::error&) { self_->quit(); }); // no shard, so no calls
-}
-
-void conversation_state::tell(const audience& who, const frame::event& event,
-                              net::outgoing how, user_id except) {
-  how.frame = std::make_shared<const std::string>(net::encode_event(event));
-  fan_out frame{{}, {std::move(how)}, std::move(except), 0, origin_};
-  for (const auto& list : who) {
-    frame.users = list;
-    send_to_users(self_, *world_, frame);
-  }
-}
-
-/// Calls `then` if all users but the caller exist. Else the caller gets an
-/// error.
-void conversation_state::check_users(std::vector<user_id> users,
-                                     const user_id& caller,
-                                     reply_promise promise,
-                                     std::function<void()> then) {
-  std::erase(users, caller);
-  if (users.empty())
-    return then();
-  ask(world_->router, find_users{std::move(users)}, promise,
-      [this, promise, then](const std::vector<user_id>& missing) {
-        if (missing.empty())
-          then();
-        else
-          refuse(promise, errc::user_not_found,
-                 "no such user: " + missing.front().value());
-      });
-}
-
-/// Whether the proposal was committed. If not, the caller gets the error.
-bool conversation_state::is_committed(const apply_result& result,
-                                      reply_promise promise) {
-  if (result.error == errc::timeout)
-    lose_track();
-  else if (result.error != errc::none)
-    refuse(promise, result.error);
-  return result.error == errc::none;
-}
-
-/// Updates the caller's own list of conversations, and then answers. If that
-/// fails, the outbox does it later.
-void conversation_state::link_caller(const user_id& caller,
-                                     conversation_link link,
-                                     reply_promise promise,
-                                     frame::reply reply) {
-  propose_command(self_, *world_, shard_of(caller),
-                  link_conversation{caller, std::move(link)},
-                  [this, promise, reply = std::move(reply)](
-                    const apply_result&) { finish(promise, reply); });
-}
-
-/// Tells new members of the conversation. Lists the people, unless it is large.
-frame::conv_added_event conversation_state::added_event() const {
-  if (cached_->is_direct())
-    return {cached_->row(), people_in(conv_)};
-  return {cached_->row(),
-          cached_->is_small() ? *cached_->everyone() : std::vector<user_id>{}};
-}
-
-/// Deletes the conversation, and ends this actor. The outbox takes the
-/// conversation off the members' lists and tells them (`conv.removed`).
-void conversation_state::remove_all(const conv_call& call,
-                                    reply_promise promise) {
-  start_deadline(promise);
-  propose_command(
-    self_, *world_, shard_of(conv_),
-    delete_conversation{conv_, call.user, call.privileged, world_->now()},
-    [this, promise](const apply_result& result) {
-      if (!is_committed(result, promise))
-        return;
-      finish(promise, frame::done{});
-      lose_track();
-    });
-}
-
-// -- history, members, marks, typing ------------------------------------------
 
 namespace {
 
@@ -290,121 +41,692 @@ frame::member_page page_of(const conv_id& conv, std::vector<member_row> members,
   return page;
 }
 
+/// Gives the id to the first message without one. True if all have one now.
+bool number_next(import_messages& command, message_id id) {
+  auto& all = command.messages;
+  const auto next = std::ranges::find(all, message_id{}, &stored_message::id);
+  if (next != all.end())
+    next->id = id;
+  return all.empty() || all.back().id != message_id{};
+}
+
+/// Puts what the members of one conversation do in order, and tells them.
+///
+/// Proposes ids in rising order. Answers after the commit, or with `timeout`
+/// after limits::command_timeout. Members get messages in seq order, even if
+/// the sender no longer waits.
+///
+/// The shard starts this actor at the first call. It ends when it is idle and
+/// the shard has no call under way (`retire`). All of its state is on disk, so
+/// it may crash at any time.
+class conversation_state {
+public:
+  static inline const char* name = "conversation";
+
+  conversation_state(conversation_actor::pointer self, services_ptr world,
+                     conv_id conv, shard_actor shard, log_term term)
+    : self_(self), world_(std::move(world)), conv_(std::move(conv)),
+      shard_(std::move(shard)), origin_{shard_of(conv_), term} {}
+
+  conversation_actor::behavior_type make_behavior() {
+    return {
+      [this](const conv_call& call) { return on_call(call); },
+      [this](caf::tick_atom) { retire_if_quiet(); },
+      [this](caf::timeout_atom) { on_deadline(); },
+    };
+  }
+
+private:
+  using reply_promise = caf::typed_response_promise<frame::reply>;
+  using audience = std::vector<conversation_log::people>;
+  enum class phase { unloaded, loading, loaded };
+
+  /// An entry on its way to the log. The id and the time come last.
+  struct draft {
+    caucus::command command{};
+    stored_message entry{}; // what members are told
+    reply_promise promise{};
+  };
+
+  caf::result<frame::reply> on_call(const conv_call& call) {
+    ++handled_;
+    if (pending_ >= limits::conversation_pending_max)
+      return caf::make_error(errc::unavailable);
+    ++pending_;
+    auto promise = self_->make_response_promise<frame::reply>();
+    if (phase_ == phase::unloaded)
+      load();
+    if (phase_ == phase::loading)
+      queued_.emplace_back(call, promise);
+    else
+      run_command(call, promise);
+    return promise;
+  }
+
+  // -- how long a caller waits ------------------------------------------------
+  // A caller gets errc::timeout after limits::command_timeout.
+
+  /// Starts the deadline of a caller that waits for a commit.
+  void start_deadline(const reply_promise& promise) {
+    deadlines_.add(promise, mono_now(self_));
+    arm_timer();
+  }
+
+  /// One timer for all calls, so that a busy conversation starts it only once
+  /// in `limits::command_timeout`.
+  void arm_timer() {
+    const auto due = timer_armed_ ? std::nullopt : deadlines_.next();
+    if (!due)
+      return;
+    timer_armed_ = true;
+    self_->delayed_send(self_,
+                        std::chrono::milliseconds{*due - mono_now(self_)},
+                        caf::timeout_atom_v);
+  }
+
+  /// Only the callers give up. The members still hear of what is committed.
+  void on_deadline() {
+    timer_armed_ = false;
+    for (auto& promise : deadlines_.expired(mono_now(self_)))
+      promise.deliver(caf::make_error(errc::timeout));
+    arm_timer();
+  }
+
+  /// Ends this actor, because its state may be wrong: the outcome of a proposal
+  /// is unknown, or the conversation was deleted. The next call starts a new
+  /// actor from disk, after the shard has applied its log.
+  void abandon_state() {
+    refuse_drafts(errc::unavailable); // they were never proposed
+    for (auto& promise : deadlines_.abandon())
+      promise.deliver(caf::make_error(errc::timeout));
+    self_->quit();
+  }
+
+  /// Reads the conversation from disk at the first call. Further calls wait.
+  void load() {
+    phase_ = phase::loading;
+    self_->request(world_->reader(), caf::infinite, read_conversation{conv_})
+      .then(
+        [this](const conv_snapshot& found) {
+          if (found.row)
+            cached_.emplace(*found.row, found.members);
+          phase_ = phase::loaded;
+          for (auto& [call, promise] : std::exchange(queued_, {}))
+            run_command(call, std::move(promise));
+        },
+        [this](const caf::error& why) {
+          phase_ = phase::unloaded; // the next call tries again
+          for (auto& [call, promise] : std::exchange(queued_, {}))
+            refuse(promise, to_errc(why));
+        });
+  }
+
+  // -- calls ------------------------------------------------------------------
+  // Commands of members, and the few that others may send.
+
+  /// Services and admins need not be members. Others may join an open group if
+  /// they know its secret id. They may also write first in a direct
+  /// conversation that the other person has created.
+  [[nodiscard]] bool lets_in(const conv_call& call) const {
+    if (call.privileged || cached_->member(call.user) != nullptr)
+      return true;
+    const auto& about = cached_->row();
+    if (const auto* people = std::get_if<frame::conv_people>(&call.op))
+      return people->add && people->members.empty() && about.open
+             && is_secret(conv_);
+    return about.unannounced && std::holds_alternative<frame::msg_send>(call.op)
+           && !peer_in(conv_, call.user).value().empty();
+  }
+
+  /// Outsiders get errc::conv_not_found, so they do not learn that it exists.
+  void run_command(const conv_call& call, reply_promise promise) {
+    if (const auto* request = std::get_if<frame::conv_create>(&call.op))
+      create(call, *request, std::move(promise));
+    else if (!cached_ || !lets_in(call))
+      refuse(promise, errc::conv_not_found);
+    else
+      std::visit([&](const auto& request) { on(call, request, promise); },
+                 call.op);
+  }
+
+  /// A member's command becomes an entry of the log, unless it has an overload.
+  template <class Request>
+  void on(const conv_call& call, const Request&, reply_promise promise) {
+    add_entry(call, std::move(promise));
+  }
+
+  /// Only a member's call gets here. The relays do the rest.
+  void on(const conv_call&, const frame::presence_watch&,
+          reply_promise promise) {
+    if (cached_->is_direct())
+      refuse(promise, errc::bad_request, "watch the other one by name");
+    else
+      finish(promise, frame::done{});
+  }
+
+  void finish(reply_promise promise, frame::reply reply) {
+    --pending_;
+    promise.deliver(std::move(reply));
+  }
+
+  void refuse(reply_promise promise, errc why, std::string text = {}) {
+    --pending_;
+    promise.deliver(text.empty() ? caf::make_error(why)
+                                 : caf::make_error(why, std::move(text)));
+    if (phase_ == phase::loaded && !cached_) // nothing to keep in memory
+      retire_if_quiet();
+  }
+
+  void retire_if_quiet() {
+    if (pending_ > 0 || retiring_)
+      return;
+    retiring_ = true;
+    self_->request(shard_, caf::infinite, retire{conv_, handled_})
+      .then(
+        [this](bool granted) {
+          retiring_ = false;
+          if (granted)
+            self_->quit();
+        },
+        [this](const caf::error&) { self_->quit(); }); // no shard, so no calls
+  }
+
+  /// For a frame that has a place in the conversation's log.
+  [[nodiscard]] net::outgoing ordered(message_seq seq) const {
+    return {{}, net::traffic::message, conv_, seq};
+  }
+
+  /// For a frame that the user's next one of this kind may replace.
+  [[nodiscard]] net::outgoing ephemeral(std::string_view kind,
+                                        const user_id& user) const {
+    const auto topic = net::topic_of(kind, conv_.value(), user.value());
+    return {{}, net::traffic::ephemeral, {}, {}, topic};
+  }
+
+  void send_event(const audience& receivers, const frame::event& event,
+                  net::outgoing how, user_id except = {}) {
+    how.frame = std::make_shared<const std::string>(net::encode_event(event));
+    fan_out frame{
+      .content = {std::move(how)}, .except = std::move(except), .by = origin_};
+    for (const auto& list : receivers) {
+      frame.users = list;
+      send_to_users(self_, *world_, frame);
+    }
+  }
+
+  /// Calls `f` with the answer. If there is none, the caller gets the error.
+  template <class Actor, class Message, class F>
+  void ask(const Actor& actor, Message message, reply_promise promise, F f) {
+    self_->request(actor, caf::infinite, std::move(message))
+      .then(std::move(f), [this, promise](const caf::error& why) {
+        refuse(promise, to_errc(why));
+      });
+  }
+
+  /// Calls `then` if all users but the caller exist, or refuses the call.
+  void check_users(std::vector<user_id> users, const user_id& caller,
+                   reply_promise promise, std::function<void()> then) {
+    std::erase(users, caller);
+    if (users.empty())
+      return then();
+    ask(world_->router, find_users{std::move(users)}, promise,
+        [this, promise, then](const std::vector<user_id>& missing) {
+          if (missing.empty())
+            then();
+          else
+            refuse(promise, errc::user_not_found,
+                   "no such user: " + missing.front().value());
+        });
+  }
+
+  /// Whether the proposal was committed. If not, the caller gets the error.
+  bool is_committed(const apply_result& result, reply_promise promise) {
+    if (result.error == errc::timeout)
+      abandon_state();
+    else if (result.error != errc::none)
+      refuse(promise, result.error);
+    return result.error == errc::none;
+  }
+
+  /// Updates the caller's own list of conversations, and then answers. If that
+  /// fails, the outbox does it later.
+  void link_caller(const user_id& caller, conversation_link link,
+                   reply_promise promise, frame::reply reply) {
+    propose_command(self_, *world_, shard_of(caller),
+                    link_conversation{caller, std::move(link)},
+                    [this, promise, reply = std::move(reply)](
+                      const apply_result&) { finish(promise, reply); });
+  }
+
+  /// The event for new members. Lists the people, unless the group is large.
+  [[nodiscard]] frame::conv_added_event added_event() const {
+    if (cached_->is_direct())
+      return {cached_->row(), people_in(conv_)};
+    return {cached_->row(), cached_->is_small() ? *cached_->everyone()
+                                                : std::vector<user_id>{}};
+  }
+
+  /// Deletes the conversation, and ends this actor. The outbox takes the
+  /// conversation off the members' lists and tells them (`conv.removed`).
+  void on(const conv_call& call, const frame::conv_delete&,
+          reply_promise promise) {
+    start_deadline(promise);
+    propose_command(
+      self_, *world_, shard_of(conv_),
+      delete_conversation{conv_, call.user, call.privileged, world_->now()},
+      [this, promise](const apply_result& result) {
+        if (!is_committed(result, promise))
+          return;
+        finish(promise, frame::done{});
+        abandon_state();
+      });
+  }
+
+  // -- history, members, marks, typing ----------------------------------------
+
+  void on(const conv_call& call, const frame::msg_history& request,
+          reply_promise promise) {
+    auto read = [this, promise,
+                 query = read_history{call.user, request, call.by,
+                                      call.privileged}]() mutable {
+      --pending_; // the reader answers
+      promise.delegate(world_->reader(), std::move(query));
+    };
+    if (!request.linearizable)
+      return read();
+    // Only the real leader can commit. A leader that was cut off waits here.
+    start_deadline(promise);
+    const auto shard = shard_of(conv_);
+    self_
+      ->request(world_->replicas.at(shard.value()), caf::infinite,
+                read_barrier{shard})
+      .then([read](const apply_result&) mutable { read(); },
+            [this, promise](const caf::error& why) {
+              refuse(promise, outcome_of(why));
+            });
+  }
+
+  void on(const conv_call& call, const frame::conv_members& request,
+          reply_promise promise) {
+    const auto limit
+      = request.limit == 0
+          ? limits::list_page_max
+          : std::min<std::size_t>(request.limit, limits::list_page_max);
+    auto members = cached_->page(call.user, request.after, limit + 1);
+    std::string next;
+    if (members.size() > limit) {
+      members.pop_back();
+      next = members.back().user.value();
+    }
+    presence_query query;
+    for (const auto& member : members)
+      query.users.push_back(member.user);
+    ask(world_->router, std::move(query), promise,
+        [this, promise, members = std::move(members),
+         next = std::move(next)](const presence_rows& known) mutable {
+          auto page = page_of(conv_, std::move(members), known);
+          page.next = std::move(next);
+          finish(promise, std::move(page));
+        });
+  }
+
+  void on(const conv_call& call, const frame::mark_set& request,
+          reply_promise promise) {
+    const auto marks = cached_->wanted(request);
+    if (!cached_->moves(call.user, marks, call.hidden)) {
+      finish(promise, frame::done{});
+      return;
+    }
+    start_deadline(promise);
+    propose_command(
+      self_, *world_, shard_of(conv_),
+      advance_mark{conv_, call.user, marks.delivered, marks.read, call.hidden},
+      [this, user = call.user, hidden = call.hidden,
+       promise](const apply_result& result) {
+        finish_mark(user, hidden, result, promise);
+      });
+  }
+
+  void finish_mark(const user_id& user, bool hidden, const apply_result& result,
+                   reply_promise promise) {
+    if (!is_committed(result, promise))
+      return;
+    cached_->advanced(user, {result.delivered, result.read}, hidden);
+    finish(promise, frame::done{});
+    if (!result.fresh)
+      return;
+    // Large groups have no read receipts. Marks of an invisible user stay
+    // hidden, because they would reveal that the user is online.
+    const auto receivers
+      = cached_->is_small() && !hidden
+          ? cached_->everyone()
+          : std::make_shared<const std::vector<user_id>>(1, user);
+    send_event({receivers},
+               frame::mark_event{conv_, user, result.delivered, result.read},
+               ephemeral("mark", user));
+  }
+
+  void on(const conv_call& call, const frame::typing_set& request,
+          reply_promise promise) {
+    finish(promise, frame::done{});
+    if (cached_->is_small() && !call.hidden)
+      send_event({cached_->everyone()},
+                 frame::typing_event{conv_, call.user, request.on},
+                 ephemeral("typing", call.user), call.user);
+  }
+
+  /// The unread counts come from the tables, so a reader builds the answer.
+  void on(const conv_call& call, const frame::conv_info&,
+          reply_promise promise) {
+    const conversation_link link{
+      .conv = conv_, .kind = cached_->row().kind, .since_ms = world_->now()};
+    ask(world_->reader(),
+        read_summaries{call.user, {link}, {}, call.privileged}, promise,
+        [this, promise](std::vector<frame::conv_summary>& rows) {
+          if (rows.empty())
+            refuse(promise, errc::conv_not_found); // the user has left
+          else
+            finish(promise, std::move(rows.front()));
+        });
+  }
+
+  // -- entries of the log -----------------------------------------------------
+  // Adds what members write or change, and tells all members after the commit.
+
+  void add_entry(const conv_call& call, reply_promise promise) {
+    auto [command, entry]
+      = std::visit(new_entry{conv_, call.user, call.privileged}, call.op);
+    if (entry.from.value().empty()) { // not a command for a conversation
+      refuse(promise, errc::bad_request);
+      return;
+    }
+    start_deadline(promise);
+    const auto* people = std::get_if<change_people>(&command);
+    auto newcomers = people != nullptr && people->add ? people->users
+                                                      : std::vector<user_id>{};
+    auto made
+      = std::make_shared<draft>(std::move(command), std::move(entry), promise);
+    check_users(std::move(newcomers), call.user, promise,
+                [this, made = std::move(made)] {
+                  drafts_.push_back(made);
+                  propose_drafts();
+                });
+  }
+
+  /// Gives out ids and sends proposals in the order of the calls. No call
+  /// overtakes one that waits for a lease.
+  void propose_drafts() {
+    while (!drafts_.empty()) {
+      const auto id = ids_.take(mono_now(self_), cached_->floor());
+      if (!id) {
+        lease_more_ids();
+        return;
+      }
+      cached_->issued(*id);
+      auto* imported = std::get_if<import_messages>(&drafts_.front()->command);
+      if (imported != nullptr && !number_next(*imported, *id))
+        continue; // each message needs an id
+      const auto next = std::move(drafts_.front());
+      drafts_.pop_front();
+      propose(next, *id);
+    }
+  }
+
+  void propose(const std::shared_ptr<draft>& made, message_id id) {
+    const auto ts = snowflake::ts_beside(id, world_->now());
+    made->entry.id = id;
+    std::visit(
+      [id, ts](auto& command) {
+        if constexpr (requires { command.id, command.ts; }) {
+          command.id = id;
+          command.ts = ts;
+        }
+      },
+      made->command);
+    propose_command(self_, *world_, shard_of(conv_), made->command,
+                    [this, made](const apply_result& result) {
+                      finish_draft(*made, result);
+                    });
+  }
+
+  void lease_more_ids() {
+    if (std::exchange(leasing_, true))
+      return;
+    self_
+      ->request(world_->sequencer, caf::infinite,
+                lease_ids{ids_.want(drafts_.size()), cached_->floor()})
+      .then(
+        [this](const id_lease& got) {
+          leasing_ = false;
+          if (got.count == 0 || got.first <= cached_->floor())
+            return refuse_drafts(errc::internal); // a retry would never end
+          ids_.add(got, mono_now(self_));
+          propose_drafts();
+        },
+        [this](const caf::error& why) {
+          leasing_ = false;
+          refuse_drafts(to_errc(why));
+        });
+  }
+
+  void refuse_drafts(errc why) {
+    for (const auto& waiting : std::exchange(drafts_, {}))
+      refuse(waiting->promise, why);
+  }
+
+  /// Answers the caller and tells the members, after the commit.
+  void finish_draft(draft& made, const apply_result& result) {
+    if (!is_committed(result, made.promise))
+      return;
+    if (std::holds_alternative<import_messages>(made.command))
+      return finish_import(made, result);
+    auto& entry = made.entry;
+    entry.seq = result.seq;
+    entry.ts = result.ts;
+    if (!result.fresh) { // a retry, or nothing to change: nobody is told
+      entry.id = result.id;
+      finish(made.promise, reply_of(entry, 0));
+      return;
+    }
+    if (entry.is_message()) {
+      finish(made.promise, reply_of(entry, cached_->row().member_count));
+      if (!result.users.empty())
+        admit_peer(result);
+      cached_->entered(entry);
+    } else {
+      if (const auto* change
+          = std::get_if<update_conversation>(&made.command)) {
+        entry.text = change->title.value_or(cached_->row().title);
+        entry.on = change->open.value_or(cached_->row().open);
+        entry.body = change->data.value_or(cached_->row().data);
+      }
+      if (!result.users.empty())
+        entry.users = result.users;
+      cached_->entered(entry);
+      answer_change(entry, made.promise);
+    }
+    tell_entry(std::move(entry));
+  }
+
+  /// Members hear only the new head. Their clients load what they need.
+  void finish_import(draft& made, const apply_result& result) {
+    finish(made.promise, frame::import_done{conv_, result.added});
+    if (!result.users.empty())
+      admit_peer(result);
+    if (!result.fresh)
+      return;
+    // Without an author, because nobody's marks move.
+    cached_->entered({.seq = result.seq, .id = made.entry.id});
+    send_event(cached_->audience(), frame::heads_event{{{conv_, result.seq}}},
+               ordered(result.seq));
+  }
+
+  [[nodiscard]] frame::reply reply_of(const stored_message& entry,
+                                      std::uint32_t audience) const {
+    if (entry.is_message())
+      return frame::msg_sent{conv_, entry.seq, entry.id, entry.ts, audience};
+    return frame::entry_made{conv_, entry.seq, entry.id, entry.ts, audience};
+  }
+
+  /// If the caller joins or leaves, updates the caller's list first.
+  void answer_change(const stored_message& entry, reply_promise promise) {
+    auto reply = reply_of(entry, cached_->row().member_count);
+    const bool left = entry.kind == message_kind::members_removed;
+    if ((left || entry.kind == message_kind::members_added)
+        && entry.users == std::vector{entry.from})
+      link_caller(entry.from,
+                  {.conv = conv_,
+                   .kind = conv_kind::group,
+                   .since_ms = world_->now(),
+                   .version = entry.seq,
+                   .gone = left},
+                  std::move(promise), std::move(reply));
+    else
+      finish(std::move(promise), std::move(reply));
+  }
+
+  /// The first message of a direct conversation adds the other person, who is
+  /// told of the conversation before the message.
+  void admit_peer(const apply_result& first) {
+    cached_->admit(first.users);
+    send_event({std::make_shared<const std::vector<user_id>>(first.users)},
+               added_event(), ordered(first.seq));
+  }
+
+  /// Removed members are told, too. New ones first hear what they have joined.
+  void tell_entry(stored_message entry) {
+    const auto how = ordered(entry.seq);
+    const auto changed = [&entry] {
+      return std::make_shared<const std::vector<user_id>>(entry.users);
+    };
+    auto receivers = cached_->audience();
+    if (entry.kind == message_kind::members_added)
+      send_event({changed()}, added_event(), how);
+    else if (entry.kind == message_kind::members_removed)
+      receivers.push_back(changed());
+    send_event(receivers, frame::message_event{conv_, std::move(entry)}, how);
+  }
+
+  // -- conv.create ------------------------------------------------------------
+  // This actor tells the members. The outbox adds the conversation to their own
+  // lists; only the caller's list is updated at once. A back end chooses the id
+  // of its group, and need not be in it.
+
+  void create(const conv_call& call, const frame::conv_create& request,
+              reply_promise promise) {
+    const bool named = is_named(conv_);
+    if (named && !call.privileged)
+      return refuse(promise, errc::forbidden);
+    start_deadline(promise);
+    auto members = request.members;
+    if (!named)
+      members.push_back(call.user);
+    members = sorted_unique(std::move(members));
+    // The first message of a direct conversation adds the other person.
+    const bool direct = request.kind == conv_kind::direct;
+    const create_conversation command{.conv = conv_,
+                                      .kind = request.kind,
+                                      .creator = call.user,
+                                      .title = request.title,
+                                      .members = direct ? std::vector{call.user}
+                                                        : members,
+                                      .now_ms = world_->now(),
+                                      .open = request.open,
+                                      .data = request.data,
+                                      .privileged = named};
+    if (direct && members != people_in(conv_))
+      return refuse(promise, errc::bad_request);
+    if (members.size() > limits::members_max)
+      return refuse(promise, errc::too_many_members);
+    if (cached_ && (named || cached_->member(call.user) != nullptr))
+      return finish_create(command, false, promise);
+    check_users(
+      std::move(members), call.user, promise, [this, command, promise] {
+        propose_command(self_, *world_, shard_of(conv_), command,
+                        [this, command, promise](const apply_result& made) {
+                          if (is_committed(made, promise))
+                            load_created(command, made.fresh, promise);
+                        });
+      });
+  }
+
+  /// Reads members and roles from disk, whoever created the conversation.
+  void load_created(const create_conversation& command, bool fresh,
+                    reply_promise promise) {
+    if (cached_) // another call created it at the same time
+      return finish_create(command, fresh, promise);
+    ask(world_->reader(), read_conversation{conv_}, promise,
+        [this, command, fresh, promise](const conv_snapshot& found) {
+          if (!cached_ && !found.row) // committed, but not on disk
+            return refuse(promise, errc::internal);
+          if (!cached_)
+            cached_.emplace(*found.row, found.members);
+          finish_create(command, fresh, promise);
+        });
+  }
+
+  /// Tells the members of a new conversation before any of its messages, but
+  /// only the caller of a direct one. Then updates the caller's own list.
+  void finish_create(const create_conversation& command, bool fresh,
+                     reply_promise promise) {
+    const auto& caller = command.creator;
+    const bool direct = cached_->is_direct();
+    if (direct)
+      cached_->admit({caller});
+    if (fresh) {
+      auto event = added_event();
+      event.conv.creator = caller; // even if the other one created it first
+      event.conv.created_ms = command.now_ms;
+      send_event(direct
+                   ? audience{std::make_shared<std::vector<user_id>>(1, caller)}
+                   : cached_->audience(),
+                 event, ordered(cached_->head()));
+    }
+    if (cached_->member(caller) == nullptr)
+      return finish(promise, frame::conv_created{conv_, fresh});
+    // The same link as the store makes. `peer` is the other person. It is the
+    // caller in notes to oneself, and until somebody has written.
+    const auto& row = cached_->row();
+    conversation_link link{.conv = conv_,
+                           .kind = row.kind,
+                           .since_ms = fresh ? command.now_ms : row.created_ms,
+                           .version = row.start};
+    if (direct)
+      link.peer = row.unannounced ? caller : peer_in(conv_, caller);
+    link_caller(caller, std::move(link), promise,
+                frame::conv_created{conv_, fresh});
+  }
+
+  conversation_actor::pointer self_;
+  services_ptr world_;
+  conv_id conv_;
+  shard_actor shard_;
+  frame_origin origin_;
+  phase phase_ = phase::unloaded;
+  /// Calls that wait until the conversation is loaded.
+  std::vector<std::pair<conv_call, reply_promise>> queued_;
+  /// Empty if the conversation is not loaded yet, or does not exist.
+  std::optional<conversation_log> cached_;
+  id_pool ids_;
+  /// Entries without an id, in the order of the calls.
+  std::deque<std::shared_ptr<draft>> drafts_;
+  bool leasing_ = false;
+  /// Calls that wait for a commit.
+  call_deadlines<reply_promise> deadlines_;
+  bool timer_armed_ = false;
+  bool retiring_ = false;
+  std::uint64_t handled_ = 0; // all calls so far
+  /// Calls under way, even if their caller was told `timeout`.
+  std::size_t pending_ = 0;
+};
+
 } // namespace
 
-void conversation_state::read_page(const conv_call& call,
-                                   const frame::msg_history& request,
-                                   reply_promise promise) {
-  auto read = [this, promise,
-               query = read_history{call.user, request, call.by,
-                                    call.privileged}]() mutable {
-    --pending_; // the reader answers
-    promise.delegate(world_->reader(), std::move(query));
-  };
-  if (!request.linearizable)
-    return read();
-  // Only the real leader can commit. A leader that was cut off waits here.
-  start_deadline(promise);
-  const auto shard = shard_of(conv_);
-  self_
-    ->request(world_->replicas.at(shard.value()), caf::infinite,
-              read_barrier{shard})
-    .then([read](const apply_result&) mutable { read(); },
-          [this, promise](const caf::error& why) {
-            refuse(promise, outcome_of(why));
-          });
-}
-
-void conversation_state::list_members(const user_id& reader,
-                                      const frame::conv_members& request,
-                                      reply_promise promise) {
-  const auto limit
-    = request.limit == 0
-        ? limits::list_page_max
-        : std::min<std::size_t>(request.limit, limits::list_page_max);
-  auto members = cached_->page(reader, request.after, limit + 1);
-  std::string next;
-  if (members.size() > limit) {
-    members.pop_back();
-    next = members.back().user.value();
-  }
-  presence_query query;
-  for (const auto& member : members)
-    query.users.push_back(member.user);
-  ask(world_->router, std::move(query), promise,
-      [this, promise, members = std::move(members),
-       next = std::move(next)](const presence_rows& known) mutable {
-        auto page = page_of(conv_, std::move(members), known);
-        page.next = std::move(next);
-        finish(promise, std::move(page));
-      });
-}
-
-void conversation_state::set_mark(const conv_call& call,
-                                  const frame::mark_set& request,
-                                  reply_promise promise) {
-  const auto marks = cached_->wanted(request);
-  if (!cached_->moves(call.user, marks, call.hidden)) {
-    finish(promise, frame::done{});
-    return;
-  }
-  start_deadline(promise);
-  propose_command(
-    self_, *world_, shard_of(conv_),
-    advance_mark{conv_, call.user, marks.delivered, marks.read, call.hidden},
-    [this, user = call.user, hidden = call.hidden, promise](
-      const apply_result& result) { marked(user, hidden, result, promise); });
-}
-
-void conversation_state::marked(const user_id& user, bool hidden,
-                                const apply_result& result,
-                                reply_promise promise) {
-  if (!is_committed(result, promise))
-    return;
-  cached_->advanced(user, {result.delivered, result.read}, hidden);
-  finish(promise, frame::done{});
-  if (!result.fresh)
-    return;
-  // Large groups have no read receipts. Marks of an invisible user stay hidden,
-  // because they would reveal that the user is online.
-  const auto who = cached_->is_small() && !hidden
-                     ? cached_->everyone()
-                     : std::make_shared<const std::vector<user_id>>(1, user);
-  tell({who}, frame::mark_event{conv_, user, result.delivered, result.read},
-       {{},
-        net::traffic::ephemeral,
-        {},
-        {},
-        net::topic_of("mark", conv_.value(), user.value())});
-}
-
-void conversation_state::send_typing(const conv_call& call,
-                                     const frame::typing_set& request,
-                                     reply_promise promise) {
-  finish(promise, frame::done{});
-  if (cached_->is_small() && !call.hidden)
-    tell({cached_->everyone()},
-         frame::typing_event{conv_, call.user, request.on},
-         {{},
-          net::traffic::ephemeral,
-          {},
-          {},
-          net::topic_of("typing", conv_.value(), call.user.value())},
-         call.user);
-}
-
-/// The unread counts come from the tables, so a reader builds the answer.
-void conversation_state::read_info(const conv_call& call,
-                                   reply_promise promise) {
-  const conversation_link link{
-    .conv = conv_, .kind = cached_->row().kind, .since_ms = world_->now()};
-  ask(world_->reader(), read_summaries{call.user, {link}, {}, call.privileged},
-      promise, [this, promise](std::vector<frame::conv_summary>& rows) {
-        if (rows.empty())
-          refuse(promise, errc::conv_not_found); // the user has left
-        else
-          finish(promise, std::move(rows.front()));
-      });
+conversation_actor spawn_conversation(caf::actor_system& system,
+                                      services_ptr world, conv_id conv,
+                                      shard_actor shard, log_term term) {
+  return system.spawn<conversation_actor::stateful_impl<conversation_state>>(
+    std::move(world), std::move(conv), std::move(shard), term);
 }
 
 } // namespace caucus

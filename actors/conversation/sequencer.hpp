@@ -1,10 +1,10 @@
 // The node's only source of message ids.
 #pragma once
 
-#include "actors/conversation/sequencer_logic.hpp"
 #include "actors/event_log.hpp"
 #include "actors/fatal.hpp"
-#include "actors/interfaces.hpp"
+#include "actors/type_ids.hpp"
+#include "model/snowflake.hpp"
 #include "storage/database.hpp"
 
 namespace caucus {
@@ -23,9 +23,21 @@ class horizon_keeper_state {
 public:
   static inline const char* name = "horizon_keeper";
 
-  horizon_keeper_state(horizon_keeper_actor::pointer self,
-                       storage::node_store* store, fatal_handler fatal);
-  horizon_keeper_actor::behavior_type make_behavior();
+  horizon_keeper_state(horizon_keeper_actor::pointer,
+                       storage::node_store* store, fatal_handler fatal)
+    : store_(store), fatal_(std::move(fatal)) {}
+
+  horizon_keeper_actor::behavior_type make_behavior() {
+    return {[this](std::int64_t horizon_ms) -> caf::result<std::int64_t> {
+      const auto status
+        = store_->put(fact_sequencer_horizon, std::to_string(horizon_ms));
+      if (status.ok())
+        return horizon_ms;
+      fatal_("what=horizon_write_failed error=\"" + status.error + "\"",
+             status.damaged);
+      return caf::make_error(errc::internal);
+    }};
+  }
 
 private:
   storage::node_store* store_;
@@ -43,38 +55,6 @@ struct sequencer_deps {
   event_log* events = nullptr; // outlives the sequencer; null in tests
 };
 
-/// Leases ids at once while the durable horizon is ahead of them. After a pause
-/// between leases, a lease waits for one sync. After a restart, leases wait
-/// until the clock has passed the horizon of the previous run.
-class sequencer_state {
-public:
-  static inline const char* name = "sequencer";
-
-  sequencer_state(sequencer_actor::pointer self, sequencer_deps deps);
-  sequencer_actor::behavior_type make_behavior();
-
-private:
-  struct waiting {
-    lease_ids request;
-    caf::typed_response_promise<id_lease> promise;
-  };
-
-  caf::result<id_lease> lease(const lease_ids& request);
-  void retry();
-  void arm_timer();
-  void check_clock(message_id given);
-  void extend_horizon();
-
-  sequencer_actor::pointer self_;
-  sequencer_deps deps_;
-  sequencer_logic logic_;
-  bool extending_ = false;
-  bool timer_armed_ = false;
-  /// When the operator was last warned that the clock is behind the ids.
-  std::optional<mono_ms> warned_at_;
-  std::vector<waiting> waiting_;
-};
-
-using sequencer_impl = sequencer_actor::stateful_impl<sequencer_state>;
+sequencer_actor spawn_sequencer(caf::actor_system& system, sequencer_deps deps);
 
 } // namespace caucus

@@ -2,8 +2,10 @@
 #pragma once
 
 #include "actors/client_messages.hpp"
+#include "model/limits.hpp"
 #include "model/snowflake.hpp"
 
+#include <algorithm>
 #include <optional>
 
 namespace caucus {
@@ -21,28 +23,79 @@ namespace caucus {
 class sequencer_logic {
 public:
   /// `horizon_ms`: the durable mark that was found; 0: this node never ran.
-  sequencer_logic(node_id node, unix_ms horizon_ms) noexcept;
+  sequencer_logic(node_id node, unix_ms horizon_ms) noexcept
+    : node_(node), ms_(std::max(horizon_ms, snowflake::epoch_ms)),
+      horizon_ms_(horizon_ms) {}
 
   /// Leases ids of one millisecond, above `floor` and all earlier ones. `count`
   /// is cut to [1, limits::lease_ids_max]. If the result is empty and `hold` is
   /// not 0, ask again after that time. If `hold` is 0, the durable mark is too
   /// low: persist `horizon_due`, call `horizon_persisted`, and ask again.
   [[nodiscard]] std::optional<id_lease>
-  lease(unix_ms now_ms, std::uint32_t count, message_id floor) noexcept;
+  lease(unix_ms now_ms, std::uint32_t count, message_id floor) noexcept {
+    now_ms = believable(now_ms);
+    if (hold(now_ms) > 0)
+      return std::nullopt;
+    count = std::clamp(count, std::uint32_t{1}, limits::lease_ids_max);
+    auto ms = std::max(ms_, now_ms);
+    auto next = ms == ms_ ? next_ : 0;
+    if (next + count > snowflake::ids_per_ms) {
+      ++ms;
+      next = 0;
+    }
+    if (snowflake::make(ms, node_, next) <= floor) {
+      // A node with a higher number may have made the floor: use the next ms.
+      ms = snowflake::time_of(floor) + 1;
+      next = 0;
+    }
+    if (ms >= horizon_ms_) {
+      wanted_ms_ = std::max(wanted_ms_, ms);
+      return std::nullopt;
+    }
+    fresh_ = false;
+    ms_ = ms;
+    next_ = next + count;
+    return id_lease{snowflake::make(ms, node_, next), count};
+  }
 
   /// Milliseconds until the clock has passed the mark of the run before; 0:
   /// nothing to wait for.
-  [[nodiscard]] unix_ms hold(unix_ms now_ms) const noexcept;
+  [[nodiscard]] unix_ms hold(unix_ms now_ms) const noexcept {
+    const auto left = ms_ - now_ms;
+    return fresh_ && left > 0 && left <= ahead_of_clock_ms ? left : 0;
+  }
 
   /// The mark to persist now, if one is due. It is due early enough that a
   /// steady stream of leases never waits for it.
   [[nodiscard]] std::optional<unix_ms>
-  horizon_due(unix_ms now_ms) const noexcept;
+  horizon_due(unix_ms now_ms) const noexcept {
+    now_ms = believable(now_ms);
+    // While leases are held back, only the clock counts. Otherwise several
+    // quick restarts would push the mark further and further ahead.
+    const auto logic_ms = hold(now_ms) > 0 ? 0 : std::max(ms_, wanted_ms_);
+    const auto half = std::max(now_ms + ahead_of_clock_ms / 2,
+                               logic_ms + ahead_of_logic_ms / 2);
+    if (horizon_ms_ > half)
+      return std::nullopt;
+    return std::max(now_ms + ahead_of_clock_ms, logic_ms + ahead_of_logic_ms);
+  }
 
   /// Call this when `horizon_ms` is durable.
-  void horizon_persisted(unix_ms horizon_ms) noexcept;
+  void horizon_persisted(unix_ms horizon_ms) noexcept {
+    horizon_ms_ = std::max(horizon_ms_, horizon_ms);
+  }
 
 private:
+  static constexpr unix_ms ahead_of_clock_ms = in_ms(limits::sequencer_horizon);
+  static constexpr unix_ms ahead_of_logic_ms = ahead_of_clock_ms / 10;
+
+  /// Limits a wrong clock to 69 years after the epoch. Ids have room for 139
+  /// years: an id near the end would leave no room for later ones.
+  static constexpr unix_ms believable(unix_ms clock_ms) noexcept {
+    constexpr auto years_69 = unix_ms{1} << 41;
+    return std::min(clock_ms, snowflake::epoch_ms + years_69);
+  }
+
   node_id node_;
   /// Ids below (ms_, next_) are used up.
   unix_ms ms_;

@@ -27,12 +27,12 @@ public:
 
   /// The session asks to watch. False: it has limits::group_watches_max.
   bool ask(watcher who, const conv_id& conv) {
-    auto& mine = of_watcher_[who];
-    if (std::find(mine.begin(), mine.end(), conv) != mine.end())
+    auto& convs = of_watcher_[who];
+    if (std::ranges::find(convs, conv) != convs.end())
       return true;
-    if (mine.size() >= limits::group_watches_max)
+    if (convs.size() >= limits::group_watches_max)
       return false;
-    mine.push_back(conv);
+    convs.push_back(conv);
     groups_[conv].watchers.emplace_back(who, false);
     return true;
   }
@@ -40,16 +40,16 @@ public:
   /// Allows the watch: it begins now, unless it was dropped since `ask`.
   void grant(watcher who, const conv_id& conv) {
     if (const auto i = groups_.find(conv); i != groups_.end())
-      for (auto& [one, may] : i->second.watchers)
-        may = may || one == who;
+      for (auto& [one, allowed] : i->second.watchers)
+        allowed = allowed || one == who;
   }
 
   void drop(watcher who, const conv_id& conv) {
-    const auto mine = of_watcher_.find(who);
-    if (mine == of_watcher_.end() || std::erase(mine->second, conv) == 0)
+    const auto convs = of_watcher_.find(who);
+    if (convs == of_watcher_.end() || std::erase(convs->second, conv) == 0)
       return;
-    if (mine->second.empty())
-      of_watcher_.erase(mine);
+    if (convs->second.empty())
+      of_watcher_.erase(convs);
     const auto i = groups_.find(conv);
     std::erase_if(i->second.watchers,
                   [who](const auto& one) { return one.first == who; });
@@ -58,8 +58,8 @@ public:
   }
 
   void drop_all(watcher who) {
-    if (const auto mine = of_watcher_.find(who); mine != of_watcher_.end())
-      for (const auto& conv : std::vector{mine->second}) // `drop` edits it
+    if (const auto convs = of_watcher_.find(who); convs != of_watcher_.end())
+      for (const auto& conv : std::vector{convs->second}) // `drop` edits it
         drop(who, conv);
   }
 
@@ -115,19 +115,19 @@ private:
     mono_ms due = 0; // when `news` is sent
   };
 
-  void wait(const conv_id& conv, group& whose, mono_ms now) {
-    whose.due = now + in_ms(limits::presence_batch_time);
-    waiting_.emplace_back(whose.due, conv);
+  void wait(const conv_id& conv, group& watched, mono_ms now) {
+    watched.due = now + in_ms(limits::presence_batch_time);
+    waiting_.emplace_back(watched.due, conv);
   }
 
-  static batch take(const conv_id& conv, group& whose) {
+  static batch take(const conv_id& conv, group& watched) {
     batch result{{conv, {}}, {}};
     auto& rows = result.event.rows;
-    while (!whose.news.empty() && rows.size() < limits::presence_batch_max)
+    while (!watched.news.empty() && rows.size() < limits::presence_batch_max)
       rows.push_back(
-        std::move(whose.news.extract(whose.news.begin()).mapped()));
-    for (const auto& [who, may] : whose.watchers)
-      if (may)
+        std::move(watched.news.extract(watched.news.begin()).mapped()));
+    for (const auto& [who, allowed] : watched.watchers)
+      if (allowed)
         result.who.push_back(who);
     return result;
   }

@@ -12,7 +12,7 @@
 
 namespace caucus {
 
-/// With it the cost of a frame depends on the sessions that get it, not on the
+/// Makes the cost of a frame depend on the sessions that get it, not on the
 /// size of the group. A shared list of members never changes, so its pointer
 /// identifies it. The sessions are looked up when a list is new here, and
 /// updated when sessions begin or end. Keeps no list alive. Not thread safe.
@@ -25,8 +25,8 @@ public:
   /// a pointer to all sessions of the user, or null.
   template <class Find>
   const std::vector<Session>& of(const people& list, Find find) {
-    auto i = std::find_if(groups_.begin(), groups_.end(), [&](const auto& one) {
-      return one.name == list.get() && !one.list.expired();
+    auto i = std::ranges::find_if(groups_, [&](const auto& cached) {
+      return cached.name == list.get() && !cached.list.expired();
     });
     if (i == groups_.end()) {
       i = make_room();
@@ -60,21 +60,20 @@ private:
   /// Calls `f` for the lists that name the user. Drops lists that nobody uses.
   template <class F>
   void each_with(const user_id& user, F f) {
-    std::erase_if(groups_, [&](group& one) {
-      const auto list = one.list.lock();
-      if (list && std::binary_search(list->begin(), list->end(), user))
-        f(one.sessions);
+    std::erase_if(groups_, [&](group& cached) {
+      const auto list = cached.list.lock();
+      if (list && std::ranges::binary_search(*list, user))
+        f(cached.sessions);
       return !list;
     });
   }
 
   typename std::vector<group>::iterator make_room() {
-    std::erase_if(groups_, [](const auto& one) { return one.list.expired(); });
+    std::erase_if(groups_,
+                  [](const auto& cached) { return cached.list.expired(); });
     if (groups_.size() < limits::relay_groups_max)
       return groups_.emplace(groups_.end());
-    return std::min_element(
-      groups_.begin(), groups_.end(),
-      [](const auto& a, const auto& b) { return a.used < b.used; });
+    return std::ranges::min_element(groups_, {}, &group::used);
   }
 
   std::vector<group> groups_;

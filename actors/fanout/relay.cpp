@@ -2,373 +2,427 @@
 #include "actors/fanout/relay.hpp"
 
 #include "actors/actor_clock.hpp"
+#include "actors/fanout/group_watches.hpp"
+#include "actors/fanout/local_members.hpp"
+#include "actors/fanout/recent_revocations.hpp"
 #include "actors/type_ids.hpp"
+#include "model/limits.hpp"
 #include "net/frame_codec.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
+#include <map>
+#include <unordered_map>
+#include <unordered_set>
 
 namespace caucus {
 
-relay_state::relay_state(relay_actor::pointer self, services_ptr world)
-  : self_(self), world_(std::move(world)) {}
+namespace {
 
-relay_actor::behavior_type relay_state::make_behavior() {
-  self_->set_down_handler([this](caf::down_msg& down) { on_down(down); });
-  self_->set_exit_handler([this](caf::exit_msg& message) { on_exit(message); });
-  return {
-    [this](caf::open_atom, const connection_actor& conn) { on_open(conn); },
-    [this](const session_up& session, const connection_actor& conn) {
-      on_session(session, conn);
-    },
-    [this](const fan_out& broadcast) { on_fan_out(broadcast); },
-    [this](const session_greeting& greeting) { on_greeting(greeting); },
-    [this](const watch_list& watched, const connection_actor& conn) {
-      on_watch(watched, conn);
-    },
-    [this](const watch_group& request, const connection_actor& conn) {
-      return on_watch_group(request, conn);
-    },
-    [this](const announce_sessions& announcement) {
-      on_announce(announcement);
-    },
-    [this](const revoke_sessions& revocation) { on_revoke(revocation); },
-    [this](const resync_clients&) { on_resync(); },
-    [this](const wake_me& request, const connection_actor& conn) {
-      on_wake_me(request, conn);
-    },
-    [this](caf::tick_atom) { on_tick(); },
-    [this](const go_away& request) { on_go_away(request); },
-    [this](caf::join_atom) { return on_join(); },
+/// Knows the sessions of one I/O thread by user. A message to a group arrives
+/// here once per thread, whatever the size of the group.
+///
+/// Lives as long as the node, on the I/O thread. Monitors the connections of
+/// this thread, so that a session always ends with its connection.
+class relay_state {
+public:
+  static inline const char* name = "relay";
+
+  relay_state(relay_actor::pointer self, services_ptr world)
+    : self_(self), world_(std::move(world)) {}
+
+  relay_actor::behavior_type make_behavior() {
+    self_->set_down_handler([this](caf::down_msg& down) { on_down(down); });
+    self_->set_exit_handler(
+      [this](caf::exit_msg& message) { on_exit(message); });
+    return {
+      [this](caf::open_atom, const connection_actor& conn) { on_open(conn); },
+      [this](const session_up& session, const connection_actor& conn) {
+        on_session(session, conn);
+      },
+      [this](const fan_out& broadcast) { on_fan_out(broadcast); },
+      [this](const session_greeting& greeting) { on_greeting(greeting); },
+      [this](const watch_list& watched, const connection_actor& conn) {
+        on_watch(watched, conn);
+      },
+      [this](const watch_group& request, const connection_actor& conn) {
+        return on_watch_group(request, conn);
+      },
+      [this](const announce_sessions& announcement) {
+        on_announce(announcement);
+      },
+      [this](const revoke_sessions& revocation) { on_revoke(revocation); },
+      [this](const resync_clients&) { on_resync(); },
+      [this](const wake_me& request, const connection_actor& conn) {
+        on_wake_me(request, conn);
+      },
+      [this](caf::tick_atom) { on_tick(); },
+      [this](const go_away& request) { on_go_away(request); },
+      [this](caf::join_atom) { return on_join(); },
+    };
+  }
+
+private:
+  using people = std::shared_ptr<const std::vector<user_id>>;
+
+  struct client {
+    connection_actor handle;
+    user_id user; // empty before hello
+    session_id session;
+    bool told_to_go = false;
+    bool quiet = false;
   };
-}
 
-void relay_state::on_open(const connection_actor& conn) {
-  clients_.emplace(conn.id(), client{conn, {}, {}});
-  self_->monitor(conn);
-  if (leaving_)
-    self_->send(conn, *leaving_);
-}
-
-void relay_state::on_session(const session_up& session,
-                             const connection_actor& conn) {
-  const auto i = clients_.find(conn.id());
-  if (i == clients_.end())
-    return; // the connection has ended
-  i->second.user = session.user;
-  i->second.session = session.session;
-  by_user_[session.user].push_back(conn);
-  members_.came(session.user, conn);
-  if (const auto* rule = revoked_.find(session.user))
-    self_->send(conn, revoke_sessions{session.user, *rule});
-  i->second.quiet = session.quiet;
-  by_shard_[shard_of(session.user).value()].insert(conn.id());
-  if (!session.quiet)
-    self_->send(world_->router, session);
-}
-
-/// A link keeps the frames of one leader in order, but a frame of the old
-/// leader may take a slower link and come after those of the new one. Dropping
-/// it loses nothing: the new leader tells the newest heads again
-/// (actors/shard/missed_heads.cpp), and clients fetch what they lack.
-bool relay_state::is_outdated(const frame_origin& by) {
-  if (by.term == log_term{})
-    return false; // not from a leader
-  if (by.shard.value() >= terms_.size())
-    return true; // the peer is newer or faulty
-  auto& newest = terms_[by.shard.value()];
-  newest = std::max(newest, by.term);
-  return by.term < newest;
-}
-
-void relay_state::on_fan_out(const fan_out& broadcast) {
-  if (is_outdated(broadcast.by))
-    return;
-  // All receivers share one message object: nothing is copied for each.
-  const auto msg = caf::make_message(broadcast.content);
-  if (broadcast.is_for_large_group()) {
-    const auto find
-      = [this](const user_id& user) { return &sessions_of(user); };
-    for (const auto& conn : members_.of(broadcast.users, find))
-      give(conn, msg);
-  } else {
-    for (const auto& user : *broadcast.users)
-      if (user != broadcast.except)
-        for (const auto& conn : sessions_of(user))
-          give(conn, msg);
+  void on_open(const connection_actor& conn) {
+    clients_.emplace(conn.id(), client{conn, {}, {}});
+    self_->monitor(conn);
+    if (leaving_)
+      self_->send(conn, *leaving_);
   }
-  if (broadcast.leaves)
-    end_watches(broadcast);
-  if (!broadcast.about.row.user.value().empty())
-    tell_watchers(broadcast, msg);
-  // Relaxed, because this costs each frame: the message that brought it came
-  // after the event, and the readers asked before they looked.
-  if (const auto awaited = world_->feed_awaited.load(std::memory_order_relaxed);
-      awaited != 0)
-    tell_feed(broadcast, awaited);
-}
 
-/// Wakes the readers of the event feed once. Those who wait for marks, typing
-/// or presence get each one, but not those that only the user itself is told.
-void relay_state::tell_feed(const fan_out& broadcast, unsigned awaited) {
-  constexpr auto stored = services::stored_event;
-  if (broadcast.content.outgoing.kind != net::traffic::ephemeral) {
-    if ((awaited & stored) != 0
-        && (world_->feed_awaited.fetch_and(~stored) & stored) != 0)
-      self_->send(world_->router, broadcast.content);
-    return;
+  void on_session(const session_up& session, const connection_actor& conn) {
+    const auto i = clients_.find(conn.id());
+    if (i == clients_.end())
+      return; // the connection has ended
+    i->second.user = session.user;
+    i->second.session = session.session;
+    by_user_[session.user].push_back(conn);
+    members_.came(session.user, conn);
+    if (const auto* rule = revoked_.find(session.user))
+      self_->send(conn, revoke_sessions{session.user, *rule});
+    i->second.quiet = session.quiet;
+    by_shard_[shard_of(session.user).value()].insert(conn.id());
+    if (!session.quiet)
+      self_->send(world_->router, session);
   }
-  const bool shown
-    = broadcast.users->size() > 1 || !broadcast.about.row.user.value().empty();
-  const bool first
-    = !world_->relays.empty() && world_->relays.front() == relay_actor{self_};
-  if ((awaited & services::live_event) != 0 && shown && first)
-    self_->send(world_->router, broadcast.content);
-}
 
-void relay_state::on_greeting(const session_greeting& greeting) {
-  for (const auto& conn : sessions_of(greeting.user))
-    if (clients_.at(conn.id()).session == greeting.session)
-      give(conn, self_->current_mailbox_element()->payload);
-}
-
-const std::vector<connection_actor>&
-relay_state::sessions_of(const user_id& user) const {
-  static const std::vector<connection_actor> none;
-  const auto i = by_user_.find(user);
-  return i == by_user_.end() ? none : i->second;
-}
-
-void relay_state::give(const connection_actor& conn,
-                       const caf::message& message) {
-  caf::actor_cast<caf::abstract_actor*>(conn)->enqueue(
-    nullptr, caf::make_message_id(), message, self_->context());
-}
-
-// -- a change of leaders ----------------------------------------------------
-
-/// The new leader of a shard does not know its sessions yet: sends all but the
-/// quiet ones. Later changes also go through the router, so they arrive after
-/// these. Every session checks its token again.
-void relay_state::on_announce(const announce_sessions& announcement) {
-  for (const auto id : by_shard_.at(announcement.shard.value())) {
-    const auto& client = clients_.at(id);
-    if (!client.quiet)
-      self_->send(world_->router,
-                  session_up{client.user, client.session, world_->node, true});
-    give(client.handle, caf::make_message(announcement));
+  /// A link keeps the frames of one leader in order, but a frame of the old
+  /// leader may take a slower link and come after those of the new one.
+  /// Dropping it loses nothing: the new leader tells the newest heads again
+  /// (actors/shard/missed_heads.cpp), and clients fetch what they lack.
+  [[nodiscard]] bool is_outdated(const frame_origin& by) {
+    if (by.term == log_term{})
+      return false; // not from a leader
+    if (by.shard.value() >= terms_.size())
+      return true; // the peer is newer or faulty
+    auto& newest = terms_[by.shard.value()];
+    newest = std::max(newest, by.term);
+    return by.term < newest;
   }
-  self_->send(world_->router, sessions_told{announcement.shard, world_->node,
-                                            announcement.term});
-}
 
-void relay_state::on_revoke(const revoke_sessions& revocation) {
-  revoked_.add(revocation);
-  for (const auto& conn : sessions_of(revocation.user))
-    self_->send(conn, revocation);
-}
-
-/// Too many clients would send `sync` at once, so they spread it over a time
-/// that grows with their number. Each session also checks its token again.
-void relay_state::on_resync() {
-  group_watches_.clear(); // someone may have left a group unnoticed
-  const auto spread = in_ms(limits::resync_spread)
-                      + static_cast<std::int64_t>(clients_.size()) * 1000
-                          / limits::resync_per_second;
-  const frame::resync_event news{static_cast<std::uint32_t>(spread)};
-  const auto msg = caf::make_message(
-    delivery{{std::make_shared<const std::string>(net::encode_event(news)),
-              net::traffic::control,
-              {},
-              {}}});
-  const auto check = caf::make_message(announce_sessions{});
-  for (const auto& [id, client] : clients_) {
-    if (client.user.value().empty())
-      continue;
-    give(client.handle, msg);
-    give(client.handle, check);
-  }
-}
-
-// -- timers of connections ----------------------------------------------------
-
-void relay_state::on_wake_me(const wake_me& request,
-                             const connection_actor& conn) {
-  sleepers_.emplace(mono_now(self_) + request.after_ms, conn.id());
-  arm_tick();
-}
-
-void relay_state::on_tick() {
-  const auto now = mono_now(self_);
-  timer_.ticked(now);
-  const auto msg = caf::make_message(caf::tick_atom_v);
-  while (!sleepers_.empty() && sleepers_.begin()->first <= now) {
-    const auto one = sleepers_.extract(sleepers_.begin());
-    if (const auto i = clients_.find(one.mapped()); i != clients_.end())
-      give(i->second.handle, msg);
-  }
-  tell_batches(now);
-  arm_tick();
-}
-
-void relay_state::arm_tick() {
-  auto due = group_watches_.next();
-  if (!sleepers_.empty())
-    due = std::min(due.value_or(sleepers_.begin()->first),
-                   sleepers_.begin()->first);
-  if (due)
-    timer_.arm(self_, *due);
-}
-
-void relay_state::on_go_away(const go_away& request) {
-  if (request.clients == 0)
-    leaving_ = request;
-  auto left
-    = request.clients == 0 ? clients_.size() : std::size_t{request.clients};
-  for (auto& [id, client] : clients_) {
-    if (left == 0)
+  void on_fan_out(const fan_out& broadcast) {
+    if (is_outdated(broadcast.by))
       return;
-    if (request.clients != 0 && std::exchange(client.told_to_go, true))
-      continue;
-    self_->send(client.handle, request);
-    --left;
+    // All receivers share one message object: nothing is copied for each.
+    const auto msg = caf::make_message(broadcast.content);
+    if (broadcast.is_for_large_group()) {
+      const auto find
+        = [this](const user_id& user) { return &sessions_of(user); };
+      for (const auto& conn : members_.of(broadcast.users, find))
+        enqueue_shared(conn, msg);
+    } else {
+      for (const auto& user : *broadcast.users)
+        if (user != broadcast.except)
+          for (const auto& conn : sessions_of(user))
+            enqueue_shared(conn, msg);
+    }
+    if (broadcast.leaves)
+      end_watches(broadcast);
+    if (!broadcast.about.row.user.value().empty())
+      tell_watchers(broadcast, msg);
+    // A relaxed load, because it runs for each frame. It is enough: the frame
+    // came after its event, and readers set the flag before they read the feed.
+    if (const auto awaited
+        = world_->feed_awaited.load(std::memory_order_relaxed);
+        awaited != 0)
+      tell_feed(broadcast, awaited);
   }
-}
 
-caf::result<bool> relay_state::on_join() {
-  if (clients_.empty())
-    return true;
-  joining_.push_back(self_->make_response_promise<bool>());
-  return joining_.back();
-}
-
-void relay_state::on_down(const caf::down_msg& down) {
-  const auto i = clients_.find(down.source.id());
-  if (i == clients_.end())
-    return;
-  if (down.reason && down.reason != caf::exit_reason::user_shutdown)
-    world_->events.add(log_level::warning, "connection_failed", {},
-                       "the client comes back by itself: "
-                         + caf::to_string(down.reason));
-  unwatch(i->second.handle);
-  group_watches_.drop_all(down.source.id());
-  forget(i->second);
-  clients_.erase(i);
-  if (!clients_.empty())
-    return;
-  for (auto& promise : std::exchange(joining_, {}))
-    promise.deliver(true);
-}
-
-void relay_state::on_exit(const caf::exit_msg& message) {
-  // Ends all connections: none may outlive the I/O thread.
-  for (const auto& [id, client] : clients_)
-    self_->send_exit(client.handle, caf::exit_reason::user_shutdown);
-  self_->quit(message.reason);
-}
-
-void relay_state::forget(const client& gone) {
-  if (gone.user.value().empty())
-    return;
-  const auto i = by_user_.find(gone.user);
-  std::erase(i->second, gone.handle);
-  if (i->second.empty())
-    by_user_.erase(i);
-  members_.went(gone.user, gone.handle);
-  by_shard_[shard_of(gone.user).value()].erase(gone.handle.id());
-  if (!gone.quiet)
-    self_->send(world_->router,
-                session_down{gone.user, gone.session, world_->node});
-}
-
-// -- watching the presence of others ------------------------------------------
-// All presence events pass here, so no shard has to know who watches.
-
-void relay_state::tell_watchers(const fan_out& broadcast,
-                                const caf::message& msg) {
-  const auto& about = broadcast.about.row.user;
-  group_watches_.changed(broadcast.about.row, broadcast.about.groups,
-                         mono_now(self_));
-  arm_tick();
-  const auto i = watchers_.find(about);
-  if (i == watchers_.end())
-    return;
-  for (const auto& conn : i->second) {
-    const auto& user = clients_.at(conn.id()).user;
-    // Users see their own status in another frame. Nobody gets a frame twice.
-    if (user != about
-        && !std::binary_search(broadcast.users->begin(), broadcast.users->end(),
-                               user))
-      give(conn, msg);
+  /// Wakes the readers of the event feed once for a stored event. Passes on
+  /// each mark, typing or presence event, unless only its own user may see it.
+  void tell_feed(const fan_out& broadcast, unsigned awaited) {
+    constexpr auto stored = services::stored_event;
+    if (broadcast.content.outgoing.kind != net::traffic::ephemeral) {
+      if ((awaited & stored) != 0
+          && (world_->feed_awaited.fetch_and(~stored) & stored) != 0)
+        self_->send(world_->router, broadcast.content);
+      return;
+    }
+    const bool shown = broadcast.users->size() > 1
+                       || !broadcast.about.row.user.value().empty();
+    const bool first
+      = !world_->relays.empty() && world_->relays.front() == relay_actor{self_};
+    if ((awaited & services::live_event) != 0 && shown && first)
+      self_->send(world_->router, broadcast.content);
   }
-}
 
-void relay_state::on_watch(const watch_list& watched,
-                           const connection_actor& conn) {
-  if (!clients_.contains(conn.id()))
-    return; // the connection has ended
-  unwatch(conn);
-  if (!watched.users)
-    return;
-  for (const auto& user : *watched.users)
-    watchers_[user].push_back(conn);
-  watching_.emplace(conn.id(), watched.users);
-}
-
-void relay_state::unwatch(const connection_actor& conn) {
-  const auto before = watching_.extract(conn.id());
-  if (!before)
-    return;
-  for (const auto& user : *before.mapped()) {
-    const auto i = watchers_.find(user);
-    std::erase(i->second, conn);
-    if (i->second.empty())
-      watchers_.erase(i);
+  void on_greeting(const session_greeting& greeting) {
+    for (const auto& conn : sessions_of(greeting.user))
+      if (clients_.at(conn.id()).session == greeting.session)
+        enqueue_shared(conn, self_->current_mailbox_element()->payload);
   }
-}
 
-// -- groups -------------------------------------------------------------------
-
-caf::result<void> relay_state::on_watch_group(const watch_group& request,
-                                              const connection_actor& conn) {
-  const auto id = conn.id();
-  if (!clients_.contains(id))
-    return {}; // the connection has ended
-  switch (request.stage) {
-    case watch_group::step::ask:
-      if (!group_watches_.ask(id, request.conv))
-        return caf::make_error(errc::too_large);
-      break;
-    case watch_group::step::grant:
-      group_watches_.grant(id, request.conv);
-      break;
-    case watch_group::step::drop:
-      if (request.conv.value().empty())
-        group_watches_.drop_all(id);
-      else
-        group_watches_.drop(id, request.conv);
+  [[nodiscard]] const std::vector<connection_actor>&
+  sessions_of(const user_id& user) const {
+    static const std::vector<connection_actor> none;
+    const auto i = by_user_.find(user);
+    return i == by_user_.end() ? none : i->second;
   }
-  return {};
-}
 
-void relay_state::end_watches(const fan_out& broadcast) {
-  for (const auto& user : *broadcast.users)
-    for (const auto& conn : sessions_of(user))
-      group_watches_.drop(conn.id(), broadcast.content.outgoing.conv);
-}
+  void enqueue_shared(const connection_actor& conn,
+                      const caf::message& message) {
+    caf::actor_cast<caf::abstract_actor*>(conn)->enqueue(
+      nullptr, caf::make_message_id(), message, self_->context());
+  }
 
-/// Sent like a message that has no seq: if a slow reader misses some, its
-/// `heads` event tells it so.
-void relay_state::tell_batches(mono_ms now) {
-  for (auto& batch : group_watches_.due(now)) {
-    auto conv = batch.event.conv;
+  // -- a change of leaders ----------------------------------------------------
+
+  /// The new leader of a shard does not know its sessions yet: sends all but
+  /// the quiet ones. Later changes also go through the router, so they arrive
+  /// after these. Every session checks its token again.
+  void on_announce(const announce_sessions& announcement) {
+    for (const auto id : by_shard_.at(announcement.shard.value())) {
+      const auto& client = clients_.at(id);
+      if (!client.quiet)
+        self_->send(world_->router, session_up{client.user, client.session,
+                                               world_->node, true});
+      enqueue_shared(client.handle, caf::make_message(announcement));
+    }
+    self_->send(world_->router, sessions_told{announcement.shard, world_->node,
+                                              announcement.term});
+  }
+
+  void on_revoke(const revoke_sessions& revocation) {
+    revoked_.add(revocation);
+    for (const auto& conn : sessions_of(revocation.user))
+      self_->send(conn, revocation);
+  }
+
+  /// Too many clients would send `sync` at once, so they spread it over a time
+  /// that grows with their number. Each session also checks its token again.
+  void on_resync() {
+    group_watches_.clear(); // someone may have left a group unnoticed
+    const auto spread = in_ms(limits::resync_spread)
+                        + static_cast<std::int64_t>(clients_.size()) * 1000
+                            / limits::resync_per_second;
+    const frame::resync_event news{static_cast<std::uint32_t>(spread)};
     const auto msg = caf::make_message(
-      delivery{{std::make_shared<const std::string>(
-                  net::encode_event(std::move(batch.event))),
-                net::traffic::message, std::move(conv), message_seq{}}});
-    for (const auto id : batch.who)
-      give(clients_.at(id).handle, msg);
+      delivery{{std::make_shared<const std::string>(net::encode_event(news)),
+                net::traffic::control,
+                {},
+                {}}});
+    const auto check = caf::make_message(announce_sessions{});
+    for (const auto& [id, client] : clients_) {
+      if (client.user.value().empty())
+        continue;
+      enqueue_shared(client.handle, msg);
+      enqueue_shared(client.handle, check);
+    }
   }
+
+  // -- timers of connections --------------------------------------------------
+
+  void on_wake_me(const wake_me& request, const connection_actor& conn) {
+    sleepers_.emplace(mono_now(self_) + request.after_ms, conn.id());
+    arm_tick();
+  }
+
+  void on_tick() {
+    const auto now = mono_now(self_);
+    timer_.ticked(now);
+    const auto msg = caf::make_message(caf::tick_atom_v);
+    while (!sleepers_.empty() && sleepers_.begin()->first <= now) {
+      const auto sleeper = sleepers_.extract(sleepers_.begin());
+      if (const auto i = clients_.find(sleeper.mapped()); i != clients_.end())
+        enqueue_shared(i->second.handle, msg);
+    }
+    tell_batches(now);
+    arm_tick();
+  }
+
+  void arm_tick() {
+    auto due = group_watches_.next();
+    if (!sleepers_.empty())
+      due = std::min(due.value_or(sleepers_.begin()->first),
+                     sleepers_.begin()->first);
+    if (due)
+      timer_.arm(self_, *due);
+  }
+
+  void on_go_away(const go_away& request) {
+    if (request.clients == 0)
+      leaving_ = request;
+    auto left
+      = request.clients == 0 ? clients_.size() : std::size_t{request.clients};
+    for (auto& [id, client] : clients_) {
+      if (left == 0)
+        return;
+      if (request.clients != 0 && std::exchange(client.told_to_go, true))
+        continue;
+      self_->send(client.handle, request);
+      --left;
+    }
+  }
+
+  caf::result<bool> on_join() {
+    if (clients_.empty())
+      return true;
+    waiting_for_empty_.push_back(self_->make_response_promise<bool>());
+    return waiting_for_empty_.back();
+  }
+
+  void on_down(const caf::down_msg& down) {
+    const auto i = clients_.find(down.source.id());
+    if (i == clients_.end())
+      return;
+    if (down.reason && down.reason != caf::exit_reason::user_shutdown)
+      world_->events.add(log_level::warning, "connection_failed", {},
+                         "the client comes back by itself: "
+                           + caf::to_string(down.reason));
+    unwatch(i->second.handle);
+    group_watches_.drop_all(down.source.id());
+    forget(i->second);
+    clients_.erase(i);
+    if (!clients_.empty())
+      return;
+    for (auto& promise : std::exchange(waiting_for_empty_, {}))
+      promise.deliver(true);
+  }
+
+  void on_exit(const caf::exit_msg& message) {
+    // Ends all connections: none may outlive the I/O thread.
+    for (const auto& [id, client] : clients_)
+      self_->send_exit(client.handle, caf::exit_reason::user_shutdown);
+    self_->quit(message.reason);
+  }
+
+  void forget(const client& gone) {
+    if (gone.user.value().empty())
+      return;
+    const auto i = by_user_.find(gone.user);
+    std::erase(i->second, gone.handle);
+    if (i->second.empty())
+      by_user_.erase(i);
+    members_.went(gone.user, gone.handle);
+    by_shard_[shard_of(gone.user).value()].erase(gone.handle.id());
+    if (!gone.quiet)
+      self_->send(world_->router,
+                  session_down{gone.user, gone.session, world_->node});
+  }
+
+  // -- watching the presence of others ----------------------------------------
+  // All presence events pass here, so no shard has to know who watches.
+
+  void tell_watchers(const fan_out& broadcast, const caf::message& msg) {
+    const auto& about = broadcast.about.row.user;
+    group_watches_.changed(broadcast.about.row, broadcast.about.groups,
+                           mono_now(self_));
+    arm_tick();
+    const auto i = watchers_.find(about);
+    if (i == watchers_.end())
+      return;
+    for (const auto& conn : i->second) {
+      const auto& user = clients_.at(conn.id()).user;
+      // Users see their own status in another frame. Nobody gets a frame twice.
+      if (user != about && !std::ranges::binary_search(*broadcast.users, user))
+        enqueue_shared(conn, msg);
+    }
+  }
+
+  void on_watch(const watch_list& watched, const connection_actor& conn) {
+    if (!clients_.contains(conn.id()))
+      return; // the connection has ended
+    unwatch(conn);
+    if (!watched.users)
+      return;
+    for (const auto& user : *watched.users)
+      watchers_[user].push_back(conn);
+    watching_.emplace(conn.id(), watched.users);
+  }
+
+  void unwatch(const connection_actor& conn) {
+    const auto before = watching_.extract(conn.id());
+    if (!before)
+      return;
+    for (const auto& user : *before.mapped()) {
+      const auto i = watchers_.find(user);
+      std::erase(i->second, conn);
+      if (i->second.empty())
+        watchers_.erase(i);
+    }
+  }
+
+  // -- groups -----------------------------------------------------------------
+
+  caf::result<void> on_watch_group(const watch_group& request,
+                                   const connection_actor& conn) {
+    const auto id = conn.id();
+    if (!clients_.contains(id))
+      return {}; // the connection has ended
+    switch (request.stage) {
+      case watch_group::step::ask:
+        if (!group_watches_.ask(id, request.conv))
+          return caf::make_error(errc::too_large);
+        break;
+      case watch_group::step::grant:
+        group_watches_.grant(id, request.conv);
+        break;
+      case watch_group::step::drop:
+        if (request.conv.value().empty())
+          group_watches_.drop_all(id);
+        else
+          group_watches_.drop(id, request.conv);
+    }
+    return {};
+  }
+
+  void end_watches(const fan_out& broadcast) {
+    for (const auto& user : *broadcast.users)
+      for (const auto& conn : sessions_of(user))
+        group_watches_.drop(conn.id(), broadcast.content.outgoing.conv);
+  }
+
+  /// Sent like a message that has no seq: if a slow reader misses some, its
+  /// `heads` event tells it so.
+  void tell_batches(mono_ms now) {
+    for (auto& batch : group_watches_.due(now)) {
+      auto conv = batch.event.conv;
+      const auto msg = caf::make_message(
+        delivery{{std::make_shared<const std::string>(
+                    net::encode_event(std::move(batch.event))),
+                  net::traffic::message, std::move(conv), message_seq{}}});
+      for (const auto id : batch.who)
+        enqueue_shared(clients_.at(id).handle, msg);
+    }
+  }
+
+  relay_actor::pointer self_;
+  services_ptr world_;
+  std::unordered_map<caf::actor_id, client> clients_;
+  std::unordered_map<user_id, std::vector<connection_actor>> by_user_;
+  local_members<connection_actor> members_;
+  /// Connections with a session, by the shard of their user.
+  std::array<std::unordered_set<caf::actor_id>, limits::shard_count> by_shard_;
+  /// Whom each connection watches, and by which connections a user is watched.
+  std::unordered_map<caf::actor_id, people> watching_;
+  std::unordered_map<user_id, std::vector<connection_actor>> watchers_;
+  group_watches group_watches_;
+  /// The newest term of each shard that a frame has named.
+  std::array<log_term, limits::shard_count> terms_{};
+  recent_revocations revoked_;
+  /// Connections that want to be woken, and when.
+  std::multimap<mono_ms, caf::actor_id> sleepers_;
+  tick_timer timer_;
+  std::optional<go_away> leaving_;
+  std::vector<caf::typed_response_promise<bool>> waiting_for_empty_;
+};
+
+} // namespace
+
+relay_actor spawn_relay(io_unit& unit, services_ptr world) {
+  using impl = pinned<relay_actor::stateful_impl<relay_state>>;
+  return spawn_pinned<impl>(unit.system(), unit, std::move(world));
 }
 
 } // namespace caucus

@@ -1,597 +1,661 @@
 // The link, which carries messages to another node.
+// long: one actor, whose parts all work on the state of the current epoch.
 #include "actors/link/link.hpp"
 
 #include "actors/actor_clock.hpp"
+#include "actors/backoff.hpp"
 #include "actors/fresh_seed.hpp"
+#include "actors/link/link_heads.hpp"
+#include "actors/link/link_items.hpp"
+#include "actors/link/link_session.hpp"
 #include "actors/link/link_target.hpp"
+#include "actors/link/list_slots.hpp"
+#include "actors/type_ids.hpp"
 
+#include <caf/all.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <random>
+#include <string>
 #include <utility>
 
 namespace caucus {
 
-link_state::link_state(link_core_actor::pointer self, link_deps deps,
-                       node_row peer)
-  : self_(self), deps_(std::move(deps)), peer_(std::move(peer)),
-    wait_(limits::link_retry_min, limits::link_retry_max), rng_(fresh_seed()),
-    next_epoch_(deps_.boot.value()) {
-  self_->set_down_handler([this](const caf::down_msg& message) {
-    if (session_ && message.source == remote_)
-      down("the connection is gone");
-  });
-  self_->delayed_send(self_, limits::link_ping_interval, caf::tick_atom_v);
-  if (is_dialer())
-    self_->send(self_, caf::connect_atom_v);
-}
+class link_state {
+public:
+  static inline const char* name = "link";
 
-/// All handlers of link_actor do the same: they send the message to the peer.
-template <class R, class Message>
-auto link_state::carrier(caf::result<R> (*)(Message)) {
-  return [this](const Message&) -> caf::delegated<R> {
-    carry();
-    return {};
-  };
-}
-
-template <class... Signatures>
-link_core_actor::behavior_type
-link_state::behavior_of(caf::detail::type_list<Signatures...>) {
-  return {
-    carrier(static_cast<Signatures*>(nullptr))...,
-    [this](const link_batch& batch) { on_batch(batch); },
-    [this](const link_ack& ack) { on_ack(ack); },
-    [this](const link_ping& ping) { (void)hears(ping.epoch); },
-    [this](const link_bye& bye) {
-      if (current(bye.epoch))
-        down("the peer ended it");
-    },
-    [this](const link_relay& relayed) { on_relay(relayed); },
-    [this](const link_hello& hello, const link_peer_actor& peer) {
-      return accept(hello, peer);
-    },
-    [this](const node_row& row) { peer_ = row; },
-    [this](const shard_moved& move) { moved(move.shard); },
-    [this](const link_answer& answer) { on_answer(answer); },
-    [this](caf::flush_atom) { flush(); },
-    [this](caf::connect_atom) {
-      dial_due_ = false;
-      dial();
-    },
-    [this](caf::tick_atom) { tick(); },
-  };
-}
-
-link_core_actor::behavior_type link_state::make_behavior() {
-  deps_.world->links.add_link(
-    peer_.node, caf::actor_cast<link_actor>(link_core_actor{self_}));
-  return behavior_of(link_actor::signatures{});
-}
-
-void link_state::carry() {
-  auto& work = *self_->current_mailbox_element();
-  if (!work.mid.is_request()) {
-    carry_post(work.payload);
-    return;
+  link_state(link_core_actor::pointer self, link_deps deps, node_row peer)
+    : self_(self), deps_(std::move(deps)), peer_(std::move(peer)),
+      wait_(limits::link_retry_min, limits::link_retry_max), rng_(fresh_seed()),
+      next_epoch_(deps_.boot.value()) {
+    self_->set_down_handler([this](const caf::down_msg& message) {
+      if (session_ && message.source == remote_)
+        down("the connection is gone");
+    });
+    self_->delayed_send(self_, limits::link_ping_interval, caf::tick_atom_v);
+    if (is_dialer())
+      self_->send(self_, caf::connect_atom_v);
   }
-  if (carry_request(work))
-    return;
-  answer({work.sender, work.mid},
-         caf::make_message(caf::make_error(errc::unavailable)));
-  work.mid.mark_as_answered();
-}
 
-bool link_state::carry_request(caf::mailbox_element& work) {
-  if (!session_ || requests_.full() || !session_->has_credit())
-    return false;
-  const auto number
-    = requests_.add({work.sender, work.mid, shard_of_command(work.payload)});
-  const auto bytes = writer_.add(link_item_kind::request, number, work.payload);
-  if (bytes == 0) {
-    (void)requests_.take(number);
-    return false;
+  link_core_actor::behavior_type make_behavior() {
+    deps_.world->links.add_link(peer_.node, self_as<link_actor>());
+    return behavior_of(link_actor::signatures{});
   }
-  work.mid.mark_as_answered();
-  gathered(bytes);
-  return true;
-}
 
-void link_state::carry_post(const caf::message& message) {
-  if (!session_)
-    return;
-  if (!session_->has_credit()) {
-    // Raft sends again, the link of a relayed message starts again, and
-    // presence events may be lost.
-    if (message.match_elements<raft_mail>()
-        || message.match_elements<link_relay>()
-        || message.match_elements<session_greeting>())
+  /// Called when the actor ends. Answers everyone who still waits.
+  void end() {
+    ended_ = true;
+    deps_.world->links.remove_link(peer_.node, self_as<link_actor>());
+    down("this node ends it");
+    if (deps_.dialer)
+      caf::anon_send_exit(deps_.dialer, caf::exit_reason::user_shutdown);
+  }
+
+  /// Whether a request id stands for a request of the peer, not one of CAF.
+  [[nodiscard]] static bool is_peers(std::uint64_t request) noexcept {
+    return (request >> number_bits) != 0;
+  }
+
+private:
+  struct asker {
+    caf::strong_actor_ptr who;
+    caf::message_id id;
+    /// The shard of a client's command. Empty for other requests.
+    std::optional<shard_id> shard{};
+  };
+
+  template <class Handle>
+  [[nodiscard]] Handle self_as() const {
+    return caf::actor_cast<Handle>(link_core_actor{self_});
+  }
+
+  [[nodiscard]] bool is_dialer() const noexcept {
+    return deps_.world->node > peer_.node;
+  }
+
+  [[nodiscard]] bool is_current(std::uint64_t epoch) const noexcept {
+    return session_ && session_->epoch() == epoch;
+  }
+
+  /// All handlers of link_actor do the same: they send the message to the peer.
+  template <class R, class Message>
+  auto carrier(caf::result<R> (*)(Message)) {
+    return [this](const Message&) -> caf::delegated<R> {
+      carry();
+      return {};
+    };
+  }
+
+  template <class... Signatures>
+  link_core_actor::behavior_type
+  behavior_of(caf::detail::type_list<Signatures...>) {
+    return {
+      carrier(static_cast<Signatures*>(nullptr))...,
+      [this](const link_batch& batch) { on_batch(batch); },
+      [this](const link_ack& ack) { on_ack(ack); },
+      [this](const link_ping& ping) { (void)hears(ping.epoch); },
+      [this](const link_bye& bye) {
+        if (is_current(bye.epoch))
+          down("the peer ended it");
+      },
+      [this](const link_relay& relayed) { on_relay(relayed); },
+      [this](const link_hello& hello, const link_peer_actor& peer) {
+        return accept(hello, peer);
+      },
+      [this](const node_row& row) { peer_ = row; },
+      [this](const shard_moved& move) { on_shard_moved(move.shard); },
+      [this](const link_answer& answer) { on_answer(answer); },
+      [this](caf::flush_atom) { flush(); },
+      [this](caf::connect_atom) {
+        dial_due_ = false;
+        dial();
+      },
+      [this](caf::tick_atom) { tick(); },
+    };
+  }
+
+  void carry() {
+    auto& work = *self_->current_mailbox_element();
+    if (!work.mid.is_request())
+      return carry_post(work.payload);
+    if (carry_request(work))
       return;
-    if (message.match_elements<fan_out>()
-        && !message.get_as<fan_out>(0).leaves) {
-      if (!heads_.dropped(message.get_as<fan_out>(0)))
-        down("too slow for the frames of its clients");
-      return;
+    refuse({work.sender, work.mid}, errc::unavailable);
+    work.mid.mark_as_answered();
+  }
+
+  bool carry_request(caf::mailbox_element& work) {
+    if (!session_ || requests_.full() || !session_->has_credit())
+      return false;
+    const auto number
+      = requests_.add({work.sender, work.mid, shard_of_command(work.payload)});
+    const auto bytes
+      = writer_.add(link_item_kind::request, number, work.payload);
+    if (bytes == 0) {
+      (void)requests_.take(number);
+      return false;
     }
-    // All else is sent even without credit: news of sessions, of leaders and of
-    // people who left a group must not get lost while the link is up.
-  }
-  auto item = message;
-  std::uint16_t list = 0;
-  if (message.match_elements<fan_out>()
-      && message.get_as<fan_out>(0).is_for_large_group()) {
-    auto frame = lists_sent_.shorten(message.get_as<fan_out>(0));
-    list = frame.list;
-    item = caf::make_message(std::move(frame));
-  }
-  if (const auto bytes = writer_.add(link_item_kind::post, 0, item); bytes != 0)
+    work.mid.mark_as_answered();
     gathered(bytes);
-  else
-    lists_sent_.unsent(list);
-}
-
-void link_state::gathered(std::size_t bytes) {
-  session_->add(bytes);
-  if (session_->overrun()) {
-    down("too slow");
-    return;
+    return true;
   }
-  if (session_->batch_full())
-    send_batch();
-  else if (!std::exchange(flush_due_, true))
-    self_->send(self_, caf::flush_atom_v);
-}
 
-void link_state::flush() {
-  flush_due_ = false;
-  if (!session_)
-    return;
-  if (session_->batch_due())
-    send_batch();
-  if (const auto seq = session_->ack())
-    say(caf::make_message(link_ack{session_->epoch(), *seq}));
-}
-
-void link_state::send_batch() {
-  requests_.all_sent();
-  const auto seq = session_->next_batch();
-  // The log positions are read last, so they cover all that the items tell.
-  say(caf::make_message(link_batch{session_->epoch(), seq, writer_.take(),
-                                   floor_told_.take(deps_.world->reads)}));
-}
-
-void link_state::send_heads() {
-  for (auto& frame : heads_.take_all()) {
-    carry_post(caf::make_message(std::move(frame)));
+  void carry_post(const caf::message& message) {
     if (!session_)
       return;
-  }
-}
-
-/// Another node serves the shard now. Clients' commands get errc::timeout at
-/// once, so that they are retried. Proposals wait: not all may be repeated.
-void link_state::moved(shard_id shard) {
-  const auto waiting = requests_.take_if(
-    [shard](const asker& one) { return one.shard == shard; });
-  for (const auto& each : waiting)
-    answer(each, caf::make_message(caf::make_error(errc::timeout)));
-}
-
-void link_state::answer(const asker& to, caf::message message) {
-  if (to.who)
-    to.who->enqueue(self_->ctrl(), to.id.response_id(), std::move(message),
-                    self_->context());
-}
-
-bool link_impl::enqueue(caf::mailbox_element_ptr element,
-                        caf::execution_unit* unit) {
-  if (element->mid.is_response()) {
-    const auto number = element->mid.request_id().integer_value();
-    if (link_state::is_peers(number))
-      element = caf::make_mailbox_element(
-        std::move(element->sender), caf::make_message_id(), {},
-        caf::make_message(link_answer{number, std::move(element->payload)}));
-  }
-  return super::enqueue(std::move(element), unit);
-}
-
-void link_impl::on_exit() {
-  state.end();
-  super::on_exit();
-}
-
-// -- from the peer to here ----------------------------------------------------
-
-/// Notes a sign of life. False if the message belongs to a connection that we
-/// gave up, or should have: after a long pause, the socket still has messages
-/// that are out of date, for example about who leads a shard. Ignore them.
-bool link_state::hears(std::uint64_t epoch) {
-  if (!current(epoch))
-    return false;
-  const auto now = mono_now(self_);
-  if (session_->dead(now)) {
-    down("the peer said nothing for too long");
-    return false;
-  }
-  session_->heard(now);
-  pulse_.heard();
-  return true;
-}
-
-void link_state::on_batch(const link_batch& batch) {
-  if (!hears(batch.epoch))
-    return;
-  if (batch.items.size() > limits::link_batch_bytes_hard) {
-    down("a batch was too large");
-    return;
-  }
-  if (!session_->arrived(batch.seq)) {
-    down("a batch was lost");
-    return;
-  }
-  for (const auto& position : batch.seen)
-    deps_.world->reads.heard(position); // before any item is delivered
-  link_items_reader items{batch.items};
-  link_item item;
-  while (session_ && items.next(item))
-    hand_on(item);
-  if (!session_)
-    return;
-  if (!items.ok()) {
-    down("a batch was malformed");
-    return;
-  }
-  if (!std::exchange(flush_due_, true))
-    self_->send(self_, caf::flush_atom_v); // sends the ack
-}
-
-void link_state::on_ack(const link_ack& ack) {
-  if (!hears(ack.epoch))
-    return;
-  if (!session_->taken(ack.seq)) {
-    down("an acknowledgement was wrong");
-    return;
-  }
-  if (session_->batch_due())
-    send_batch();
-  if (!heads_.empty() && session_->has_credit())
-    send_heads();
-}
-
-void link_state::hand_on(link_item& item) {
-  switch (item.kind) {
-    case link_item_kind::post: {
-      if (item.message.match_elements<fan_out>()
-          && !lists_got_.restore(item.message.get_mutable_as<fan_out>(0))) {
-        down("a list of members never came");
+    if (!session_->has_credit()) {
+      // These may be dropped: Raft resends its messages, a relayed link
+      // restarts, and presence events are allowed to get lost.
+      if (message.match_elements<raft_mail>()
+          || message.match_elements<link_relay>()
+          || message.match_elements<session_greeting>())
+        return;
+      if (message.match_elements<fan_out>()
+          && !message.get_as<fan_out>(0).leaves) {
+        if (!heads_.dropped(message.get_as<fan_out>(0)))
+          down("too slow for the frames of its clients");
         return;
       }
-      const auto to = target_of(*deps_.world, item.message);
-      if (to.one)
-        to.one->enqueue(nullptr, caf::make_message_id(), item.message,
-                        self_->context());
-      if (to.relays)
-        for (const auto& relay : deps_.world->relays)
-          caf::actor_cast<caf::strong_actor_ptr>(relay)->enqueue(
-            nullptr, caf::make_message_id(), item.message, self_->context());
+      // All else is sent even without credit: news of sessions, of leaders and
+      // of people who left a group must not get lost while the link is up.
+    }
+    auto item = message;
+    std::uint16_t list = 0;
+    if (message.match_elements<fan_out>()
+        && message.get_as<fan_out>(0).is_for_large_group()) {
+      auto frame = lists_sent_.shorten(message.get_as<fan_out>(0));
+      list = frame.list;
+      item = caf::make_message(std::move(frame));
+    }
+    if (const auto bytes = writer_.add(link_item_kind::post, 0, item);
+        bytes != 0)
+      gathered(bytes);
+    else
+      lists_sent_.unsent(list);
+  }
+
+  void gathered(std::size_t bytes) {
+    session_->add(bytes);
+    if (session_->overrun())
+      return down("too slow");
+    if (session_->batch_full())
+      send_batch();
+    else
+      flush_soon();
+  }
+
+  void flush_soon() {
+    if (!std::exchange(flush_due_, true))
+      self_->send(self_, caf::flush_atom_v);
+  }
+
+  void flush() {
+    flush_due_ = false;
+    if (!session_)
+      return;
+    if (session_->batch_due())
+      send_batch();
+    if (const auto seq = session_->ack())
+      say(caf::make_message(link_ack{session_->epoch(), *seq}));
+  }
+
+  void send_batch() {
+    requests_.all_sent();
+    const auto seq = session_->next_batch();
+    // The log positions are read last, so they cover all that the items tell.
+    say(caf::make_message(link_batch{session_->epoch(), seq, writer_.take(),
+                                     floor_told_.take(deps_.world->reads)}));
+  }
+
+  void send_heads() {
+    for (auto& frame : heads_.take_all()) {
+      carry_post(caf::make_message(std::move(frame)));
+      if (!session_)
+        return;
+    }
+  }
+
+  /// Another node serves the shard now. Clients' commands get errc::timeout at
+  /// once, so that they are retried. Proposals wait: not all may be repeated.
+  void on_shard_moved(shard_id shard) {
+    const auto waiting = requests_.take_if(
+      [shard](const asker& one) { return one.shard == shard; });
+    for (const auto& each : waiting)
+      refuse(each, errc::timeout);
+  }
+
+  void answer(const asker& to, caf::message message) {
+    if (to.who)
+      to.who->enqueue(self_->ctrl(), to.id.response_id(), std::move(message),
+                      self_->context());
+  }
+
+  void refuse(const asker& to, errc why) {
+    answer(to, caf::make_message(caf::make_error(why)));
+  }
+
+  // -- from the peer to here --------------------------------------------------
+
+  /// Notes a sign of life. False if the message belongs to a connection that we
+  /// gave up, or should have: after a long pause, the socket still has messages
+  /// that are out of date, for example about who leads a shard. Ignore them.
+  [[nodiscard]] bool hears(std::uint64_t epoch) {
+    if (!is_current(epoch))
+      return false;
+    const auto now = mono_now(self_);
+    if (session_->dead(now)) {
+      down("the peer said nothing for too long");
+      return false;
+    }
+    session_->heard(now);
+    pulse_.heard();
+    return true;
+  }
+
+  void on_batch(const link_batch& batch) {
+    if (!hears(batch.epoch))
+      return;
+    if (batch.items.size() > limits::link_batch_bytes_hard)
+      return down("a batch was too large");
+    if (!session_->arrived(batch.seq))
+      return down("a batch was lost");
+    for (const auto& position : batch.seen)
+      deps_.world->reads.heard(position); // before any item is delivered
+    link_items_reader items{batch.items};
+    link_item item;
+    while (session_ && items.next(item))
+      hand_on(item);
+    if (!session_)
+      return;
+    if (!items.ok())
+      return down("a batch was malformed");
+    flush_soon(); // sends the ack
+  }
+
+  void on_ack(const link_ack& ack) {
+    if (!hears(ack.epoch))
+      return;
+    if (!session_->taken(ack.seq))
+      return down("an acknowledgement was wrong");
+    if (session_->batch_due())
+      send_batch();
+    if (!heads_.empty() && session_->has_credit())
+      send_heads();
+  }
+
+  void hand_on(link_item& item) {
+    switch (item.kind) {
+      case link_item_kind::post: return hand_on_post(item.message);
+      case link_item_kind::request: return hand_on_request(item);
+      case link_item_kind::answer:
+      case link_item_kind::error:
+        if (const auto to = requests_.take(item.number))
+          answer(*to, std::move(item.message));
+        return;
+    }
+  }
+
+  void hand_on_post(caf::message& message) {
+    if (message.match_elements<fan_out>()
+        && !lists_got_.restore(message.get_mutable_as<fan_out>(0)))
+      return down("a list of members never came");
+    const auto to = target_of(*deps_.world, message);
+    if (to.one)
+      to.one->enqueue(nullptr, caf::make_message_id(), message,
+                      self_->context());
+    if (to.relays)
+      for (const auto& relay : deps_.world->relays)
+        caf::actor_cast<caf::strong_actor_ptr>(relay)->enqueue(
+          nullptr, caf::make_message_id(), message, self_->context());
+  }
+
+  void hand_on_request(link_item& item) {
+    if (item.number == 0 || item.number > number_mask)
+      return down("a request had no number");
+    const auto to = target_of(*deps_.world, item.message);
+    if (!to.one)
+      return answer_error(item.number, errc::unavailable, "nobody is there");
+    to.one->enqueue(self_->ctrl(),
+                    caf::make_message_id((tag_ << number_bits) | item.number),
+                    std::move(item.message), self_->context());
+  }
+
+  void on_answer(const link_answer& answer) {
+    if (!session_ || (answer.number >> number_bits) != tag_)
+      return; // the link broke, and the peer knows it
+    const auto number = answer.number & number_mask;
+    const auto& message = answer.message;
+    if (message.match_elements<caf::error>()) {
+      const auto& why = message.get_as<caf::error>(0);
+      return answer_error(number, to_errc(why), text_of(why));
+    }
+    const auto had_credit = session_->has_credit();
+    const auto bytes = writer_.add(link_item_kind::answer, number, message);
+    if (bytes == 0)
+      return answer_error(number, errc::internal, "the answer cannot be sent");
+    if (!had_credit && bytes > limits::link_small_answer_bytes) {
+      writer_.remove_last(bytes);
+      return answer_error(number, errc::unavailable, "too much is on its way");
+    }
+    gathered(bytes);
+  }
+
+  void answer_error(std::uint64_t number, errc code, const std::string& text) {
+    gathered(writer_.add_error(number, code, text));
+  }
+
+  // -- connecting and disconnecting -------------------------------------------
+
+  void dial() {
+    const auto direct = session_ && !via_;
+    if (direct || dialing_ || ended_ || deps_.world->stopping)
+      return;
+    if (via_ && mono_now(self_) < distrust_until_)
+      return dial_later();
+    dialing_ = true;
+    self_->request(deps_.dialer, caf::infinite, peer_.cluster_address)
+      .then([this](const gate_actor& gate) { say_hello(gate); },
+            [this](const caf::error& why) { on_dial_failed(why); });
+  }
+
+  void dial_later() {
+    if (!std::exchange(dial_due_, true))
+      self_->delayed_send(self_, wait_.next(rng_), caf::connect_atom_v);
+  }
+
+  void say_hello(const gate_actor& gate) {
+    const auto mine = hello(++next_epoch_);
+    greeting_ = true;
+    self_
+      ->request(gate, limits::link_hello_timeout, mine,
+                self_as<link_peer_actor>())
+      .then(
+        [this, epoch = mine.epoch](const link_welcome& welcome,
+                                   const link_peer_actor& remote) {
+          dialing_ = greeting_ = false;
+          down("there is a direct way again");
+          up(remote, welcome.boot, epoch);
+        },
+        [this](const caf::error& why) {
+          greeting_ = false;
+          on_dial_failed(why);
+        });
+  }
+
+  void on_dial_failed(const caf::error& why) {
+    dialing_ = false;
+    const auto text = text_of(why);
+    report(text.empty() ? to_string(why) : text,
+           to_errc(why) == errc::node_removed);
+    dial_later();
+    // After the first failure only dials again: the peer may be restarting.
+    if (++failures_ >= 2)
+      seek_third_node();
+  }
+
+  caf::result<link_welcome, link_peer_actor>
+  accept(const link_hello& hello, const link_peer_actor& peer) {
+    if (is_dialer())
+      return caf::make_error(errc::forbidden, std::string{"we dial you"});
+    down("the peer begins anew");
+    up(peer, hello.boot, hello.epoch);
+    return {link_welcome{deps_.boot}, self_as<link_peer_actor>()};
+  }
+
+  void up(const link_peer_actor& remote, boot_id boot, std::uint64_t epoch,
+          std::optional<node_id> via = {}) {
+    constexpr std::uint64_t tags = 0xfffff; // 20 bits, above number_bits
+    tag_ = tag_ % tags + 1;
+    up_at_ = mono_now(self_);
+    session_.emplace(epoch, up_at_);
+    remote_ = remote;
+    via_ = via;
+    peer_boot_ = boot;
+    flush_due_ = false;
+    failures_ = 0;
+    wait_.reset();
+    pulse_.heard();
+    if (via_) {
+      distrust_until_ = up_at_ + distrust_.next(rng_).count();
+      if (is_dialer())
+        dial_later(); // keeps trying the direct way
+    } else {
+      self_->monitor(remote_);
+    }
+    deps_.world->links.put(peer_.node, self_as<link_actor>());
+    tell_router(true);
+    report({});
+  }
+
+  void down(const std::string& why) {
+    if (!session_)
+      return;
+    deps_.world->links.drop(peer_.node);
+    if (!via_) {
+      self_->demonitor(remote_);
+      if (mono_now(self_) - up_at_ >= limits::link_trust_time.count())
+        distrust_.reset();
+    }
+    say(caf::make_message(link_bye{session_->epoch()}));
+    session_.reset();
+    remote_ = nullptr;
+    via_.reset();
+    writer_ = {};
+    heads_ = {};
+    lists_sent_ = {};
+    lists_got_ = {};
+    floor_told_.clear();
+    const auto left = requests_.take_all();
+    for (const auto& each : left.sent)
+      refuse(each, errc::timeout);
+    for (const auto& each : left.unsent)
+      refuse(each, errc::unavailable);
+    tell_router(false);
+    report(why);
+    if (is_dialer() && !ended_)
+      dial_later();
+  }
+
+  void tick() {
+    self_->delayed_send(self_, limits::link_ping_interval, caf::tick_atom_v);
+    const auto now = mono_now(self_);
+    pulse_.tick(now);
+    if (!session_)
+      return;
+    if (session_->dead(now) || (via_ && !deps_.world->links.find(*via_))) {
+      down(via_ ? "the node between says nothing" : "the peer says nothing");
+      seek_third_node();
       return;
     }
-    case link_item_kind::request: hand_on_request(item); return;
-    case link_item_kind::answer:
-    case link_item_kind::error:
-      if (const auto to = requests_.take(item.number))
-        answer(*to, std::move(item.message));
+    const auto ping = caf::make_message(link_ping{session_->epoch()});
+    say(ping);
+    if (pulse_.doubts())
+      say_to_all(ping);
+  }
+
+  /// `removed`: the peer says that this node was removed from the cluster.
+  void report(const std::string& problem, bool removed = false) {
+    if (deps_.keeper)
+      self_->send(deps_.keeper,
+                  link_report{peer_.node, session_.has_value(), peer_boot_,
+                              session_ ? session_->epoch() : 0, problem,
+                              removed, via_});
+  }
+
+  void tell_router(bool is_up) {
+    if (const auto& router = deps_.world->router)
+      self_->send(router, link_changed{peer_.node, peer_boot_, is_up});
+  }
+
+  // -- through a third node ---------------------------------------------------
+  // Two nodes that cannot reach each other are linked through a third node.
+  // Items still arrive in order and at most once.
+
+  /// Sends to the peer's end of the link, directly or through a third node.
+  void say(caf::message message) {
+    if (via_)
+      return say_by(*via_, message);
+    const auto peer = caf::actor_cast<caf::strong_actor_ptr>(remote_);
+    peer->enqueue(self_->ctrl(), caf::make_message_id(), std::move(message),
+                  self_->context());
+  }
+
+  void say_by(node_id via, const caf::message& message) {
+    const auto link = deps_.world->links.find(via);
+    if (!link || via == peer_.node)
       return;
+    link_items_writer writer;
+    writer.add(link_item_kind::post, 0, message);
+    self_->send(caf::actor_cast<link_core_actor>(link),
+                link_relay{deps_.world->node, peer_.node, via, writer.take()});
   }
-}
 
-void link_state::hand_on_request(link_item& item) {
-  if (item.number == 0 || item.number > number_mask) {
-    down("a request had no number");
-    return;
+  /// Sends through every other node. Those that cannot reach the peer drop it.
+  void say_to_all(const caf::message& message) {
+    std::vector<node_id> others;
+    deps_.world->links.each(
+      [&others](node_id node, const link_actor&) { others.push_back(node); });
+    for (const auto node : others)
+      say_by(node, message);
   }
-  const auto to = target_of(*deps_.world, item.message);
-  if (!to.one) {
-    answer_error(item.number, errc::unavailable, "nobody is there");
-    return;
+
+  void seek_third_node() {
+    if (!is_dialer() || session_ || greeting_ || ended_
+        || deps_.world->stopping)
+      return;
+    say_to_all(caf::make_message(hello(++next_epoch_)));
   }
-  to.one->enqueue(self_->ctrl(),
-                  caf::make_message_id((tag_ << number_bits) | item.number),
-                  std::move(item.message), self_->context());
-}
 
-void link_state::on_answer(const link_answer& answer) {
-  if (!session_ || (answer.number >> number_bits) != tag_)
-    return; // the link broke, and the peer knows it
-  answer_peer(answer.number & number_mask, answer.message);
-}
-
-void link_state::answer_peer(std::uint64_t number,
-                             const caf::message& message) {
-  if (message.match_elements<caf::error>()) {
-    const auto& why = message.get_as<caf::error>(0);
-    answer_error(number, to_errc(why), text_of(why));
-    return;
+  [[nodiscard]] link_hello hello(std::uint64_t epoch) const {
+    return {link_version, deps_.cluster, deps_.world->node,
+            peer_.node,   deps_.boot,    epoch};
   }
-  const auto had_credit = session_->has_credit();
-  const auto bytes = writer_.add(link_item_kind::answer, number, message);
-  if (bytes == 0) {
-    answer_error(number, errc::internal, "the answer cannot be sent");
-    return;
+
+  void on_relay(const link_relay& relayed) {
+    if (relayed.to != deps_.world->node) {
+      if (!via_) // at most one node in between, so no loops
+        carry_post(caf::make_message(relayed));
+      return;
+    }
+    link_items_reader words{relayed.words};
+    link_item item;
+    if (ended_ || relayed.from != peer_.node || !words.next(item)
+        || item.kind != link_item_kind::post)
+      return;
+    const auto& said = item.message;
+    if (said.match_elements<link_batch>())
+      on_batch(said.get_as<link_batch>(0));
+    else if (said.match_elements<link_ack>())
+      on_ack(said.get_as<link_ack>(0));
+    else if (said.match_elements<link_ping>())
+      on_ping_by(relayed.via, said.get_as<link_ping>(0));
+    else if (said.match_elements<link_hello>())
+      on_hello_by(relayed.via, said.get_as<link_hello>(0));
+    else if (said.match_elements<link_bye>()
+             && is_current(said.get_as<link_bye>(0).epoch)) {
+      down("the peer ended it");
+      seek_third_node();
+    }
   }
-  if (!had_credit && bytes > limits::link_small_answer_bytes) {
-    writer_.remove_last(bytes);
-    answer_error(number, errc::unavailable, "too much is on its way");
-    return;
+
+  /// If the ping came by another way than the link's, the peer may not hear us.
+  void on_ping_by(node_id via, const link_ping& ping) {
+    if (via_ == via)
+      return (void)hears(ping.epoch);
+    if (!is_current(ping.epoch) || !pulse_.steady(mono_now(self_)))
+      return;
+    say_by(via, caf::make_message(link_bye{ping.epoch}));
+    down("the way to it is broken");
+    seek_third_node();
   }
-  gathered(bytes);
-}
 
-void link_state::answer_error(std::uint64_t number, errc code,
-                              const std::string& text) {
-  gathered(writer_.add_error(number, code, text));
-}
-
-// -- connecting and disconnecting ---------------------------------------------
-
-namespace {
-
-std::string dial_problem_text(const caf::error& why) {
-  auto text = text_of(why);
-  return text.empty() ? to_string(why) : text;
-}
-
-} // namespace
-
-void link_state::dial() {
-  const auto direct = session_ && !via_;
-  if (direct || dialing_ || ended_ || deps_.world->stopping)
-    return;
-  if (via_ && mono_now(self_) < distrust_until_)
-    return dial_later();
-  dialing_ = true;
-  self_->request(deps_.dialer, caf::infinite, peer_.cluster_address)
-    .then([this](const gate_actor& gate) { say_hello(gate); },
-          [this](const caf::error& why) { failed(dial_problem_text(why)); });
-}
-
-void link_state::dial_later() {
-  if (!std::exchange(dial_due_, true))
-    self_->delayed_send(self_, wait_.next(rng_), caf::connect_atom_v);
-}
-
-void link_state::say_hello(const gate_actor& gate) {
-  const auto mine = hello(++next_epoch_);
-  greeting_ = true;
-  self_
-    ->request(gate, limits::link_hello_timeout, mine,
-              caf::actor_cast<link_peer_actor>(link_core_actor{self_}))
-    .then(
-      [this, epoch = mine.epoch](const link_welcome& welcome,
-                                 const link_peer_actor& remote) {
-        dialing_ = greeting_ = false;
-        down("there is a direct way again");
-        up(remote, welcome.boot, epoch);
-      },
-      [this](const caf::error& why) {
-        greeting_ = false;
-        failed(dial_problem_text(why), to_errc(why) == errc::node_removed);
-      });
-}
-
-/// `removed`: the peer says that this node was removed from the cluster.
-void link_state::failed(const std::string& why, bool removed) {
-  dialing_ = false;
-  report(why, removed);
-  dial_later();
-  // After the first failure only dials again: the peer may be restarting.
-  if (++failures_ >= 2)
-    seek_way();
-}
-
-caf::result<link_welcome, link_peer_actor>
-link_state::accept(const link_hello& hello, const link_peer_actor& peer) {
-  if (is_dialer())
-    return caf::make_error(errc::forbidden, std::string{"we dial you"});
-  down("the peer begins anew");
-  up(peer, hello.boot, hello.epoch);
-  return {link_welcome{deps_.boot},
-          caf::actor_cast<link_peer_actor>(link_core_actor{self_})};
-}
-
-void link_state::up(const link_peer_actor& remote, boot_id boot,
-                    std::uint64_t epoch, std::optional<node_id> via) {
-  constexpr std::uint64_t tags = 0xfffff; // 20 bits, above number_bits
-  tag_ = tag_ % tags + 1;
-  up_at_ = mono_now(self_);
-  session_.emplace(epoch, up_at_);
-  remote_ = remote;
-  via_ = via;
-  peer_boot_ = boot;
-  flush_due_ = false;
-  failures_ = 0;
-  wait_.reset();
-  pulse_.heard();
-  if (via_) {
-    distrust_until_ = up_at_ + distrust_.next(rng_).count();
-    if (is_dialer())
-      dial_later(); // keeps trying the direct way
-  } else {
-    self_->monitor(remote_);
+  /// The dialer sends a hello through all other nodes at once. The peer accepts
+  /// the first one that arrives, and answers with a hello.
+  void on_hello_by(node_id via, const link_hello& greeting) {
+    if (greeting.version != link_version || greeting.cluster != deps_.cluster)
+      return;
+    if (is_dialer()) {
+      if (!session_ && greeting.epoch == next_epoch_)
+        up({}, greeting.boot, greeting.epoch, via);
+      return;
+    }
+    if (session_ && greeting.boot == peer_boot_
+        && greeting.epoch <= session_->epoch())
+      return; // arrived through another node before
+    down("the peer begins anew");
+    up({}, greeting.boot, greeting.epoch, via);
+    say(caf::make_message(hello(greeting.epoch)));
   }
-  deps_.world->links.put(peer_.node,
-                         caf::actor_cast<link_actor>(link_core_actor{self_}));
-  tell_router(true);
-  report({});
-}
 
-void link_state::down(const std::string& why) {
-  if (!session_)
-    return;
-  deps_.world->links.drop(peer_.node);
-  if (!via_) {
-    self_->demonitor(remote_);
-    if (mono_now(self_) - up_at_ >= limits::link_trust_time.count())
-      distrust_.reset();
+  /// Bits of a request's number. The bits above them hold a tag of the current
+  /// epoch, so that no answer is sent in a later epoch.
+  static constexpr unsigned number_bits = 40;
+  static constexpr std::uint64_t number_mask = (1ull << number_bits) - 1;
+
+  link_core_actor::pointer self_;
+  link_deps deps_;
+  node_row peer_;
+  backoff wait_;
+  /// How long to wait before dialing again after a direct connection broke.
+  /// Grows if they keep breaking, because each change makes clients resync.
+  backoff distrust_{limits::link_retry_max, limits::link_distrust_max};
+  mono_ms distrust_until_ = 0;
+  mono_ms up_at_ = 0;
+  std::minstd_rand rng_;
+  std::uint64_t next_epoch_;
+  bool dialing_ = false;
+  bool dial_due_ = false;
+  bool greeting_ = false; // has found the peer's gate, and waits for its answer
+  std::uint32_t failures_ = 0; // to dial, since the last success
+  link_pulse pulse_;
+  bool ended_ = false;
+  /// From here on: the state of one epoch. Empty while the link is down.
+  std::optional<link_session> session_;
+  link_peer_actor remote_; // null while a third node is in between
+  std::optional<node_id> via_;
+  boot_id peer_boot_;
+  std::uint64_t tag_ = 0;
+  link_requests<asker> requests_;
+  link_items_writer writer_;
+  link_heads heads_;
+  list_slots_out lists_sent_;
+  list_slots_in lists_got_;
+  floor_news floor_told_;
+  bool flush_due_ = false;
+};
+
+/// Turns answers to the peer's requests into normal messages before they are
+/// queued. CAF would search a list for the handler of each answer, which takes
+/// quadratic time with many requests.
+class link_impl : public link_core_actor::stateful_impl<link_state> {
+public:
+  using super = link_core_actor::stateful_impl<link_state>;
+  using super::enqueue;
+  using super::super;
+
+  bool enqueue(caf::mailbox_element_ptr element,
+               caf::execution_unit* unit) override {
+    if (element->mid.is_response()) {
+      const auto number = element->mid.request_id().integer_value();
+      if (link_state::is_peers(number))
+        element = caf::make_mailbox_element(
+          std::move(element->sender), caf::make_message_id(), {},
+          caf::make_message(link_answer{number, std::move(element->payload)}));
+    }
+    return super::enqueue(std::move(element), unit);
   }
-  say(caf::make_message(link_bye{session_->epoch()}));
-  session_.reset();
-  remote_ = nullptr;
-  via_.reset();
-  writer_ = {};
-  heads_ = {};
-  lists_sent_ = {};
-  lists_got_ = {};
-  floor_told_.clear();
-  const auto left = requests_.take_all();
-  for (const auto& each : left.sent)
-    answer(each, caf::make_message(caf::make_error(errc::timeout)));
-  for (const auto& each : left.unsent)
-    answer(each, caf::make_message(caf::make_error(errc::unavailable)));
-  tell_router(false);
-  report(why);
-  if (is_dialer() && !ended_)
-    dial_later();
-}
 
-void link_state::tick() {
-  self_->delayed_send(self_, limits::link_ping_interval, caf::tick_atom_v);
-  const auto now = mono_now(self_);
-  pulse_.tick(now);
-  if (!session_)
-    return;
-  if (session_->dead(now) || (via_ && !deps_.world->links.find(*via_))) {
-    down(via_ ? "the node between says nothing" : "the peer says nothing");
-    seek_way();
-    return;
+  void on_exit() override {
+    state.end();
+    super::on_exit();
   }
-  const auto ping = caf::make_message(link_ping{session_->epoch()});
-  say(ping);
-  if (pulse_.doubts())
-    say_to_all(ping);
-}
+};
 
-void link_state::report(const std::string& problem, bool removed) {
-  if (deps_.keeper)
-    self_->send(deps_.keeper,
-                link_report{peer_.node, session_.has_value(), peer_boot_,
-                            session_ ? session_->epoch() : 0, problem, removed,
-                            via_});
-}
-
-void link_state::tell_router(bool is_up) {
-  const auto router
-    = caf::actor_cast<caf::strong_actor_ptr>(deps_.world->router);
-  if (router)
-    router->enqueue(
-      self_->ctrl(), caf::make_message_id(),
-      caf::make_message(link_changed{peer_.node, peer_boot_, is_up}),
-      self_->context());
-}
-
-void link_state::end() {
-  ended_ = true;
-  deps_.world->links.remove_link(
-    peer_.node, caf::actor_cast<link_actor>(link_core_actor{self_}));
-  down("this node ends it");
-  if (deps_.dialer)
-    caf::anon_send_exit(deps_.dialer, caf::exit_reason::user_shutdown);
-}
-
-// -- through a third node -----------------------------------------------------
-// Two nodes that cannot reach each other are linked through a third node. Such
-// a link gives the same guarantees: items arrive in order and at most once.
-
-/// Sends to the peer's end of the link, directly or through a third node.
-void link_state::say(caf::message message) {
-  if (via_)
-    return say_by(*via_, message);
-  const auto peer = caf::actor_cast<caf::strong_actor_ptr>(remote_);
-  peer->enqueue(self_->ctrl(), caf::make_message_id(), std::move(message),
-                self_->context());
-}
-
-void link_state::say_by(node_id via, const caf::message& message) {
-  const auto link = deps_.world->links.find(via);
-  if (!link || via == peer_.node)
-    return;
-  link_items_writer writer;
-  writer.add(link_item_kind::post, 0, message);
-  self_->send(caf::actor_cast<link_core_actor>(link),
-              link_relay{deps_.world->node, peer_.node, via, writer.take()});
-}
-
-/// Sends through every other node. Those that cannot reach the peer drop it.
-void link_state::say_to_all(const caf::message& message) {
-  std::vector<node_id> others;
-  deps_.world->links.each(
-    [&others](node_id node, const link_actor&) { others.push_back(node); });
-  for (const auto node : others)
-    say_by(node, message);
-}
-
-void link_state::seek_way() {
-  if (!is_dialer() || session_ || greeting_ || ended_ || deps_.world->stopping)
-    return;
-  say_to_all(caf::make_message(hello(++next_epoch_)));
-}
-
-link_hello link_state::hello(std::uint64_t epoch) const {
-  return {link_version, deps_.cluster, deps_.world->node,
-          peer_.node,   deps_.boot,    epoch};
-}
-
-void link_state::on_relay(const link_relay& relayed) {
-  if (relayed.to != deps_.world->node) {
-    if (!via_) // at most one node in between, so no loops
-      carry_post(caf::make_message(relayed));
-    return;
-  }
-  link_items_reader words{relayed.words};
-  link_item item;
-  if (ended_ || relayed.from != peer_.node || !words.next(item)
-      || item.kind != link_item_kind::post)
-    return;
-  const auto& said = item.message;
-  if (said.match_elements<link_batch>())
-    on_batch(said.get_as<link_batch>(0));
-  else if (said.match_elements<link_ack>())
-    on_ack(said.get_as<link_ack>(0));
-  else if (said.match_elements<link_ping>())
-    on_ping_by(relayed.via, said.get_as<link_ping>(0));
-  else if (said.match_elements<link_hello>())
-    on_hello_by(relayed.via, said.get_as<link_hello>(0));
-  else if (said.match_elements<link_bye>()
-           && current(said.get_as<link_bye>(0).epoch)) {
-    down("the peer ended it");
-    seek_way();
-  }
-}
-
-/// If the ping came by another way than the link's, the peer may not hear us.
-void link_state::on_ping_by(node_id via, const link_ping& ping) {
-  if (via_ == via)
-    return (void)hears(ping.epoch);
-  if (!current(ping.epoch) || !pulse_.steady(mono_now(self_)))
-    return;
-  say_by(via, caf::make_message(link_bye{ping.epoch}));
-  down("the way to it is broken");
-  seek_way();
-}
-
-/// The dialer sends a hello through all other nodes at once. The peer accepts
-/// the first one that arrives, and answers with a hello.
-void link_state::on_hello_by(node_id via, const link_hello& greeting) {
-  if (greeting.version != link_version || greeting.cluster != deps_.cluster)
-    return;
-  if (is_dialer()) {
-    if (!session_ && greeting.epoch == next_epoch_)
-      up({}, greeting.boot, greeting.epoch, via);
-    return;
-  }
-  if (session_ && greeting.boot == peer_boot_
-      && greeting.epoch <= session_->epoch())
-    return; // arrived through another node before
-  down("the peer begins anew");
-  up({}, greeting.boot, greeting.epoch, via);
-  say(caf::make_message(hello(greeting.epoch)));
+link_core_actor spawn_link(link_keeper_actor::pointer parent, link_deps deps,
+                           node_row peer) {
+  return parent->spawn<link_impl>(std::move(deps), std::move(peer));
 }
 
 } // namespace caucus

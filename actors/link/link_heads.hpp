@@ -41,13 +41,11 @@ public:
   [[nodiscard]] std::vector<fan_out> take_all() {
     std::vector<fan_out> result;
     for (auto& [conv, head] : heads_) {
-      frame::heads_event event{{{conv, head.seq}}};
-      auto text = net::encode_event(frame::event{std::move(event)});
-      auto& late = result.emplace_back();
-      late.users = std::move(head.users);
-      late.content.outgoing
-        = {std::make_shared<const std::string>(std::move(text)),
-           net::traffic::message, conv, head.seq};
+      const frame::heads_event event{{{conv, head.seq}}};
+      net::outgoing late{
+        std::make_shared<const std::string>(net::encode_event(event)),
+        net::traffic::message, conv, head.seq};
+      result.push_back({std::move(head.users), {std::move(late)}, {}});
     }
     heads_.clear();
     return result;
@@ -68,7 +66,7 @@ private:
       into = more;
       return;
     }
-    if (std::includes(into->begin(), into->end(), more->begin(), more->end()))
+    if (std::ranges::includes(*into, *more))
       return; // nobody new
     auto all = std::make_shared<std::vector<user_id>>(*into);
     all->insert(all->end(), more->begin(), more->end());

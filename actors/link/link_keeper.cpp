@@ -1,6 +1,9 @@
 // Keeps a link to each other node.
 #include "actors/link/link_keeper.hpp"
 
+#include "actors/link/link.hpp"
+#include "actors/link/link_session.hpp"
+
 #include <utility>
 
 namespace caucus {
@@ -38,49 +41,50 @@ void link_keeper_state::on_map(const cluster_map& map) {
   std::erase_if(links_, [&](auto& one) {
     const auto unwanted = !wanted.contains(one.first);
     if (unwanted)
-      end(one.second);
+      end_link(one.second);
     return unwanted;
   });
   for (const auto& row : map.nodes)
     if (wanted.contains(row.node))
-      keep(row);
+      keep_link(row);
 }
 
-void link_keeper_state::keep(const node_row& row) {
+void link_keeper_state::keep_link(const node_row& row) {
   auto [i, fresh] = links_.try_emplace(row.node);
   auto& child = i->second;
   const auto moved = !fresh && child.row != row;
   child.row = row;
   child.last.peer = row.node;
   if (fresh)
-    make(child);
+    start_link(child);
   else if (moved)
     self_->send(child.link, row);
 }
 
-void link_keeper_state::make(child& of) {
-  const bool dials = deps_.self > of.row.node;
-  of.link = self_->spawn<link_impl>(
-    link_deps{deps_.cluster, deps_.boot, deps_.world, link_keeper_actor{self_},
-              dials ? deps_.new_dialer() : dialer_actor{}},
-    of.row);
-  self_->monitor(of.link);
+void link_keeper_state::start_link(child& peer) {
+  const bool dials = deps_.self > peer.row.node;
+  peer.link = spawn_link(self_,
+                         link_deps{deps_.cluster, deps_.boot, deps_.world,
+                                   link_keeper_actor{self_},
+                                   dials ? deps_.new_dialer() : dialer_actor{}},
+                         peer.row);
+  self_->monitor(peer.link);
 }
 
-void link_keeper_state::end(const child& of) {
-  self_->demonitor(of.link);
-  self_->send_exit(of.link, caf::exit_reason::user_shutdown);
+void link_keeper_state::end_link(const child& peer) {
+  self_->demonitor(peer.link);
+  self_->send_exit(peer.link, caf::exit_reason::user_shutdown);
 }
 
 link_keeper_state::~link_keeper_state() {
   for (auto& [node, child] : links_)
-    end(child);
+    end_link(child);
 }
 
 void link_keeper_state::on_down(const caf::down_msg& down) {
   for (auto& [node, child] : links_)
     if (down.source == child.link)
-      make(child);
+      start_link(child);
 }
 
 void link_keeper_state::on_report(const link_report& report) {

@@ -2,7 +2,8 @@
 // connect.
 #pragma once
 
-#include "actors/link/link.hpp"
+#include "actors/services.hpp"
+#include "actors/type_ids.hpp"
 
 #include <caf/all.hpp>
 
@@ -49,9 +50,9 @@ private:
   };
 
   void on_map(const cluster_map& map);
-  void keep(const node_row& row);
-  void make(child& of);
-  void end(const child& of);
+  void keep_link(const node_row& row);
+  void start_link(child& peer);
+  void end_link(const child& peer);
   void on_down(const caf::down_msg& down);
   void on_report(const link_report& report);
   caf::result<link_welcome, link_peer_actor>

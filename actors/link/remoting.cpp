@@ -45,6 +45,15 @@ to_gate(caf::actor_system& system, const std::string& address,
   return caf::actor_cast<gate_actor>(std::move(found));
 }
 
+dialer_actor::behavior_type dial_on_request(dialer_actor::pointer self) {
+  return {[self](const std::string& address) -> caf::result<gate_actor> {
+    auto found = dial(self->home_system(), address);
+    if (auto* problem = std::get_if<dial_problem>(&found))
+      return caf::make_error(problem->code, problem->text);
+    return std::get<gate_actor>(found);
+  }};
+}
+
 /// Waits until every scheduler worker has finished its current job, because it
 /// may still send to the broker, whose mailbox never closes. Gives each worker
 /// a job that blocks until all workers have one.
@@ -197,19 +206,8 @@ ask_to_join(caf::actor_system& system, const std::string& address,
   return result;
 }
 
-dialer_actor::behavior_type dialer_state::make_behavior() {
-  return {
-    [this](const std::string& address) -> caf::result<gate_actor> {
-      auto found = dial(self_->home_system(), address);
-      if (auto* problem = std::get_if<dial_problem>(&found))
-        return caf::make_error(problem->code, problem->text);
-      return std::get<gate_actor>(found);
-    },
-  };
-}
-
 dialer_actor spawn_dialer(caf::actor_system& system) {
-  return system.spawn<dialer_impl, caf::detached>();
+  return system.spawn<caf::detached>(dial_on_request);
 }
 
 } // namespace caucus

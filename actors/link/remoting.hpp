@@ -71,19 +71,6 @@ dial(caf::actor_system& system, const std::string& address);
 ask_to_join(caf::actor_system& system, const std::string& address,
             const join_request& request, std::chrono::milliseconds limit);
 
-class dialer_state {
-public:
-  static inline const char* name = "dialer";
-
-  explicit dialer_state(dialer_actor::pointer self) : self_(self) {}
-  dialer_actor::behavior_type make_behavior();
-
-private:
-  dialer_actor::pointer self_;
-};
-
-using dialer_impl = dialer_actor::stateful_impl<dialer_state>;
-
 /// A dialer with a thread of its own.
 [[nodiscard]] dialer_actor spawn_dialer(caf::actor_system& system);
 

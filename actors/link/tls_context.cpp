@@ -40,7 +40,7 @@ std::string verdict_of_others(SSL_CTX* context) {
   return {};
 }
 
-void settle(SSL_CTX* context) {
+void set_options(SSL_CTX* context) {
   SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT,
                      nullptr);
@@ -65,7 +65,7 @@ loaded_tls load_tls(const tls_files& files) {
   if (!context)
     return failed("cannot set up TLS");
   auto* raw = context.get();
-  settle(raw);
+  set_options(raw);
   SSL_CTX_set_default_passwd_cb(raw, &no_passphrase);
   if (SSL_CTX_load_verify_file(raw, files.ca.c_str()) != 1)
     return failed("cannot use the CA in " + files.ca);

@@ -5,6 +5,7 @@
 #include "model/ids.hpp"
 #include "model/time.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace caucus {
@@ -17,27 +18,63 @@ class presence_logic {
 public:
   /// Continues from the last leader, or from an actor that crashed. `before`
   /// has the status that the user chose, or `offline` if it was not online.
-  explicit presence_logic(const frame::presence_row& before);
+  explicit presence_logic(const frame::presence_row& before)
+    : user_(before.user), online_(before.status != presence_status::offline),
+      seen_ms_(before.last_seen_ms) {
+    if (online_)
+      chosen_ = before.status;
+  }
 
-  void up(session_id session, unix_ms now);
-  void down(session_id session, unix_ms now);
-  void choose(presence_status status, unix_ms now);
+  void up(session_id session, unix_ms now) {
+    if (!sessions_.insert(session).second)
+      return;
+    online_ = had_session_ = true;
+    if (visible())
+      seen_ms_ = now;
+  }
+
+  void down(session_id session, unix_ms now) {
+    if (sessions_.erase(session) > 0 && visible())
+      seen_ms_ = now;
+  }
+
+  void choose(presence_status status, unix_ms now) {
+    const bool before = visible();
+    chosen_ = status;
+    if (visible() != before)
+      seen_ms_ = now; // became invisible, or visible again
+  }
+
   /// Takes over the row on disk. Call this first: the user may be invisible.
-  void recall(const user_row& row, unix_ms now);
+  void recall(const user_row& row, unix_ms now) {
+    seen_ms_ = std::max(seen_ms_, row.last_seen_ms);
+    choose(row.chosen, now);
+  }
 
   /// The linger after the last call is over. Returns true if this has taken the
   /// user offline.
-  bool expire(unix_ms now);
+  bool expire(unix_ms now) {
+    if (has_sessions())
+      return false;
+    // The user was online under the last leader. Nobody saw when it left.
+    if (!had_session_ && visible())
+      seen_ms_ = now;
+    return std::exchange(online_, false);
+  }
 
   [[nodiscard]] bool has_sessions() const noexcept {
     return !sessions_.empty();
   }
 
   /// What the user's own sessions see.
-  [[nodiscard]] frame::presence_row own() const;
+  [[nodiscard]] frame::presence_row own() const {
+    return {user_, online_ ? chosen_ : presence_status::offline, seen_ms_};
+  }
 
   /// What others see.
-  [[nodiscard]] frame::presence_row shown() const;
+  [[nodiscard]] frame::presence_row shown() const {
+    return {user_, visible() ? chosen_ : presence_status::offline, seen_ms_};
+  }
 
 private:
   [[nodiscard]] bool visible() const noexcept {
@@ -48,7 +85,7 @@ private:
   std::set<session_id> sessions_;
   presence_status chosen_ = presence_status::online;
   bool online_ = false;
-  bool met_ = false; // had a session, as far as this actor knows
+  bool had_session_ = false; // as far as this actor knows
   /// Stays the same while the user is invisible: a change would reveal it.
   unix_ms seen_ms_ = 0;
 };

@@ -54,8 +54,7 @@ public:
   entry& up(const user_id& user, session_id id, node_id node, bool greeted) {
     auto& x = entries_[user];
     auto& all = x.sessions;
-    const auto i = std::find_if(all.begin(), all.end(),
-                                [&](const auto& s) { return s.id == id; });
+    const auto i = std::ranges::find(all, id, &session::id);
     if (i == all.end())
       all.push_back({id, node, false, greeted});
     else

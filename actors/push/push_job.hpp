@@ -73,10 +73,9 @@ public:
   /// is no newer message, or no device can be tried now.
   [[nodiscard]] bool rests(message_seq seq, mono_ms now) const {
     return now < due_
-           && (seq <= seq_
-               || std::none_of(
-                 ways_.begin(), ways_.end(),
-                 [now](const auto& x) { return x.second.due <= now; }));
+           && (seq <= seq_ || std::ranges::none_of(ways_, [now](const auto& x) {
+                 return x.second.due <= now;
+               }));
   }
 
   /// The user is online, but has not confirmed the messages. True: check again

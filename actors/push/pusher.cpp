@@ -3,397 +3,460 @@
 
 #include "actors/actor_clock.hpp"
 #include "actors/proposal.hpp"
+#include "actors/push/push_job.hpp"
 #include "actors/type_ids.hpp"
+
+#include <random>
 
 namespace caucus {
 
-/// Tells a conversation's members that there is news, one page at a time.
-struct pusher_state::news_job {
-  conv_id conv;
-  message_seq seq;
-  user_id after{};
-  std::size_t open = 1; // members without an answer, plus 1 for the page
-  bool last = false;    // there is no further page
-  bool failed = false;
-  std::size_t told = 0;
-};
+namespace {
 
-pusher_state::pusher_state(pusher_actor::pointer self, pusher_deps deps)
-  : self_(self), deps_(std::move(deps)), rng_(deps_.seed) {}
+/// Works on two tables of the shards that are led here. `news` has
+/// conversations with messages that members with a device may lack: the pusher
+/// tells the shards of these members, once for many messages. `push` has users
+/// who lack messages: if they are offline, the pusher tells their devices how
+/// the conversation stands. A row is deleted after its work is done, so a crash
+/// may repeat a push but loses none. Reads the disk, so it needs a thread of
+/// its own. Sets no timer while there is nothing to do.
+class pusher_state {
+public:
+  static inline const char* name = "pusher";
 
-pusher_actor::behavior_type pusher_state::make_behavior() {
-  return {
-    [this](const outbox_ready& ready) {
-      want(ready.shard, mono_now(self_) + in_ms(limits::push_delay));
-    },
-    [this](const leadership& leadership) { follow(leadership); },
-    [this](push_done& done) { answered(done); },
-    [this](caf::tick_atom) { look(); },
+  pusher_state(pusher_actor::pointer self, pusher_deps deps)
+    : self_(self), deps_(std::move(deps)), rng_(deps_.seed) {}
+
+  pusher_actor::behavior_type make_behavior() {
+    return {
+      [this](const outbox_ready& ready) {
+        schedule_check(ready.shard,
+                       mono_now(self_) + in_ms(limits::push_delay));
+      },
+      [this](const leadership& leadership) { follow(leadership); },
+      [this](push_done& done) { answered(done); },
+      [this](caf::tick_atom) { check_due_shards(); },
+    };
+  }
+
+private:
+  struct job_key {
+    shard_id shard;
+    user_id user;
+    conv_id conv;
+    auto operator<=>(const job_key&) const = default;
   };
-}
 
-// -- when to check which shard ------------------------------------------------
+  using job_ptr = std::shared_ptr<push_job>;
 
-void pusher_state::follow(const leadership& leadership) {
-  if (leadership.shard == control_shard)
-    return;
-  if (!leadership.leading) {
-    led_.erase(leadership.shard);
-    std::erase_if(jobs_, [&](const auto& one) {
-      return one.first.shard == leadership.shard;
-    });
-    count_jobs();
-  } else if (leadership.applied_all) {
-    led_.try_emplace(leadership.shard);
-    want(leadership.shard,
-         mono_now(self_)); // left by a crash or the last leader
-  }
-}
+  struct request_row {
+    job_key key;
+    job_ptr job;
+    push_device device;
+    push::notice notice;
+  };
 
-void pusher_state::want(shard_id shard, mono_ms due) {
-  const auto it = led_.find(shard);
-  if (it == led_.end())
-    return;
-  auto& look_at = it->second.look_at;
-  look_at = std::min(look_at.value_or(due), due);
-  // Long waits go in steps, because a timer cannot be cancelled.
-  const auto now = mono_now(self_);
-  const auto next = std::clamp(due, now + 1, now + in_ms(limits::push_recheck));
-  if (timer_at_ && *timer_at_ <= next)
-    return;
-  timer_at_ = next;
-  self_->delayed_send(self_, std::chrono::milliseconds{next - now},
-                      caf::tick_atom_v);
-}
+  struct led_shard {
+    std::optional<mono_ms> check_at{};
+    /// Where the last check of `news` ended. The next one begins there, so that
+    /// busy conversations do not hide others.
+    conv_id news_after{};
+  };
 
-void pusher_state::look() {
-  const auto now = mono_now(self_);
-  if (timer_at_ && *timer_at_ <= now)
-    timer_at_.reset();
-  std::vector<shard_id> due;
-  for (auto& [shard, led] : led_)
-    if (led.look_at && *led.look_at <= now) {
-      led.look_at.reset();
-      due.push_back(shard);
+  /// Tells a conversation's members that there is news, one page at a time.
+  struct news_job {
+    conv_id conv;
+    message_seq seq;
+    user_id after{};
+    std::size_t open = 1; // members without an answer, plus 1 for the page
+    bool last = false;    // there is no further page
+    bool failed = false;
+    std::size_t told = 0;
+  };
+
+  // -- when to check which shard ----------------------------------------------
+
+  void follow(const leadership& leadership) {
+    if (leadership.shard == control_shard)
+      return;
+    if (!leadership.leading) {
+      led_.erase(leadership.shard);
+      std::erase_if(jobs_, [&](const auto& entry) {
+        return entry.first.shard == leadership.shard;
+      });
+      count_jobs();
+    } else if (leadership.applied_all) {
+      led_.try_emplace(leadership.shard);
+      // A crash or the last leader may have left work.
+      schedule_check(leadership.shard, mono_now(self_));
     }
-  for (const auto shard : due) {
-    look_at_news(shard);
-    look_at_pushes(shard);
   }
-  for (const auto& [shard, led] : led_)
-    if (led.look_at)
-      want(shard, *led.look_at);
-}
 
-// -- news of conversations ----------------------------------------------------
-
-void pusher_state::look_at_news(shard_id shard) {
-  auto& after = led_.at(shard).news_after;
-  const auto found = deps_.state->news(shard, after, limits::push_page);
-  const bool last = found.size() < limits::push_page;
-  if (!last || !after.value().empty())
-    want(shard, mono_now(self_) + in_ms(limits::push_delay));
-  after = last ? conv_id{} : found.back().conv;
-  for (const auto& item : found) {
-    if (news_.contains(item.conv))
-      continue; // checked again when that job ends
-    auto job = std::make_shared<news_job>(item.conv, item.seq);
-    news_.emplace(item.conv, job);
-    tell_members(job);
+  void schedule_check(shard_id shard, mono_ms due) {
+    const auto found = led_.find(shard);
+    if (found == led_.end())
+      return;
+    auto& check_at = found->second.check_at;
+    check_at = std::min(check_at.value_or(due), due);
+    // Long waits go in steps, because a timer cannot be cancelled.
+    const auto now = mono_now(self_);
+    timer_.arm(self_,
+               std::clamp(due, now + 1, now + in_ms(limits::push_recheck)));
   }
-}
 
-void pusher_state::tell_members(const std::shared_ptr<news_job>& job) {
-  const auto users
-    = deps_.state->reachable(job->conv, job->after, limits::push_page);
-  job->last = users.size() < limits::push_page;
-  for (const auto& user : users) {
-    job->after = user;
-    const auto member = deps_.state->member(job->conv, user);
-    if (!member || member->delivered >= job->seq)
-      continue;
-    ++job->open;
-    ++job->told;
-    propose_command(self_, *deps_.world, shard_of(user),
-                    note_news{user, job->conv, job->seq, deps_.world->now()},
-                    [this, job](const apply_result& result) {
-                      member_told(job, result.error == errc::none);
-                    });
+  void check_due_shards() {
+    const auto now = mono_now(self_);
+    timer_.ticked(now);
+    std::vector<shard_id> due;
+    for (auto& [shard, led] : led_)
+      if (led.check_at && *led.check_at <= now) {
+        led.check_at.reset();
+        due.push_back(shard);
+      }
+    for (const auto shard : due) {
+      check_news(shard);
+      check_pushes(shard);
+    }
+    for (const auto& [shard, led] : led_)
+      if (led.check_at)
+        schedule_check(shard, *led.check_at);
   }
-  member_told(job, true); // the page itself
-}
 
-void pusher_state::member_told(const std::shared_ptr<news_job>& job, bool ok) {
-  job->failed |= !ok;
-  if (--job->open > 0)
-    return;
-  if (job->failed || !led_.contains(shard_of(job->conv))) {
-    news_.erase(job->conv);
-    want(shard_of(job->conv), mono_now(self_) + in_ms(limits::push_retry_min));
-  } else if (job->last) {
-    finish_news_job(job);
-  } else {
-    job->open = 1;
-    tell_members(job);
-  }
-}
+  // -- news of conversations --------------------------------------------------
 
-/// Deletes the row, unless there is newer news. Then the conversation rests.
-void pusher_state::finish_news_job(const std::shared_ptr<news_job>& job) {
-  propose_command(
-    self_, *deps_.world, shard_of(job->conv),
-    finish_news{{}, job->conv, job->seq}, [this, job](const apply_result&) {
-      self_->run_delayed(job->told * limits::push_member_rest,
-                         [this, job] { end_rest(job->conv); });
-      want(shard_of(job->conv), mono_now(self_) + in_ms(limits::push_delay));
-    });
-}
-
-void pusher_state::end_rest(const conv_id& conv) {
-  news_.erase(conv);
-  want(shard_of(conv), mono_now(self_) + in_ms(limits::push_delay));
-}
-
-// -- pushes -------------------------------------------------------------------
-// Checks whether a user who lacks messages is away, and tells the user's
-// devices.
-
-void pusher_state::look_at_pushes(shard_id shard) {
-  storage::push_item after;
-  std::size_t busy = 0; // busy jobs of the user whose rows are being read
-  for (;;) {
-    const auto found = deps_.state->pushes(shard, after, limits::push_page);
+  void check_news(shard_id shard) {
+    auto& after = led_.at(shard).news_after;
+    const auto found = deps_.state->news(shard, after, limits::push_page);
+    const bool last = found.size() < limits::push_page;
+    if (!last || !after.value().empty())
+      schedule_check(shard, mono_now(self_) + in_ms(limits::push_delay));
+    after = last ? conv_id{} : found.back().conv;
     for (const auto& item : found) {
-      if (item.user != after.user)
-        busy = busy_jobs(shard, item.user);
-      after = item;
-      if (!consider({shard, item.user, item.conv}, item.seq, busy)) {
-        want(shard, mono_now(self_) + in_ms(limits::push_delay));
+      if (news_.contains(item.conv))
+        continue; // checked again when that job ends
+      auto job = std::make_shared<news_job>(item.conv, item.seq);
+      news_.emplace(item.conv, job);
+      tell_members(job);
+    }
+  }
+
+  void tell_members(const std::shared_ptr<news_job>& job) {
+    const auto users
+      = deps_.state->reachable(job->conv, job->after, limits::push_page);
+    job->last = users.size() < limits::push_page;
+    for (const auto& user : users) {
+      job->after = user;
+      const auto member = deps_.state->member(job->conv, user);
+      if (!member || member->delivered >= job->seq)
+        continue;
+      ++job->open;
+      ++job->told;
+      propose_command(self_, *deps_.world, shard_of(user),
+                      note_news{user, job->conv, job->seq, deps_.world->now()},
+                      [this, job](const apply_result& result) {
+                        member_told(job, result.error == errc::none);
+                      });
+    }
+    member_told(job, true); // the page itself
+  }
+
+  void member_told(const std::shared_ptr<news_job>& job, bool ok) {
+    job->failed |= !ok;
+    if (--job->open > 0)
+      return;
+    if (job->failed || !led_.contains(shard_of(job->conv))) {
+      drop_news(job->conv, limits::push_retry_min);
+    } else if (job->last) {
+      finish_news_job(job);
+    } else {
+      job->open = 1;
+      tell_members(job);
+    }
+  }
+
+  /// Deletes the row, unless there is newer news. Then the conversation rests.
+  void finish_news_job(const std::shared_ptr<news_job>& job) {
+    propose_command(
+      self_, *deps_.world, shard_of(job->conv),
+      finish_news{{}, job->conv, job->seq}, [this, job](const apply_result&) {
+        self_->run_delayed(job->told * limits::push_member_rest, [this, job] {
+          drop_news(job->conv, limits::push_delay);
+        });
+        schedule_check(shard_of(job->conv),
+                       mono_now(self_) + in_ms(limits::push_delay));
+      });
+  }
+
+  /// Ends the conversation's job, and checks its shard again after `wait`.
+  void drop_news(const conv_id& conv, std::chrono::milliseconds wait) {
+    news_.erase(conv);
+    schedule_check(shard_of(conv), mono_now(self_) + wait.count());
+  }
+
+  // -- pushes -----------------------------------------------------------------
+  // If a user who lacks messages is away, tells the user's devices.
+
+  void check_pushes(shard_id shard) {
+    storage::push_item after;
+    std::size_t busy = 0; // busy jobs of the user whose rows are being read
+    for (;;) {
+      const auto found = deps_.state->pushes(shard, after, limits::push_page);
+      for (const auto& item : found) {
+        if (item.user != after.user)
+          busy = busy_jobs(shard, item.user);
+        after = item;
+        if (!consider({shard, item.user, item.conv}, item.seq, busy)) {
+          schedule_check(shard, mono_now(self_) + in_ms(limits::push_delay));
+          return;
+        }
+      }
+      if (found.size() < limits::push_page)
         return;
+    }
+  }
+
+  /// Starts a job if one is due. False if there is no room for it now. A user
+  /// has only a few busy jobs, so that dead devices do not block other users.
+  bool consider(const job_key& key, message_seq seq, std::size_t& busy) {
+    const auto now = mono_now(self_);
+    auto at = jobs_.find(key);
+    if (at != jobs_.end()) {
+      if (at->second->busy())
+        return true; // checked again when the job ends
+      if (at->second->rests(seq, now)) {
+        schedule_check(key.shard, at->second->due());
+        return true;
       }
     }
-    if (found.size() < limits::push_page)
-      return;
-  }
-}
-
-/// Starts a job if one is due. False if there is no room for it now. A user has
-/// only a few busy jobs, so that dead devices do not block other people's.
-bool pusher_state::consider(const job_key& key, message_seq seq,
-                            std::size_t& busy) {
-  const auto now = mono_now(self_);
-  auto at = jobs_.find(key);
-  if (at != jobs_.end()) {
-    if (at->second->busy())
-      return true; // checked again when the job ends
-    if (at->second->rests(seq, now)) {
-      want(key.shard, at->second->due());
+    if (busy >= limits::push_user_requests_max) {
+      schedule_check(key.shard, now + in_ms(limits::push_delay));
       return true;
     }
-  }
-  if (busy >= limits::push_user_requests_max) {
-    want(key.shard, now + in_ms(limits::push_delay));
+    if (requests_.size() >= limits::push_requests_max
+        || (at == jobs_.end() && jobs_.size() >= limits::push_jobs_max))
+      return false;
+    if (at == jobs_.end())
+      at = jobs_.emplace(key, std::make_shared<push_job>()).first;
+    count_jobs();
+    ++busy;
+    at->second->begin(seq, now);
+    read_summary(key, job_ptr{at->second});
     return true;
   }
-  if (requests_.size() >= limits::push_requests_max
-      || (at == jobs_.end() && jobs_.size() >= limits::push_jobs_max))
-    return false;
-  if (at == jobs_.end())
-    at = jobs_.emplace(key, std::make_shared<push_job>()).first;
-  count_jobs();
-  ++busy;
-  at->second->begin(seq, now);
-  ask(key, job_ptr{at->second});
-  return true;
-}
 
-/// Asks the conversation's shard what the user has received and read.
-void pusher_state::ask(const job_key& key, const job_ptr& job) {
-  self_
-    ->request(deps_.world->router, limits::command_timeout,
-              read_summaries{key.user, {conversation_link{.conv = key.conv}}})
-    .then(
-      [this, key, job](const std::vector<frame::conv_summary>& found) {
-        if (holds(key, job))
-          decide(key, job, found);
-      },
-      [this, key, job](const caf::error&) {
-        // The shard has no leader now: tries again later.
-        if (holds(key, job))
-          postpone(key, job, mono_now(self_) + in_ms(limits::push_retry_min));
-      });
-}
-
-void pusher_state::decide(const job_key& key, const job_ptr& job,
-                          const std::vector<frame::conv_summary>& found) {
-  const auto now = mono_now(self_);
-  const auto user = deps_.state->user(key.user);
-  if (!user || found.empty() || found.front().unread == 0
-      || found.front().delivered >= found.front().conv.last_message) {
-    finish(key, job);
-  } else if (user->status != presence_status::offline) {
-    job->hold(now) ? postpone(key, job, job->due()) : finish(key, job);
-  } else if (requests_.size() >= limits::push_jobs_max
-             || has_many_requests(key.user)) {
-    postpone(key, job, now + in_ms(limits::push_delay));
-  } else {
-    job->cover(found.front().conv.last_message, now);
-    send_all(key, job, found.front());
+  /// Asks the conversation's shard what the user has received and read.
+  void read_summary(const job_key& key, const job_ptr& job) {
+    self_
+      ->request(deps_.world->router, limits::command_timeout,
+                read_summaries{key.user, {conversation_link{.conv = key.conv}}})
+      .then(
+        [this, key, job](const std::vector<frame::conv_summary>& found) {
+          if (is_current(key, job))
+            decide(key, job, found);
+        },
+        [this, key, job](const caf::error&) {
+          // The shard has no leader now: tries again later.
+          if (is_current(key, job))
+            postpone(key, job, mono_now(self_) + in_ms(limits::push_retry_min));
+        });
   }
-}
 
-void pusher_state::send_all(const job_key& key, const job_ptr& job,
-                            const frame::conv_summary& at) {
-  push::notice notice{.user = key.user,
-                      .conv = key.conv,
-                      .kind = at.conv.kind,
-                      .title = at.conv.title,
-                      .seq = at.conv.last_message,
-                      .from = at.last ? at.last->from : user_id{},
-                      .unread = at.unread};
-  for (const auto& device : deps_.state->devices_of(key.user))
-    if (job->wants(device.device)) {
-      job->asked();
-      requests_.emplace(++last_request_, request_row{key, job, device, notice});
-    }
-  send_waiting();
-  settle(key, job);
-}
-
-void pusher_state::send_waiting() {
-  while (under_way_ < limits::push_requests_max) {
-    const auto next = requests_.upper_bound(last_sent_);
-    if (next == requests_.end())
-      return;
-    last_sent_ = next->first;
-    if (holds(next->second.key, next->second.job)) {
-      ++under_way_;
-      send_one(next->first, next->second);
+  void decide(const job_key& key, const job_ptr& job,
+              const std::vector<frame::conv_summary>& found) {
+    const auto now = mono_now(self_);
+    const auto user = deps_.state->user(key.user);
+    if (!user || found.empty() || found.front().unread == 0
+        || found.front().delivered >= found.front().conv.last_message) {
+      finish(key, job);
+    } else if (user->status != presence_status::offline) {
+      job->hold(now) ? postpone(key, job, job->due()) : finish(key, job);
+    } else if (requests_.size() >= limits::push_jobs_max
+               || has_many_requests(key.user)) {
+      postpone(key, job, now + in_ms(limits::push_delay));
     } else {
-      requests_.erase(next); // the shard's new leader will ask
+      job->cover(found.front().conv.last_message, now);
+      send_all(key, job, found.front());
     }
   }
-}
 
-void pusher_state::send_one(std::uint64_t number, const request_row& row) {
-  auto request = deps_.maker->make(row.device, row.notice, deps_.world->now());
-  if (!request) {
-    push::answer none{.forbidden = true, .text = "no way to this device"};
-    self_->send(self_, push_done{number, std::move(none)});
-    return;
-  }
-  deps_.sender->send(std::move(*request),
-                     [number, me = pusher_actor{self_}](push::answer got) {
-                       caf::anon_send(me, push_done{number, std::move(got)});
-                     });
-}
-
-void pusher_state::answered(push_done& done) {
-  auto row = requests_.extract(done.job);
-  if (row.empty())
-    return;
-  --under_way_;
-  const auto& [key, job, device, news] = row.mapped();
-  const auto outcome = judge(done.answer);
-  auto why = done.answer.status == 0 ? done.answer.text
-                                     : std::to_string(done.answer.status);
-  if (outcome == push_outcome::sent)
-    ++deps_.stats->sent;
-  else
-    ++deps_.stats->failed;
-  if (outcome == push_outcome::gone) {
-    ++deps_.stats->gone;
-    // Removes it only if it was not registered with a new target since.
-    propose_command(self_, *deps_.world, key.shard,
-                    set_device{key.user, device, false},
-                    [](const apply_result&) {
-                      // If this fails, the next push gets the same answer.
-                    });
-  } else if (outcome == push_outcome::refused) {
-    deps_.stats->give_up(
-      {deps_.world->now(), key.user, key.conv, device.device, why});
-  }
-  job->answered(device.device, done.answer, std::move(why), mono_now(self_),
-                rng_);
-  if (holds(key, job))
-    settle(key, job);
-  send_waiting();
-}
-
-void pusher_state::settle(const job_key& key, const job_ptr& job) {
-  const auto step = job->next([this] { return is_crowded(); });
-  for (const auto& [device, why] : job->take_given_up())
-    deps_.stats->give_up({deps_.world->now(), key.user, key.conv, device, why});
-  if (step == push_job::step::retry)
-    want(key.shard, job->due());
-  else if (step == push_job::step::finish)
-    finish(key, job);
-}
-
-/// If too many jobs wait, forgets this one. Its row in the table remains.
-void pusher_state::postpone(const job_key& key, const job_ptr& job,
-                            mono_ms until) {
-  want(key.shard, until);
-  job->postpone(until);
-  if (is_crowded()) {
-    jobs_.erase(key);
-    count_jobs();
-  }
-}
-
-/// Deletes the job's row, unless it has newer messages: then checks it again.
-void pusher_state::finish(const job_key& key, const job_ptr& job) {
-  propose_command(
-    self_, *deps_.world, key.shard, finish_news{key.user, key.conv, job->seq()},
-    [this, key, job](const apply_result& result) {
-      if (!holds(key, job))
-        return;
-      if (result.error != errc::none) {
-        postpone(key, job, mono_now(self_) + in_ms(limits::push_retry_min));
-        return;
+  void send_all(const job_key& key, const job_ptr& job,
+                const frame::conv_summary& at) {
+    push::notice notice{.user = key.user,
+                        .conv = key.conv,
+                        .kind = at.conv.kind,
+                        .title = at.conv.title,
+                        .seq = at.conv.last_message,
+                        .from = at.last ? at.last->from : user_id{},
+                        .unread = at.unread};
+    for (const auto& device : deps_.state->devices_of(key.user))
+      if (job->wants(device.device)) {
+        job->asked();
+        requests_.emplace(++last_request_,
+                          request_row{key, job, device, notice});
       }
+    send_waiting();
+    settle(key, job);
+  }
+
+  void send_waiting() {
+    while (under_way_ < limits::push_requests_max) {
+      const auto next = requests_.upper_bound(last_sent_);
+      if (next == requests_.end())
+        return;
+      last_sent_ = next->first;
+      if (is_current(next->second.key, next->second.job)) {
+        ++under_way_;
+        send_one(next->first, next->second);
+      } else {
+        requests_.erase(next); // the shard's new leader will ask
+      }
+    }
+  }
+
+  void send_one(std::uint64_t number, const request_row& row) {
+    auto request
+      = deps_.maker->make(row.device, row.notice, deps_.world->now());
+    if (!request) {
+      push::answer none{.forbidden = true, .text = "no way to this device"};
+      self_->send(self_, push_done{number, std::move(none)});
+      return;
+    }
+    deps_.sender->send(std::move(*request),
+                       [number, me = pusher_actor{self_}](push::answer got) {
+                         caf::anon_send(me, push_done{number, std::move(got)});
+                       });
+  }
+
+  void answered(push_done& done) {
+    auto row = requests_.extract(done.job);
+    if (row.empty())
+      return;
+    --under_way_;
+    const auto& [key, job, device, news] = row.mapped();
+    const auto outcome = judge(done.answer);
+    auto why = done.answer.status == 0 ? done.answer.text
+                                       : std::to_string(done.answer.status);
+    if (outcome == push_outcome::sent)
+      ++deps_.stats->sent;
+    else
+      ++deps_.stats->failed;
+    if (outcome == push_outcome::gone) {
+      ++deps_.stats->gone;
+      // Removes it only if it was not registered with a new target since.
+      propose_command(self_, *deps_.world, key.shard,
+                      set_device{key.user, device, false},
+                      [](const apply_result&) {
+                        // If this fails, the next push gets the same answer.
+                      });
+    } else if (outcome == push_outcome::refused) {
+      deps_.stats->give_up(
+        {deps_.world->now(), key.user, key.conv, device.device, why});
+    }
+    job->answered(device.device, done.answer, std::move(why), mono_now(self_),
+                  rng_);
+    if (is_current(key, job))
+      settle(key, job);
+    send_waiting();
+  }
+
+  void settle(const job_key& key, const job_ptr& job) {
+    const auto step = job->next([this] { return is_crowded(); });
+    for (const auto& [device, why] : job->take_given_up())
+      deps_.stats->give_up(
+        {deps_.world->now(), key.user, key.conv, device, why});
+    if (step == push_job::step::retry)
+      schedule_check(key.shard, job->due());
+    else if (step == push_job::step::finish)
+      finish(key, job);
+  }
+
+  /// If too many jobs wait, forgets this one. Its row in the table remains.
+  void postpone(const job_key& key, const job_ptr& job, mono_ms until) {
+    schedule_check(key.shard, until);
+    job->postpone(until);
+    if (is_crowded()) {
       jobs_.erase(key);
       count_jobs();
-      if (!result.fresh)
-        want(key.shard, mono_now(self_));
-    });
-}
+    }
+  }
 
-bool pusher_state::holds(const job_key& key, const job_ptr& job) const {
-  const auto at = jobs_.find(key);
-  return at != jobs_.end() && at->second == job;
-}
-
-bool pusher_state::is_crowded() const {
-  constexpr auto max = limits::push_waiting_max;
-  if (jobs_.size() <= max) // nearly always
-    return false;
-  const auto waiting
-    = std::count_if(jobs_.begin(), jobs_.end(),
-                    [](const auto& one) { return !one.second->busy(); });
-  return static_cast<std::size_t>(waiting) > max;
-}
-
-/// Counts requests, not jobs: a job has one for each device.
-bool pusher_state::has_many_requests(const user_id& user) const {
-  const auto asked
-    = std::count_if(requests_.begin(), requests_.end(), [&](const auto& one) {
-        return one.second.key.user == user;
+  /// Deletes the job's row, unless it has newer messages: then checks it again.
+  void finish(const job_key& key, const job_ptr& job) {
+    propose_command(
+      self_, *deps_.world, key.shard,
+      finish_news{key.user, key.conv, job->seq()},
+      [this, key, job](const apply_result& result) {
+        if (!is_current(key, job))
+          return;
+        if (result.error != errc::none) {
+          postpone(key, job, mono_now(self_) + in_ms(limits::push_retry_min));
+          return;
+        }
+        jobs_.erase(key);
+        count_jobs();
+        if (!result.fresh)
+          schedule_check(key.shard, mono_now(self_));
       });
-  return static_cast<std::size_t>(asked) >= limits::push_user_requests_max;
-}
+  }
 
-std::size_t pusher_state::busy_jobs(shard_id shard, const user_id& user) const {
-  std::size_t busy = 0;
-  for (auto at = jobs_.lower_bound({shard, user, conv_id{}});
-       at != jobs_.end() && at->first.shard == shard && at->first.user == user;
-       ++at)
-    busy += at->second->busy() ? 1 : 0;
-  return busy;
-}
+  /// Whether the job is still valid. False if leadership was lost since.
+  [[nodiscard]] bool is_current(const job_key& key, const job_ptr& job) const {
+    const auto at = jobs_.find(key);
+    return at != jobs_.end() && at->second == job;
+  }
 
-void pusher_state::count_jobs() {
-  deps_.stats->waiting.store(jobs_.size(), std::memory_order_relaxed);
+  [[nodiscard]] bool is_crowded() const {
+    constexpr auto max = limits::push_waiting_max;
+    if (jobs_.size() <= max) // nearly always
+      return false;
+    const auto waiting = std::ranges::count_if(
+      jobs_, [](const auto& entry) { return !entry.second->busy(); });
+    return static_cast<std::size_t>(waiting) > max;
+  }
+
+  /// Counts requests, not jobs: a job has one for each device.
+  [[nodiscard]] bool has_many_requests(const user_id& user) const {
+    const auto asked = std::ranges::count_if(requests_, [&](const auto& entry) {
+      return entry.second.key.user == user;
+    });
+    return static_cast<std::size_t>(asked) >= limits::push_user_requests_max;
+  }
+
+  [[nodiscard]] std::size_t busy_jobs(shard_id shard,
+                                      const user_id& user) const {
+    std::size_t busy = 0;
+    for (auto at = jobs_.lower_bound({shard, user, conv_id{}});
+         at != jobs_.end() && at->first.shard == shard
+         && at->first.user == user;
+         ++at)
+      busy += at->second->busy() ? 1 : 0;
+    return busy;
+  }
+
+  void count_jobs() {
+    deps_.stats->waiting.store(jobs_.size(), std::memory_order_relaxed);
+  }
+
+  pusher_actor::pointer self_;
+  pusher_deps deps_;
+  std::minstd_rand rng_;
+  std::map<shard_id, led_shard> led_;
+  tick_timer timer_;
+  std::map<conv_id, std::shared_ptr<news_job>> news_;
+  std::map<job_key, job_ptr> jobs_;
+  /// By rising number. Those above `last_sent_` have not been sent yet.
+  std::map<std::uint64_t, request_row> requests_;
+  std::uint64_t last_request_ = 0;
+  std::uint64_t last_sent_ = 0;
+  std::size_t under_way_ = 0;
+};
+
+} // namespace
+
+pusher_actor spawn_pusher(caf::actor_system& system, pusher_deps deps) {
+  using impl = pusher_actor::stateful_impl<pusher_state>;
+  if (deps.has_own_thread)
+    return system.spawn<impl, caf::detached>(std::move(deps));
+  return system.spawn<impl>(std::move(deps));
 }
 
 } // namespace caucus

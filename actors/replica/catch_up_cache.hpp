@@ -70,9 +70,7 @@ public:
     if (entries.empty() || entries.front().index != job.from)
       return;
     if (pieces_.size() >= limits::follower_reads_max)
-      pieces_.erase(std::min_element(
-        pieces_.begin(), pieces_.end(),
-        [](const piece& a, const piece& b) { return a.used < b.used; }));
+      pieces_.erase(std::ranges::min_element(pieces_, {}, &piece::used));
     pieces_.push_back({std::move(entries), now});
   }
 
@@ -111,7 +109,7 @@ private:
     const auto same = [from](const job& one) { return one.from == from; };
     if ((reading_ && same(*reading_))
         || wanted_.size() >= limits::follower_reads_max
-        || std::any_of(wanted_.begin(), wanted_.end(), same))
+        || std::ranges::any_of(wanted_, same))
       return;
     wanted_.push_back({from, to, ++last_number_});
   }

@@ -229,11 +229,9 @@ void live_replica::write_log(const replication::output& output) {
     window_.append(entry);
     retention_.appended(entry);
   }
-  log_write job;
-  job.state = output.state;
-  job.truncate_from = output.truncate_from;
-  job.entries = output.entries;
-  submit_write(std::move(job));
+  submit_write({.state = output.state,
+                .truncate_from = output.truncate_from,
+                .entries = output.entries});
   if (output.state)
     state_ticket_ = last_ticket_;
 }
@@ -454,11 +452,10 @@ caf::result<void> live_replica::change(const change_members& request) {
 /// applied.
 void live_replica::submit_change() {
   const bool fenced = tables_.applied_term() == term_;
-  auto out = fenced ? raft_.submit(entry_kind::change, change_->configuration,
-                                   mono_now(self_))
-                    : raft_.submit(entry_kind::barrier,
-                                   std::make_shared<const std::string>(),
-                                   mono_now(self_));
+  const auto payload
+    = fenced ? change_->configuration : std::make_shared<const std::string>();
+  auto out = raft_.submit(fenced ? entry_kind::change : entry_kind::barrier,
+                          payload, mono_now(self_));
   if (out.refused)
     end_change(errc::unavailable);
   else if (fenced)
@@ -478,11 +475,10 @@ void live_replica::end_change(errc how) {
 }
 
 caf::result<void> live_replica::transfer(const transfer_leader& request) {
-  const auto& who = raft_.members();
   const auto voter
     = [&request](const auto& one) { return one.voter && one.id == request.to; };
   if (!leads_ || request.to == id_
-      || std::none_of(who.begin(), who.end(), voter))
+      || std::ranges::none_of(raft_.members(), voter))
     return caf::make_error(errc::unavailable);
   // The shard refuses commands during a transfer, so it must be a short one.
   const auto has = raft_.match_index(request.to).value();
@@ -499,9 +495,8 @@ caf::result<void> live_replica::transfer(const transfer_leader& request) {
 bool live_replica::may_close() const {
   if (tables_.fetching() || tables_.replaced())
     return false; // its staged tables would be left behind
-  const auto& who = raft_.members();
   const auto self = [this](const auto& one) { return one.id == id_; };
-  const bool member = std::any_of(who.begin(), who.end(), self);
+  const bool member = std::ranges::any_of(raft_.members(), self);
   // A leader that has this replica as a member keeps sending heartbeats to it.
   return !member || (!leads_ && raft_.leader().value() == 0);
 }
@@ -518,12 +513,10 @@ void live_replica::consider_snapshot() {
   const auto& members = raft_.configuration();
   const snapshot_meta meta{tables_.applied(), tables_.applied_term(),
                            members.bytes, members.index};
-  log_write job;
-  job.snapshot = meta;
   tables_.take();
   // The applied state was written before this job, unsynced, to the same
   // write-ahead log: this job's sync makes both durable.
-  submit_write(std::move(job), [this, meta] { snapshot_written(meta); });
+  submit_write({.snapshot = meta}, [this, meta] { snapshot_written(meta); });
 }
 
 void live_replica::snapshot_written(const snapshot_meta& meta) {
@@ -535,19 +528,16 @@ void live_replica::snapshot_written(const snapshot_meta& meta) {
   if (meta.index.value() <= trailing)
     return;
   // Not earlier: Raft could ask for these entries until `snapshot_taken`.
-  log_write job;
-  job.compact_to = log_index{meta.index.value() - trailing};
-  submit_write(std::move(job));
+  submit_write({.compact_to = log_index{meta.index.value() - trailing}});
 }
 
 /// The leader repeats an offer until it is taken, so an offer that cannot be
 /// used now is ignored.
 void live_replica::consider_offer(const raft_mail& message,
                                   const snapshot_meta& offered) {
-  if (raft_.has(offered.index, offered.term) || tables_.has_fetched(offered)) {
-    carry_out(raft_.receive(message.from, message.bytes, mono_now(self_)));
-    return;
-  }
+  if (raft_.has(offered.index, offered.term) || tables_.has_fetched(offered))
+    return carry_out(
+      raft_.receive(message.from, message.bytes, mono_now(self_)));
   if (!world_->snapshot_fetch || !tables_.fetch())
     return;
   self_
@@ -581,9 +571,7 @@ void live_replica::install_when_idle() {
   if (meta == nullptr)
     return;
   world_->reads.showing(shard_, meta->index);
-  log_write job;
-  job.install = *meta;
-  submit_write(std::move(job), [this] { installed(); });
+  submit_write({.install = *meta}, [this] { installed(); });
 }
 
 void live_replica::installed() {

@@ -166,7 +166,7 @@ private:
   /// its tables must be for its clients.
   bool met_leader_ = false;
   bool reading_ = false;
-  std::uint64_t installs_ = 0; // reads from before one are void
+  std::uint64_t installs_ = 0; // invalidates reads from before an install
 };
 
 } // namespace caucus

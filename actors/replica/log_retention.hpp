@@ -118,17 +118,15 @@ private:
     if (marks_.empty())
       return 0;
     const auto after
-      = std::upper_bound(marks_.begin(), marks_.end(), index,
-                         [](auto at, const mark& m) { return at < m.index; });
+      = std::ranges::upper_bound(marks_, index, {}, &mark::index);
     return bytes_ - (after == marks_.begin() ? after : std::prev(after))->bytes;
   }
 
   /// The first entry that the limit in bytes allows to keep.
   [[nodiscard]] std::uint64_t first_by_bytes() const {
-    const auto fits
-      = std::find_if(marks_.begin(), marks_.end(), [this](const mark& m) {
-          return bytes_ - m.bytes <= bounds_.trailing_bytes;
-        });
+    const auto fits = std::ranges::find_if(marks_, [this](const mark& m) {
+      return bytes_ - m.bytes <= bounds_.trailing_bytes;
+    });
     // Before the first mark are entries found at the start, of unknown size.
     return fits == marks_.begin() ? 0 : std::prev(fits)->index + 1;
   }

@@ -68,7 +68,7 @@ public:
       waiting_.pop_front();
     }
     taken_commands_ = taken_.size();
-    std::move(barriers_.begin(), barriers_.end(), std::back_inserter(taken_));
+    std::ranges::move(barriers_, std::back_inserter(taken_));
     barriers_.clear();
     return std::make_shared<const std::string>(encode_batch(commands));
   }
@@ -116,8 +116,7 @@ public:
     replication::require(taken_.empty(), "an entry is submitted just now");
     leftovers out{.submitted = {}, .waiting = std::move(barriers_)};
     for (auto& flight : flights_)
-      std::move(flight.whom.begin(), flight.whom.end(),
-                std::back_inserter(out.submitted));
+      std::ranges::move(flight.whom, std::back_inserter(out.submitted));
     for (auto& [command, promise] : waiting_)
       out.waiting.push_back(std::move(promise));
     *this = proposal_batch{};

@@ -87,19 +87,16 @@ caf::result<replica_id> replica_state::open() {
   if (opening_.size() > 1)
     return answer;
   deps_.options.id = new_id();
-  log_write job;
-  job.create = deps_.options.id;
-  submit(std::move(job));
+  submit({.create = deps_.options.id});
   return answer;
 }
 
 void replica_state::submit(log_write job) {
   job.shard = deps_.shard;
-  job_ticket_ = ++last_ticket_;
   self_->send(deps_.world->log_writer,
               log_job{replica_actor{self_},
                       std::make_shared<const log_write>(std::move(job)),
-                      job_ticket_});
+                      ++last_ticket_});
 }
 
 // -- close --------------------------------------------------------------------
@@ -108,9 +105,7 @@ caf::result<void> replica_state::close(const close_replica& request) {
   if (!ticked_ || !opening_.empty())
     return unavailable<void>();
   if (closing_.empty()) {
-    if (!live_)
-      return caf::unit;
-    if (live_->id() != request.replica)
+    if (!live_ || live_->id() != request.replica)
       return caf::unit;
     if (live_->term() > request.term)
       return caf::make_error(errc::conflict);
@@ -130,9 +125,7 @@ void replica_state::drop_when_idle() {
     return;
   last_ticket_ = live_->last_ticket();
   live_.reset();
-  log_write job;
-  job.drop = true;
-  submit(std::move(job));
+  submit({.drop = true});
 }
 
 // -- answers from the disk ----------------------------------------------------
@@ -140,15 +133,13 @@ void replica_state::drop_when_idle() {
 void replica_state::written(const log_written& result) {
   if (live_)
     return live_->written(result);
-  if (result.ticket != job_ticket_)
+  if (result.ticket != last_ticket_)
     return; // from a replica that was closed
   for (auto& one : std::exchange(closing_, {}))
     one.deliver();
   if (opening_.empty())
     return;
-  shard_log empty;
-  empty.replica = deps_.options.id;
-  start(empty);
+  start({.replica = deps_.options.id});
   for (auto& one : std::exchange(opening_, {}))
     one.deliver(live_->id());
 }

@@ -47,8 +47,7 @@ private:
   /// Ticket of the shard's last job at the log writer.
   std::uint64_t last_ticket_ = 0;
 
-  /// The job that opens or closes the replica, and who waits for it.
-  std::uint64_t job_ticket_ = 0;
+  /// Who waits for the job that opens or closes the replica.
   std::vector<opened> opening_;
   std::vector<closed> closing_;
 };

@@ -1,12 +1,10 @@
 // Copies a shard's tables from another node.
 #include "actors/replica/snapshot_fetch.hpp"
 
-#include "actors/actor_clock.hpp"
 #include "actors/type_ids.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <string>
 #include <utility>
 
@@ -28,7 +26,7 @@ snapshot_fetch_actor::behavior_type snapshot_fetch_state::make_behavior() {
 caf::result<void> snapshot_fetch_state::accept(const fetch_snapshot& request) {
   const auto same_shard
     = [&](const job& one) { return one.request.shard == request.shard; };
-  if (dead_ || std::any_of(jobs_.begin(), jobs_.end(), same_shard))
+  if (dead_ || std::ranges::any_of(jobs_, same_shard))
     return caf::make_error(errc::unavailable);
   if (store_->staged(request.shard) == request.meta)
     return caf::unit;
@@ -56,7 +54,7 @@ void snapshot_fetch_state::ask_when_due() {
   const auto now = mono_now(self_);
   const auto due = std::max(ask_at_, pace_.due());
   if (due > now)
-    wake_at(due);
+    timer_.arm(self_, due);
   else if (pull_->stalled(now))
     end(errc::unavailable);
   else
@@ -65,7 +63,7 @@ void snapshot_fetch_state::ask_when_due() {
 
 void snapshot_fetch_state::ask() {
   asked_ = ++last_number_;
-  const auto link = world_->links.find(node_of(pull_->what().from));
+  const auto link = world_->links.find(node_of(pull_->fetch().from));
   if (!link || world_->room != disk_room::enough)
     return failed(asked_);
   self_->request(link, limits::snapshot_chunk_timeout, pull_->request())
@@ -100,7 +98,7 @@ void snapshot_fetch_state::failed(std::uint64_t number) {
 }
 
 void snapshot_fetch_state::stage(const snapshot_chunk& chunk, bool last) {
-  const auto shard = pull_->what().shard;
+  const auto shard = pull_->fetch().shard;
   auto how = storage::snapshot_store::staging::good;
   if (auto status = store_->stage(shard, chunk.rows, how); !status.ok())
     return die(status);
@@ -127,16 +125,9 @@ void snapshot_fetch_state::end(errc how) {
 
 // -- time ---------------------------------------------------------------------
 
-void snapshot_fetch_state::wake_at(mono_ms when) {
-  if (ticks_.arm(when))
-    self_->delayed_send(self_,
-                        std::chrono::milliseconds{when - mono_now(self_)},
-                        caf::tick_atom_v);
-}
-
 void snapshot_fetch_state::tick() {
   const auto now = mono_now(self_);
-  ticks_.fired(now);
+  timer_.ticked(now);
   if (dead_)
     return;
   if (now >= sweep_at_) {
@@ -145,7 +136,7 @@ void snapshot_fetch_state::tick() {
       return die(status);
   }
   ask_when_due();
-  wake_at(sweep_at_);
+  timer_.arm(self_, sweep_at_);
 }
 
 void snapshot_fetch_state::die(const storage::io_status& why) {

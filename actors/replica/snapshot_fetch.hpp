@@ -2,9 +2,9 @@
 // far behind.
 #pragma once
 
+#include "actors/actor_clock.hpp"
 #include "actors/fatal.hpp"
 #include "actors/replica/snapshot_pull.hpp"
-#include "actors/replica/tick_times.hpp"
 #include "actors/services.hpp"
 #include "storage/snapshot_store.hpp"
 
@@ -39,7 +39,6 @@ private:
   void answered(std::uint64_t number, const snapshot_chunk& chunk);
   void failed(std::uint64_t number);
   void stage(const snapshot_chunk& chunk, bool last);
-  void wake_at(mono_ms when);
   void end(errc how);
   void tick();
   void die(const storage::io_status& why);
@@ -56,7 +55,7 @@ private:
   std::uint64_t last_number_ = 0;
   mono_ms ask_at_ = 0;
   mono_ms sweep_at_ = 0;
-  tick_times ticks_;
+  tick_timer timer_;
   bool dead_ = false;
 };
 

@@ -43,11 +43,11 @@ private:
 class snapshot_pull {
 public:
   snapshot_pull(fetch_snapshot request, mono_ms now)
-    : what_(std::move(request)), progress_(now) {}
+    : fetch_(std::move(request)), progress_(now) {}
 
-  [[nodiscard]] const fetch_snapshot& what() const noexcept { return what_; }
+  [[nodiscard]] const fetch_snapshot& fetch() const noexcept { return fetch_; }
   [[nodiscard]] snapshot_chunk_request request() const {
-    return {what_.shard, what_.meta.index, after_};
+    return {fetch_.shard, fetch_.meta.index, after_};
   }
 
   enum class verdict {
@@ -80,7 +80,7 @@ public:
   }
 
 private:
-  fetch_snapshot what_;
+  fetch_snapshot fetch_;
   std::string after_;
   mono_ms progress_;
 };

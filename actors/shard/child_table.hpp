@@ -44,11 +44,9 @@ public:
   /// next call for its key starts a new one.
   bool release(child_id id, std::uint64_t handled) {
     const auto i = by_id_.find(id);
-    if (i == by_id_.end())
-      return true; // forgotten before: no call goes to it any more
-    if (i->second->forwarded != handled)
+    if (i != by_id_.end() && i->second->forwarded != handled)
       return false;
-    erase(i->second);
+    forget(id); // if it was forgotten before, no call goes to it any more
     return true;
   }
 
@@ -57,7 +55,9 @@ public:
     const auto i = by_id_.find(id);
     if (i == by_id_.end())
       return false;
-    erase(i->second);
+    by_key_.erase(i->second->key);
+    children_.erase(i->second);
+    by_id_.erase(i);
     return true;
   }
 
@@ -95,12 +95,6 @@ private:
     mono_ms used;
   };
   using place = typename std::list<child>::iterator;
-
-  void erase(place i) {
-    by_id_.erase(i->id);
-    by_key_.erase(i->key);
-    children_.erase(i);
-  }
 
   std::list<child> children_; // the longest idle first
   std::unordered_map<Key, place> by_key_;

@@ -24,10 +24,10 @@ struct feed_lane {
   }
 };
 
-/// Calls `take(lane, item)` for the events of all lanes, until it returns
-/// false: then that event was not taken. The oldest comes first, so that no
-/// busy shard delays the others. The events of a lane keep their order,
-/// whatever their times say. Returns whether all were taken.
+/// Calls `take(lane, item)` for the events of all lanes. Stops when `take`
+/// returns false: that event was not taken. The oldest event comes first, so
+/// that a busy shard does not delay the others. Within a lane, events keep
+/// their order even if their times disagree. Returns whether all were taken.
 template <class Item, class Take>
 bool take_events(std::vector<feed_lane<Item>>& lanes, Take take) {
   for (;;) {

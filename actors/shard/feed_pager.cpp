@@ -82,7 +82,7 @@ std::string write_cursor(const std::vector<feed_start>& places,
 }
 
 bool has_type(std::string_view json, const std::vector<std::string>& types) {
-  return std::any_of(types.begin(), types.end(), [json](const auto& type) {
+  return std::ranges::any_of(types, [json](const auto& type) {
     return json.starts_with("{\"ev\":\"" + type + '"');
   });
 }
@@ -97,8 +97,8 @@ void feed_pager::add(feed_part part) {
   // A broken node must not name a shard that does not exist.
   const auto known
     = [this](const auto& x) { return x.shard.value() < from_.size(); };
-  if (std::all_of(part.events.begin(), part.events.end(), known)
-      && std::all_of(part.shards.begin(), part.shards.end(), known))
+  if (std::ranges::all_of(part.events, known)
+      && std::ranges::all_of(part.shards, known))
     parts_.push_back(std::move(part));
 }
 
@@ -112,12 +112,11 @@ errc feed_pager::check_parts() {
       from_[shard.shard.value()] = {.shard = shard.shard, .place = shard.begin};
     }
   // Nobody would know later where the page began in these shards.
-  return std::any_of(from_.begin(), from_.end(),
-                     [](const feed_start& start) {
-                       return start.since || start.place == feed_end;
-                     })
-           ? errc::unavailable
-           : errc::none;
+  const auto is_unknown = [](const feed_start& start) {
+    return start.since || start.place == feed_end;
+  };
+  return std::ranges::any_of(from_, is_unknown) ? errc::unavailable
+                                                : errc::none;
 }
 
 feed_pager::result feed_pager::finish() {

@@ -57,8 +57,7 @@ private:
                             caf::make_message(resync_clients{}));
     if (entries.empty() || entries.back().index >= last) {
       convs_ = changed_.take();
-      tell_next();
-      return;
+      return tell_next();
     }
     read(log_index{entries.back().index.value() + 1}, last,
          [this, last](const std::vector<log_entry>& next) {

@@ -16,8 +16,12 @@ namespace {
 
 caf::expected<frame::reply> answer_history(storage::state_store& store,
                                            const read_history& query) {
-  if (const auto why = check_history(store, query); why != errc::none)
-    return caf::make_error(why);
+  const auto row = store.conversation(query.request.conv);
+  // Others must not learn that the conversation exists.
+  if (!row || (!query.privileged && !store.member(row->conv, query.user)))
+    return caf::make_error(errc::conv_not_found);
+  if (query.request.seen > row->head)
+    return caf::make_error(errc::unavailable);
   return frame::reply{load_history(store, query.request)};
 }
 

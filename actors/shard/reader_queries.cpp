@@ -63,8 +63,7 @@ frame::history_page load_pins(storage::state_store& store,
   const auto row = store.conversation(request.conv);
   auto pins = row ? row->pins : std::vector<message_seq>{};
   if (request.before)
-    pins.erase(std::find(pins.begin(), pins.end(), *request.before),
-               pins.end());
+    pins.erase(std::ranges::find(pins, *request.before), pins.end());
   std::reverse(pins.begin(), pins.end());
   for (const auto seq : pins)
     if (auto message = load_message(store, request.conv, seq))
@@ -118,13 +117,6 @@ conv_snapshot load_conversation(storage::state_store& store,
   return out;
 }
 
-errc check_history(storage::state_store& store, const read_history& query) {
-  const auto row = store.conversation(query.request.conv);
-  if (!row || (!query.privileged && !store.member(row->conv, query.user)))
-    return errc::conv_not_found; // others must not learn that it exists
-  return query.request.seen > row->head ? errc::unavailable : errc::none;
-}
-
 frame::history_page load_history(storage::state_store& store,
                                  const frame::msg_history& request) {
   if (request.pinned)
@@ -133,8 +125,7 @@ frame::history_page load_history(storage::state_store& store,
                                   : std::size_t{request.limit};
   limit = std::min(limit, limits::history_page_max);
   const bool newest = !request.after;
-  frame::history_page page;
-  page.conv = request.conv;
+  frame::history_page page{.conv = request.conv, .messages = {}};
   page.messages
     = store.messages(request.conv, request.after.value_or(message_seq{}),
                      request.before.value_or(seq_end), limit + 1, newest);

@@ -12,10 +12,6 @@ namespace caucus {
 [[nodiscard]] conv_snapshot load_conversation(storage::state_store& store,
                                               const read_conversation& query);
 
-/// errc::none if the user may read this history, and these tables have it.
-[[nodiscard]] errc check_history(storage::state_store& store,
-                                 const read_history& query);
-
 /// With `before`: the newest `limit` messages below it. With `after`: the
 /// oldest ones above it. With neither: the newest ones. Ends early at
 /// limits::page_bytes_max. `more`: there are further ones in that direction.

@@ -4,6 +4,7 @@
 #include "actors/shard/reader_queries.hpp"
 #include "model/limits.hpp"
 
+#include <iterator>
 #include <unordered_set>
 
 namespace caucus {
@@ -41,8 +42,7 @@ missing_users(std::vector<user_id> asked,
 std::vector<user_id> merge_members(std::vector<std::vector<user_id>> parts) {
   std::vector<user_id> out;
   for (auto& part : parts)
-    out.insert(out.end(), std::make_move_iterator(part.begin()),
-               std::make_move_iterator(part.end()));
+    std::ranges::move(part, std::back_inserter(out));
   std::sort(out.begin(), out.end());
   out.erase(std::unique(out.begin(), out.end()), out.end());
   if (out.size() > limits::presence_peers_max)
@@ -52,10 +52,8 @@ std::vector<user_id> merge_members(std::vector<std::vector<user_id>> parts) {
 
 void add_users(std::vector<user_row>& page, std::vector<user_row> more,
                std::size_t limit) {
-  page.insert(page.end(), std::make_move_iterator(more.begin()),
-              std::make_move_iterator(more.end()));
-  std::sort(page.begin(), page.end(),
-            [](const auto& a, const auto& b) { return a.user < b.user; });
+  std::ranges::move(more, std::back_inserter(page));
+  std::ranges::sort(page, {}, &user_row::user);
   if (page.size() > limit)
     page.resize(limit);
 }
@@ -116,14 +114,12 @@ sync_rows merge_sync(const shares<conversation_link>& asked,
   for (std::size_t i = 0; i < links.size(); ++i) {
     auto& part = parts[asked.part_of[i]];
     auto& at = next[asked.part_of[i]];
-    if (at == part.rows.size()) {
-      if (part.more) {
-        out.more = true;
-        break;
-      }
-      continue;
+    if (at == part.rows.size() && part.more) {
+      out.more = true;
+      break;
     }
-    if (part.rows[at].summary.conv.conv == links[i].conv)
+    if (at < part.rows.size()
+        && part.rows[at].summary.conv.conv == links[i].conv)
       out.rows.push_back(std::move(part.rows[at++]));
   }
   return out;

@@ -3,553 +3,437 @@
 #include "actors/shard/shard.hpp"
 
 #include "actors/actor_clock.hpp"
+#include "actors/conversation/call_deadlines.hpp"
 #include "actors/conversation/conversation.hpp"
 #include "actors/forward.hpp"
 #include "actors/presence/presence.hpp"
-#include "actors/proposal.hpp"
+#include "actors/presence/presence_table.hpp"
+#include "actors/shard/child_table.hpp"
 #include "actors/shard/missed_heads.hpp"
-#include "actors/shard/user_admin.hpp"
-#include "actors/shard/user_lists.hpp"
+#include "actors/shard/user_commands.hpp"
 #include "actors/type_ids.hpp"
 #include "model/limits.hpp"
-#include "push/sender.hpp"
 
-#include <algorithm>
 #include <chrono>
+#include <map>
+#include <set>
 
 namespace caucus {
 
-shard_state::shard_state(shard_actor::pointer self, services_ptr world,
-                         shard_id shard)
-  : self_(self), world_(std::move(world)), shard_(shard) {}
+class shard_state {
+public:
+  static inline const char* name = "shard";
 
-shard_state::~shard_state() {
-  end_children();
-}
+  shard_state(shard_actor::pointer self, services_ptr world, shard_id shard)
+    : self_(self), world_(std::move(world)), shard_(shard) {}
 
-shard_actor::behavior_type shard_state::make_behavior() {
-  self_->set_down_handler([this](caf::down_msg& down) { on_down(down); });
-  return {
-    [this](const conv_call& call) { return on_conv_call(call); },
-    [this](const user_call& call) { return on_user_call(call); },
-    [this](const session_up& session) { return on_session_up(session); },
-    [this](const session_down& session) { return on_session_down(session); },
-    [this](const presence_query& query) { return on_presence_query(query); },
-    [this](const leadership& leadership) { on_leadership(leadership); },
-    [this](const sessions_told& told) { on_told(told); },
-    [this](const link_changed& change) { on_link(change); },
-    [this](const retire& request) { return on_retire(request); },
-    [this](const presence_changed& change) { on_presence_changed(change); },
-    [this](caf::tick_atom) { on_tick(); },
-  };
-}
+  ~shard_state() { end_children(); }
+  shard_state(const shard_state&) = delete;
+  shard_state& operator=(const shard_state&) = delete;
 
-// -- conversations ------------------------------------------------------------
-// The first call to a conversation starts its actor.
-
-caf::result<frame::reply> shard_state::on_conv_call(const conv_call& call) {
-  if (!serving_)
-    return caf::make_error(errc::unavailable);
-  const auto now = mono_now(self_);
-  const auto* handle = conversations_.use(call.conv, now);
-  if (handle == nullptr) {
-    make_conversation(call.conv);
-    handle = conversations_.use(call.conv, now);
-  }
-  return forward(self_, *handle, call);
-}
-
-void shard_state::make_conversation(const conv_id& conv) {
-  auto handle
-    = self_->spawn<conversation_impl>(world_, conv, shard_actor{self_}, term_);
-  self_->monitor(handle);
-  const auto id = handle.id();
-  conversations_.add(conv, std::move(handle), id, mono_now(self_));
-}
-
-caf::result<bool> shard_state::on_retire(const retire& request) {
-  return conversations_.release(sender_id(), request.handled);
-}
-
-// -- life ---------------------------------------------------------------------
-
-/// A child actor died: it failed, or this shard had let it end. The next call
-/// starts a new one. CAF answers the calls in its mailbox with an error.
-void shard_state::on_down(const caf::down_msg& down) {
-  if (down.reason && down.reason != caf::exit_reason::user_shutdown)
-    world_->events.add(log_level::warning, "actor_failed",
-                       {"shard", shard_.value()},
-                       "a conversation or a user's presence ended and is made "
-                       "anew at the next call: "
-                         + caf::to_string(down.reason));
-  if (!conversations_.forget(down.source.id()))
-    users_.fallen(down.source.id());
-}
-
-void shard_state::arm_tick() {
-  if (std::exchange(ticking_, true))
-    return;
-  // All shards of the node tick at the same moment, because waking the threads
-  // costs more than the ticks do.
-  using std::chrono::milliseconds;
-  constexpr auto step = in_ms(limits::shard_tick);
-  const auto wait = step - mono_now(self_) % step;
-  self_->delayed_send(self_, milliseconds{wait}, caf::tick_atom_v);
-}
-
-void shard_state::on_tick() {
-  ticking_ = false;
-  if (!serving_)
-    return;
-  const auto now = mono_now(self_);
-  const auto tick
-    = [this](const auto& handle) { self_->send(handle, caf::tick_atom_v); };
-  conversations_.each_idle(now, in_ms(limits::conversation_idle_timeout), tick);
-  check_nodes(now);
-  for (auto& to : deadlines_.expired(now))
-    to.deliver(caf::make_error(errc::timeout));
-  users_.each_due(now, in_ms(limits::presence_linger), tick);
-  // Not at once when they fail: an actor that always fails would use up a CPU.
-  users_.each_orphan([this, now](const user_id& user) {
-    make_presence(user);
-    users_.settle(user, now);
-  });
-  arm_tick();
-}
-
-void shard_state::end_children() {
-  const auto end = [](const auto& handle) {
-    caf::anon_send_exit(handle, caf::exit_reason::user_shutdown);
-  };
-  conversations_.each(end);
-  conversations_.clear();
-  users_.clear(end);
-}
-
-std::uint64_t shard_state::sender_id() const {
-  const auto& sender = self_->current_sender();
-  return sender ? sender->id() : 0;
-}
-
-// -- this node starts or stops leading the shard ------------------------------
-
-void shard_state::on_leadership(const leadership& leadership) {
-  if (!leadership.leading || !leadership.applied_all) {
-    stop_serving();
-    return;
-  }
-  if (leads_ && term_ == leadership.term)
-    return;
-  stop_serving(); // it may have been led elsewhere in between
-  leads_ = true;
-  term_ = leadership.term;
-  if (shard_ == control_shard)
-    serve();
-  else
-    read_names({});
-}
-
-void shard_state::stop_serving() {
-  ++era_;
-  leads_ = false;
-  end_children();
-  if (!std::exchange(serving_, false))
-    return;
-  untold_.clear();
-  doubted_.clear();
-  clearing_ = false;
-  for (auto& to : deadlines_.abandon())
-    to.deliver(caf::make_error(errc::timeout));
-  self_->send(world_->router, leadership{shard_, false, false, term_});
-}
-
-// -- who was connected ----------------------------------------------------
-
-/// Reads who was online under the last leader, page by page. The shard does not
-/// serve before, because it would report these users as offline.
-void shard_state::read_names(const std::string& after) {
-  self_
-    ->request(world_->background(), caf::infinite,
-              read_online{shard_, after, limits::online_page_max})
-    .then(
-      [this, era = era_](const std::vector<user_id>& names) {
-        if (era != era_)
-          return;
-        if (names.empty())
-          serve();
-        else
-          read_rows(names);
+  shard_actor::behavior_type make_behavior() {
+    self_->set_down_handler([this](caf::down_msg& down) { on_down(down); });
+    return {
+      [this](const conv_call& call) { return on_conv_call(call); },
+      [this](const user_call& call) { return on_user_call(call); },
+      [this](const session_up& session) { return on_session_up(session); },
+      [this](const session_down& session) { end_session(session); },
+      [this](const presence_query& query) { return on_presence_query(query); },
+      [this](const leadership& leadership) { on_leadership(leadership); },
+      [this](const sessions_told& told) { on_told(told); },
+      [this](const link_changed& change) { on_link(change); },
+      [this](const retire& request) {
+        return conversations_.release(sender_id(), request.handled);
       },
-      [this](const caf::error& why) { take_over_failed(why); });
-}
-
-void shard_state::read_rows(const std::vector<user_id>& names) {
-  self_->request(world_->background(), caf::infinite, read_users{names})
-    .then(
-      [this, era = era_, last = names.back(),
-       full = names.size()
-              == limits::online_page_max](const std::vector<user_row>& rows) {
-        if (era != era_)
-          return;
-        for (const auto& row : rows) {
-          const bool hidden = row.status == presence_status::invisible;
-          users_.remember({row.user,
-                           hidden ? presence_status::offline : row.status,
-                           row.last_seen_ms},
-                          row.status);
-        }
-        if (full)
-          read_names(last.value());
-        else
-          serve();
-      },
-      [this](const caf::error& why) { take_over_failed(why); });
-}
-
-/// Readers fail only when the node stops. If one fails at another time, nobody
-/// serves the shard until its leader changes.
-void shard_state::take_over_failed(const caf::error& why) {
-  if (!world_->stopping)
-    world_->events.add(log_level::error, "takeover_failed",
-                       {"shard", shard_.value()},
-                       "they are not served here: " + caf::to_string(why)
-                         + ". Restart this node if it stays so");
-}
-
-/// Starts to take calls. The router now announces the new leader, and the nodes
-/// answer with their sessions. Until then, the users of the last leader keep
-/// their status.
-void shard_state::serve() {
-  serving_ = true;
-  untold_ = {world_->node};
-  world_->links.each(
-    [this](node_id peer, const link_actor&) { untold_.insert(peer); });
-  told_by_ = mono_now(self_) + in_ms(limits::presence_recovery);
-  world_->events.add(log_level::info, "leader_gained",
-                     {"shard", shard_.value()}, "this node serves them now");
-  self_->send(world_->router, leadership{shard_, true, true, term_});
-  if (shard_ == control_shard)
-    return;
-  tell_missed_heads(self_, world_, {shard_, term_},
-                    [this, term = term_] { return serving_ && term_ == term; });
-  arm_tick();
-}
-
-// -- who is connected -----------------------------------------------------
-
-void shard_state::on_told(const sessions_told& told) {
-  if (!serving_ || told.term != term_)
-    return;
-  drop_doubted(told.node);
-  doubted_.erase(told.node);
-  if (untold_.erase(told.node) > 0 && untold_.empty())
-    end_recovery();
-}
-
-/// A node that is back within limits::presence_linger tells its sessions again,
-/// and nobody sees its users go offline.
-void shard_state::on_link(const link_changed& change) {
-  if (!serving_)
-    return;
-  const auto now = mono_now(self_);
-  if (change.up) {
-    if (const auto i = doubted_.find(change.peer); i != doubted_.end())
-      i->second = now + in_ms(limits::presence_recovery);
-    return;
+      [this](const presence_changed& change) { on_presence_changed(change); },
+      [this](caf::tick_atom) { on_tick(); },
+    };
   }
-  users_.doubt(change.peer);
-  doubted_[change.peer] = now + in_ms(limits::presence_linger);
-  if (untold_.erase(change.peer) > 0 && untold_.empty())
-    end_recovery();
-}
 
-void shard_state::end_recovery() {
-  untold_.clear();
-  clearing_ = true; // a part at each tick: all at once would flood the log
-}
+private:
+  using presence_rows = std::vector<frame::presence_row>;
+  using answer = caf::typed_response_promise<frame::reply>;
 
-void shard_state::drop_doubted(node_id node) {
-  users_.each_doubted(node, [&](const user_id& user, session_id session) {
-    end_session({user, session, node});
-  });
-}
+  // -- conversations ----------------------------------------------------------
+  // The first call to a conversation starts its actor.
 
-void shard_state::check_nodes(mono_ms now) {
-  if (!untold_.empty() && now >= told_by_)
-    end_recovery();
-  std::erase_if(doubted_, [this, now](const auto& one) {
-    if (now >= one.second)
-      drop_doubted(one.first);
-    return now >= one.second;
-  });
-  if (clearing_)
-    clearing_ = users_.each_gone(limits::presence_gone_per_tick,
-                                 [this, now](const user_id& user) {
-                                   make_presence(user);
-                                   users_.settle(user, now);
-                                 });
-}
-
-// -- sessions and presence ----------------------------------------------------
-// Which users of the shard are connected, and what others see of them.
-
-/// Starts the user's presence actor with all known sessions, and with the
-/// status that its predecessor reported.
-void shard_state::make_presence(const user_id& user) {
-  auto& entry = users_.of(user);
-  const frame::presence_row before{user, entry.chosen, entry.row.last_seen_ms};
-  auto handle
-    = self_->spawn<presence_impl>(world_, before, shard_actor{self_}, term_);
-  self_->monitor(handle);
-  const auto id = handle.id();
-  users_.spawned(user, std::move(handle), id);
-  for (auto& session : entry.sessions) {
-    ++entry.forwarded;
-    const bool again = std::exchange(session.greeted, true);
-    self_->send(entry.handle,
-                session_up{user, session.id, session.node, again});
+  caf::result<frame::reply> on_conv_call(const conv_call& call) {
+    if (!serving_)
+      return caf::make_error(errc::unavailable);
+    const auto now = mono_now(self_);
+    const auto* handle = conversations_.use(call.conv, now);
+    if (handle == nullptr) {
+      make_conversation(call.conv);
+      handle = conversations_.use(call.conv, now);
+    }
+    return forward(self_, *handle, call);
   }
-}
 
-/// Dropped while we do not serve the shard: its next leader is told anyway.
-caf::result<void> shard_state::on_session_up(const session_up& news) {
-  if (!serving_)
-    return {};
-  auto& entry = users_.up(news.user, news.session, news.node, news.again);
-  if (!entry.alive()) {
-    make_presence(news.user);
-    return {};
+  void make_conversation(const conv_id& conv) {
+    auto handle = spawn_conversation(self_->system(), world_, conv,
+                                     shard_actor{self_}, term_);
+    self_->monitor(handle);
+    const auto id = handle.id();
+    conversations_.add(conv, std::move(handle), id, mono_now(self_));
   }
-  for (auto& session : entry.sessions)
-    session.greeted = session.greeted || session.id == news.session;
-  ++entry.forwarded;
-  return forward(self_, entry.handle, news);
-}
 
-caf::result<void> shard_state::on_session_down(const session_down& session) {
-  end_session(session);
-  return {};
-}
+  // -- life -------------------------------------------------------------------
 
-void shard_state::end_session(const session_down& session) {
-  auto* entry = users_.down(session.user, session.session);
-  if (entry == nullptr)
-    return;
-  const auto handle = entry->handle; // `settle` may forget the entry
-  if (entry->alive()) {
-    ++entry->forwarded;
-    self_->send(handle, session);
+  /// A child actor died: it failed, or this shard had let it end. The next call
+  /// starts a new one. CAF answers the calls in its mailbox with an error.
+  void on_down(const caf::down_msg& down) {
+    if (down.reason && down.reason != caf::exit_reason::user_shutdown)
+      world_->events.add(
+        log_level::warning, "actor_failed", {"shard", shard_.value()},
+        "a conversation or a user's presence ended and is made "
+        "anew at the next call: "
+          + caf::to_string(down.reason));
+    if (!conversations_.forget(down.source.id()))
+      users_.fallen(down.source.id());
   }
-  users_.settle(session.user, mono_now(self_));
-}
 
-/// Answers when the status is on disk and others see it.
-caf::result<frame::reply> shard_state::set_presence(const user_call& call) {
-  if (!users_.of(call.user).alive())
-    make_presence(call.user);
-  auto& entry = users_.of(call.user);
-  ++entry.forwarded;
-  auto to = self_->make_response_promise<frame::reply>();
-  deadlines_.add(to, mono_now(self_));
-  self_->request(entry.handle, caf::infinite, call)
-    .then([to](const frame::reply& done) mutable { to.deliver(done); },
-          pass_error_to(to));
-  users_.settle(call.user, mono_now(self_));
-  return to;
-}
+  void arm_tick() {
+    if (std::exchange(ticking_, true))
+      return;
+    // All shards of the node tick at the same moment, because waking the
+    // threads costs more than the ticks do.
+    using std::chrono::milliseconds;
+    constexpr auto step = in_ms(limits::shard_tick);
+    const auto wait = step - mono_now(self_) % step;
+    self_->delayed_send(self_, milliseconds{wait}, caf::tick_atom_v);
+  }
 
-void shard_state::on_presence_changed(const presence_changed& change) {
-  const auto id = sender_id();
-  if (!users_.changed(id, change.row, change.chosen) || !change.gone)
-    return;
-  const caf::strong_actor_ptr child = self_->current_sender();
-  if (!users_.release(id, change.handled))
-    return;
-  self_->demonitor(child->address());
-  self_->send_exit(caf::actor_cast<caf::actor>(child),
-                   caf::exit_reason::user_shutdown);
-}
+  void on_tick() {
+    ticking_ = false;
+    if (!serving_)
+      return;
+    const auto now = mono_now(self_);
+    const auto tick
+      = [this](const auto& handle) { self_->send(handle, caf::tick_atom_v); };
+    conversations_.each_idle(now, in_ms(limits::conversation_idle_timeout),
+                             tick);
+    check_nodes(now);
+    for (auto& to : deadlines_.expired(now))
+      to.deliver(caf::make_error(errc::timeout));
+    users_.each_due(now, in_ms(limits::presence_linger), tick);
+    // Failed actors restart only here, so a crash loop cannot use up a CPU.
+    users_.each_orphan([this, now](const user_id& user) {
+      make_presence(user);
+      users_.settle(user, now);
+    });
+    arm_tick();
+  }
 
-caf::result<shard_state::presence_rows>
-shard_state::on_presence_query(const presence_query& query) {
-  if (!serving_)
-    return caf::make_error(errc::unavailable);
-  presence_rows rows;
-  read_users absent;
-  for (const auto& user : query.users) {
-    const auto* entry = users_.find(user);
-    if (entry != nullptr && !entry->row.user.value().empty())
-      rows.push_back(entry->row);
+  void end_children() {
+    const auto end = [](const auto& handle) {
+      caf::anon_send_exit(handle, caf::exit_reason::user_shutdown);
+    };
+    conversations_.each(end);
+    conversations_.clear();
+    users_.clear(end);
+  }
+
+  [[nodiscard]] std::uint64_t sender_id() const {
+    const auto& sender = self_->current_sender();
+    return sender ? sender->id() : 0;
+  }
+
+  // -- this node starts or stops leading the shard ----------------------------
+
+  void on_leadership(const leadership& leadership) {
+    if (!leadership.leading || !leadership.applied_all)
+      return stop_serving();
+    if (leads_ && term_ == leadership.term)
+      return;
+    stop_serving(); // it may have been led elsewhere in between
+    leads_ = true;
+    term_ = leadership.term;
+    if (shard_ == control_shard)
+      serve();
     else
-      absent.users.push_back(user);
+      read_names({});
   }
-  if (absent.users.empty())
-    return rows;
-  auto to = self_->make_response_promise<presence_rows>();
-  self_->request(world_->reader(), caf::infinite, std::move(absent))
-    .then(
-      [to, rows = std::move(rows)](const std::vector<user_row>& found) mutable {
-        for (const auto& user : found)
-          rows.push_back(
-            {user.user, presence_status::offline, user.last_seen_ms});
-        to.deliver(std::move(rows));
-      },
-      pass_error_to(to));
-  return to;
-}
 
-// -- commands about a user ----------------------------------------------------
+  void stop_serving() {
+    ++era_;
+    leads_ = false;
+    end_children();
+    if (!std::exchange(serving_, false))
+      return;
+    untold_.clear();
+    doubted_.clear();
+    clearing_ = false;
+    for (auto& to : deadlines_.abandon())
+      to.deliver(caf::make_error(errc::timeout));
+    self_->send(world_->router, leadership{shard_, false, false, term_});
+  }
 
-caf::result<frame::reply> shard_state::on_user_call(const user_call& call) {
-  if (!serving_)
-    return caf::make_error(errc::unavailable);
-  if (const auto* op = std::get_if<frame::conv_list>(&call.op))
-    return list_conversations(self_, world_, call, *op);
-  if (const auto* op = std::get_if<frame::sync>(&call.op))
-    return sync_conversations(self_, world_, call, *op);
-  if (std::holds_alternative<frame::presence_set>(call.op))
-    return set_presence(call);
-  if (const auto* op = std::get_if<frame::presence_watch>(&call.op))
-    return show_presence(*op);
-  if (const auto* op = std::get_if<frame::contact_set>(&call.op))
-    return set_contact(call.user, *op);
-  if (const auto* op = std::get_if<frame::contact_list>(&call.op))
-    return list_contacts(call.user, *op);
-  if (const auto* op = std::get_if<frame::push_set>(&call.op))
-    return set_device(call.user, *op);
-  if (std::holds_alternative<frame::user_info>(call.op))
-    return find_user(self_, *world_, call.user);
-  if (const auto* op = std::get_if<frame::user_put>(&call.op)) {
+  // -- who was connected ------------------------------------------------------
+
+  /// Reads who was online under the last leader, page by page. The shard does
+  /// not serve before, because it would report these users as offline.
+  void read_names(const std::string& after) {
+    self_
+      ->request(world_->background(), caf::infinite,
+                read_online{shard_, after, limits::online_page_max})
+      .then(
+        [this, era = era_](const std::vector<user_id>& names) {
+          if (era != era_)
+            return;
+          if (names.empty())
+            serve();
+          else
+            read_rows(names);
+        },
+        [this](const caf::error& why) { take_over_failed(why); });
+  }
+
+  void read_rows(const std::vector<user_id>& names) {
+    self_->request(world_->background(), caf::infinite, read_users{names})
+      .then(
+        [this, era = era_, last = names.back(),
+         full = names.size()
+                == limits::online_page_max](const std::vector<user_row>& rows) {
+          if (era != era_)
+            return;
+          for (const auto& row : rows) {
+            const bool hidden = row.status == presence_status::invisible;
+            users_.remember({row.user,
+                             hidden ? presence_status::offline : row.status,
+                             row.last_seen_ms},
+                            row.status);
+          }
+          if (full)
+            read_names(last.value());
+          else
+            serve();
+        },
+        [this](const caf::error& why) { take_over_failed(why); });
+  }
+
+  /// Readers fail only when the node stops. If one fails at another time,
+  /// nobody serves the shard until its leader changes.
+  void take_over_failed(const caf::error& why) {
+    if (!world_->stopping)
+      world_->events.add(log_level::error, "takeover_failed",
+                         {"shard", shard_.value()},
+                         "they are not served here: " + caf::to_string(why)
+                           + ". Restart this node if it stays so");
+  }
+
+  /// Starts to take calls. The router now announces the new leader, and the
+  /// nodes answer with their sessions. Until then, the users of the last leader
+  /// keep their status.
+  void serve() {
+    serving_ = true;
+    untold_ = {world_->node};
+    world_->links.each(
+      [this](node_id peer, const link_actor&) { untold_.insert(peer); });
+    told_by_ = mono_now(self_) + in_ms(limits::presence_recovery);
+    world_->events.add(log_level::info, "leader_gained",
+                       {"shard", shard_.value()}, "this node serves them now");
+    self_->send(world_->router, leadership{shard_, true, true, term_});
+    if (shard_ == control_shard)
+      return;
+    tell_missed_heads(self_, world_, {shard_, term_}, [this, term = term_] {
+      return serving_ && term_ == term;
+    });
+    arm_tick();
+  }
+
+  // -- who is connected -------------------------------------------------------
+
+  void on_told(const sessions_told& told) {
+    if (!serving_ || told.term != term_)
+      return;
+    drop_doubted(told.node);
+    doubted_.erase(told.node);
+    if (untold_.erase(told.node) > 0 && untold_.empty())
+      end_recovery();
+  }
+
+  /// A node that is back within limits::presence_linger tells its sessions
+  /// again, and nobody sees its users go offline.
+  void on_link(const link_changed& change) {
+    if (!serving_)
+      return;
+    const auto now = mono_now(self_);
+    if (change.up) {
+      if (const auto i = doubted_.find(change.peer); i != doubted_.end())
+        i->second = now + in_ms(limits::presence_recovery);
+      return;
+    }
+    users_.doubt(change.peer);
+    doubted_[change.peer] = now + in_ms(limits::presence_linger);
+    if (untold_.erase(change.peer) > 0 && untold_.empty())
+      end_recovery();
+  }
+
+  void end_recovery() {
+    untold_.clear();
+    clearing_ = true; // a part at each tick: all at once would flood the log
+  }
+
+  void drop_doubted(node_id node) {
+    users_.each_doubted(node, [&](const user_id& user, session_id session) {
+      end_session({user, session, node});
+    });
+  }
+
+  void check_nodes(mono_ms now) {
+    if (!untold_.empty() && now >= told_by_)
+      end_recovery();
+    std::erase_if(doubted_, [this, now](const auto& one) {
+      if (now >= one.second)
+        drop_doubted(one.first);
+      return now >= one.second;
+    });
+    if (clearing_)
+      clearing_ = users_.each_gone(limits::presence_gone_per_tick,
+                                   [this, now](const user_id& user) {
+                                     make_presence(user);
+                                     users_.settle(user, now);
+                                   });
+  }
+
+  // -- sessions and presence --------------------------------------------------
+  // Which users of the shard are connected, and what others see of them.
+
+  /// Starts the user's presence actor with all known sessions, and with the
+  /// status that its predecessor reported.
+  void make_presence(const user_id& user) {
+    auto& entry = users_.of(user);
+    const frame::presence_row before{user, entry.chosen,
+                                     entry.row.last_seen_ms};
+    auto handle = spawn_presence(self_->system(), world_, before,
+                                 shard_actor{self_}, term_);
+    self_->monitor(handle);
+    const auto id = handle.id();
+    users_.spawned(user, std::move(handle), id);
+    for (auto& session : entry.sessions) {
+      ++entry.forwarded;
+      const bool again = std::exchange(session.greeted, true);
+      self_->send(entry.handle,
+                  session_up{user, session.id, session.node, again});
+    }
+  }
+
+  /// Ignored while this node does not serve: the next leader gets all sessions.
+  caf::result<void> on_session_up(const session_up& news) {
+    if (!serving_)
+      return {};
+    auto& entry = users_.up(news.user, news.session, news.node, news.again);
+    if (!entry.alive()) {
+      make_presence(news.user);
+      return {};
+    }
+    for (auto& session : entry.sessions)
+      session.greeted = session.greeted || session.id == news.session;
+    ++entry.forwarded;
+    return forward(self_, entry.handle, news);
+  }
+
+  void end_session(const session_down& session) {
+    auto* entry = users_.down(session.user, session.session);
+    if (entry == nullptr)
+      return;
+    const auto handle = entry->handle; // `settle` may forget the entry
+    if (entry->alive()) {
+      ++entry->forwarded;
+      self_->send(handle, session);
+    }
+    users_.settle(session.user, mono_now(self_));
+  }
+
+  /// Answers when the status is on disk and others see it.
+  caf::result<frame::reply> set_presence(const user_call& call) {
+    if (!users_.of(call.user).alive())
+      make_presence(call.user);
+    auto& entry = users_.of(call.user);
+    ++entry.forwarded;
     auto to = self_->make_response_promise<frame::reply>();
     deadlines_.add(to, mono_now(self_));
-    change_user(self_, world_, call.user, *op, to);
+    self_->request(entry.handle, caf::infinite, call)
+      .then([to](const frame::reply& done) mutable { to.deliver(done); },
+            pass_error_to(to));
+    users_.settle(call.user, mono_now(self_));
     return to;
   }
-  return caf::make_error(errc::bad_request); // a conversation's command
-}
 
-// -- contacts and push devices ------------------------------------------------
-// They are in the user's shard. Presence comes from the shard of each contact.
-// The outbox tells that shard who watches the contact.
+  void on_presence_changed(const presence_changed& change) {
+    const auto id = sender_id();
+    if (!users_.changed(id, change.row, change.chosen) || !change.gone)
+      return;
+    const caf::strong_actor_ptr child = self_->current_sender();
+    if (!users_.release(id, change.handled))
+      return;
+    self_->demonitor(child->address());
+    self_->send_exit(caf::actor_cast<caf::actor>(child),
+                     caf::exit_reason::user_shutdown);
+  }
 
-/// Answers `to` with `make(rows)`: the presence of `users`, in name order.
-template <class Make>
-void shard_state::with_presence(std::vector<user_id> users, answer to,
-                                Make make) {
-  self_
-    ->request(world_->router, caf::infinite, presence_query{std::move(users)})
-    .then(
-      [to, make = std::move(make)](presence_rows& rows) mutable {
-        std::sort(rows.begin(), rows.end(),
-                  [](const auto& a, const auto& b) { return a.user < b.user; });
-        to.deliver(frame::reply{make(std::move(rows))});
-      },
-      pass_error_to(to));
-}
+  caf::result<presence_rows> on_presence_query(const presence_query& query) {
+    if (!serving_)
+      return caf::make_error(errc::unavailable);
+    presence_rows rows;
+    read_users absent;
+    for (const auto& user : query.users) {
+      const auto* entry = users_.find(user);
+      if (entry != nullptr && !entry->row.user.value().empty())
+        rows.push_back(entry->row);
+      else
+        absent.users.push_back(user);
+    }
+    if (absent.users.empty())
+      return rows;
+    auto to = self_->make_response_promise<presence_rows>();
+    self_->request(world_->reader(), caf::infinite, std::move(absent))
+      .then(
+        [to,
+         rows = std::move(rows)](const std::vector<user_row>& found) mutable {
+          for (const auto& user : found)
+            rows.push_back(
+              {user.user, presence_status::offline, user.last_seen_ms});
+          to.deliver(std::move(rows));
+        },
+        pass_error_to(to));
+    return to;
+  }
 
-caf::result<frame::reply>
-shard_state::set_contact(const user_id& user,
-                         const frame::contact_set& request) {
-  if (request.user == user)
-    return caf::make_error(errc::bad_request,
-                           std::string{"nobody is their own contact"});
-  auto to = self_->make_response_promise<frame::reply>();
-  self_->request(world_->router, caf::infinite, find_users{{request.user}})
-    .then(
-      [this, user, request, to](const std::vector<user_id>& missing) mutable {
-        if (missing.empty())
-          propose_contact(user, request, to);
-        else
-          to.deliver(caf::make_error(errc::user_not_found,
-                                     "no such user: " + request.user.value()));
-      },
-      pass_error_to(to));
-  return to;
-}
+  caf::result<frame::reply> on_user_call(const user_call& call) {
+    if (!serving_)
+      return caf::make_error(errc::unavailable);
+    if (std::holds_alternative<frame::presence_set>(call.op))
+      return set_presence(call);
+    return commands_.handle(call);
+  }
 
-/// Calls `then` after the commit. Answers `to` itself after an error.
-template <class Then>
-void shard_state::commit(const user_id& user, const command& command, answer to,
-                         Then then) {
-  deadlines_.add(to, mono_now(self_));
-  propose_command(self_, *world_, shard_of(user), command,
-                  [to, then](const apply_result& result) mutable {
-                    if (result.error != errc::none)
-                      to.deliver(caf::make_error(result.error));
-                    else
-                      then();
-                  });
-}
+  shard_actor::pointer self_;
+  services_ptr world_;
+  shard_id shard_;
+  bool leads_ = false;   // also while it gets ready to serve
+  bool serving_ = false; // accepts calls
+  bool ticking_ = false;
+  log_term term_; // of this leadership
+  /// Counts leaderships, so that answers for an earlier one are ignored.
+  std::uint64_t era_ = 0;
+  /// Nodes that have not told their sessions yet. Once there are none, users of
+  /// the last leader without a session go offline.
+  std::set<node_id> untold_;
+  mono_ms told_by_ = 0; // deadline for `untold_`
+  /// Nodes that cannot be reached, and when their sessions are dropped.
+  std::map<node_id, mono_ms> doubted_;
+  bool clearing_ = false; // remembered users are going offline
+  child_table<conv_id, conversation_actor> conversations_;
+  presence_table<presence_actor> users_;
+  call_deadlines<answer> deadlines_; // of calls that wait for a commit
+  user_commands commands_{self_, world_, deadlines_};
+};
 
-void shard_state::propose_contact(const user_id& user,
-                                  const frame::contact_set& request,
-                                  answer to) {
-  commit(user, caucus::set_contact{user, request.user, request.on}, to,
-         [this, request, to]() mutable {
-           if (!request.on)
-             return to.deliver(frame::reply{frame::done{}});
-           with_presence({request.user}, to, [user = request.user](auto rows) {
-             return rows.empty() ? frame::presence_row{.user = user}
-                                 : rows.front();
-           });
-         });
-}
-
-/// The user's conversations learn of the first device through the outbox.
-caf::result<frame::reply>
-shard_state::set_device(const user_id& user, const frame::push_set& request) {
-  const auto& none = world_->unreachable;
-  if (request.on
-      && std::find(none.begin(), none.end(), request.device.kind) != none.end())
-    return caf::make_error(
-      errc::forbidden,
-      std::string{"this server has no account for such devices"});
-  const auto kind = request.device.kind;
-  if (request.on && (kind == push_kind::webhook || kind == push_kind::webpush))
-    if (const auto fault
-        = push::url_fault(request.device.target, world_->push_private);
-        !fault.empty())
-      return caf::make_error(errc::bad_request, "`url` " + fault);
-  auto to = self_->make_response_promise<frame::reply>();
-  commit(user, caucus::set_device{user, request.device, request.on}, to,
-         [to]() mutable { to.deliver(frame::reply{frame::done{}}); });
-  return to;
-}
-
-caf::result<frame::reply>
-shard_state::list_contacts(const user_id& user,
-                           const frame::contact_list& request) {
-  const auto limit = page_rows(request.limit);
-  auto to = self_->make_response_promise<frame::reply>();
-  self_
-    ->request(world_->reader(), caf::infinite,
-              read_contacts{user, request.after, limit + 1})
-    .then(
-      [this, to, limit](std::vector<user_id>& found) mutable {
-        frame::contact_page page;
-        if (found.size() > limit) {
-          found.pop_back();
-          page.next = found.back().value();
-        }
-        with_presence(std::move(found), to,
-                      [page = std::move(page)](auto rows) mutable {
-                        page.contacts = std::move(rows);
-                        return std::move(page);
-                      });
-      },
-      pass_error_to(to));
-  return to;
-}
-
-/// The relay already knows that this client watches them, so it tells the
-/// client of later changes.
-caf::result<frame::reply>
-shard_state::show_presence(const frame::presence_watch& request) {
-  auto to = self_->make_response_promise<frame::reply>();
-  with_presence(request.users, to, [](auto rows) {
-    return frame::presence_list{std::move(rows)};
-  });
-  return to;
+shard_actor spawn_shard(caf::actor_system& system, services_ptr world,
+                        shard_id shard) {
+  return system.spawn<shard_actor::stateful_impl<shard_state>>(std::move(world),
+                                                               shard);
 }
 
 } // namespace caucus

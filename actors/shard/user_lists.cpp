@@ -22,10 +22,8 @@ caf::result<frame::reply> list_conversations(shard_actor::pointer self,
   auto summarise = [self, world, to, user = call.user, by = call.by,
                     limit](const links& found) mutable {
     frame::conv_page page;
-    if (found.empty()) {
-      to.deliver(frame::reply{std::move(page)});
-      return;
-    }
+    if (found.empty())
+      return to.deliver(frame::reply{std::move(page)});
     if (found.size() == limit)
       page.next = found.back().conv.value();
     self->request(world->router, caf::infinite, read_summaries{user, found, by})

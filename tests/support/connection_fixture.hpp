@@ -125,7 +125,7 @@ struct connection_fixture : deterministic {
       = spawn<router_actor::stateful_impl<scripted_router_state>>(&script);
     world->sequencer
       = spawn<sequencer_actor::stateful_impl<counting_sequencer_state>>();
-    relay = spawn_on_unit<relay_impl>(world);
+    relay = keep(spawn_relay(unit(), world));
     world->relays.push_back(relay);
     auto shared = std::make_shared<connection_world>();
     shared->services = world;
@@ -145,7 +145,7 @@ struct connection_fixture : deterministic {
   ~connection_fixture() { world->clear(); }
 
   connection_actor connect(std::shared_ptr<fake_outbox> out) {
-    return spawn_on_unit<connection_impl>(conn_world, std::move(out));
+    return keep(spawn_connection(unit(), conn_world, std::move(out)));
   }
 
   std::string hello(const char* user, unix_ms expires = now + 60'000) {

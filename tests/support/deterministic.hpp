@@ -18,8 +18,8 @@ namespace caucus::test {
 
 /// Base class of tests: `TEST_CASE_FIXTURE(deterministic, "...")`.
 ///
-/// Messages wait until `run`, and the clock stands still until `advance`. Spawn
-/// actors only through this fixture: `~actor_system` waits for others for ever.
+/// Messages wait until `run`, and the clock stands still until `advance`. Pass
+/// each actor to `spawn` or `keep`: `~actor_system` waits for others for ever.
 /// Never use `caf::detached`: it starts a real thread. `advance` stops at each
 /// timer: a ticker of one second fires ten times in ten seconds (once with
 /// CAF's own `advance_time`).
@@ -56,11 +56,21 @@ public:
     return keep(std::move(handle));
   }
 
-  /// Spawns an actor that is pinned to the fixture's only I/O unit.
-  template <class Impl, class... Ts>
-  auto spawn_on_unit(Ts&&... xs) {
-    auto handle = spawn_pinned<Impl>(sys_, unit_, std::forward<Ts>(xs)...);
-    return keep(std::move(handle));
+  /// Takes over an actor that a `spawn_` function has started, and runs its
+  /// initialisation.
+  template <class Handle>
+  Handle keep(Handle handle) {
+    spawned_.push_back(caf::actor_cast<caf::strong_actor_ptr>(handle));
+    run();
+    return handle;
+  }
+
+  /// Takes over an actor that a function has spawned in `system()`.
+  template <class Handle>
+  Handle keep(Handle handle) {
+    spawned_.push_back(caf::actor_cast<caf::strong_actor_ptr>(handle));
+    run();
+    return handle;
   }
 
   /// Delivers the queued messages in order until none is left. Fires no timer.
@@ -134,13 +144,6 @@ private:
   static caf::actor_system_config& configure(caf::actor_system_config& cfg) {
     cfg.set("caf.scheduler.policy", "testing");
     return cfg;
-  }
-
-  template <class Handle>
-  Handle keep(Handle handle) {
-    spawned_.push_back(caf::actor_cast<caf::strong_actor_ptr>(handle));
-    run();
-    return handle;
   }
 
   /// Runs one message of a pool actor, or one task of the I/O unit.

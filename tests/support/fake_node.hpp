@@ -28,10 +28,10 @@ public:
     world->sequencer = spawn<fake_sequencer_impl>(leases);
     world->relays = {spawn<fake_relay_impl>(heard)};
     replica = spawn<fake_replica_impl>(disk, script);
-    shard = spawn<shard_impl>(world, shard_id{0});
+    shard = keep(spawn_shard(system(), world, shard_id{0}));
     world->shards.assign(limits::group_count, shard);
     world->replicas.assign(limits::group_count, replica);
-    world->router = spawn<router_impl>(world);
+    world->router = keep(spawn_router(system(), world));
     lead(true);
   }
 

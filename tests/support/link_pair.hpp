@@ -1,6 +1,7 @@
 // Links between two nodes on one thread, without sockets.
 #pragma once
 
+#include "actors/link/link_session.hpp"
 #include "deterministic.hpp"
 #include "link_nodes.hpp"
 

@@ -105,10 +105,11 @@ struct fixture : connection_fixture {
 
   held_hashes held;
   std::map<std::string, net::account_answer> answers;
-  accounts_actor accounts = spawn<accounts_impl>(accounts_deps{
-    world,
-    tokens,
-    {spawn<hasher_actor::stateful_impl<slow_hasher_state>>(&held)}});
+  accounts_actor accounts = keep(spawn_accounts(
+    system(),
+    {world,
+     tokens,
+     {spawn<hasher_actor::stateful_impl<slow_hasher_state>>(&held)}}));
 };
 
 } // namespace

@@ -111,7 +111,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(fixture,
                   "a client that disconnects during hello gets no session") {
   auto conn = knock();
-  tell(conn, socket_closed{net::close_code::normal});
+  tell(conn, socket_closed{});
   shard_answers(errc::none);
   advance(limits::command_retry_max);
   CHECK(script.ups.empty());

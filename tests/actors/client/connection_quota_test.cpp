@@ -189,7 +189,7 @@ TEST_CASE_FIXTURE(
   };
   auto conn = enter("alice", out);
   say(conn, send(1000));
-  tell(conn, socket_closed{net::close_code::normal});
+  tell(conn, socket_closed{});
   REQUIRE(told.size() == 1);
   CHECK(told[0].bytes > 1000);
 }
@@ -229,7 +229,7 @@ TEST_CASE_FIXTURE(fixture,
   REQUIRE(script.conv_calls.size() == 1);
   REQUIRE(script.user_calls.size() == 1);
   CHECK_FALSE(script.conv_calls[0].by.has_left());
-  tell(conn, socket_closed{net::close_code::normal});
+  tell(conn, socket_closed{});
   run();
   CHECK(script.conv_calls[0].by.has_left());
   CHECK(script.user_calls[0].by.has_left());

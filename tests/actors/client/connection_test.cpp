@@ -171,7 +171,7 @@ TEST_CASE_FIXTURE(connection_fixture,
   say(conn, R"({"op":"conv.members","rid":3,"conv":"g:1"})");
   out->take();
   tell(conn, frame_in{R"({"op":"conv.members","rid":4,"conv":"g:1"})"});
-  tell(conn, socket_closed{net::close_code::normal});
+  tell(conn, socket_closed{});
   run();
   CHECK(out->take().empty());
 }

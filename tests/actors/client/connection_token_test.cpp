@@ -104,7 +104,7 @@ TEST_CASE_FIXTURE(
   CHECK(has(refused, R"("retry_after_ms":5000)"));
   CHECK(out->closed == net::close_code::crowded);
   CHECK(script.ups.size() == 1);
-  tell(conn, socket_closed{net::close_code::normal});
+  tell(conn, socket_closed{});
   run();
   enter("alice", std::make_shared<fake_outbox>());
 }

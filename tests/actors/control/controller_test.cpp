@@ -1,3 +1,4 @@
+// Tests a node's controller: its map, its reports and its duties.
 #include "controller_node.hpp"
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// Tests how far a node's replicas lag behind their leaders.
 #include "actors/control/node_reports.hpp"
 
 #include <doctest/doctest.h>

@@ -42,7 +42,7 @@ public:
     led.term = log_term{3};
     led.last = led.commit = led.applied = log_index{9};
     led.members = {{led.self, true, led.last}};
-    steward = spawn<steward_impl>(world, cluster_map{}, 1U);
+    steward = keep(spawn_steward(system(), world, cluster_map{}, 1U));
   }
 
   ~steward_node() { world->clear(); }

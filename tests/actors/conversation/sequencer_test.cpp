@@ -60,9 +60,9 @@ using lessee = courier_actor::stateful_impl<lessee_state>;
 struct fixture : caucus::test::deterministic {
   sequencer_actor start() {
     auto keeper = spawn<horizon_keeper_impl>(&store, fatal.handler());
-    return spawn<sequencer_impl>(
-      sequencer_deps{node_id{3}, [this] { return now; },
-                     load_horizon(store).value(), keeper, &events});
+    return keep(spawn_sequencer(system(), {node_id{3}, [this] { return now; },
+                                           load_horizon(store).value(), keeper,
+                                           &events}));
   }
 
   small_store store;

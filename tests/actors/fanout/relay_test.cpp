@@ -178,7 +178,7 @@ TEST_CASE_FIXTURE(
   tell(relay, watch_list{}, ann);
   news("cat");
   CHECK(out->take().empty());
-  tell(eve, socket_closed{net::close_code::normal});
+  tell(eve, socket_closed{});
   news("bob");
   CHECK(other->take().empty());
   set(ann, {"bob"});
@@ -194,7 +194,7 @@ TEST_CASE_FIXTURE(watching, "watching oneself does not show what others see") {
 
 TEST_CASE_FIXTURE(connection_fixture, "closing the socket ends the session") {
   auto conn = enter("alice", out);
-  tell(conn, socket_closed{net::close_code::normal});
+  tell(conn, socket_closed{});
   run();
   REQUIRE(script.downs.size() == 1);
   CHECK(script.downs[0].session == script.ups[0].session);
@@ -249,7 +249,7 @@ TEST_CASE_FIXTURE(connection_fixture,
   auto second = enter("u1001", second_box);
   CHECK(hears(*out) == 1);
   CHECK(hears(*second_box) == 1);
-  tell(first, socket_closed{net::close_code::normal});
+  tell(first, socket_closed{});
   run();
   CHECK(hears(*out) == 0);
   CHECK(hears(*second_box) == 1);

@@ -1,4 +1,6 @@
 // Tests the links between two real nodes.
+#include "actors/link/link_items.hpp"
+#include "actors/link/link_session.hpp"
 #include "actors/link/link_target.hpp"
 #include "link_pair.hpp"
 

@@ -1,3 +1,4 @@
+// Tests that a large group's members cross a link only once.
 #include "actors/link/list_slots.hpp"
 
 #include <doctest/doctest.h>

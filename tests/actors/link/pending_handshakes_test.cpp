@@ -1,4 +1,4 @@
-// Behaviour of actors/link/pending_handshakes.hpp.
+// Tests the limit on sockets whose peer has not shown a certificate yet.
 #include "actors/link/pending_handshakes.hpp"
 
 #include <doctest/doctest.h>

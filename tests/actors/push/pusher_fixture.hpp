@@ -36,7 +36,7 @@ struct pusher_fixture : replica_node {
         add(shard);
     world->now = [] { return unix_ms{5'000'000}; };
     world->relays.push_back(spawn<fake_relay_impl>(frames));
-    courier = spawn<courier_impl>(world, 1U);
+    courier = keep(spawn_courier(system(), world, 1U));
     start();
     for (const auto& user : {ann, bob})
       run_at(shard_of(user), create_user{user, "", "", 1});
@@ -52,11 +52,11 @@ struct pusher_fixture : replica_node {
   }
 
   void start() {
-    pusher = spawn<pusher_impl>(
-      pusher_deps{world, &disk.db->state(), sender,
-                  std::make_shared<const push::request_maker>(
-                    push::accounts{"secret", "", {}, {}}),
-                  stats, 1U});
+    pusher = keep(
+      spawn_pusher(system(), {world, &disk.db->state(), sender,
+                              std::make_shared<const push::request_maker>(
+                                push::accounts{"secret", "", {}, {}}),
+                              stats, 1U, /*has_own_thread=*/false}));
     for (const auto& [shard, replica] : *replicas) {
       const leadership news{shard, true, true, log_term{1}};
       tell(courier, news);

@@ -91,7 +91,7 @@ struct fixture : test::replica_node {
     world->now = [] { return unix_ms{1'800'000'000'000}; };
     world->router
       = spawn<router_actor::stateful_impl<feed_router_state>>(replicas, script);
-    hooks = spawn<webhooks_impl>(webhooks_deps{world, sender, 1});
+    hooks = keep(spawn_webhooks(system(), {world, sender, 1}));
     lead(true);
   }
 

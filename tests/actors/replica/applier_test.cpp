@@ -1,3 +1,4 @@
+// Tests how the applier batches jobs, and what it does after a failure.
 #include "actors/replica/applier.hpp"
 #include "actors/type_ids.hpp"
 #include "deterministic.hpp"

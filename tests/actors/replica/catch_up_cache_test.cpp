@@ -1,3 +1,4 @@
+// Tests the cache of log entries for followers that are behind.
 #include "actors/replica/catch_up_cache.hpp"
 
 #include <doctest/doctest.h>

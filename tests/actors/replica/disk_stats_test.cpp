@@ -1,3 +1,4 @@
+// Tests the histograms of the disk threads.
 #include "actors/replica/disk_stats.hpp"
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// Tests the newest log entries in memory.
 #include "actors/replica/entry_window.hpp"
 
 #include <doctest/doctest.h>

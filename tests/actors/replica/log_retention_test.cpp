@@ -1,3 +1,4 @@
+// Tests when a snapshot is due, and how much of the log is kept.
 #include "actors/replica/log_retention.hpp"
 
 #include <doctest/doctest.h>

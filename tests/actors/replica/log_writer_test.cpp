@@ -1,3 +1,4 @@
+// Tests how the log writer batches writes and syncs.
 #include "actors/replica/log_writer.hpp"
 #include "actors/type_ids.hpp"
 #include "deterministic.hpp"

@@ -1,3 +1,4 @@
+// Tests how commands share log entries.
 #include "actors/replica/proposal_batch.hpp"
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// Tests a replica on a single node.
 #include "actors/replica/replica.hpp"
 #include "replica_node.hpp"
 #include "shard_names.hpp"

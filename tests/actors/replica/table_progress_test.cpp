@@ -1,3 +1,4 @@
+// Tests the order of applying entries and installing snapshots.
 #include "actors/replica/table_progress.hpp"
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// Tests when a replica needs another tick.
 #include "actors/replica/tick_times.hpp"
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// Tests when a shard may end or forget its child actors.
 #include "actors/shard/child_table.hpp"
 
 #include <doctest/doctest.h>

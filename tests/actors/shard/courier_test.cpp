@@ -1,3 +1,4 @@
+// Tests how the courier carries outbox rows to other shards.
 #include "actors/shard/courier.hpp"
 #include "fake_actors.hpp"
 #include "model/snowflake.hpp"
@@ -27,7 +28,9 @@ struct fixture : replica_node {
     world->relays.push_back(spawn<test::fake_relay_impl>(frames));
   }
 
-  courier_actor start_courier() { return spawn<courier_impl>(world, 1U); }
+  courier_actor start_courier() {
+    return keep(spawn_courier(system(), world, 1U));
+  }
 
   void lead(const courier_actor& courier, bool leading = true) {
     tell(courier, leadership{home, leading, leading, log_term{1}});

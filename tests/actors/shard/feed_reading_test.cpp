@@ -179,7 +179,7 @@ struct with_node : test::deterministic, with_tables {
     world->shards.resize(limits::group_count);
     world->replicas.resize(limits::group_count);
     world->map.put({.version = 1, .cluster = cluster_id{77}});
-    router = spawn<router_impl>(world);
+    router = keep(spawn_router(system(), world));
     for (std::uint16_t i = 0; i < limits::group_count; ++i)
       lead(shard_id{i}, true);
   }

@@ -1,3 +1,4 @@
+// Tests which node the router takes for the leader of a shard.
 #include "actors/shard/leader_table.hpp"
 
 #include <doctest/doctest.h>

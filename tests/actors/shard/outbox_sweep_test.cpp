@@ -1,3 +1,4 @@
+// Tests the order of work on one outbox.
 #include "actors/shard/outbox_sweep.hpp"
 #include "model/limits.hpp"
 

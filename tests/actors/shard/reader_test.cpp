@@ -1,3 +1,4 @@
+// Tests the answers of the reader, with a real store.
 #include "actors/shard/reader.hpp"
 #include "actors/type_ids.hpp"
 #include "deterministic.hpp"

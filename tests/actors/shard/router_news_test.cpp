@@ -43,7 +43,7 @@ public:
                  [this](std::string who, std::shared_ptr<record> into) {
                    return spawn<recorder>(std::move(who), std::move(into));
                  }};
-  router_actor router = spawn<router_impl>(here.world);
+  router_actor router = keep(spawn_router(system(), here.world));
 
 private:
   caf::actor note(std::string who) {

@@ -1,3 +1,4 @@
+// Tests where the router sends calls and queries.
 #include "link_nodes.hpp"
 #include "support/fake_node.hpp"
 
@@ -76,7 +77,7 @@ struct with_router : fake_node {
       other->shards.push_back(spawn<scripted_shard_impl>(i, shard_log));
     other->replicas = world->replicas;
     other->readers = world->readers;
-    router = spawn<router_impl>(other);
+    router = keep(spawn_router(system(), other));
     for (std::uint16_t i = 0; i < limits::group_count; ++i)
       tell(router, leadership{shard_id{i}, true, true, log_term{1}});
     run();

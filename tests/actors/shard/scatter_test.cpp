@@ -1,3 +1,4 @@
+// Tests how a query is split between nodes, and their answers merged.
 #include "actors/shard/scatter.hpp"
 #include "model/limits.hpp"
 

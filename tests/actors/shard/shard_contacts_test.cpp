@@ -1,3 +1,4 @@
+// Tests the commands about a user's contacts.
 #include "support/fake_node.hpp"
 
 #include <doctest/doctest.h>

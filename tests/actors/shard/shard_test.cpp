@@ -1,3 +1,4 @@
+// Tests how a shard starts and ends its actors, and follows leadership.
 #include "actors/shard/missed_heads.hpp"
 #include "support/fake_node.hpp"
 

@@ -1,3 +1,4 @@
+// Tests when an answer to `sync` is full.
 #include "actors/shard/user_lists.hpp"
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+// Tests which messages `sync` reads from the tables.
 #include "actors/shard/reader_queries.hpp"
 #include "model/limits.hpp"
 #include "state_filler.hpp"
