@@ -57,6 +57,8 @@ public:
       put_number(zigzag(x));
     } else if constexpr (strong_id_type<T>) {
       put(x.value());
+    } else if constexpr (requires { typename T::base; }) { // large_variant
+      put(static_cast<const typename T::base&>(x));
     } else {
       const auto start = out_.size();
       out_.push_back('\0');
@@ -183,6 +185,8 @@ public:
       typename T::rep value{};
       get(value);
       x = T{std::move(value)};
+    } else if constexpr (requires { typename T::base; }) { // large_variant
+      get(static_cast<typename T::base&>(x));
     } else {
       decoder fields{get_bytes(), refuses_unknown_};
       fields.get_fields(x);

@@ -10,6 +10,7 @@
 #include "model/error.hpp"
 #include "model/feed.hpp"
 #include "model/ids.hpp"
+#include "model/large_variant.hpp"
 #include "model/message.hpp"
 
 #include <span>
@@ -367,14 +368,14 @@ struct set_setting {
 };
 
 /// The index in this variant is on disk: append new kinds at the end only.
-using command = std::variant<
+using command = large_variant<std::variant<
   create_user, set_last_seen, link_conversation, create_conversation,
   append_message, advance_mark, finish_outbox, admit_node, set_node_state,
   set_node_address, place_shards, set_setting, edit_message, react_message,
   change_people, set_roles, update_conversation, set_contact, note_watcher,
   end_tokens, set_password, set_device, note_reach, note_news, finish_news,
   count_bytes, choose_status, pin_message, put_user, delete_conversation,
-  trim_feed, import_messages>;
+  trim_feed, import_messages>>;
 
 /// The result of applying one command. It is the same on every replica.
 struct apply_result {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/frame_ops.hpp"
+#include "model/large_variant.hpp"
 #include "model/limits.hpp"
 
 namespace caucus::frame {
@@ -154,11 +155,11 @@ struct import_done {
   std::uint32_t added = 0; // messages that were new
 };
 
-using reply
-  = std::variant<done, hello_ok, conv_created, msg_sent, history_page,
-                 conv_page, member_page, sync_page, entry_made, conv_summary,
-                 presence_row, presence_list, contact_page, token_renewed,
-                 user_reply, user_page, token_made, event_page, import_done>;
+using reply = large_variant<
+  std::variant<done, hello_ok, conv_created, msg_sent, history_page, conv_page,
+               member_page, sync_page, entry_made, conv_summary, presence_row,
+               presence_list, contact_page, token_renewed, user_reply,
+               user_page, token_made, event_page, import_done>>;
 
 /// Why a command failed: `{"re":rid,"err":{...}}`.
 struct failure {
@@ -241,10 +242,9 @@ struct error_event {
   failure why;
 };
 
-using event
-  = std::variant<message_event, mark_event, presence_event, typing_event,
-                 conv_added_event, heads_event, resync_event, goaway_event,
-                 error_event, conv_removed_event, sync_event,
-                 presence_batch_event, user_changed_event>;
+using event = large_variant<std::variant<
+  message_event, mark_event, presence_event, typing_event, conv_added_event,
+  heads_event, resync_event, goaway_event, error_event, conv_removed_event,
+  sync_event, presence_batch_event, user_changed_event>>;
 
 } // namespace caucus::frame

@@ -9,6 +9,7 @@
 
 #include "model/error.hpp"
 #include "model/ids.hpp"
+#include "model/large_variant.hpp"
 #include "model/message.hpp"
 
 #include <variant>
@@ -327,13 +328,12 @@ struct msg_import {
   }
 };
 
-using op
-  = std::variant<hello, msg_send, msg_history, mark_set, typing_set,
-                 conv_create, conv_list, conv_members, presence_set, sync,
-                 msg_edit, msg_react, conv_people, conv_update, conv_roles,
-                 conv_info, presence_watch, contact_set, contact_list,
-                 token_renew, push_set, msg_pin, user_put, user_info, user_list,
-                 user_token, conv_put, conv_delete, event_list, msg_import>;
+using op = large_variant<std::variant<
+  hello, msg_send, msg_history, mark_set, typing_set, conv_create, conv_list,
+  conv_members, presence_set, sync, msg_edit, msg_react, conv_people,
+  conv_update, conv_roles, conv_info, presence_watch, contact_set, contact_list,
+  token_renew, push_set, msg_pin, user_put, user_info, user_list, user_token,
+  conv_put, conv_delete, event_list, msg_import>>;
 
 /// One command. Without `rid` there is no reply; an error is an event then.
 struct command {

@@ -73,7 +73,7 @@ std::string batch_of(const std::vector<command>& commands) {
 
 TEST_CASE("every command is the same after encoding and decoding") {
   auto commands = one_of_each();
-  REQUIRE(commands.size() == std::variant_size_v<command>);
+  REQUIRE(commands.size() == std::variant_size_v<command::base>);
   for (const auto& one : commands) {
     CAPTURE(one.index());
     auto bytes = encode_command(one);
@@ -122,7 +122,7 @@ TEST_CASE("missing or additional bytes are refused") {
 }
 
 TEST_CASE("a newer kind or version is refused") {
-  std::string kind(1, static_cast<char>(std::variant_size_v<command>));
+  std::string kind(1, static_cast<char>(std::variant_size_v<command::base>));
   CHECK_FALSE(decode_command(kind));
   auto batch = encode_batch({});
   batch[0] = 1;

@@ -55,7 +55,7 @@ TEST_CASE("every command has a function in one of apply_*.cpp") {
     };
     (try_one(command{std::in_place_index<I>}), ...);
   };
-  try_all(std::make_index_sequence<std::variant_size_v<command>>{});
+  try_all(std::make_index_sequence<std::variant_size_v<command::base>>{});
 }
 
 TEST_CASE_FIXTURE(of_ann, "a new user gets a row and credentials") {

@@ -1,0 +1,30 @@
+// A std::variant with many alternatives that is cheap to compile.
+#pragma once
+
+#include <type_traits>
+#include <utility>
+#include <variant>
+
+namespace caucus {
+
+/// Use it like its base, which is a std::variant. The difference: copy, move
+/// and destructor are compiled once, in large_variant.cpp. Those of the base
+/// are compiled in every source file that uses them, which takes seconds.
+template <class Variant>
+struct large_variant : Variant {
+  using base = Variant;
+
+  large_variant();
+  large_variant(const large_variant& other);
+  large_variant(large_variant&& other) noexcept;
+  large_variant& operator=(const large_variant& other);
+  large_variant& operator=(large_variant&& other) noexcept;
+  ~large_variant();
+
+  /// Holds `value`, whose type must be one of the alternatives.
+  template <class T, class Tag = std::in_place_type_t<std::remove_cvref_t<T>>,
+            class = std::enable_if_t<std::is_constructible_v<base, Tag, T>>>
+  large_variant(T&& value) : base(Tag{}, std::forward<T>(value)) {}
+};
+
+} // namespace caucus
