@@ -9,8 +9,9 @@
 #include <type_traits>
 
 // CAF writes our messages to a link with the bytes of model/codec.hpp. A new
-// message that crosses links needs a type id (type_ids.hpp) and a row in
-// link_target.cpp. The rule of model/codec.hpp holds for its fields.
+// message that crosses links needs a type id (type_ids.hpp), a line in
+// link_actor and a case in link_target.cpp. The rule of model/codec.hpp holds
+// for its fields.
 
 namespace caucus {
 
@@ -19,27 +20,59 @@ template <class T>
 concept own_message = caf::type_id<T>::value >= caf::id_block::caucus::begin
                       && !caf::is_actor_handle<T>::value && !std::is_enum_v<T>;
 
+[[gnu::noinline]] static bool refuse(caf::load_inspector& f) {
+  f.emplace_error(caf::sec::invalid_argument, "a message is malformed");
+  return false;
+}
+
+/// Whether one of the handlers takes a `T`, or answers with one.
+template <class T, class Handler>
+constexpr bool handles = false;
+template <class T, class... Out, class... In>
+constexpr bool
+  handles<T, caf::result<Out...>(In...)> = ((std::is_same_v<T, Out> || ...)
+                                            || (std::is_same_v<T, In> || ...));
+template <class T, class... Handlers>
+constexpr bool
+  handles<T, caf::typed_actor<Handlers...>> = (handles<T, Handlers> || ...);
+
+/// Only these messages can be written and read. So no peer can make this node
+/// decode any other.
+template <class T>
+constexpr bool crosses_links
+  = handles<
+      T,
+      link_actor> || handles<T, link_peer_actor> || handles<T, gate_actor> || std::is_same_v<T, link_relay>;
+
 template <class T>
 struct message_access {
   template <class Inspector>
   static bool apply(Inspector& f, T& x) {
-    if constexpr (Inspector::is_loading) {
-      std::string bytes;
-      if (!f.apply(bytes))
-        return false;
-      decoder from{bytes};
-      from.get_last(x);
-      if (!from.done())
-        f.emplace_error(caf::sec::invalid_argument, "a message is malformed");
-      return from.done();
-    } else if constexpr (std::is_same_v<
-                           Inspector, caf::detail::stringification_inspector>) {
+    if constexpr (std::is_same_v<Inspector,
+                                 caf::detail::stringification_inspector>) {
       return f.value(caf::type_name_v<T>); // for CAF's own log lines
-    } else {
+    } else if constexpr (!crosses_links<T>) {
+      return false;
+    } else if constexpr (Inspector::is_loading) {
       std::string bytes;
-      encoder{bytes}.put_last(x);
+      return f.apply(bytes) && (decode(bytes, x) || refuse(f));
+    } else {
+      auto bytes = encode(x);
       return f.apply(bytes);
     }
+  }
+
+  // CAF has two writers and two readers, which share these functions.
+  [[gnu::noinline]] static std::string encode(const T& x) {
+    std::string bytes;
+    encoder{bytes}.put_last(x);
+    return bytes;
+  }
+
+  [[gnu::noinline]] static bool decode(std::string_view bytes, T& x) {
+    decoder from{bytes};
+    from.get_last(x);
+    return from.done();
   }
 };
 
@@ -47,11 +80,6 @@ struct message_access {
 
 template <caucus::own_message T>
 struct caf::inspector_access<T> : caucus::message_access<T> {};
-
-// Without this, CAF's own rule for variants would win.
-template <>
-struct caf::inspector_access<caucus::frame::reply>
-  : caucus::message_access<caucus::frame::reply> {};
 
 namespace caucus {
 
