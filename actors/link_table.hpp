@@ -1,7 +1,7 @@
 // Knows which peers can be reached now.
 #pragma once
 
-#include "actors/interfaces.hpp"
+#include "actors/link/interface.hpp"
 
 #include <map>
 #include <mutex>

@@ -1,10 +1,15 @@
 // What all actors of a node share.
 #pragma once
 
+#include "actors/control/interface.hpp"
+#include "actors/conversation/interface.hpp"
 #include "actors/event_log.hpp"
-#include "actors/interfaces.hpp"
+#include "actors/fanout/interface.hpp"
 #include "actors/link_table.hpp"
+#include "actors/push/interface.hpp"
 #include "actors/read_floor.hpp"
+#include "actors/replica/interface.hpp"
+#include "actors/shard/interface.hpp"
 #include "model/feed_limits.hpp"
 #include "model/message.hpp"
 #include "model/time.hpp"

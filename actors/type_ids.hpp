@@ -1,7 +1,9 @@
 // Registers our message types and error codes with CAF.
 #pragma once
 
-#include "actors/interfaces.hpp"
+#include "actors/fanout/interface.hpp"
+#include "actors/link/interface.hpp"
+#include "actors/replica/interface.hpp"
 
 namespace caucus {
 

@@ -28,7 +28,7 @@ MAY_INCLUDE = {
 }
 
 # The folders in actors/ that a folder in actors/ may include, beside itself.
-# Each may include the files of actors/ itself, and those include no folder.
+# Each may include the files of actors/ itself, and every interface.hpp.
 ROOMS = {"shard": {"conversation", "presence"}}
 
 # The folders that may include each library (named by the first part of the
@@ -98,7 +98,7 @@ def problem(root, path, target):
     top = target.split("/")[0]
     if top in MAY_INCLUDE and top not in MAY_INCLUDE[home]:
         return f"{home}/ may not include {top}/"
-    if home == top == "actors":
+    if home == top == "actors" and not target.endswith("/interface.hpp"):
         here, there = room(path.relative_to(root)), room(target)
         if there not in {"", here} | ROOMS.get(here, set()):
             return f"actors/{here} may not include actors/{there}/"

@@ -2,8 +2,8 @@
 // remoting.cpp lists CAF's problems and our workarounds.
 #pragma once
 
-#include "actors/interfaces.hpp"
 #include "actors/link/host_port.hpp"
+#include "actors/link/interface.hpp"
 #include "actors/link/tls_context.hpp"
 #include "model/error.hpp"
 

@@ -1,6 +1,7 @@
 // The actor of one user who is online.
 #pragma once
 
+#include "actors/presence/interface.hpp"
 #include "actors/services.hpp"
 
 namespace caucus {

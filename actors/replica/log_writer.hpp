@@ -3,8 +3,8 @@
 
 #include "actors/actor_clock.hpp"
 #include "actors/fatal.hpp"
-#include "actors/interfaces.hpp"
 #include "actors/replica/disk_stats.hpp"
+#include "actors/replica/interface.hpp"
 #include "actors/type_ids.hpp"
 #include "storage/log_store.hpp"
 

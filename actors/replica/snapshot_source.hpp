@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/actor_clock.hpp"
-#include "actors/interfaces.hpp"
+#include "actors/replica/interface.hpp"
 #include "actors/type_ids.hpp"
 #include "model/limits.hpp"
 #include "storage/checksum.hpp"

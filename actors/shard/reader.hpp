@@ -3,8 +3,8 @@
 
 #include "actors/fair_queue.hpp"
 #include "actors/fatal.hpp"
-#include "actors/interfaces.hpp"
 #include "actors/read_floor.hpp"
+#include "actors/shard/interface.hpp"
 #include "model/asker.hpp"
 #include "model/limits.hpp"
 #include "model/time.hpp"

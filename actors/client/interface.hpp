@@ -1,0 +1,55 @@
+// The messages of the actors that serve clients and their accounts.
+#pragma once
+
+#include "actors/client_messages.hpp"
+#include "actors/cluster_messages.hpp"
+
+#include <caf/all.hpp>
+
+namespace caucus {
+
+/// CONNECTION: one per WebSocket, on the socket's I/O thread. Knows its
+/// client's user and rate limits, and nothing about other clients.
+using connection_actor = caf::typed_actor<
+  // A text frame from the socket: decodes it and acts on each command.
+  caf::result<void>(frame_in),
+  // Puts a frame for the client into its outbox.
+  caf::result<void>(delivery),
+  // From the relay: the presence of people whom the user knows, for the client.
+  caf::result<void>(session_greeting),
+  // Tells the client to reconnect later or to another node, then closes.
+  caf::result<void>(go_away),
+  // INTERNAL: from the relay: it is time to retry commands.
+  caf::result<void>(caf::tick_atom),
+  // From the relay: closes the session if its token has been revoked.
+  caf::result<void>(revoke_sessions),
+  // INTERNAL: from the relay: a revocation may have been missed. Asks the
+  // user's shard whether the token is valid.
+  caf::result<void>(announce_sessions),
+  // The socket is closed: the actor ends, and the relay ends the session.
+  caf::result<void>(socket_closed)>;
+
+/// ACCOUNTS: one per node: registers users, issues tokens and ends them.
+/// Decides whose password is hashed next. errc::rate_limited: after too many
+/// wrong passwords. errc::unavailable: too many passwords wait.
+using accounts_actor = caf::typed_actor<
+  // Calls back with the new user, or why not.
+  caf::result<void>(register_account, account_callback),
+  // Calls back with a token, or why not.
+  caf::result<void>(login_account, account_callback),
+  // Calls back when all relays have been told to close the sessions.
+  caf::result<void>(logout_account, account_callback),
+  // Calls back with a token, or why not.
+  caf::result<void>(refresh_token, account_callback),
+  // Calls back with a new token, or why not. errc::bad_credentials: the old
+  // password is wrong. errc::conflict: the tokens were ended in the meantime.
+  caf::result<void>(change_password, account_callback)>;
+
+/// HASHER: argon2id, which is slow on purpose, on a thread of its own.
+using hasher_actor = caf::typed_actor<
+  // From the accounts. Answers the hash; empty: not enough memory.
+  caf::result<std::string>(make_hash),
+  // From the accounts. Answers whether the password is right.
+  caf::result<bool>(check_hash)>;
+
+} // namespace caucus

@@ -1,0 +1,44 @@
+// The messages of the actor that passes frames to sessions.
+#pragma once
+
+#include "actors/client/interface.hpp"
+#include "actors/client_messages.hpp"
+#include "actors/cluster_messages.hpp"
+
+#include <caf/all.hpp>
+
+namespace caucus {
+
+/// RELAY: one per I/O thread, and runs on it. Knows the thread's sessions by
+/// user and passes frames to them. Monitors its connections, so that a session
+/// always ends with its connection, even after a crash.
+using relay_actor = caf::typed_actor<
+  // A new connection, before its `hello`, so that go_away reaches it too.
+  caf::result<void>(caf::open_atom, connection_actor),
+  // The connection's user is known: from now on it gets the user's frames.
+  // Tells the user's shard about the session.
+  caf::result<void>(session_up, connection_actor),
+  // A frame for every session of some users.
+  caf::result<void>(fan_out),
+  // Passed to the session that it names, if that is on this thread.
+  caf::result<void>(session_greeting),
+  // Replaces the list of users whose presence the connection watches.
+  caf::result<void>(watch_list, connection_actor),
+  // Starts or stops watching a group. errc::too_large beyond the limit.
+  caf::result<void>(watch_group, connection_actor),
+  // Sends the router all sessions of the shard's users, then sessions_told.
+  caf::result<void>(announce_sessions),
+  // Passed to the user's sessions, including those that are just starting.
+  caf::result<void>(revoke_sessions),
+  // Tells every session that it may have missed something.
+  caf::result<void>(resync_clients),
+  // INTERNAL: a connection asks to be woken after some time.
+  caf::result<void>(wake_me, connection_actor),
+  // INTERNAL: a wake-up, or a batch of presence changes, is due.
+  caf::result<void>(caf::tick_atom),
+  // Passed to the thread's connections. Also to new ones if `clients` is 0.
+  caf::result<void>(go_away),
+  // Answers true when no connection is left. A stopping node waits for this.
+  caf::result<bool>(caf::join_atom)>;
+
+} // namespace caucus

@@ -1,0 +1,116 @@
+// The messages of the actors that connect two nodes.
+#pragma once
+
+#include "actors/client_messages.hpp"
+#include "actors/cluster_messages.hpp"
+#include "actors/disk_messages.hpp"
+#include "model/webhook.hpp"
+
+#include <caf/all.hpp>
+
+namespace caucus {
+
+/// LINK: carries messages to one other node. There they go to the actor that
+/// would get them on this node. A request is answered errc::unavailable if it
+/// was not sent, and errc::timeout if the link broke before the answer came.
+/// Other messages are lost if the link breaks.
+using link_actor = caf::typed_actor<
+  // To the peer's shard.
+  caf::result<frame::reply>(conv_call), caf::result<frame::reply>(user_call),
+  caf::result<void>(session_up), caf::result<void>(session_down),
+  caf::result<void>(sessions_told),
+  caf::result<std::vector<frame::presence_row>>(presence_query),
+  // To the peer's replica of the shard.
+  caf::result<apply_result>(propose), caf::result<void>(raft_mail),
+  caf::result<replica_status>(read_status),
+  caf::result<replica_id>(open_replica), caf::result<void>(close_replica),
+  caf::result<void>(change_members), caf::result<void>(transfer_leader),
+  // To one of the peer's readers.
+  caf::result<std::vector<frame::conv_summary>>(read_summaries),
+  caf::result<sync_rows>(read_sync),
+  caf::result<std::vector<user_row>>(read_users),
+  caf::result<std::vector<user_row>>(read_user_page),
+  caf::result<std::vector<user_id>>(read_members),
+  caf::result<feed_part>(read_feed),
+  caf::result<storage::credentials_row>(read_credentials),
+  caf::result<frame::reply>(check_token),
+  // To the peer's snapshot source.
+  caf::result<snapshot_chunk>(snapshot_chunk_request),
+  // To the peer's backup actor.
+  caf::result<store_copy>(copy_store),
+  // To the peer's relays.
+  caf::result<void>(fan_out), caf::result<void>(session_greeting),
+  caf::result<void>(resync_clients), caf::result<void>(revoke_sessions),
+  // To the peer's router.
+  caf::result<void>(leader_news), caf::result<void>(leader_report),
+  // To the peer's webhooks actor.
+  caf::result<webhook_answer>(webhook_call),
+  // To the peer's steward.
+  caf::result<void>(node_fitness),
+  // To the peer's controller.
+  caf::result<void>(cluster_map), caf::result<void>(node_report),
+  caf::result<admin_answer>(admin_call),
+  caf::result<join_answer>(join_request)>;
+
+/// What the two ends of a link send to each other; see link_session.hpp.
+using link_peer_actor = caf::typed_actor<
+  // Passes each item of the batch to the local actor that it is for.
+  caf::result<void>(link_batch),
+  // Confirms that batches have arrived, so that more can be sent.
+  caf::result<void>(link_ack),
+  // A sign of life.
+  caf::result<void>(link_ping),
+  // The peer has ended the link.
+  caf::result<void>(link_bye)>;
+
+/// All messages of a link: from local actors, from the peer's link, and from
+/// the actors that connect the two.
+using link_core_actor = link_actor::extend<
+  // From the other node's link.
+  caf::result<void>(link_batch), caf::result<void>(link_ack),
+  caf::result<void>(link_ping), caf::result<void>(link_bye),
+  // A message between two links that travels through a third node. This node is
+  // either the third one, or the receiver.
+  caf::result<void>(link_relay),
+  // From the gate: the peer has dialed. The link is up now, or errc::forbidden.
+  caf::result<link_welcome, link_peer_actor>(link_hello, link_peer_actor),
+  // From the keeper: the peer's row in the cluster map, with its address.
+  caf::result<void>(node_row),
+  // From the router: the peer no longer serves the shard. Clients' commands
+  // that wait for it are answered errc::timeout.
+  caf::result<void>(shard_moved),
+  // INTERNAL: a local actor's answer to the peer's request.
+  caf::result<void>(link_answer),
+  // INTERNAL: the mailbox was emptied: sends the items gathered so far.
+  caf::result<void>(caf::flush_atom),
+  // INTERNAL: the next try to reach the peer is due.
+  caf::result<void>(caf::connect_atom),
+  // INTERNAL: every limits::link_ping_interval.
+  caf::result<void>(caf::tick_atom)>;
+
+/// GATE: published on the cluster's port. The only actor that another node can
+/// reach before the two have a link.
+using gate_actor = caf::typed_actor<
+  // To the link of that node. errc::forbidden: another cluster or protocol
+  // version; errc::node_removed; errc::unavailable: not in the map yet.
+  caf::result<link_welcome, link_peer_actor>(link_hello, link_peer_actor),
+  // To the node's own join_actor.
+  caf::result<join_answer>(join_request)>;
+
+/// DIALER: connects to other nodes. This blocks, so it has its own thread.
+using dialer_actor = caf::typed_actor<
+  // Answers the gate at HOST:PORT, or errc::unavailable and why.
+  caf::result<gate_actor>(std::string)>;
+
+/// LINK KEEPER: one per node. Has a link to each other node of the map.
+using link_keeper_actor = caf::typed_actor<
+  // Starts and ends links as the map says. Ignores a map that is older.
+  caf::result<void>(cluster_map),
+  // From the gate: to the link of that node.
+  caf::result<link_welcome, link_peer_actor>(link_hello, link_peer_actor),
+  // One row per other node.
+  caf::result<std::vector<link_report>>(read_links_status),
+  // INTERNAL: from a link: its state has changed.
+  caf::result<void>(link_report)>;
+
+} // namespace caucus

@@ -1,0 +1,38 @@
+// The messages of the actors that send notifications and webhooks.
+#pragma once
+
+#include "actors/client_messages.hpp"
+#include "actors/cluster_messages.hpp"
+#include "actors/disk_messages.hpp"
+#include "model/webhook.hpp"
+
+#include <caf/all.hpp>
+
+namespace caucus {
+
+/// PUSHER: one per node, on a thread of its own: notifies the devices of users
+/// who are away and lack messages, in the shards led here.
+using pusher_actor = caf::typed_actor<
+  // A shard may have news or pushes.
+  caf::result<void>(outbox_ready),
+  // This node begins or ceases to lead a shard.
+  caf::result<void>(leadership),
+  // INTERNAL: from the sender's thread: the answer of a push service.
+  caf::result<void>(push_done),
+  // INTERNAL: it is time to look for work.
+  caf::result<void>(caf::tick_atom)>;
+
+/// WEBHOOKS: one per node. The one on the control group's leader sends the
+/// event feed to the webhooks.
+using webhooks_actor = caf::typed_actor<
+  // From the router. errc::unavailable: this node does not lead, or another
+  // change is under way. errc::user_not_found: there is no such webhook.
+  caf::result<webhook_answer>(webhook_call),
+  // From the courier: this node begins or ceases to lead the control group.
+  caf::result<void>(leadership),
+  // INTERNAL: from the sender's thread: the receiver's answer.
+  caf::result<void>(push_done),
+  // INTERNAL: it is time for the next step of a webhook.
+  caf::result<void>(caf::tick_atom)>;
+
+} // namespace caucus
