@@ -1,4 +1,4 @@
-// Purpose: registers, logs in and logs out over HTTP, keeps the session in the
+// Registers, logs in and logs out over HTTP, keeps the session in the
 // browser, and turns error codes into texts for people.
 
 import * as account from "./client/account.js";

@@ -1,4 +1,4 @@
-// Purpose: starts the page. Shows the login form or the conversations, opens
+// Starts the page. Shows the login form or the conversations, opens
 // the conversation in the address (`#/c/CONV`).
 
 import { follow_session, remembered_session } from "./api.js";

@@ -1,4 +1,4 @@
-// Purpose: the status page for operators at /cluster.html. Asks for an
+// The status page for operators at /cluster.html. Asks for an
 // operator's token, then shows the cluster and updates it every second.
 
 import { BASE, key_of } from "./place.js";

@@ -1,4 +1,4 @@
-// Purpose: the user's contacts, as the page knows them. Other devices can
+// The user's contacts, as the page knows them. Other devices can
 // change them and no event says so, so the page loads them again when needed.
 
 const PAGE = 100;

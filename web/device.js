@@ -1,4 +1,4 @@
-// Purpose: tells the client and the store when the device wakes up, when the
+// Tells the client and the store when the device wakes up, when the
 // user looks away, and when time has passed.
 
 /** How often to redraw: "Last seen 5 min ago" and "Today" become wrong with

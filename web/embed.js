@@ -1,4 +1,4 @@
-// Purpose: shows one conversation (`#conv=CONV`) in a frame of another site's
+// Shows one conversation (`#conv=CONV`) in a frame of another site's
 // page, which gives it the user's tokens: docs/guides/embed.md.
 //
 // The messages between the two:

@@ -1,4 +1,4 @@
-// Purpose: hides what the server cannot do, such as the simple one on Redis.
+// Hides what the server cannot do, such as the simple one on Redis.
 
 /** command -> the elements that are of no use without it. A server without
  * `token.renew` cannot end tokens or change passwords either. */

@@ -1,4 +1,4 @@
-// Purpose: finds unread messages that mention the user. The list has only the
+// Finds unread messages that mention the user. The list has only the
 // newest message of each conversation, so this loads the unread messages of the
 // groups that were active last.
 

@@ -1,4 +1,4 @@
-// Purpose: notifications while the page is closed, by Web Push. The browser's
+// Notifications while the page is closed, by Web Push. The browser's
 // push service wakes `push_worker.js`.
 
 import { CaucusError } from "./client/errors.js";

@@ -1,4 +1,4 @@
-// Purpose: what the page knows about people: their presence, the members of
+// What the page knows about people: their presence, the members of
 // conversations and how far they have read, and who is typing.
 
 import { Emitter } from "./client/emitter.js";

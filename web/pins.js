@@ -1,4 +1,4 @@
-// Purpose: the pinned messages of the open conversation. The page loads them
+// The pinned messages of the open conversation. The page loads them
 // again when one of them changes.
 
 import { is_change } from "./client/entries.js";

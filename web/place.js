@@ -1,4 +1,4 @@
-// Purpose: the address of this page. All other addresses are relative to it, so
+// The address of this page. All other addresses are relative to it, so
 // that a proxy can serve the node under any path.
 
 /** Has no slash at the end, for example "https://host.example/chat". */

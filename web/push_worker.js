@@ -1,4 +1,4 @@
-// Purpose: the service worker. While no page is open it shows the node's pushes
+// The service worker. While no page is open it shows the node's pushes
 // as notifications, and a click opens the conversation. It is a classic script,
 // because not every browser allows modules here. Addresses are relative to it.
 

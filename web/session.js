@@ -1,4 +1,4 @@
-// Purpose: the session of the page: its token, which a new password or another
+// The session of the page: its token, which a new password or another
 // tab may replace, and how the session ends.
 
 import { change_password, forget_session, forget_user, log_out,

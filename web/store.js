@@ -1,4 +1,4 @@
-// Purpose: the state of the page beyond that of the client: the open
+// The state of the page beyond that of the client: the open
 // conversation, where the new messages begin, and what the user does.
 
 import { find_reaction } from "./client/entries.js";

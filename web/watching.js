@@ -1,4 +1,4 @@
-// Purpose: asks for the presence of people on screen for whom the node sends no
+// Asks for the presence of people on screen for whom the node sends no
 // events by itself: they are no contacts and share only large groups with the
 // user.
 

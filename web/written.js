@@ -1,4 +1,4 @@
-// Purpose: keeps what the user has written and the node does not have yet:
+// Keeps what the user has written and the node does not have yet:
 // drafts and unsent messages. The browser stores them over reloads, closed tabs
 // and expired sessions, until the user logs out.
 

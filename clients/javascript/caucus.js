@@ -1,4 +1,4 @@
-// Purpose: a client of a Caucus node, for browsers and Node. It reconnects by
+// A client of a Caucus node, for browsers and Node. It reconnects by
 // itself, delivers the entries of each conversation in order, without holes or
 // duplicates, and sends messages again until the node accepts or refuses them.
 // See README.md.

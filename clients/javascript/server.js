@@ -1,4 +1,4 @@
-// Purpose: what the back end of a product does with Caucus, over HTTP with
+// What the back end of a product does with Caucus, over HTTP with
 // `fetch`: users, tokens, conversations, messages and the event feed. Never use
 // it in a page, because whoever has the key may do everything.
 //

@@ -1,4 +1,4 @@
-// Purpose: signatures of webhooks, as https://www.standardwebhooks.com says.
+// Signatures of webhooks, as https://www.standardwebhooks.com says.
 
 import { CaucusError } from "./client/errors.js";
 

@@ -1,4 +1,4 @@
-// Purpose: lets the arrow keys, Home and End move the focus along a row or a
+// Lets the arrow keys, Home and End move the focus along a row or a
 // column of buttons, as people expect of toolbars and menus.
 
 const STEPS = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 };

@@ -1,4 +1,4 @@
-// Purpose: a small dialog that asks people to confirm an action.
+// A small dialog that asks people to confirm an action.
 
 import { h } from "./dom.js";
 

@@ -1,4 +1,4 @@
-// Purpose: the avatar of a person (round) or a group (square).
+// The avatar of a person (round) or a group (square).
 
 import { h } from "./dom.js";
 import { hue_of, initials_of, name_of } from "./format.js";

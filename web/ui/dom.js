@@ -1,4 +1,4 @@
-// Purpose: small helpers that build the page. Text from people only ever
+// Small helpers that build the page. Text from people only ever
 // becomes a text node.
 
 const SVG = "http://www.w3.org/2000/svg";

@@ -1,4 +1,4 @@
-// Purpose: formats times, names and texts for people. Plain functions; the
+// Formats times, names and texts for people. Plain functions; the
 // current time is an argument.
 
 export { link_parts } from "./links.js";

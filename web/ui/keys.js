@@ -1,4 +1,4 @@
-// Purpose: what keys mean with an input method or on a touch screen.
+// What keys mean with an input method or on a touch screen.
 
 /** Whether the key belongs to an input method, for example for Japanese. Safari
  * ends the composition before it reports the Enter that ended it; then only

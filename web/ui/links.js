@@ -1,4 +1,4 @@
-// Purpose: finds web addresses in what people write. Looks at each character a
+// Finds web addresses in what people write. Looks at each character a
 // fixed number of times, so that no text takes long.
 
 /** An address ends before a blank, a quote, or punctuation that no address has,

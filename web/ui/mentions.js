@@ -1,4 +1,4 @@
-// Purpose: finds names after an @ in what people write. Plain functions.
+// Finds names after an @ in what people write. Plain functions.
 
 /** The node's limit for one message. */
 export const MENTIONS_MAX = 50;

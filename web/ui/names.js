@@ -1,4 +1,4 @@
-// Purpose: reads names of people and links to groups, as people type and paste
+// Reads names of people and links to groups, as people type and paste
 // them, and the name in a token. Plain functions.
 
 const USER = /^(?!\.{1,2}$)[a-z0-9._@|+=~-]{1,64}$/i;

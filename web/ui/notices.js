@@ -1,4 +1,4 @@
-// Purpose: describes pins and changes to a group in words. Plain functions.
+// Describes pins and changes to a group in words. Plain functions.
 
 import { list_names } from "./format.js";
 

@@ -1,4 +1,4 @@
-// Purpose: turns messages into the rows of a conversation: days, the line above
+// Turns messages into the rows of a conversation: days, the line above
 // new messages, notices, and bubbles in groups. Plain functions.
 
 import { is_notice } from "../client/entries.js";

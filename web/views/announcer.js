@@ -1,4 +1,4 @@
-// Purpose: tells screen readers about new messages.
+// Tells screen readers about new messages.
 
 import { h } from "../ui/dom.js";
 import { beginning_of, name_of, text_of } from "../ui/format.js";

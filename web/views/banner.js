@@ -1,4 +1,4 @@
-// Purpose: the bar that says that there is no connection, and what happens
+// The bar that says that there is no connection, and what happens
 // next.
 
 import { h } from "../ui/dom.js";

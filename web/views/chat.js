@@ -1,4 +1,4 @@
-// Purpose: the open conversation: its header, its pinned messages, its
+// The open conversation: its header, its pinned messages, its
 // messages and the composer.
 
 import { avatar_of } from "../ui/avatar.js";

@@ -1,4 +1,4 @@
-// Purpose: shows the nodes of a cluster: how many shards each one leads and
+// Shows the nodes of a cluster: how many shards each one leads and
 // stores, its clients and its lag.
 
 import { h, reconcile } from "../ui/dom.js";

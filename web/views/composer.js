@@ -1,4 +1,4 @@
-// Purpose: the box to write and edit messages. Enter sends, and Shift+Enter
+// The box to write and edit messages. Enter sends, and Shift+Enter
 // makes a new line; on touch screens a button sends. Every change is saved as a
 // draft, see written.js.
 

@@ -1,4 +1,4 @@
-// Purpose: the dialog of the user's contacts: shows who is online, opens
+// The dialog of the user's contacts: shows who is online, opens
 // conversations with them, adds and removes contacts.
 
 import { avatar } from "../ui/avatar.js";

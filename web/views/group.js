@@ -1,4 +1,4 @@
-// Purpose: the dialog of a group: its title, who may join, its members, and the
+// The dialog of a group: its title, who may join, its members, and the
 // button to leave.
 
 import { BASE } from "../place.js";

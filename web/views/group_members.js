@@ -1,4 +1,4 @@
-// Purpose: the members of a group as rows: their presence, their roles, and
+// The members of a group as rows: their presence, their roles, and
 // what the user may change.
 
 import { avatar } from "../ui/avatar.js";

@@ -1,4 +1,4 @@
-// Purpose: the page to log in or to create an account.
+// The page to log in or to create an account.
 
 import { login, register, registration_mode } from "../api.js";
 import { h, icon } from "../ui/dom.js";

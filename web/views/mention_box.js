@@ -1,4 +1,4 @@
-// Purpose: suggests people after an @, in a list above the box. The focus stays
+// Suggests people after an @, in a list above the box. The focus stays
 // in the box: the arrow keys choose, Enter and Tab accept, Escape closes.
 
 import { avatar } from "../ui/avatar.js";

@@ -1,4 +1,4 @@
-// Purpose: the buttons beside the message under the pointer or the focus, and
+// The buttons beside the message under the pointer or the focus, and
 // the reactions to choose from. The whole list shares one of each, so that
 // messages stay light.
 

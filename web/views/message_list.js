@@ -1,4 +1,4 @@
-// Purpose: the scrolling list of messages. Keeps the reader's place when older
+// The scrolling list of messages. Keeps the reader's place when older
 // messages are added above, and follows the end when new ones arrive.
 
 import { h, icon, reconcile } from "../ui/dom.js";

@@ -1,4 +1,4 @@
-// Purpose: builds a row of a conversation: a day, the line above new messages,
+// Builds a row of a conversation: a day, the line above new messages,
 // a notice about the group, or a bubble.
 
 import { avatar } from "../ui/avatar.js";

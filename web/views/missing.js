@@ -1,4 +1,4 @@
-// Purpose: shown in place of a conversation that is not here: it is still
+// Shown in place of a conversation that is not here: it is still
 // loading, or the user has followed a link to a group or was removed from it.
 
 import { h, icon } from "../ui/dom.js";

@@ -1,4 +1,4 @@
-// Purpose: the dialog that starts a conversation with one or more people, or
+// The dialog that starts a conversation with one or more people, or
 // joins an open group.
 
 import { avatar } from "../ui/avatar.js";

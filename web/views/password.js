@@ -1,4 +1,4 @@
-// Purpose: the dialog to change the password.
+// The dialog to change the password.
 
 import { h, icon_button } from "../ui/dom.js";
 

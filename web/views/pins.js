@@ -1,4 +1,4 @@
-// Purpose: the bar above a conversation with the newest pinned message. A click
+// The bar above a conversation with the newest pinned message. A click
 // opens the list of all pinned messages.
 
 import { h, icon, icon_button, reconcile } from "../ui/dom.js";

@@ -1,4 +1,4 @@
-// Purpose: the list of conversations with its search, and the account menu.
+// The list of conversations with its search, and the account menu.
 
 import { arrow_keys } from "../ui/arrow_keys.js";
 import { avatar, avatar_of } from "../ui/avatar.js";

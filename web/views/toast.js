@@ -1,4 +1,4 @@
-// Purpose: shows a short text for a moment, mostly an error.
+// Shows a short text for a moment, mostly an error.
 
 import { h } from "../ui/dom.js";
 

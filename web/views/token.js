@@ -1,4 +1,4 @@
-// Purpose: the form on the status page that asks for a token.
+// The form on the status page that asks for a token.
 
 import { h } from "../ui/dom.js";
 

@@ -1,4 +1,4 @@
-// Purpose: requests over HTTP about accounts: registering, logging in, tokens
+// Requests over HTTP about accounts: registering, logging in, tokens
 // and passwords. `base` is the node's address, for example
 // "http://127.0.0.1:8080" or "https://host.example/chat".
 

@@ -1,4 +1,4 @@
-// Purpose: how long a client waits before it tries again.
+// How long a client waits before it tries again.
 
 const FIRST_MS = 400;
 const LONGEST_MS = 15_000;

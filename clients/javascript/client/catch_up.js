@@ -1,4 +1,4 @@
-// Purpose: brings a client up to date with the node. At first it loads the
+// Brings a client up to date with the node. At first it loads the
 // whole list of conversations, later only what has changed. Also loads pages of
 // older entries.
 

@@ -1,4 +1,4 @@
-// Purpose: the commands of docs/reference/protocol.md as methods. Each resolves
+// The commands of docs/reference/protocol.md as methods. Each resolves
 // with the `ok` of its command, or throws CaucusError.
 
 import { Emitter } from "./emitter.js";

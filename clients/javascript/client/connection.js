@@ -1,4 +1,4 @@
-// Purpose: one WebSocket. Sends commands in batches, matches replies to them by
+// One WebSocket. Sends commands in batches, matches replies to them by
 // `rid`, and passes events on. It never reconnects: Link makes a new one.
 
 import { is_own_fault } from "./backoff.js";

@@ -1,4 +1,4 @@
-// Purpose: what the client knows about one conversation.
+// What the client knows about one conversation.
 
 import { changed, is_message } from "./entries.js";
 import { MessageLog } from "./message_log.js";

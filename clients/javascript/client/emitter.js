@@ -1,4 +1,4 @@
-// Purpose: named events with plain callbacks.
+// Named events with plain callbacks.
 
 export class Emitter {
   #handlers = new Map();

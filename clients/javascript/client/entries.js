@@ -1,4 +1,4 @@
-// Purpose: plain functions for the entries of a conversation's log: messages,
+// Plain functions for the entries of a conversation's log: messages,
 // changes to a message (edit, deletion, reaction), and changes to the group. An
 // entry has the form of docs/reference/protocol.md. It is never modified, only
 // replaced.

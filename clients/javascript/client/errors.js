@@ -1,4 +1,4 @@
-// Purpose: the error of a failed request, from the node or the connection.
+// The error of a failed request, from the node or the connection.
 
 /** `code` is an error code of docs/reference/protocol.md or one of the client's
  * own, for example "disconnected". */

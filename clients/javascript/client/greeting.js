@@ -1,4 +1,4 @@
-// Purpose: starts a session on a new connection: says hello and brings the
+// Starts a session on a new connection: says hello and brings the
 // client up to date.
 
 import { since_of } from "./catch_up.js";

@@ -1,4 +1,4 @@
-// Purpose: fills holes in a conversation: entries that exist but did not
+// Fills holes in a conversation: entries that exist but did not
 // arrive. Waits a moment for them, then loads them from the history.
 
 const PAGE = 100;

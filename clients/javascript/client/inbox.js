@@ -1,4 +1,4 @@
-// Purpose: handles everything that arrives. Adds rows and entries to their
+// Handles everything that arrives. Adds rows and entries to their
 // conversations, takes the user's own messages out of the outbox, and tells the
 // node what was delivered.
 

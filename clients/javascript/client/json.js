@@ -1,4 +1,4 @@
-// Purpose: writes JSON that every node can read.
+// Writes JSON that every node can read.
 
 /** `JSON.stringify` writes half of a surrogate pair as an escape such as
  * \ud83d, and nothing else looks like that. The pattern also matches escaped

@@ -1,4 +1,4 @@
-// Purpose: keeps a client connected: opens a connection, says hello, notices
+// Keeps a client connected: opens a connection, says hello, notices
 // when it is dead, and opens a new one after a wait with jitter.
 
 import { backoff_ms, verdict_of } from "./backoff.js";

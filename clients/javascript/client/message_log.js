@@ -1,4 +1,4 @@
-// Purpose: the part of a conversation's log that this client has. The "run" is
+// The part of a conversation's log that this client has. The "run" is
 // a range of entries without a hole, even if they arrive twice or out of order.
 // Its "lines" are what people see: messages as they are now, and notices about
 // the group.

@@ -1,4 +1,4 @@
-// Purpose: messages that were sent and are not in the conversation yet. They
+// Messages that were sent and are not in the conversation yet. They
 // keep their `cid`, so it is safe to send them again after any failure.
 
 import { CaucusError } from "./errors.js";

@@ -1,4 +1,4 @@
-// Purpose: sends commands that are safe to repeat until they have an outcome,
+// Sends commands that are safe to repeat until they have an outcome,
 // even if the connection is lost.
 
 import { retry_wait_ms } from "./backoff.js";

@@ -1,4 +1,4 @@
-// Purpose: sends the messages of the outbox: in order, one at a time per
+// Sends the messages of the outbox: in order, one at a time per
 // conversation, and again after each temporary failure. A message that cannot
 // be sent is given up, so that it does not block the others.
 

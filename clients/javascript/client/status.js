@@ -1,4 +1,4 @@
-// Purpose: the status that the user has chosen. The node keeps it for all of
+// The status that the user has chosen. The node keeps it for all of
 // the user's devices. A status chosen without a connection goes into the next
 // `hello`, so that nobody sees the old one.
 

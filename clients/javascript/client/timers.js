@@ -1,4 +1,4 @@
-// Purpose: the clock, which tests replace with their own, and random ids.
+// The clock, which tests replace with their own, and random ids.
 
 export const real_timers = {
   now: () => Date.now(),

@@ -1,4 +1,4 @@
-// Purpose: keeps the client's token and gets a new one before it expires, so
+// Keeps the client's token and gets a new one before it expires, so
 // that a session can last for weeks.
 
 import { base_of, renew } from "./account.js";

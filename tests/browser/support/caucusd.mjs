@@ -1,4 +1,4 @@
-// Purpose: runs a real node, which a test can kill and restart with the same
+// Runs a real node, which a test can kill and restart with the same
 // folder and port.
 
 import { spawn } from "node:child_process";

@@ -1,4 +1,4 @@
-// Purpose: creates a client that is connected to a fake node.
+// Creates a client that is connected to a fake node.
 
 import { CaucusClient } from "../../../clients/javascript/caucus.js";
 import { FakeNode } from "./fake_node.mjs";

@@ -1,4 +1,4 @@
-// Purpose: one conversation of the fake node: its log, its members, and its
+// One conversation of the fake node: its log, its members, and its
 // rows in lists.
 
 const START_MS = 1_700_000_000_000;

@@ -1,4 +1,4 @@
-// Purpose: a fake node in memory. A test can make it lose answers, drop events,
+// A fake node in memory. A test can make it lose answers, drop events,
 // refuse commands or disconnect at any point.
 
 import { webcrypto } from "node:crypto";

@@ -1,4 +1,4 @@
-// Purpose: opens the page in a browser. Its files come from this tree, and its
+// Opens the page in a browser. Its files come from this tree, and its
 // WebSocket leads to a fake node.
 
 import { readFile } from "node:fs/promises";

@@ -1,4 +1,4 @@
-// Purpose: a clock that moves only when a test moves it.
+// A clock that moves only when a test moves it.
 
 export class FakeTimers {
   #now = 1_700_000_000_000;

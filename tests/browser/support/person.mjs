@@ -1,4 +1,4 @@
-// Purpose: a user at a browser: what the user does and sees on the page.
+// A user at a browser: what the user does and sees on the page.
 
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";

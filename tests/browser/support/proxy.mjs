@@ -1,4 +1,4 @@
-// Purpose: a reverse proxy that serves the node in a folder of a site, like
+// A reverse proxy that serves the node in a folder of a site, like
 // nginx with `location /chat/ { proxy_pass http://node/; }`.
 
 import { once } from "node:events";

@@ -1,4 +1,4 @@
-// Purpose: a site with an origin of its own. All of its addresses answer with
+// A site with an origin of its own. All of its addresses answer with
 // the same page.
 
 import { once } from "node:events";

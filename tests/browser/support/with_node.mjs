@@ -1,4 +1,4 @@
-// Purpose: runs tests with a real node and pages in Chromium. Both are started
+// Runs tests with a real node and pages in Chromium. Both are started
 // once for each file, and each test has its own users.
 
 import { after, before, beforeEach, describe } from "node:test";

@@ -1,4 +1,4 @@
-// Purpose: texts of any length that can make a careless page very slow.
+// Texts of any length that can make a careless page very slow.
 
 /** The longest message, in bytes. */
 export const MESSAGE_LENGTH = 16_000;
