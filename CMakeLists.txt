@@ -13,6 +13,7 @@ list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
 
 option(CAUCUS_WERROR "Warnings are errors" OFF)
 option(CAUCUS_BENCH "Build bench/ (needs Google Benchmark)" ON)
+option(CAUCUS_CCACHE "Use the compiler cache, if there is one" ON)
 set(CAUCUS_SANITIZE "" CACHE STRING "Argument of -fsanitize=, or nothing")
 
 include(compiler)
@@ -37,6 +38,11 @@ caucus_library(actors PUBLIC caucus_model caucus_cluster caucus_replication
                              caucus_storage caucus_net caucus_auth caucus_push
                              CAF::core CAF::io
                PRIVATE OpenSSL::SSL)
+# Each actor compiles alone, so that a change to it takes seconds. What they all
+# include is compiled once (docs/internals/decisions/0022).
+set_target_properties(caucus_actors PROPERTIES UNITY_BUILD OFF)
+target_precompile_headers(caucus_actors PRIVATE <actors/services.hpp>
+                          <actors/type_ids.hpp>)
 caucus_web_library()
 caucus_library(node PUBLIC caucus_actors caucus_web CAF::io
                            CLI11::CLI11 spdlog::spdlog
@@ -55,6 +61,9 @@ caucus_library(redis PUBLIC caucus_net caucus_auth caucus_web CAF::core
 caucus_executable(caucusd node)
 caucus_executable(caucus cli)
 caucus_executable(caucus-redis redis)
+foreach(target caucus_node caucusd)
+  target_precompile_headers(${target} REUSE_FROM caucus_actors)
+endforeach()
 
 # The presets compile several files as one (docs/internals/decisions/0022).
 # These stay alone: two include headers that redefine names of other headers, and

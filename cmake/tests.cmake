@@ -41,6 +41,8 @@ function(caucus_tests folder main)
   add_executable(${folder}_test ${sources})
   caucus_group_sources(${folder}_test ${sources})
   target_link_libraries(${folder}_test PRIVATE ${main} caucus_${folder} ${ARGN})
+  # Tests are long and run once, so compiling them costs more than running them.
+  target_compile_options(${folder}_test PRIVATE -Og)
   add_test(NAME ${folder} COMMAND ${folder}_test)
   set_tests_properties(${folder} PROPERTIES LABELS unit TIMEOUT 600
     ENVIRONMENT "${caucus_sanitizer_environment}")
@@ -111,6 +113,9 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/tests/main.cpp")
   caucus_tests(actors caucus_test_main_caf OpenSSL::SSL)
   caucus_tests(redis caucus_test_main)
   caucus_tests(node caucus_test_main_caf nlohmann_json::nlohmann_json)
+  foreach(target actors_test node_test)
+    target_precompile_headers(${target} REUSE_FROM caucus_actors)
+  endforeach()
 endif()
 
 add_test(NAME layers COMMAND Python3::Interpreter

@@ -2,14 +2,14 @@
 # Builds a preset of CMakePresets.json. Source lib.sh first.
 
 # Installs missing dependencies, runs CMake if needed, and builds.
-# Usage: build_preset dev|release|tsan [words for deps.sh]...
+# Usage: build_preset quick|dev|release|tsan [words for deps.sh]...
 # If the array `targets` is set, builds only these targets.
 build_preset() {
   local preset="$1" words=("${@:2}")
   case "$preset" in
-    dev | release) ;;
+    dev | quick | release) ;;
     tsan) words+=(tsan) ;;
-    *) fail "unknown preset '$preset'; use dev, release or tsan" ;;
+    *) fail "unknown preset '$preset'; use quick, dev, release or tsan" ;;
   esac
   "$root/scripts/deps.sh" "${words[@]}"
   note_edited_files "$preset"

@@ -13,7 +13,7 @@ read_arguments() {
   while [ $# -gt 0 ]; do
     case "$1" in
       -h | --help)
-        echo "Usage: ./dev cluster [--nodes N] [--data DIR]; N is 1 to 9 (default: 3)"
+        echo "Usage: ./dev cluster [--release] [--nodes N] [--data DIR]; N is 1 to 9 (default: 3)"
         exit 0
         ;;
       --nodes | --data) [ $# -gt 1 ] || fail "$1 needs a value" ;;
@@ -54,7 +54,7 @@ start_node() {
   # A separate process group: Ctrl-C then reaches only this script, which sends
   # each node one signal.
   set -m
-  "$root/build/release/caucusd" --data "$dir/data" \
+  "$root/build/$preset/caucusd" --data "$dir/data" \
     --listen "127.0.0.1:$port" --cluster-listen "127.0.0.1:$links" \
     --cluster-name "$cluster" ${begins[@]+"${begins[@]}"} \
     2> >(watch_log "$name" "$dir/log") &
@@ -137,5 +137,5 @@ run_cluster() {
 read_arguments "$@"
 # shellcheck disable=SC2034 # build_preset reads it
 targets=(caucusd)
-build_preset release
+build_preset "$preset"
 run_cluster

@@ -8,7 +8,7 @@ run_node() {
   # A separate process group: Ctrl-C then reaches only this script, which sends
   # the node one signal.
   set -m
-  "$root/build/release/caucusd" "$@" 2> >(announce) &
+  "$root/build/$preset/caucusd" "$@" 2> >(announce) &
   node=$!
   set +m
   # expands now, while $node is known
@@ -28,5 +28,6 @@ case " $* " in
 esac
 # shellcheck disable=SC2034 # build_preset reads it
 targets=(caucusd)
-build_preset release
+build_preset "$preset"
+[ "$preset" = release ] || say "this is the quick build; for many users, start with: ./dev run --release"
 run_node "$@"

@@ -38,7 +38,7 @@ run_simple() {
   start redis_server --port "$port" --bind 127.0.0.1 --dir "$data" --appendonly yes --logfile "$data/redis.log"
   if await_redis "$port"; then
     say "Redis has port $port: redis-cli -p $port; its data is in $data"
-    start "$root/build/release/caucus-redis" --redis "127.0.0.1:$port" "$@" 2> >(announce)
+    start "$root/build/$preset/caucus-redis" --redis "127.0.0.1:$port" "$@" 2> >(announce)
     # The first one to end stops the other.
     [ -n "$signalled" ] || { wait -n "${pids[@]}" || code=$?; } 2>/dev/null
   else
@@ -56,5 +56,5 @@ run_simple() {
 
 # shellcheck disable=SC2034 # build_preset reads it
 targets=(caucus-redis)
-build_preset release redis
+build_preset "$preset" redis
 run_simple "$@"

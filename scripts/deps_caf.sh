@@ -9,7 +9,9 @@ caf_upstream=https://github.com/actor-framework/actor-framework/archive/refs/tag
 # Builds CAF, or its variant for the thread sanitizer, if it is missing. Usage:
 # install_caf [tsan]
 install_caf() {
-  local name="caf-$caf_version${1:+-$1}" flags=(-DCMAKE_BUILD_TYPE=Release) stamp
+  local name="caf-$caf_version${1:+-$1}" stamp
+  # cmake/caf_unity.cmake raises the files that matter to -O2.
+  local flags=(-DCMAKE_BUILD_TYPE=Release "-DCMAKE_CXX_FLAGS_RELEASE=-Og -DNDEBUG")
   if [ "${1:-}" = tsan ]; then
     # Without an instrumented CAF the thread sanitizer cannot see how actors
     # pass messages on, and reports races that do not exist.
@@ -17,12 +19,11 @@ install_caf() {
   fi
   flags+=(-DBUILD_SHARED_LIBS=OFF -DCMAKE_POSITION_INDEPENDENT_CODE=ON
     -DCMAKE_INSTALL_LIBDIR=lib -DCAF_LOG_LEVEL=QUIET -DCAF_ENABLE_TESTING=OFF
-    -DCAF_ENABLE_EXAMPLES=OFF -DCAF_ENABLE_TOOLS=OFF
-    -DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=16)
+    -DCAF_ENABLE_EXAMPLES=OFF -DCAF_ENABLE_TOOLS=OFF)
   stamp="$name $ID-$VERSION_ID $(dpkg --print-architecture) ${flags[*]}"
   [ "$(cat "$caucus_cache/$name/.stamp" 2>/dev/null)" != "$stamp" ] || return 0
   fetch_caf
-  say "building CAF $caf_version${1:+ ($1)}, once: about 90 seconds on 2 cores"
+  say "building CAF $caf_version${1:+ ($1)}, once: about a minute on 2 cores"
   build_caf "$name" "${flags[@]}"
   printf '%s\n' "$stamp" >"$caucus_cache/$name/.stamp"
   say "CAF is in $caucus_cache/$name"
