@@ -7,8 +7,8 @@
 
 namespace caucus {
 
-/// Waits double from `min` to `max`. Each one is cut at random, by up to half,
-/// so that clients that failed together do not retry together.
+/// The wait doubles from `min` to `max`. Each wait is cut at random, by up to
+/// half, so that clients that failed together do not retry together.
 class backoff {
 public:
   using ms = std::chrono::milliseconds;

@@ -102,7 +102,7 @@ struct list_users {
 /// the operator has turned the feed off.
 struct list_events {
   frame::event_list request;
-  user_id user{}; // readers take turns. Empty: webhooks
+  user_id user{}; // whose turn it is at a reader. Empty: webhooks
   asker by{};
 };
 

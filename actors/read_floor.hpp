@@ -11,14 +11,14 @@
 
 namespace caucus {
 
-/// Keeps log positions for each shard, above all how far this node's clients
-/// may have seen, and how far its own tables are. Links send the first one with
-/// each batch, so it covers all that a client may have heard through another
-/// node. So no session gets a history that is older than what it knows. Ignores
-/// invalid shards. Thread safe and lock-free.
+/// Makes sure that no session gets a history older than what it already knows.
+/// Compares two log positions of each shard: the newest entry that this node's
+/// clients may have seen, and the newest one in its own tables. Links send the
+/// first position with each batch, so it covers what clients have heard through
+/// other nodes. Ignores invalid shards. Thread safe and lock-free.
 class read_floor {
 public:
-  /// Tells a replica from the next one that this node has of the shard.
+  /// Changes when this node's replica of the shard ends.
   using life = std::uint32_t;
 
   /// Another node may have told our clients about entries up to here. Call this

@@ -54,7 +54,7 @@ struct webhook_counts {
   std::atomic<unix_ms> caught_up_ms{0};
 };
 
-/// The node's long-lived actors, and what only they keep alive.
+/// The node's long-lived actors, and the store of snapshots.
 struct node_actors {
   router_actor router;
   sequencer_actor sequencer;
@@ -101,8 +101,9 @@ struct services : node_actors {
   /// The router updates the number, and /readyz waits for all.
   std::atomic<std::uint32_t> shards_ready{0};
 
-  /// What readers of the event feed wait for: its next event, or those that are
-  /// not stored. The router says so, and relays answer, as they see all frames.
+  /// Flags that say what readers of the event feed wait for: a stored event, or
+  /// a live one such as typing. The router sets them. The relays see all
+  /// frames, and tell the router when such an event passes.
   static constexpr unsigned stored_event = 1;
   static constexpr unsigned live_event = 2;
   std::atomic<unsigned> feed_awaited{0};

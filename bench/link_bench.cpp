@@ -45,9 +45,9 @@ public:
                return made;
              }) {
     lock_down(system_);
-    keeper_ = system_.spawn<link_keeper_impl>(
-      parts_.deps([this] { return spawn_dialer(system_); }));
-    gate_ = system_.spawn<gate_impl>(keeper_, parts_.join);
+    keeper_ = spawn_link_keeper(
+      system_, parts_.deps([this] { return spawn_dialer(system_); }));
+    gate_ = spawn_gate(system_, keeper_, parts_.join);
     port_ = std::get<std::uint16_t>(open_gate(system_, gate_, options));
   }
 

@@ -43,7 +43,7 @@ json node_json(const admin_node& node) {
 json copy_json(const std::string& dir, const node_copy& copy) {
   json result{{"node", copy.node.value()}};
   if (copy.problem.empty()) {
-    result["dir"] = backup_state::folder_of(dir, copy.node);
+    result["dir"] = backup_folder(dir, copy.node);
     result["groups"] = copy.groups.size();
   } else {
     result["problem"] = copy.problem;

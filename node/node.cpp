@@ -16,12 +16,9 @@
 #include "actors/link/link_keeper.hpp"
 #include "actors/push/pusher.hpp"
 #include "actors/push/webhooks.hpp"
-#include "actors/replica/applier.hpp"
-#include "actors/replica/disk_guard.hpp"
-#include "actors/replica/log_writer.hpp"
+#include "actors/replica/disk_writers.hpp"
 #include "actors/replica/replica.hpp"
-#include "actors/replica/snapshot_fetch.hpp"
-#include "actors/replica/snapshot_source.hpp"
+#include "actors/replica/snapshot_transfer.hpp"
 #include "actors/shard/courier.hpp"
 #include "actors/shard/reader.hpp"
 #include "actors/shard/router.hpp"
@@ -191,7 +188,7 @@ std::string node::start(const std::function<bool()>& stopped) {
   } catch (const std::exception& why) {
     return why.what();
   }
-  spawn_all(std::move(found));
+  start_all(std::move(found));
   for (const auto& replica : world_->replicas)
     caf::anon_send(replica, caf::tick_atom_v); // `services` is complete
   caf::anon_send(world_->controller, caf::tick_atom_v);
@@ -220,54 +217,54 @@ void node::load(found_on_disk& out) const {
   stop_if(load_push_accounts(settings_.push, out.accounts));
 }
 
-void node::spawn_all(found_on_disk found) {
+void node::start_all(found_on_disk found) {
   world_->node = identity_.node.value();
   world_->now = now_ms;
   world_->push_private = settings_.push.private_addresses;
   world_->feed_ms = in_ms(std::chrono::days{settings_.feed_days});
-  spawn_disk(found.horizon_ms);
-  spawn_pusher(std::move(found.accounts));
-  spawn_webhooks();
-  spawn_shards(std::move(found.logs));
-  spawn_sockets();
-  spawn_cluster();
-  spawn_disk_guard();
-  spawn_accounts();
+  start_disk(found.horizon_ms);
+  start_pusher(std::move(found.accounts));
+  start_webhooks();
+  start_shards(std::move(found.logs));
+  start_sockets();
+  start_cluster();
+  start_disk_guard();
+  start_accounts();
   supervisor_ = system_->spawn<supervisor_impl>(die);
   for (const auto& actor : core_)
     caf::anon_send(supervisor_, caf::monitor_atom_v, actor.handle, actor.name);
 }
 
-void node::spawn_disk(unix_ms horizon_ms) {
+void node::start_disk(unix_ms horizon_ms) {
   auto& db = *db_;
   store_sizes_.emplace([&db] { return db.sizes(); },
                        limits::store_sizes_interval);
-  spawn<event_writer_impl>(world_, write_event);
-  const auto spawn_reader = [&] {
-    return spawn<reader_impl, caf::detached>(&db.state(), &db.log(), die,
-                                             &world_->reads);
+  keep(system_->spawn<event_writer_impl>(world_, write_event));
+  const auto new_reader = [&] {
+    return keep(
+      spawn_reader(*system_, &db.state(), &db.log(), die, &world_->reads));
   };
   for (std::size_t i = 0; i < settings_.reader_threads; ++i)
-    world_->readers.push_back(spawn_reader());
-  world_->recovery = spawn_reader();
-  auto keeper = spawn<horizon_keeper_impl, caf::detached>(&db.node(), die);
+    world_->readers.push_back(new_reader());
+  world_->recovery = new_reader();
+  auto keeper = keep(spawn_horizon_keeper(*system_, &db.node(), die));
   world_->applier
-    = spawn<applier_impl, caf::detached>(&db.state(), apply_stats_, die);
+    = keep(spawn_applier(*system_, &db.state(), apply_stats_, die));
   world_->log_writer
-    = spawn<log_writer_impl, caf::detached>(&db.log(), log_stats_, die);
+    = keep(spawn_log_writer(*system_, &db.log(), log_stats_, die));
   world_->sequencer
     = keep(spawn_sequencer(*system_, {world_->node, world_->now, horizon_ms,
                                       keeper, &world_->events}));
   world_->snapshots = &db.snapshots();
   world_->snapshot_source
-    = spawn<snapshot_source_impl, caf::detached>(world_->snapshots);
+    = keep(spawn_snapshot_source(*system_, world_->snapshots));
   world_->snapshot_fetch
-    = spawn<snapshot_fetch_impl, caf::detached>(world_, world_->snapshots, die);
-  world_->backup = spawn<backup_impl, caf::detached>(backup_deps{
-    world_, [&db](const std::string& dir) { return copy_store_to(db, dir); }});
+    = keep(spawn_snapshot_fetch(*system_, world_, world_->snapshots, die));
+  world_->backup = keep(spawn_backup(
+    *system_, {world_, std::bind_front(copy_store_to, std::ref(db))}));
 }
 
-void node::spawn_pusher(push::accounts accounts) {
+void node::start_pusher(push::accounts accounts) {
   auto sender = push::start_sender({settings_.push.private_addresses});
   if (!accounts.apns)
     world_->unreachable.push_back(push_kind::apns);
@@ -277,20 +274,20 @@ void node::spawn_pusher(push::accounts accounts) {
     world_->unreachable.push_back(push_kind::fcm);
   push_maker_
     = std::make_shared<const push::request_maker>(std::move(accounts));
-  world_->pusher = keep(
-    caucus::spawn_pusher(*system_, {world_, &db_->state(), std::move(sender),
-                                    push_maker_, push_stats_, random_seed()}));
+  world_->pusher
+    = keep(spawn_pusher(*system_, {world_, &db_->state(), std::move(sender),
+                                   push_maker_, push_stats_, random_seed()}));
 }
 
 /// Its own sender, so that slow receivers do not delay pushes.
-void node::spawn_webhooks() {
-  world_->webhooks = keep(caucus::spawn_webhooks(
+void node::start_webhooks() {
+  world_->webhooks = keep(spawn_webhooks(
     *system_, {world_, push::start_sender({settings_.push.private_addresses}),
                random_seed()}));
 }
 
 /// The shards must end before their replicas, so they are registered last.
-void node::spawn_shards(std::vector<shard_log> logs) {
+void node::start_shards(std::vector<shard_log> logs) {
   for (std::uint16_t i = 0; i < limits::group_count; ++i) {
     replica_deps deps;
     deps.world = world_;
@@ -302,7 +299,7 @@ void node::spawn_shards(std::vector<shard_log> logs) {
     deps.options.heartbeat = limits::raft_heartbeat;
     deps.owner
       = world_->shards.emplace_back(spawn_shard(*system_, world_, shard_id{i}));
-    world_->replicas.push_back(spawn<replica_impl>(std::move(deps)));
+    world_->replicas.push_back(keep(spawn_replica(*system_, std::move(deps))));
   }
   world_->courier = keep(spawn_courier(*system_, world_, random_seed()));
   world_->router = keep(spawn_router(*system_, world_));
@@ -310,7 +307,7 @@ void node::spawn_shards(std::vector<shard_log> logs) {
     keep(shard);
 }
 
-void node::spawn_sockets() {
+void node::start_sockets() {
   const auto users = make_user_quotas(settings_.access.limits);
   for (std::size_t i = 0; i < settings_.io_threads; ++i) {
     auto& context = server_->context(i);
@@ -340,11 +337,11 @@ void node::spawn_sockets() {
   }
 }
 
-void node::spawn_accounts() {
+void node::start_accounts() {
   accounts_deps deps{world_, tokens_, {}, settings_.access.mode()};
   for (std::size_t i = 0; i < settings_.account_threads; ++i)
-    deps.hashers.push_back(spawn<hasher_impl, caf::detached>());
-  auto accounts = keep(caucus::spawn_accounts(*system_, std::move(deps)));
+    deps.hashers.push_back(keep(spawn_hasher(*system_)));
+  auto accounts = keep(spawn_accounts(*system_, std::move(deps)));
   frontend_.open({world_, std::move(accounts), tokens_,
                   [this] { return metrics_text(); }, push_stats_,
                   push_maker_->public_key(), settings_.access.mode(),
@@ -363,7 +360,7 @@ void node::leave() {
     ::kill(::getpid(), SIGTERM);
 }
 
-void node::spawn_disk_guard() {
+void node::start_disk_guard() {
   disk_guard_deps deps;
   deps.world = world_;
   deps.writers = {log_stats_, apply_stats_};
@@ -377,22 +374,23 @@ void node::spawn_disk_guard() {
   const auto total = std::filesystem::space(settings_.data, unknown).capacity;
   deps.min_free
     = min_free_of(settings_.min_free, unknown ? 0 : total).value_or(0);
-  spawn<disk_guard_impl, caf::detached>(std::move(deps));
+  keep(spawn_disk_guard(*system_, std::move(deps)));
 }
 
-void node::spawn_cluster() {
+void node::start_cluster() {
   world_->steward
     = keep(spawn_steward(*system_, world_, identity_.map, random_seed()));
   controller_deps deps;
   if (settings_.cluster.listen) {
-    keeper_ = spawn<link_keeper_impl>(
+    keeper_ = keep(spawn_link_keeper(
+      *system_,
       link_keeper_deps{.self = world_->node,
                        .cluster = identity_.cluster,
                        .boot = boot_id{random_number()},
                        .world = world_,
                        .new_dialer = [this] { return spawn_dialer(*system_); },
                        .on_report = link_log{},
-                       .on_removed = [this] { leave(); }});
+                       .on_removed = [this] { leave(); }}));
     deps.keeper = keeper_;
     deps.dialer = keep(spawn_dialer(*system_));
     deps.places = address_finder(discovery_, identity_.cluster);
@@ -414,9 +412,9 @@ void node::spawn_cluster() {
   deps.fatal = die;
   deps.on_removed = [this] { leave(); };
   deps.keys = keys_;
-  world_->controller = spawn<controller_impl, caf::detached>(std::move(deps));
+  world_->controller = keep(spawn_controller(*system_, std::move(deps)));
   if (keeper_)
-    gate_ = spawn<gate_impl>(keeper_, world_->controller);
+    gate_ = keep(spawn_gate(*system_, keeper_, world_->controller));
 }
 
 /// Opens the cluster port: from here on other nodes can connect.

@@ -98,16 +98,16 @@ private:
 
   struct found_on_disk;
   void load(found_on_disk& out) const;
-  // `spawn_all` calls the others
-  void spawn_all(found_on_disk found);
-  void spawn_disk(unix_ms horizon_ms);
-  void spawn_pusher(push::accounts accounts);
-  void spawn_webhooks();
-  void spawn_shards(std::vector<shard_log> logs);
-  void spawn_sockets();
-  void spawn_cluster();
-  void spawn_disk_guard();
-  void spawn_accounts();
+  // `start_all` calls the others
+  void start_all(found_on_disk found);
+  void start_disk(unix_ms horizon_ms);
+  void start_pusher(push::accounts accounts);
+  void start_webhooks();
+  void start_shards(std::vector<shard_log> logs);
+  void start_sockets();
+  void start_cluster();
+  void start_disk_guard();
+  void start_accounts();
   std::string open_cluster();
   void leave();
 
@@ -117,13 +117,6 @@ private:
     core_.push_back({caf::actor_cast<caf::strong_actor_ptr>(handle),
                      caf::actor_cast<caf::local_actor*>(handle)->name()});
     return handle;
-  }
-
-  /// Starts an actor that lives as long as the node.
-  template <class Impl, caf::spawn_options Options = caf::no_spawn_options,
-            class... Args>
-  auto spawn(Args&&... args) {
-    return keep(system_->spawn<Impl, Options>(std::forward<Args>(args)...));
   }
 
   [[nodiscard]] std::string metrics_text();

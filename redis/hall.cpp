@@ -1,7 +1,7 @@
 // Turns what Redis publishes into events for the clients of this process.
 #include "redis/hall.hpp"
 
-#include "actors/presence_frame.hpp"
+#include "actors/event_frames.hpp"
 #include "net/frame_codec.hpp"
 #include "redis/schema.hpp"
 

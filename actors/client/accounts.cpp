@@ -2,12 +2,14 @@
 #include "actors/client/accounts.hpp"
 
 #include "actors/actor_clock.hpp"
+#include "actors/blocking.hpp"
 #include "actors/client/retry_policy.hpp"
 #include "actors/client/wrong_passwords.hpp"
 #include "actors/fair_queue.hpp"
 #include "actors/fresh_seed.hpp"
 #include "actors/proposal.hpp"
 #include "actors/type_ids.hpp"
+#include "auth/password.hpp"
 #include "model/command.hpp"
 #include "model/limits.hpp"
 
@@ -59,12 +61,30 @@ auto refuse_with(account_callback done) {
   return [done](errc why) { done(account_refusal(why)); };
 }
 
+class hasher_state {
+public:
+  static inline const char* name = "hasher";
+
+  explicit hasher_state(hasher_actor::pointer) {}
+
+  hasher_actor::behavior_type make_behavior() {
+    return {
+      [](const make_hash& request) {
+        return auth::hash_password(request.password);
+      },
+      [](const check_hash& request) {
+        return auth::verify_password(request.hash, request.password);
+      },
+    };
+  }
+};
+
 /// Creates users, and issues and revokes tokens. Never blocks: each hasher
 /// works on one password at a time. Addresses take turns. Every second turn
 /// belongs to users with a valid token, so that a flood of logins from
 /// strangers does not delay them.
 class accounts_state {
-  /// Stands first, because `make_behavior` needs its deduced type.
+  /// Comes first, because `make_behavior` needs its deduced type.
   template <class Request>
   auto handler() {
     return [this](const Request& request, const account_callback& done) {
@@ -102,43 +122,46 @@ private:
   };
 
   using queue = fair_queue<std::uint64_t, job>;
+  using row_handler = std::function<void(const storage::credentials_row&)>;
+  using result_handler = std::function<void(const apply_result&)>;
+  using error_handler = std::function<void(errc)>;
 
   /// Asks the router, and retries while another try may help. Each try waits at
   /// most limits::command_timeout. Calls either `on_answer` with the answer or
   /// `on_failure` with an errc, unless the actor ends first.
-  template <class Message, class F, class E>
-  void ask_with_retries(Message message, retry_policy policy, F on_answer,
-                        E on_failure) {
+  template <class Message, class Answer>
+  void ask_with_retries(Message message, retry_policy policy,
+                        std::function<void(const Answer&)> on_answer,
+                        error_handler on_failure) {
     self_->request(world_->router, limits::command_timeout, message)
-      .then(on_answer, [=, this](const caf::error& error) mutable {
-        const auto why = to_errc(error);
-        std::minstd_rand rng{fresh_seed()};
-        const auto wait = policy.next(why, mono_now(self_), rng);
-        if (!wait)
-          return on_failure(policy.outcome(why));
-        const auto paused = paused_.insert(paused_.end(), [=, this] {
-          ask_with_retries(message, policy, on_answer, on_failure);
-        });
-        self_->run_delayed(*wait, [this, paused] {
-          const auto next_try = std::move(*paused);
-          paused_.erase(paused);
-          next_try();
-        });
-      });
+      .then([on_answer](const Answer& answer) { on_answer(answer); },
+            [=, this](const caf::error& error) mutable {
+              const auto why = to_errc(error);
+              std::minstd_rand rng{fresh_seed()};
+              const auto wait = policy.next(why, mono_now(self_), rng);
+              if (!wait)
+                return on_failure(policy.outcome(why));
+              const auto paused = paused_.insert(paused_.end(), [=, this] {
+                ask_with_retries(message, policy, on_answer, on_failure);
+              });
+              self_->run_delayed(*wait, [this, paused] {
+                const auto next_try = std::move(*paused);
+                paused_.erase(paused);
+                next_try();
+              });
+            });
   }
 
   /// Reads the user's password hash and token rule.
-  template <class F, class E>
-  void read(const user_id& user, F f, E on_failure) {
+  void read(const user_id& user, row_handler f, error_handler on_failure) {
     ask_with_retries(read_credentials{user}, retry_policy{mono_now(self_)}, f,
                      on_failure);
   }
 
-  template <class F, class E>
   void propose_with_retries(const user_id& user, const command& command,
-                            retry_kind kind, F f, E on_failure) {
-    auto bytes = std::make_shared<const std::string>(encode_command(command));
-    ask_with_retries(propose{shard_of(user), std::move(bytes)},
+                            retry_kind kind, result_handler f,
+                            error_handler on_failure) {
+    ask_with_retries(make_proposal(shard_of(user), command),
                      retry_policy{mono_now(self_), kind}, f, on_failure);
   }
 
@@ -272,10 +295,9 @@ private:
   /// Commits a command that revokes tokens, closes the sessions that have them,
   /// and calls `f(row)`. If the outcome is unknown, the caller is told so, but
   /// the sessions whose tokens are invalid by then are closed all the same.
-  template <class F>
   void revoke(const user_id& user, const command& command, retry_kind kind,
-              account_callback done, F f) {
-    const auto close_sessions = [this, user, done](auto then) {
+              account_callback done, row_handler f) {
+    const auto close_sessions = [this, user, done](row_handler then) {
       read(
         user,
         [this, then](const storage::credentials_row& row) {
@@ -493,6 +515,10 @@ private:
 };
 
 } // namespace
+
+hasher_actor spawn_hasher(caf::actor_system& system) {
+  return spawn_blocking<hasher_actor::stateful_impl<hasher_state>>(system);
+}
 
 accounts_actor spawn_accounts(caf::actor_system& system, accounts_deps deps) {
   return system.spawn<accounts_actor::stateful_impl<accounts_state>>(

@@ -5,7 +5,8 @@
 
 #include "actors/client/client_calls.hpp"
 #include "actors/client/command_cost.hpp"
-#include "actors/presence_frame.hpp"
+#include "actors/client/privileges.hpp"
+#include "actors/event_frames.hpp"
 #include "actors/proposal.hpp"
 #include "actors/type_ids.hpp"
 #include "auth/password.hpp"
@@ -21,40 +22,6 @@
 namespace caucus {
 
 namespace {
-
-template <class... Ops>
-bool is_any_of(const frame::op& op) noexcept {
-  return (std::holds_alternative<Ops>(op) || ...);
-}
-
-bool is_for_back_ends(const frame::op& op) noexcept {
-  return is_any_of<frame::user_put, frame::user_info, frame::user_list,
-                   frame::user_token, frame::conv_put, frame::conv_delete,
-                   frame::event_list, frame::msg_import>(op);
-}
-
-/// Whether the command is not worth a log line: it only reads, or is transient.
-bool leaves_no_trace(const frame::op& op) noexcept {
-  return is_any_of<frame::hello, frame::token_renew, frame::msg_history,
-                   frame::mark_set, frame::typing_set, frame::conv_info,
-                   frame::conv_list, frame::conv_members, frame::presence_watch,
-                   frame::contact_list, frame::sync, frame::user_info,
-                   frame::user_list, frame::event_list>(op);
-}
-
-/// The conversation or the user that a command names. Empty: neither.
-std::string target_of(const frame::op& op) {
-  return std::visit(
-    [](const auto& command) -> std::string {
-      if constexpr (requires { command.conv.value(); })
-        return ' ' + command.conv.value();
-      else if constexpr (requires { command.user.value(); })
-        return ' ' + command.user.value();
-      else
-        return {};
-    },
-    op);
-}
 
 /// One client: who it is, and which of its commands are under way. Kept small,
 /// because a node holds a hundred thousand of these, most of them idle. Lives
@@ -112,7 +79,7 @@ private:
 
   /// The users for whom a service acts.
   struct deputy {
-    std::unordered_set<user_id> known;  // exist; nobody deletes users
+    std::unordered_set<user_id> known;  // these exist: users are never deleted
     bool is_asking = false;             // checks whether a user exists
     std::vector<frame::command> behind; // came in the meantime
   };
@@ -242,9 +209,9 @@ private:
                command.op);
   }
 
-  /// Where a command goes unless it has an overload: to the conversation that
-  /// it names, otherwise to the user's shard. An overload must take a mutable
-  /// reference, too, or the compiler prefers this template.
+  /// The default for a command: sends it to the conversation that it names, or
+  /// else to the user's shard. An overload must also take a mutable reference,
+  /// or the compiler prefers this template.
   template <class Request>
   void on(rid_type rid, const person& by, Request& request) {
     if constexpr (requires { request.conv; }) {
@@ -597,7 +564,7 @@ private:
       return {is_greeted ? errc::already_hello : errc::none, {}};
     if (!is_greeted)
       return {errc::hello_required, {}};
-    if (auto why = refusal_by_role(command); why.code != errc::none)
+    if (auto why = refusal_by_role(role_, command); why.code != errc::none)
       return why;
     return {has_room(asks_for_page(op)) ? errc::none : errc::too_many_in_flight,
             {}};
@@ -689,24 +656,6 @@ private:
   /// make nobody appear online.
   [[nodiscard]] bool is_program() const noexcept {
     return has_key_ || role_ == user_role::service;
-  }
-
-  [[nodiscard]] frame::failure
-  refusal_by_role(const frame::command& command) const {
-    const bool acts = !command.as.value().empty();
-    if (acts && role_ != user_role::service)
-      return {errc::forbidden, "only a service may act for other users"};
-    if (acts
-        && is_any_of<frame::hello, frame::token_renew, frame::presence_watch>(
-          command.op))
-      return {errc::bad_request, "`as` does not fit this command"};
-    if (role_ == user_role::member && is_for_back_ends(command.op))
-      return {errc::forbidden, "only services and admins may do that"};
-    const auto* put = std::get_if<frame::user_put>(&command.op);
-    if (put != nullptr && put->role == user_role::service
-        && role_ != user_role::service)
-      return {errc::forbidden, "only a service may make another one"};
-    return {errc::none, {}};
   }
 
   /// Logs the change with the program's name. If there are many in a short

@@ -3,8 +3,6 @@
 
 #include "actors/services.hpp"
 
-#include <caf/all.hpp>
-
 #include <functional>
 
 namespace caucus {
@@ -19,35 +17,9 @@ struct backup_deps {
 /// Copies this node's store, and asks the other nodes to copy theirs.
 ///
 /// Lives as long as the node, on its own thread, because copying blocks.
-class backup_state {
-public:
-  static inline const char* name = "backup";
+backup_actor spawn_backup(caf::actor_system& system, backup_deps deps);
 
-  backup_state(backup_actor::pointer self, backup_deps deps);
-  backup_actor::behavior_type make_behavior();
-
-  /// The folder inside `dir` that gets the copy of `node`.
-  [[nodiscard]] static std::string folder_of(const std::string& dir,
-                                             node_id node);
-
-private:
-  using groups = std::vector<cluster::group_copy>;
-  using seen = std::vector<replica_status>;
-  using copied = std::function<void(caf::expected<store_copy>)>;
-  struct gathering;
-
-  void copy(const std::string& dir, copied then);
-  void read_statuses(std::function<void(seen)> then);
-  [[nodiscard]] static groups groups_of(const seen& before, const seen& after);
-  caf::result<backup_report> on_back_up(const back_up& request);
-  void ask_others(const std::shared_ptr<gathering>& job);
-  void finish(gathering& job, node_id node, caf::expected<store_copy> copy);
-
-  backup_actor::pointer self_;
-  backup_deps deps_;
-  bool busy_ = false; // a backup of all nodes is being made
-};
-
-using backup_impl = backup_actor::stateful_impl<backup_state>;
+/// The folder inside `dir` that gets the copy of `node`.
+[[nodiscard]] std::string backup_folder(const std::string& dir, node_id node);
 
 } // namespace caucus

@@ -34,8 +34,6 @@ std::uint64_t progress_mark(const replica_status& seen) {
   return mark;
 }
 
-} // namespace
-
 class steward_state {
 public:
   static inline const char* name = "steward";
@@ -471,6 +469,8 @@ private:
   std::optional<mono_ms> quiesce_since_;
   std::vector<promise> quiescing_;
 };
+
+} // namespace
 
 steward_actor spawn_steward(caf::actor_system& system, services_ptr world,
                             cluster_map kept, std::uint32_t seed) {

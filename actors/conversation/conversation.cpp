@@ -378,7 +378,7 @@ private:
       return;
     }
     start_deadline(promise);
-    propose_command(
+    propose_inline(
       self_, *world_, shard_of(conv_),
       advance_mark{conv_, call.user, marks.delivered, marks.read, call.hidden},
       [this, user = call.user, hidden = call.hidden,
@@ -483,10 +483,10 @@ private:
         }
       },
       made->command);
-    propose_command(self_, *world_, shard_of(conv_), made->command,
-                    [this, made](const apply_result& result) {
-                      finish_draft(*made, result);
-                    });
+    propose_inline(self_, *world_, shard_of(conv_), made->command,
+                   [this, made](const apply_result& result) {
+                     finish_draft(*made, result);
+                   });
   }
 
   void lease_more_ids() {

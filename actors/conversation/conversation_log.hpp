@@ -12,8 +12,8 @@
 namespace caucus {
 
 /// A conversation as of the last commit that its actor has seen. The actor
-/// reports what was committed, and asks who may do what. The store has the last
-/// word: only there a message gets its `seq`. Plain class.
+/// reports what was committed, and asks who may do what. The store makes the
+/// final checks, and gives a message its `seq`. Plain class.
 class conversation_log {
 public:
   using people = std::shared_ptr<const std::vector<user_id>>;

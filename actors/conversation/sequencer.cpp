@@ -2,6 +2,7 @@
 #include "actors/conversation/sequencer.hpp"
 
 #include "actors/actor_clock.hpp"
+#include "actors/blocking.hpp"
 #include "actors/conversation/sequencer_logic.hpp"
 #include "model/limits.hpp"
 
@@ -10,6 +11,31 @@
 namespace caucus {
 
 namespace {
+
+class horizon_keeper_state {
+public:
+  static inline const char* name = "horizon_keeper";
+
+  horizon_keeper_state(horizon_keeper_actor::pointer,
+                       storage::node_store* store, fatal_handler fatal)
+    : store_(store), fatal_(std::move(fatal)) {}
+
+  horizon_keeper_actor::behavior_type make_behavior() {
+    return {[this](std::int64_t horizon_ms) -> caf::result<std::int64_t> {
+      const auto status
+        = store_->put(fact_sequencer_horizon, std::to_string(horizon_ms));
+      if (status.ok())
+        return horizon_ms;
+      fatal_("what=horizon_write_failed error=\"" + status.error + "\"",
+             status.damaged);
+      return caf::make_error(errc::internal);
+    }};
+  }
+
+private:
+  storage::node_store* store_;
+  fatal_handler fatal_;
+};
 
 /// Leases ids at once while the durable horizon is ahead of them. After a pause
 /// between leases, a lease waits for one sync. After a restart, leases wait
@@ -125,6 +151,14 @@ private:
 };
 
 } // namespace
+
+horizon_keeper_actor spawn_horizon_keeper(caf::actor_system& system,
+                                          storage::node_store* store,
+                                          fatal_handler fatal) {
+  return spawn_blocking<
+    horizon_keeper_actor::stateful_impl<horizon_keeper_state>>(
+    system, store, std::move(fatal));
+}
 
 sequencer_actor spawn_sequencer(caf::actor_system& system,
                                 sequencer_deps deps) {

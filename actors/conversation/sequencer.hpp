@@ -19,33 +19,9 @@ using horizon_keeper_actor = caf::typed_actor<
 /// damaged: then the node must not start, because it could use an id twice.
 [[nodiscard]] std::optional<unix_ms> load_horizon(storage::node_store& store);
 
-class horizon_keeper_state {
-public:
-  static inline const char* name = "horizon_keeper";
-
-  horizon_keeper_state(horizon_keeper_actor::pointer,
-                       storage::node_store* store, fatal_handler fatal)
-    : store_(store), fatal_(std::move(fatal)) {}
-
-  horizon_keeper_actor::behavior_type make_behavior() {
-    return {[this](std::int64_t horizon_ms) -> caf::result<std::int64_t> {
-      const auto status
-        = store_->put(fact_sequencer_horizon, std::to_string(horizon_ms));
-      if (status.ok())
-        return horizon_ms;
-      fatal_("what=horizon_write_failed error=\"" + status.error + "\"",
-             status.damaged);
-      return caf::make_error(errc::internal);
-    }};
-  }
-
-private:
-  storage::node_store* store_;
-  fatal_handler fatal_;
-};
-
-using horizon_keeper_impl
-  = horizon_keeper_actor::stateful_impl<horizon_keeper_state>;
+horizon_keeper_actor spawn_horizon_keeper(caf::actor_system& system,
+                                          storage::node_store* store,
+                                          fatal_handler fatal);
 
 struct sequencer_deps {
   node_id node;

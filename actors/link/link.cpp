@@ -22,6 +22,8 @@
 
 namespace caucus {
 
+namespace {
+
 class link_state {
 public:
   static inline const char* name = "link";
@@ -54,7 +56,7 @@ public:
   }
 
   /// Whether a request id stands for a request of the peer, not one of CAF.
-  [[nodiscard]] static bool is_peers(std::uint64_t request) noexcept {
+  [[nodiscard]] static bool is_from_peer(std::uint64_t request) noexcept {
     return (request >> number_bits) != 0;
   }
 
@@ -95,7 +97,7 @@ private:
       carrier(static_cast<Signatures*>(nullptr))...,
       [this](const link_batch& batch) { on_batch(batch); },
       [this](const link_ack& ack) { on_ack(ack); },
-      [this](const link_ping& ping) { (void)hears(ping.epoch); },
+      [this](const link_ping& ping) { (void)note_sign_of_life(ping.epoch); },
       [this](const link_bye& bye) {
         if (is_current(bye.epoch))
           down("the peer ended it");
@@ -138,7 +140,7 @@ private:
       return false;
     }
     work.mid.mark_as_answered();
-    gathered(bytes);
+    count_item(bytes);
     return true;
   }
 
@@ -171,12 +173,12 @@ private:
     }
     if (const auto bytes = writer_.add(link_item_kind::post, 0, item);
         bytes != 0)
-      gathered(bytes);
+      count_item(bytes);
     else
       lists_sent_.unsent(list);
   }
 
-  void gathered(std::size_t bytes) {
+  void count_item(std::size_t bytes) {
     session_->add(bytes);
     if (session_->overrun())
       return down("too slow");
@@ -198,15 +200,16 @@ private:
     if (session_->batch_due())
       send_batch();
     if (const auto seq = session_->ack())
-      say(caf::make_message(link_ack{session_->epoch(), *seq}));
+      send_to_peer(caf::make_message(link_ack{session_->epoch(), *seq}));
   }
 
   void send_batch() {
     requests_.all_sent();
     const auto seq = session_->next_batch();
     // The log positions are read last, so they cover all that the items tell.
-    say(caf::make_message(link_batch{session_->epoch(), seq, writer_.take(),
-                                     floor_told_.take(deps_.world->reads)}));
+    send_to_peer(
+      caf::make_message(link_batch{session_->epoch(), seq, writer_.take(),
+                                   floor_told_.take(deps_.world->reads)}));
   }
 
   void send_heads() {
@@ -241,7 +244,7 @@ private:
   /// Notes a sign of life. False if the message belongs to a connection that we
   /// gave up, or should have: after a long pause, the socket still has messages
   /// that are out of date, for example about who leads a shard. Ignore them.
-  [[nodiscard]] bool hears(std::uint64_t epoch) {
+  [[nodiscard]] bool note_sign_of_life(std::uint64_t epoch) {
     if (!is_current(epoch))
       return false;
     const auto now = mono_now(self_);
@@ -255,7 +258,7 @@ private:
   }
 
   void on_batch(const link_batch& batch) {
-    if (!hears(batch.epoch))
+    if (!note_sign_of_life(batch.epoch))
       return;
     if (batch.items.size() > limits::link_batch_bytes_hard)
       return down("a batch was too large");
@@ -275,7 +278,7 @@ private:
   }
 
   void on_ack(const link_ack& ack) {
-    if (!hears(ack.epoch))
+    if (!note_sign_of_life(ack.epoch))
       return;
     if (!session_->taken(ack.seq))
       return down("an acknowledgement was wrong");
@@ -339,11 +342,11 @@ private:
       writer_.remove_last(bytes);
       return answer_error(number, errc::unavailable, "too much is on its way");
     }
-    gathered(bytes);
+    count_item(bytes);
   }
 
   void answer_error(std::uint64_t number, errc code, const std::string& text) {
-    gathered(writer_.add_error(number, code, text));
+    count_item(writer_.add_error(number, code, text));
   }
 
   // -- connecting and disconnecting -------------------------------------------
@@ -367,19 +370,19 @@ private:
 
   void say_hello(const gate_actor& gate) {
     const auto mine = hello(++next_epoch_);
-    greeting_ = true;
+    awaits_welcome_ = true;
     self_
       ->request(gate, limits::link_hello_timeout, mine,
                 self_as<link_peer_actor>())
       .then(
         [this, epoch = mine.epoch](const link_welcome& welcome,
                                    const link_peer_actor& remote) {
-          dialing_ = greeting_ = false;
+          dialing_ = awaits_welcome_ = false;
           down("there is a direct way again");
           up(remote, welcome.boot, epoch);
         },
         [this](const caf::error& why) {
-          greeting_ = false;
+          awaits_welcome_ = false;
           on_dial_failed(why);
         });
   }
@@ -438,7 +441,7 @@ private:
       if (mono_now(self_) - up_at_ >= limits::link_trust_time.count())
         distrust_.reset();
     }
-    say(caf::make_message(link_bye{session_->epoch()}));
+    send_to_peer(caf::make_message(link_bye{session_->epoch()}));
     session_.reset();
     remote_ = nullptr;
     via_.reset();
@@ -470,9 +473,9 @@ private:
       return;
     }
     const auto ping = caf::make_message(link_ping{session_->epoch()});
-    say(ping);
+    send_to_peer(ping);
     if (pulse_.doubts())
-      say_to_all(ping);
+      send_via_all(ping);
   }
 
   /// `removed`: the peer says that this node was removed from the cluster.
@@ -494,15 +497,15 @@ private:
   // Items still arrive in order and at most once.
 
   /// Sends to the peer's end of the link, directly or through a third node.
-  void say(caf::message message) {
+  void send_to_peer(caf::message message) {
     if (via_)
-      return say_by(*via_, message);
+      return send_via(*via_, message);
     const auto peer = caf::actor_cast<caf::strong_actor_ptr>(remote_);
     peer->enqueue(self_->ctrl(), caf::make_message_id(), std::move(message),
                   self_->context());
   }
 
-  void say_by(node_id via, const caf::message& message) {
+  void send_via(node_id via, const caf::message& message) {
     const auto link = deps_.world->links.find(via);
     if (!link || via == peer_.node)
       return;
@@ -513,19 +516,19 @@ private:
   }
 
   /// Sends through every other node. Those that cannot reach the peer drop it.
-  void say_to_all(const caf::message& message) {
+  void send_via_all(const caf::message& message) {
     std::vector<node_id> others;
     deps_.world->links.each(
       [&others](node_id node, const link_actor&) { others.push_back(node); });
     for (const auto node : others)
-      say_by(node, message);
+      send_via(node, message);
   }
 
   void seek_third_node() {
-    if (!is_dialer() || session_ || greeting_ || ended_
+    if (!is_dialer() || session_ || awaits_welcome_ || ended_
         || deps_.world->stopping)
       return;
-    say_to_all(caf::make_message(hello(++next_epoch_)));
+    send_via_all(caf::make_message(hello(++next_epoch_)));
   }
 
   [[nodiscard]] link_hello hello(std::uint64_t epoch) const {
@@ -550,9 +553,9 @@ private:
     else if (said.match_elements<link_ack>())
       on_ack(said.get_as<link_ack>(0));
     else if (said.match_elements<link_ping>())
-      on_ping_by(relayed.via, said.get_as<link_ping>(0));
+      on_relayed_ping(relayed.via, said.get_as<link_ping>(0));
     else if (said.match_elements<link_hello>())
-      on_hello_by(relayed.via, said.get_as<link_hello>(0));
+      on_relayed_hello(relayed.via, said.get_as<link_hello>(0));
     else if (said.match_elements<link_bye>()
              && is_current(said.get_as<link_bye>(0).epoch)) {
       down("the peer ended it");
@@ -561,19 +564,19 @@ private:
   }
 
   /// If the ping came by another way than the link's, the peer may not hear us.
-  void on_ping_by(node_id via, const link_ping& ping) {
+  void on_relayed_ping(node_id via, const link_ping& ping) {
     if (via_ == via)
-      return (void)hears(ping.epoch);
+      return (void)note_sign_of_life(ping.epoch);
     if (!is_current(ping.epoch) || !pulse_.steady(mono_now(self_)))
       return;
-    say_by(via, caf::make_message(link_bye{ping.epoch}));
+    send_via(via, caf::make_message(link_bye{ping.epoch}));
     down("the way to it is broken");
     seek_third_node();
   }
 
   /// The dialer sends a hello through all other nodes at once. The peer accepts
   /// the first one that arrives, and answers with a hello.
-  void on_hello_by(node_id via, const link_hello& greeting) {
+  void on_relayed_hello(node_id via, const link_hello& greeting) {
     if (greeting.version != link_version || greeting.cluster != deps_.cluster)
       return;
     if (is_dialer()) {
@@ -586,7 +589,7 @@ private:
       return; // arrived through another node before
     down("the peer begins anew");
     up({}, greeting.boot, greeting.epoch, via);
-    say(caf::make_message(hello(greeting.epoch)));
+    send_to_peer(caf::make_message(hello(greeting.epoch)));
   }
 
   /// Bits of a request's number. The bits above them hold a tag of the current
@@ -607,8 +610,8 @@ private:
   std::uint64_t next_epoch_;
   bool dialing_ = false;
   bool dial_due_ = false;
-  bool greeting_ = false; // has found the peer's gate, and waits for its answer
-  std::uint32_t failures_ = 0; // to dial, since the last success
+  bool awaits_welcome_ = false; // has sent a hello to the peer's gate
+  std::uint32_t failures_ = 0;  // failed dials since the last success
   link_pulse pulse_;
   bool ended_ = false;
   /// From here on: the state of one epoch. Empty while the link is down.
@@ -639,7 +642,7 @@ public:
                caf::execution_unit* unit) override {
     if (element->mid.is_response()) {
       const auto number = element->mid.request_id().integer_value();
-      if (link_state::is_peers(number))
+      if (link_state::is_from_peer(number))
         element = caf::make_mailbox_element(
           std::move(element->sender), caf::make_message_id(), {},
           caf::make_message(link_answer{number, std::move(element->payload)}));
@@ -652,6 +655,8 @@ public:
     super::on_exit();
   }
 };
+
+} // namespace
 
 link_core_actor spawn_link(link_keeper_actor::pointer parent, link_deps deps,
                            node_row peer) {

@@ -4,8 +4,8 @@
 #pragma once
 
 #include "actors/client_messages.hpp"
+#include "actors/event_frames.hpp"
 #include "model/limits.hpp"
-#include "net/frame_codec.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -42,9 +42,7 @@ public:
     std::vector<fan_out> result;
     for (auto& [conv, head] : heads_) {
       const frame::heads_event event{{{conv, head.seq}}};
-      net::outgoing late{
-        std::make_shared<const std::string>(net::encode_event(event)),
-        net::traffic::message, conv, head.seq};
+      auto late = ordered_frame(event, conv, head.seq);
       result.push_back({std::move(head.users), {std::move(late)}, {}});
     }
     heads_.clear();

@@ -1,9 +1,9 @@
 // The actor of one user who is online.
 #include "actors/presence/presence.hpp"
 
+#include "actors/event_frames.hpp"
 #include "actors/fresh_seed.hpp"
 #include "actors/presence/presence_logic.hpp"
-#include "actors/presence_frame.hpp"
 #include "actors/proposal.hpp"
 #include "actors/type_ids.hpp"
 #include "model/limits.hpp"
@@ -17,8 +17,8 @@ namespace caucus {
 namespace {
 
 /// Tells a user's presence to the people whom the user talks to and to those
-/// who have the user as a contact. Tells a new session of the user how present
-/// these people and the user's contacts are.
+/// who have the user as a contact. Tells a new session of the user the presence
+/// of these people and of the user's contacts.
 ///
 /// The shard starts this actor at the user's first session or command, or to
 /// take a user offline who was online under the last leader. The actor ends, if
@@ -64,9 +64,8 @@ private:
           wanted_ = found.front().chosen;
           logic_.recall(found.front(), world_->now());
         },
-        [this](const caf::error& why) {
-          self_->quit(why);
-        }); // the shard retries
+        // The shard starts a new actor.
+        [this](const caf::error& why) { self_->quit(why); });
   }
 
   /// A new status is on disk before anyone sees it, so that no crash and no
@@ -152,7 +151,7 @@ private:
     self_->send(shard_, presence_changed{std::move(row), chosen});
   }
 
-  // -- who is told ------------------------------------------------------------
+  // -- telling others ---------------------------------------------------------
 
   [[nodiscard]] bool must_announce() const {
     return announced_ != logic_.shown().status

@@ -2,6 +2,7 @@
 #include "actors/push/pusher.hpp"
 
 #include "actors/actor_clock.hpp"
+#include "actors/blocking.hpp"
 #include "actors/proposal.hpp"
 #include "actors/push/push_job.hpp"
 #include "actors/type_ids.hpp"
@@ -453,10 +454,8 @@ private:
 } // namespace
 
 pusher_actor spawn_pusher(caf::actor_system& system, pusher_deps deps) {
-  using impl = pusher_actor::stateful_impl<pusher_state>;
-  if (deps.has_own_thread)
-    return system.spawn<impl, caf::detached>(std::move(deps));
-  return system.spawn<impl>(std::move(deps));
+  return spawn_blocking<pusher_actor::stateful_impl<pusher_state>>(
+    system, std::move(deps));
 }
 
 } // namespace caucus

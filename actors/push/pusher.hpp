@@ -14,8 +14,7 @@ struct pusher_deps {
   std::shared_ptr<push::sender> sender;
   std::shared_ptr<const push::request_maker> maker;
   std::shared_ptr<push_stats> stats;
-  std::uint32_t seed = 0;     // for the jitter of retries
-  bool has_own_thread = true; // false in tests
+  std::uint32_t seed = 0; // for the jitter of retries
 };
 
 pusher_actor spawn_pusher(caf::actor_system& system, pusher_deps deps);

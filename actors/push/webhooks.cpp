@@ -348,7 +348,7 @@ private:
   webhooks_deps deps_;
   std::minstd_rand rng_;
   tick_timer timer_;
-  /// Tells this leadership from earlier ones.
+  /// Numbers this leadership. Late results of earlier ones are ignored.
   std::uint64_t term_ = 0;
   bool leads_ = false;
   std::size_t loading_ = 0; // settings that were not read yet

@@ -34,10 +34,10 @@ public:
   [[nodiscard]] caf::error refuse(bool alone, mono_ms now) {
     if (!refuses_since_)
       refuses_since_ = now;
-    const bool nobody
+    const bool is_final
       = alone || now - *refuses_since_ >= in_ms(limits::hand_over_time);
     return caf::make_error(
-      nobody ? errc::overloaded : errc::unavailable,
+      is_final ? errc::overloaded : errc::unavailable,
       std::string{"The server's disk is nearly full: nothing was written."});
   }
 

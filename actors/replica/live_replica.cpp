@@ -92,12 +92,12 @@ bool live_replica::alone() const {
 /// Whether this follower pauses because the disk is full: the last space is for
 /// data that is in memory already. A paused follower can go on later, but a
 /// failed write would end the node.
-bool live_replica::stands_still() const {
+bool live_replica::is_paused() const {
   return !leads_ && world_->room == disk_room::reserve;
 }
 
 void live_replica::receive(const raft_mail& message) {
-  if (stopped_ || message.to != id_ || stands_still())
+  if (stopped_ || message.to != id_ || is_paused())
     return;
   if (const auto offered = replication::offered_snapshot(message.bytes))
     consider_offer(message, *offered);
@@ -123,7 +123,7 @@ void live_replica::carry_out(replication::output output) {
   }
   if (tables_.committed(output.commit)) {
     batch_.committed(output.commit);
-    pump();
+    apply_committed();
   }
   read_for_followers();
   arm_timer();
@@ -191,9 +191,9 @@ void live_replica::tick() {
       if (one.id != id_)
         retention_.follower(one.id, raft_.match_index(one.id), now);
   cache_.drop_idle(now);
-  if (now >= raft_.next_timeout() && !stands_still())
+  if (now >= raft_.next_timeout() && !is_paused())
     carry_out(raft_.timeout(now));
-  pump(); // again, in case a read from disk failed
+  apply_committed(); // again, in case a read from disk failed
   arm_timer();
 }
 
@@ -201,7 +201,7 @@ void live_replica::arm_timer() {
   constexpr milliseconds slow = limits::replica_tick_max;
   const auto now = mono_now(self_);
   milliseconds wait = slow;
-  if ((!leads_ || !alone()) && !stands_still())
+  if ((!leads_ || !alone()) && !is_paused())
     wait = std::clamp<milliseconds>(milliseconds{raft_.next_timeout() - now},
                                     limits::raft_tick, slow);
   if (leads_ && wait != slow)
@@ -313,7 +313,7 @@ void live_replica::read_for_followers() {
 // The replica gives them to the applier, and sends the results to the
 // proposers.
 
-void live_replica::pump() {
+void live_replica::apply_committed() {
   while (tables_.entry_due() && !stopped_) {
     const log_index next{tables_.sent().value() + 1};
     if (!window_.holds(next))
@@ -383,7 +383,7 @@ void live_replica::applied(const entries_applied& done) {
     submit_change();
   install_when_idle();
   consider_snapshot();
-  pump();
+  apply_committed();
 }
 
 /// Allows reads of the applied entries, before anybody hears their results.

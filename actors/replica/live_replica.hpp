@@ -6,9 +6,9 @@
 #include "actors/replica/full_disk.hpp"
 #include "actors/replica/log_retention.hpp"
 #include "actors/replica/proposal_batch.hpp"
+#include "actors/replica/replica.hpp"
 #include "actors/replica/table_progress.hpp"
 #include "actors/replica/tick_times.hpp"
-#include "actors/services.hpp"
 #include "replication/raft_peer.hpp"
 
 #include <deque>
@@ -19,18 +19,6 @@
 #include <vector>
 
 namespace caucus {
-
-struct replica_deps {
-  services_ptr world;
-  shard_id shard;
-  /// What log_store::load found. Without a replica id, this node has none yet.
-  shard_log found;
-  /// `id` is taken from `found`, or created when the replica is opened.
-  replication::peer_options options;
-  /// The shard's actor. Gets `leadership` when the replica's role changes.
-  shard_actor owner;
-  log_bounds bounds = {};
-};
 
 /// Passes messages between the proposers, the Raft server, the log writer, the
 /// applier and the replicas on other nodes. raft_peer, proposal_batch,
@@ -96,9 +84,9 @@ private:
   };
 
   // proposals, role, time
-  [[nodiscard]] bool alone() const;        // no other members
-  [[nodiscard]] bool stands_still() const; // pauses: the disk is full
-  void flush_batch(); // submits the waiting commands to Raft
+  [[nodiscard]] bool alone() const;     // no other members
+  [[nodiscard]] bool is_paused() const; // pauses: the disk is full
+  void flush_batch();                   // submits the waiting commands to Raft
   void arm_timer();
   void answer(std::vector<promise> whom, errc why);
   void carry_out(replication::output output); // does what Raft asks for
@@ -116,7 +104,7 @@ private:
   void read_for_followers();
 
   // to and from the applier
-  void pump(); // gives committed entries to the applier
+  void apply_committed(); // gives committed entries to the applier
   void apply(std::vector<log_entry> entries);
   void read_from_disk(log_index from);
   void replay(const std::vector<log_entry>& entries);

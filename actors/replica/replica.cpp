@@ -1,9 +1,13 @@
 // Opens and closes a shard's replica on this node.
 #include "actors/replica/replica.hpp"
 
+#include "actors/replica/live_replica.hpp"
 #include "actors/type_ids.hpp"
 
+#include <memory>
+#include <random>
 #include <utility>
+#include <vector>
 
 namespace caucus {
 
@@ -14,141 +18,168 @@ caf::result<T> unavailable() {
   return caf::make_error(errc::unavailable);
 }
 
+class replica_state {
+public:
+  static inline const char* name = "replica";
+
+  replica_state(replica_actor::pointer self, replica_deps deps)
+    : self_(self), deps_(std::move(deps)), random_(deps_.options.seed) {}
+
+  replica_actor::behavior_type make_behavior() {
+    return {
+      [this](const propose& proposal) {
+        return live_ ? live_->accept(proposal) : unavailable<apply_result>();
+      },
+      [this](const read_barrier&) {
+        return live_ ? live_->barrier() : unavailable<apply_result>();
+      },
+      [this](const raft_mail& message) {
+        if (live_)
+          live_->receive(message);
+      },
+      [this](const read_status&) {
+        if (live_)
+          return live_->status();
+        replica_status absent;
+        absent.shard = deps_.shard;
+        return absent;
+      },
+      [this](const open_replica&) { return open(); },
+      [this](const close_replica& request) { return close(request); },
+      [this](const change_members& request) {
+        return live_ ? live_->change(request) : unavailable<void>();
+      },
+      [this](const transfer_leader& request) {
+        return live_ ? live_->transfer(request) : unavailable<void>();
+      },
+      [this](const log_written& result) { written(result); },
+      [this](const entries_applied& result) { applied(result); },
+      [this](caf::tick_atom) { tick(); },
+    };
+  }
+
+private:
+  using opened = caf::typed_response_promise<replica_id>;
+  using closed = caf::typed_response_promise<void>;
+
+  void tick() {
+    if (live_)
+      live_->tick();
+    else if (!std::exchange(ticked_, true) && deps_.found.replica.value() != 0)
+      start(std::exchange(deps_.found, {}));
+  }
+
+  void start(const shard_log& found) {
+    deps_.options.id = found.replica;
+    deps_.options.seed = static_cast<std::uint32_t>(random_());
+    live_ = std::make_shared<live_replica>(self_, deps_, last_ticket_);
+    live_->start(found);
+  }
+
+  // -- open -------------------------------------------------------------------
+
+  /// Makes an id that was never used, from the seed, the time and the shard.
+  replica_id new_id() {
+    const auto words = std::to_string(random_()) + ":"
+                       + std::to_string(deps_.options.seed) + ":"
+                       + std::to_string(deps_.world->now()) + ":"
+                       + std::to_string(deps_.shard.value());
+    return make_replica_id(deps_.world->node, stable_hash(words));
+  }
+
+  caf::result<replica_id> open() {
+    if (live_ && closing_.empty())
+      return live_->id();
+    if (!ticked_ || !closing_.empty() || deps_.world->room != disk_room::enough)
+      return unavailable<replica_id>();
+    auto answer = self_->make_response_promise<replica_id>();
+    opening_.push_back(answer);
+    if (opening_.size() > 1)
+      return answer;
+    deps_.options.id = new_id();
+    submit({.create = deps_.options.id});
+    return answer;
+  }
+
+  /// Sends the job that opens or closes the replica to the log writer.
+  void submit(log_write job) {
+    job.shard = deps_.shard;
+    self_->send(deps_.world->log_writer,
+                log_job{replica_actor{self_},
+                        std::make_shared<const log_write>(std::move(job)),
+                        ++last_ticket_});
+  }
+
+  // -- close ------------------------------------------------------------------
+
+  caf::result<void> close(const close_replica& request) {
+    if (!ticked_ || !opening_.empty())
+      return unavailable<void>();
+    if (closing_.empty()) {
+      if (!live_ || live_->id() != request.replica)
+        return caf::unit;
+      if (live_->term() > request.term)
+        return caf::make_error(errc::conflict);
+      if (!live_->may_close())
+        return unavailable<void>();
+      live_->stop();
+    }
+    auto answer = self_->make_response_promise<void>();
+    closing_.push_back(answer);
+    drop_when_idle();
+    return answer;
+  }
+
+  /// Deletes the shard's tables once the applier has none of its entries left.
+  void drop_when_idle() {
+    if (closing_.empty() || !live_ || !live_->idle())
+      return;
+    last_ticket_ = live_->last_ticket();
+    live_.reset();
+    submit({.drop = true});
+  }
+
+  // -- answers from the disk --------------------------------------------------
+
+  void written(const log_written& result) {
+    if (live_)
+      return live_->written(result);
+    if (result.ticket != last_ticket_)
+      return; // from a replica that was closed
+    for (auto& one : std::exchange(closing_, {}))
+      one.deliver();
+    if (opening_.empty())
+      return;
+    start({.replica = deps_.options.id});
+    for (auto& one : std::exchange(opening_, {}))
+      one.deliver(live_->id());
+  }
+
+  void applied(const entries_applied& result) {
+    if (!live_)
+      return;
+    live_->applied(result);
+    drop_when_idle();
+  }
+
+  replica_actor::pointer self_;
+  replica_deps deps_;
+  std::minstd_rand random_;
+  std::shared_ptr<live_replica> live_;
+  bool ticked_ = false;
+  /// Ticket of the shard's last job at the log writer.
+  std::uint64_t last_ticket_ = 0;
+
+  /// Who waits for the job that opens or closes the replica.
+  std::vector<opened> opening_;
+  std::vector<closed> closing_;
+};
+
 } // namespace
 
-replica_state::replica_state(replica_actor::pointer self, replica_deps deps)
-  : self_(self), deps_(std::move(deps)), random_(deps_.options.seed) {}
-
-replica_actor::behavior_type replica_state::make_behavior() {
-  return {
-    [this](const propose& proposal) {
-      return live_ ? live_->accept(proposal) : unavailable<apply_result>();
-    },
-    [this](const read_barrier&) {
-      return live_ ? live_->barrier() : unavailable<apply_result>();
-    },
-    [this](const raft_mail& message) {
-      if (live_)
-        live_->receive(message);
-    },
-    [this](const read_status&) {
-      if (live_)
-        return live_->status();
-      replica_status absent;
-      absent.shard = deps_.shard;
-      return absent;
-    },
-    [this](const open_replica&) { return open(); },
-    [this](const close_replica& request) { return close(request); },
-    [this](const change_members& request) {
-      return live_ ? live_->change(request) : unavailable<void>();
-    },
-    [this](const transfer_leader& request) {
-      return live_ ? live_->transfer(request) : unavailable<void>();
-    },
-    [this](const log_written& result) { written(result); },
-    [this](const entries_applied& result) { applied(result); },
-    [this](caf::tick_atom) { tick(); },
-  };
-}
-
-void replica_state::tick() {
-  if (live_)
-    live_->tick();
-  else if (!std::exchange(ticked_, true) && deps_.found.replica.value() != 0)
-    start(std::exchange(deps_.found, {}));
-}
-
-void replica_state::start(const shard_log& found) {
-  deps_.options.id = found.replica;
-  deps_.options.seed = static_cast<std::uint32_t>(random_());
-  live_ = std::make_shared<live_replica>(self_, deps_, last_ticket_);
-  live_->start(found);
-}
-
-// -- open ---------------------------------------------------------------------
-
-/// Makes an id that was never used, from the seed, the time and the shard.
-replica_id replica_state::new_id() {
-  const auto words = std::to_string(random_()) + ":"
-                     + std::to_string(deps_.options.seed) + ":"
-                     + std::to_string(deps_.world->now()) + ":"
-                     + std::to_string(deps_.shard.value());
-  return make_replica_id(deps_.world->node, stable_hash(words));
-}
-
-caf::result<replica_id> replica_state::open() {
-  if (live_ && closing_.empty())
-    return live_->id();
-  if (!ticked_ || !closing_.empty() || deps_.world->room != disk_room::enough)
-    return unavailable<replica_id>();
-  auto answer = self_->make_response_promise<replica_id>();
-  opening_.push_back(answer);
-  if (opening_.size() > 1)
-    return answer;
-  deps_.options.id = new_id();
-  submit({.create = deps_.options.id});
-  return answer;
-}
-
-void replica_state::submit(log_write job) {
-  job.shard = deps_.shard;
-  self_->send(deps_.world->log_writer,
-              log_job{replica_actor{self_},
-                      std::make_shared<const log_write>(std::move(job)),
-                      ++last_ticket_});
-}
-
-// -- close --------------------------------------------------------------------
-
-caf::result<void> replica_state::close(const close_replica& request) {
-  if (!ticked_ || !opening_.empty())
-    return unavailable<void>();
-  if (closing_.empty()) {
-    if (!live_ || live_->id() != request.replica)
-      return caf::unit;
-    if (live_->term() > request.term)
-      return caf::make_error(errc::conflict);
-    if (!live_->may_close())
-      return unavailable<void>();
-    live_->stop();
-  }
-  auto answer = self_->make_response_promise<void>();
-  closing_.push_back(answer);
-  drop_when_idle();
-  return answer;
-}
-
-/// Deletes the shard's tables once the applier has none of its entries left.
-void replica_state::drop_when_idle() {
-  if (closing_.empty() || !live_ || !live_->idle())
-    return;
-  last_ticket_ = live_->last_ticket();
-  live_.reset();
-  submit({.drop = true});
-}
-
-// -- answers from the disk ----------------------------------------------------
-
-void replica_state::written(const log_written& result) {
-  if (live_)
-    return live_->written(result);
-  if (result.ticket != last_ticket_)
-    return; // from a replica that was closed
-  for (auto& one : std::exchange(closing_, {}))
-    one.deliver();
-  if (opening_.empty())
-    return;
-  start({.replica = deps_.options.id});
-  for (auto& one : std::exchange(opening_, {}))
-    one.deliver(live_->id());
-}
-
-void replica_state::applied(const entries_applied& result) {
-  if (!live_)
-    return;
-  live_->applied(result);
-  drop_when_idle();
+replica_actor spawn_replica(caf::actor_system& system, replica_deps deps) {
+  return system.spawn<replica_actor::stateful_impl<replica_state>>(
+    std::move(deps));
 }
 
 } // namespace caucus

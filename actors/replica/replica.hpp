@@ -1,14 +1,23 @@
 // The actor of one shard's replica.
 #pragma once
 
-#include "actors/replica/live_replica.hpp"
-
-#include <memory>
-#include <optional>
-#include <random>
-#include <vector>
+#include "actors/replica/log_retention.hpp"
+#include "actors/services.hpp"
+#include "replication/raft_peer.hpp"
 
 namespace caucus {
+
+struct replica_deps {
+  services_ptr world;
+  shard_id shard;
+  /// What log_store::load found. Without a replica id, this node has none yet.
+  shard_log found;
+  /// `id` is taken from `found`, or created when the replica is opened.
+  replication::peer_options options;
+  /// The shard's actor. Gets `leadership` when the replica's role changes.
+  shard_actor owner;
+  log_bounds bounds = {};
+};
 
 /// Each node has this actor for every shard, as long as the node lives, so
 /// others can keep its handle. If the node has no replica of the shard,
@@ -17,41 +26,6 @@ namespace caucus {
 ///
 /// Life: waits for its first `tick`, which the node sends once `services` is
 /// complete. Then it starts the replica that was found on disk, if any.
-class replica_state {
-public:
-  static inline const char* name = "replica";
-
-  replica_state(replica_actor::pointer self, replica_deps deps);
-  replica_actor::behavior_type make_behavior();
-
-private:
-  using opened = caf::typed_response_promise<replica_id>;
-  using closed = caf::typed_response_promise<void>;
-
-  caf::result<replica_id> open();
-  caf::result<void> close(const close_replica& request);
-  void drop_when_idle();
-  void written(const log_written& result);
-  void applied(const entries_applied& result);
-  void tick();
-  void start(const shard_log& found);
-  /// Sends the job that opens or closes the replica to the log writer.
-  void submit(log_write job);
-  [[nodiscard]] replica_id new_id();
-
-  replica_actor::pointer self_;
-  replica_deps deps_;
-  std::minstd_rand random_;
-  std::shared_ptr<live_replica> live_;
-  bool ticked_ = false;
-  /// Ticket of the shard's last job at the log writer.
-  std::uint64_t last_ticket_ = 0;
-
-  /// Who waits for the job that opens or closes the replica.
-  std::vector<opened> opening_;
-  std::vector<closed> closing_;
-};
-
-using replica_impl = replica_actor::stateful_impl<replica_state>;
+replica_actor spawn_replica(caf::actor_system& system, replica_deps deps);
 
 } // namespace caucus

@@ -3,7 +3,7 @@
 
 #include "actors/actor_clock.hpp"
 #include "actors/backoff.hpp"
-#include "actors/presence_frame.hpp"
+#include "actors/event_frames.hpp"
 #include "actors/proposal.hpp"
 #include "actors/shard/outbox_sweep.hpp"
 #include "actors/shard/reader_queries.hpp"
@@ -12,7 +12,6 @@
 #include "model/feed_limits.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
-#include "net/frame_codec.hpp"
 
 #include <algorithm>
 #include <map>
@@ -22,12 +21,6 @@
 namespace caucus {
 
 namespace {
-
-propose proposal(shard_id shard, command command) {
-  return {shard, std::make_shared<const std::string>(encode_command(command))};
-}
-
-} // namespace
 
 class courier_state {
 public:
@@ -50,7 +43,7 @@ public:
 private:
   /// A shard that is led here.
   struct led_shard {
-    /// Tells this leadership from earlier ones, whose late results are ignored.
+    /// Numbers this leadership. Late results of earlier ones are ignored.
     std::uint64_t epoch = 0;
     outbox_sweep sweep{};
     backoff delay{limits::courier_retry_min, limits::courier_retry_max};
@@ -218,28 +211,29 @@ private:
       return put_watcher(at, row);
     if (row.reach)
       return put_reach(at, row);
-    ask(at, row, world_->router,
-        proposal(shard_of(row.user), link_conversation{row.user, row.link}),
-        [this, at, row](const apply_result& result) {
-          link_done(at, row, result);
-        });
+    ask(
+      at, row, world_->router,
+      make_proposal(shard_of(row.user), link_conversation{row.user, row.link}),
+      [this, at, row](const apply_result& result) {
+        link_done(at, row, result);
+      });
   }
 
   void put_watcher(shard_epoch at, const outbox_row& row) {
     watcher_row watcher = *row.watcher;
     watcher.version = row.row;
-    ask(
-      at, row, world_->router,
-      proposal(shard_of(row.user), note_watcher{row.user, std::move(watcher)}),
-      [this, at, row](const apply_result& result) {
-        if (row.watcher->gone || result.error != errc::none)
-          row_done(at, row.row, true);
-        else
-          show_presence(at, row);
-      });
+    ask(at, row, world_->router,
+        make_proposal(shard_of(row.user),
+                      note_watcher{row.user, std::move(watcher)}),
+        [this, at, row](const apply_result& result) {
+          if (row.watcher->gone || result.error != errc::none)
+            row_done(at, row.row, true);
+          else
+            show_presence(at, row);
+        });
   }
 
-  /// Tells a new watcher how present the user is now. Later changes follow.
+  /// Tells a new watcher the user's presence now. Later changes follow.
   void show_presence(shard_epoch at, const outbox_row& row) {
     ask(at, row, world_->router, presence_query{{row.user}},
         [this, at, row](const std::vector<frame::presence_row>& found) {
@@ -334,9 +328,7 @@ private:
 
   void tell_removed(const outbox_row& row) {
     const frame::conv_removed_event news{row.link.conv};
-    net::outgoing frame{
-      std::make_shared<const std::string>(net::encode_event(news)),
-      net::traffic::message, row.link.conv, row.link.version};
+    auto frame = ordered_frame(news, row.link.conv, row.link.version);
     fan_out broadcast{std::make_shared<const std::vector<user_id>>(1, row.user),
                       {std::move(frame)},
                       {}};
@@ -350,11 +342,8 @@ private:
     // told already, and `row` names whoever created it first.
     if (!conv.row || conv.row->unannounced)
       return;
-    const auto news = added_event(conv);
-    // Sent as a message: a slow reader then gets only the conversation's head.
-    net::outgoing frame{
-      std::make_shared<const std::string>(net::encode_event(news)),
-      net::traffic::message, conv.row->conv, conv.row->head};
+    const auto frame
+      = ordered_frame(added_event(conv), conv.row->conv, conv.row->head);
     send_to_users(self_, *world_, fan_out{std::move(users), {frame}, {}});
   }
 
@@ -426,6 +415,8 @@ private:
   tick_timer timer_;
   mono_ms next_trim_ = 0; // has a timer of its own: one for each interval
 };
+
+} // namespace
 
 courier_actor spawn_courier(caf::actor_system& system, services_ptr world,
                             std::uint32_t seed) {

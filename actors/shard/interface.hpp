@@ -61,7 +61,7 @@ using shard_actor = caf::typed_actor<
   caf::result<frame::reply>(user_call),
   // To the user's presence actor, which is started if needed.
   caf::result<void>(session_up), caf::result<void>(session_down),
-  // Answers how present the users are. Reads offline users from disk.
+  // Answers the users' presence. Reads offline users from disk.
   caf::result<std::vector<frame::presence_row>>(presence_query),
   // INTERNAL: from the replica. Tells the router whether the shard is served.
   caf::result<void>(leadership),

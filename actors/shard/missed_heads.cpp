@@ -2,8 +2,8 @@
 // leaders.
 #include "actors/shard/missed_heads.hpp"
 
+#include "actors/event_frames.hpp"
 #include "actors/type_ids.hpp"
-#include "net/frame_codec.hpp"
 
 #include <algorithm>
 
@@ -65,8 +65,8 @@ private:
          });
   }
 
-  template <class Then>
-  void read(log_index from, log_index last, Then then) {
+  void read(log_index from, log_index last,
+            std::function<void(const std::vector<log_entry>&)> then) {
     self_
       ->request(world_->background(), caf::infinite,
                 read_log{leadership_.shard, from, last})
@@ -97,9 +97,7 @@ private:
       users->push_back(member.user);
     const auto& row = *found.row;
     const frame::heads_event news{{{row.conv, row.head}}};
-    net::outgoing out{
-      std::make_shared<const std::string>(net::encode_event(news)),
-      net::traffic::message, row.conv, row.head};
+    auto out = ordered_frame(news, row.conv, row.head);
     send_to_users(
       self_, *world_,
       fan_out{std::move(users), {std::move(out)}, {}, 0, leadership_});

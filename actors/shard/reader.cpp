@@ -2,12 +2,15 @@
 #include "actors/shard/reader.hpp"
 
 #include "actors/actor_clock.hpp"
+#include "actors/blocking.hpp"
+#include "actors/fair_queue.hpp"
 #include "actors/shard/feed_reading.hpp"
 #include "actors/shard/reader_queries.hpp"
 #include "actors/type_ids.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <type_traits>
 
 namespace caucus {
@@ -48,146 +51,173 @@ caf::result<frame::reply> judge_token(storage::state_store& store,
   return frame::reply{frame::user_reply{std::move(user)}};
 }
 
+class reader_state {
+public:
+  static inline const char* name = "reader";
+
+  reader_state(reader_actor::pointer self, storage::state_store* state,
+               storage::log_store* log, fatal_handler fatal,
+               const read_floor* floor)
+    : self_(self), state_(state), log_(log), fatal_(std::move(fatal)),
+      floor_(floor) {}
+
+  reader_actor::behavior_type make_behavior() {
+    return {
+      [this](const read_conversation& query) {
+        return load_conversation(*state_, query);
+      },
+      [this](const read_history& query) {
+        return in_turn<frame::reply>(query, answer_history);
+      },
+      [this](const read_links& query)
+        -> caf::result<std::vector<conversation_link>> {
+        if (is_outdated(query))
+          return caf::make_error(errc::unavailable);
+        return state_->conversations_of(query.user, query.after, query.limit);
+      },
+      [this](const read_summaries& query) {
+        return in_turn<std::vector<frame::conv_summary>>(query, load_summaries);
+      },
+      [this](const read_sync& query) {
+        return in_turn<sync_rows>(query, load_sync);
+      },
+      [this](const read_users& query) { return load_users(*state_, query); },
+      [this](const read_credentials& query)
+        -> caf::result<storage::credentials_row> {
+        if (auto row = state_->credentials(query.user))
+          return std::move(*row);
+        return caf::make_error(errc::user_not_found);
+      },
+      [this](const check_token& request) -> caf::result<frame::reply> {
+        if (is_outdated(request))
+          return caf::make_error(errc::unavailable);
+        return judge_token(*state_, request);
+      },
+      [this](const read_members& query) {
+        return load_members(*state_, query.convs);
+      },
+      [this](const read_feed& query) {
+        return in_turn<feed_part>(query, load_feed);
+      },
+      [this](const read_outbox& query) {
+        return state_->outbox(query.shard, query.after, query.limit);
+      },
+      [this](const read_log& query) { return entries(query); },
+      [this](const read_user_page& query) {
+        return load_user_page(*state_, query);
+      },
+      [this](const read_online& query) {
+        return state_->online_users(query.shard, query.after, query.limit);
+      },
+      [this](const read_contacts& query) {
+        return state_->contacts_of(query.user, query.after, query.limit);
+      },
+      [this](const read_watchers& query) {
+        return state_->watchers_of(query.user, limits::presence_peers_max);
+      },
+      [this](const read_cluster&) { return state_->cluster(); },
+      [this](const read_setting& query) {
+        return setting_value{state_->setting(query.name)};
+      },
+      [this](caf::flush_atom) { next_turn(); },
+    };
+  }
+
+private:
+  /// A page that a client waits for.
+  struct page {
+    std::function<void(errc)> finish; // errc::none: reads and answers
+    asker by;
+    mono_ms until = 0; // after this nobody waits for it
+  };
+
+  template <class Query>
+  bool is_outdated(const Query& query) const {
+    if (floor_ == nullptr)
+      return false;
+    if constexpr (requires { query.links; })
+      return std::ranges::any_of(query.links, [this](const auto& link) {
+        return floor_->lacks(shard_of(link.conv));
+      });
+    else if constexpr (requires { query.from; })
+      return std::ranges::any_of(query.from, [this](const feed_start& start) {
+        return floor_->lacks(start.shard);
+      });
+    else if constexpr (requires { query.request.conv; })
+      return floor_->lacks(shard_of(query.request.conv));
+    else
+      return floor_->lacks(shard_of(query.user));
+  }
+
+  // -- clients' pages ---------------------------------------------------------
+
+  /// Answers with the result of `read`, when it is the user's turn.
+  template <class R, class Query, class Found>
+  caf::result<R> in_turn(const Query& query,
+                         Found (*read)(storage::state_store&, const Query&)) {
+    auto to = self_->make_response_promise<R>();
+    const auto asked = self_->current_mailbox_element()->payload; // shared
+    page job{[this, to, asked, read](errc why) mutable {
+               const auto& query = asked.template get_as<Query>(0);
+               if (why == errc::none && is_outdated(query))
+                 why = errc::unavailable;
+               if (why != errc::none)
+                 return to.deliver(caf::make_error(why));
+               auto found = read(*state_, query);
+               // If the replica has ended in the meantime, rows were missing.
+               // The router checks this for histories, which followers answer
+               // too.
+               if (!std::is_same_v<Query, read_history> && is_outdated(query))
+                 return to.deliver(caf::make_error(errc::unavailable));
+               to.deliver(std::move(found));
+             },
+             query.by, mono_now(self_) + in_ms(limits::read_wait_max)};
+    if (pages_.empty())
+      self_->send(self_, caf::flush_atom_v);
+    if (const auto dropped = pages_.push(query.user, std::move(job)))
+      dropped->finish(errc::overloaded);
+    return to;
+  }
+
+  /// Reads one page. Then messages that have arrived meanwhile have their turn.
+  void next_turn() {
+    while (const auto job = pages_.pop()) {
+      const bool waits = !job->by.has_left() && mono_now(self_) < job->until;
+      job->finish(waits ? errc::none : errc::overloaded);
+      if (waits)
+        break;
+    }
+    if (!pages_.empty())
+      self_->send(self_, caf::flush_atom_v);
+  }
+
+  caf::result<std::vector<log_entry>> entries(const read_log& query) {
+    std::vector<log_entry> out;
+    auto status
+      = log_->read(query.shard, query.from, query.to, query.bytes_max, out);
+    if (!status.ok()) {
+      fatal_("what=log_read_failed error=\"" + status.error + "\"",
+             status.damaged);
+      return caf::make_error(errc::internal);
+    }
+    return out;
+  }
+
+  reader_actor::pointer self_;
+  fair_queue<user_id, page> pages_{limits::reads_waiting_max};
+  storage::state_store* state_;
+  storage::log_store* log_;
+  fatal_handler fatal_;
+  const read_floor* floor_; // null in some tests
+};
+
 } // namespace
 
-reader_state::reader_state(reader_actor::pointer self,
-                           storage::state_store* state, storage::log_store* log,
-                           fatal_handler fatal, const read_floor* floor)
-  : self_(self), state_(state), log_(log), fatal_(std::move(fatal)),
-    floor_(floor) {}
-
-reader_actor::behavior_type reader_state::make_behavior() {
-  return {
-    [this](const read_conversation& query) {
-      return load_conversation(*state_, query);
-    },
-    [this](const read_history& query) {
-      return in_turn<frame::reply>(query, answer_history);
-    },
-    [this](
-      const read_links& query) -> caf::result<std::vector<conversation_link>> {
-      if (is_outdated(query))
-        return caf::make_error(errc::unavailable);
-      return state_->conversations_of(query.user, query.after, query.limit);
-    },
-    [this](const read_summaries& query) {
-      return in_turn<std::vector<frame::conv_summary>>(query, load_summaries);
-    },
-    [this](const read_sync& query) {
-      return in_turn<sync_rows>(query, load_sync);
-    },
-    [this](const read_users& query) { return load_users(*state_, query); },
-    [this](
-      const read_credentials& query) -> caf::result<storage::credentials_row> {
-      if (auto row = state_->credentials(query.user))
-        return std::move(*row);
-      return caf::make_error(errc::user_not_found);
-    },
-    [this](const check_token& request) -> caf::result<frame::reply> {
-      if (is_outdated(request))
-        return caf::make_error(errc::unavailable);
-      return judge_token(*state_, request);
-    },
-    [this](const read_members& query) {
-      return load_members(*state_, query.convs);
-    },
-    [this](const read_feed& query) {
-      return in_turn<feed_part>(query, load_feed);
-    },
-    [this](const read_outbox& query) {
-      return state_->outbox(query.shard, query.after, query.limit);
-    },
-    [this](const read_log& query) { return entries(query); },
-    [this](const read_user_page& query) {
-      return load_user_page(*state_, query);
-    },
-    [this](const read_online& query) {
-      return state_->online_users(query.shard, query.after, query.limit);
-    },
-    [this](const read_contacts& query) {
-      return state_->contacts_of(query.user, query.after, query.limit);
-    },
-    [this](const read_watchers& query) {
-      return state_->watchers_of(query.user, limits::presence_peers_max);
-    },
-    [this](const read_cluster&) { return state_->cluster(); },
-    [this](const read_setting& query) {
-      return setting_value{state_->setting(query.name)};
-    },
-    [this](caf::flush_atom) { next_turn(); },
-  };
-}
-
-template <class Query>
-bool reader_state::is_outdated(const Query& query) const {
-  if (floor_ == nullptr)
-    return false;
-  if constexpr (requires { query.links; })
-    return std::ranges::any_of(query.links, [this](const auto& link) {
-      return floor_->lacks(shard_of(link.conv));
-    });
-  else if constexpr (requires { query.from; })
-    return std::ranges::any_of(query.from, [this](const feed_start& start) {
-      return floor_->lacks(start.shard);
-    });
-  else if constexpr (requires { query.request.conv; })
-    return floor_->lacks(shard_of(query.request.conv));
-  else
-    return floor_->lacks(shard_of(query.user));
-}
-
-// -- clients' pages -----------------------------------------------------------
-
-template <class R, class Query, class Found>
-caf::result<R> reader_state::in_turn(const Query& query,
-                                     Found (*read)(storage::state_store&,
-                                                   const Query&)) {
-  auto to = self_->make_response_promise<R>();
-  const auto asked = self_->current_mailbox_element()->payload; // shared
-  page job{[this, to, asked, read](errc why) mutable {
-             const auto& query = asked.template get_as<Query>(0);
-             if (why == errc::none && is_outdated(query))
-               why = errc::unavailable;
-             if (why != errc::none)
-               return to.deliver(caf::make_error(why));
-             auto found = read(*state_, query);
-             // If the replica has ended in the meantime, rows were missing. The
-             // router checks this for histories, which followers answer too.
-             if (!std::is_same_v<Query, read_history> && is_outdated(query))
-               return to.deliver(caf::make_error(errc::unavailable));
-             to.deliver(std::move(found));
-           },
-           query.by, mono_now(self_) + in_ms(limits::read_wait_max)};
-  if (pages_.empty())
-    self_->send(self_, caf::flush_atom_v);
-  if (const auto dropped = pages_.push(query.user, std::move(job)))
-    dropped->finish(errc::overloaded);
-  return to;
-}
-
-/// Reads one page. Then messages that have arrived meanwhile have their turn.
-void reader_state::next_turn() {
-  while (const auto job = pages_.pop()) {
-    const bool waits = !job->by.has_left() && mono_now(self_) < job->until;
-    job->finish(waits ? errc::none : errc::overloaded);
-    if (waits)
-      break;
-  }
-  if (!pages_.empty())
-    self_->send(self_, caf::flush_atom_v);
-}
-
-caf::result<std::vector<log_entry>>
-reader_state::entries(const read_log& query) {
-  std::vector<log_entry> out;
-  auto status
-    = log_->read(query.shard, query.from, query.to, query.bytes_max, out);
-  if (!status.ok()) {
-    fatal_("what=log_read_failed error=\"" + status.error + "\"",
-           status.damaged);
-    return caf::make_error(errc::internal);
-  }
-  return out;
+reader_actor spawn_reader(caf::actor_system& system,
+                          storage::state_store* state, storage::log_store* log,
+                          fatal_handler fatal, const read_floor* floor) {
+  return spawn_blocking<reader_actor::stateful_impl<reader_state>>(
+    system, state, log, std::move(fatal), floor);
 }
 
 } // namespace caucus

@@ -20,6 +20,8 @@
 
 namespace caucus {
 
+namespace {
+
 class router_state {
   using presence_rows = std::vector<frame::presence_row>;
   using promise = caf::typed_response_promise<frame::reply>;
@@ -28,7 +30,7 @@ class router_state {
   using receiver = caf::typed_actor<caf::result<R>(Message)>;
 
   // Receivers on this node are functions that are called only if the message
-  // stays here. Otherwise a reader would lose its turn without getting work.
+  // stays here. `reader()` is round robin: an unused call would skip a reader.
   [[nodiscard]] auto shard_here(shard_id shard) const {
     return [this, shard]() -> const shard_actor& {
       return world_->shards.at(shard.value());
@@ -101,10 +103,11 @@ private:
   template <class R, class Message, class Local>
   caf::result<R> forward_to_leader(const Message& message, shard_id shard,
                                    Local local) {
-    const auto whom = find_receiver<R, Message>(leaders_.server(shard), local);
-    if (!whom)
+    const auto target
+      = find_receiver<R, Message>(leaders_.server(shard), local);
+    if (!target)
       return caf::make_error(errc::unavailable);
-    return forward(self_, whom, message);
+    return forward(self_, target, message);
   }
 
   /// The receiver of `Message`s on that node: `local()` on this one, else the
@@ -123,9 +126,9 @@ private:
   template <class Message>
   void forward_session(const Message& message) {
     const auto shard = shard_of(message.user);
-    if (const auto whom = find_receiver<void, Message>(leaders_.server(shard),
-                                                       shard_here(shard)))
-      forward(self_, whom, message);
+    if (const auto target = find_receiver<void, Message>(leaders_.server(shard),
+                                                         shard_here(shard)))
+      forward(self_, target, message);
   }
 
   /// A history is read on this node if its tables have all that its clients may
@@ -164,9 +167,9 @@ private:
   void forward_history(promise to, const conv_call& call) {
     ++world_->histories.passed;
     const auto shard = shard_of(call.conv);
-    if (const auto whom = find_receiver<frame::reply, conv_call>(
+    if (const auto target = find_receiver<frame::reply, conv_call>(
           leaders_.server(shard), shard_here(shard)))
-      to.delegate(whom, call);
+      to.delegate(target, call);
     else
       to.deliver(caf::make_error(errc::unavailable));
   }
@@ -183,13 +186,13 @@ private:
     std::size_t missing = parts.size();
   };
 
-  /// Asks for part number `at` of the answer. Fails if `whom` is null.
+  /// Asks for part number `at` of the answer. Fails if `target` is null.
   template <class Whole, class Part, class Query>
   void ask(std::shared_ptr<gathering<Whole, Part>> job, std::size_t at,
-           const receiver<Part, Query>& whom, Query query) {
-    if (!whom) // of several results only the first one counts
+           const receiver<Part, Query>& target, Query query) {
+    if (!target) // a promise ignores all results but the first
       return job->to.deliver(caf::make_error(errc::unavailable));
-    self_->request(whom, caf::infinite, std::move(query))
+    self_->request(target, caf::infinite, std::move(query))
       .then(
         [job, at](Part& part) {
           job->parts[at] = std::move(part);
@@ -214,7 +217,7 @@ private:
       else
         return leaders_.server(shard_of(item));
     });
-    if (asked.homeless)
+    if (asked.lacks_node)
       return caf::make_error(errc::unavailable);
     const auto nodes = asked.nodes;
     auto parts = std::move(asked.parts);
@@ -228,9 +231,9 @@ private:
       std::vector<Part>(nodes.size()));
     for (std::size_t i = 0; i < nodes.size(); ++i) {
       auto query = make(std::move(parts[i]));
-      const auto whom
+      const auto target
         = find_receiver<Part, decltype(query)>(nodes[i], reader_here());
-      ask(job, i, whom, std::move(query));
+      ask(job, i, target, std::move(query));
     }
     return job->to;
   }
@@ -394,13 +397,13 @@ private:
     if (job->waits)
       world_->feed_awaited |= services::stored_event;
     for (auto& [node, from] : parts) {
-      const auto whom
+      const auto target
         = find_receiver<feed_part, read_feed>(node, reader_here());
-      if (!whom)
+      if (!target)
         continue;
       ++job->open;
       self_
-        ->request(whom, caf::infinite,
+        ->request(target, caf::infinite,
                   read_feed{job->query.user, std::move(from),
                             job->pager.limit(), job->query.request.types,
                             job->query.by})
@@ -598,12 +601,12 @@ private:
   void request_sessions(shard_id shard, log_term term) {
     if (shard == control_shard)
       return; // has no users
-    // If a leader's link broke, it is told again in the same term. The answers
-    // to both rounds look alike, so all of them must be in.
-    auto& wave = telling_[shard];
-    if (wave.term != term)
-      wave = {term};
-    wave.missing += world_->relays.size();
+    // After a broken link, the same leader gets a second round in one term.
+    // The answers to both rounds look alike, so wait for all of them.
+    auto& round = session_rounds_[shard];
+    if (round.term != term)
+      round = {term};
+    round.missing += world_->relays.size();
     if (world_->relays.empty())
       confirm_sessions(shard, term);
     for (const auto& relay : world_->relays)
@@ -611,8 +614,8 @@ private:
   }
 
   void count_finished_relay(const sessions_told& told) {
-    const auto i = telling_.find(told.shard);
-    if (i == telling_.end() || i->second.term != told.term)
+    const auto i = session_rounds_.find(told.shard);
+    if (i == session_rounds_.end() || i->second.term != told.term)
       return;
     if (--i->second.missing == 0)
       confirm_sessions(told.shard, told.term);
@@ -620,7 +623,7 @@ private:
 
   /// Tells the leader that all relays have reported their sessions.
   void confirm_sessions(shard_id shard, log_term term) {
-    telling_.erase(shard);
+    session_rounds_.erase(shard);
     if (const auto leader = find_receiver<void, sessions_told>(
           leaders_.server(shard), shard_here(shard)))
       self_->send(leader, sessions_told{shard, world_->node, term});
@@ -630,11 +633,11 @@ private:
   services_ptr world_;
   leader_table leaders_;
   /// How many relays have not told a new leader their sessions yet.
-  struct telling {
+  struct session_round {
     log_term term;
     std::size_t missing = 0;
   };
-  std::map<shard_id, telling> telling_;
+  std::map<shard_id, session_round> session_rounds_;
   std::set<node_id> known_; // peers that have reported which shards they lead
   /// Peers whose frames for our clients may have been lost.
   std::set<node_id> missed_;
@@ -648,6 +651,8 @@ private:
   /// One of them had no server for so long that clients may have missed events.
   bool cut_off_ = false;
 };
+
+} // namespace
 
 router_actor spawn_router(caf::actor_system& system, services_ptr world) {
   return system.spawn<router_actor::stateful_impl<router_state>>(

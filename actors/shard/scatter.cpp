@@ -43,8 +43,7 @@ std::vector<user_id> merge_members(std::vector<std::vector<user_id>> parts) {
   std::vector<user_id> out;
   for (auto& part : parts)
     std::ranges::move(part, std::back_inserter(out));
-  std::sort(out.begin(), out.end());
-  out.erase(std::unique(out.begin(), out.end()), out.end());
+  out = sorted_unique(std::move(out));
   if (out.size() > limits::presence_peers_max)
     out.resize(limits::presence_peers_max);
   return out;

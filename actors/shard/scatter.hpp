@@ -14,7 +14,7 @@ struct shares {
   std::vector<std::vector<Item>> parts; // each node's items, in order
   std::vector<std::size_t> part_of;     // each item's index in `parts`
   /// An item has no known node, so the question cannot be answered now.
-  bool homeless = false;
+  bool lacks_node = false;
 };
 
 /// `where(item)` gives the item's node, or nothing.
@@ -24,7 +24,7 @@ shares<Item> share_out(const std::vector<Item>& items, Where where) {
   for (const auto& item : items) {
     const auto node = where(item);
     if (!node) {
-      out.homeless = true;
+      out.lacks_node = true;
       return out;
     }
     const auto i = std::find(out.nodes.begin(), out.nodes.end(), *node);

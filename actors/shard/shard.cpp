@@ -20,6 +20,8 @@
 
 namespace caucus {
 
+namespace {
+
 class shard_state {
 public:
   static inline const char* name = "shard";
@@ -429,6 +431,8 @@ private:
   call_deadlines<answer> deadlines_; // of calls that wait for a commit
   user_commands commands_{self_, world_, deadlines_};
 };
+
+} // namespace
 
 shard_actor spawn_shard(caf::actor_system& system, services_ptr world,
                         shard_id shard) {

@@ -51,14 +51,14 @@ private:
   // contact. The outbox tells that shard who watches the contact.
 
   /// Answers `to` with `make(rows)`: the presence of `users`, in name order.
-  template <class Make>
-  void with_presence(std::vector<user_id> users, answer to, Make make) {
+  void with_presence(std::vector<user_id> users, answer to,
+                     std::function<frame::reply(presence_rows)> make) {
     self_
       ->request(world_->router, caf::infinite, presence_query{std::move(users)})
       .then(
         [to, make = std::move(make)](presence_rows& rows) mutable {
           std::ranges::sort(rows, {}, &frame::presence_row::user);
-          to.deliver(frame::reply{make(std::move(rows))});
+          to.deliver(make(std::move(rows)));
         },
         pass_error_to(to));
   }
@@ -83,9 +83,8 @@ private:
   }
 
   /// Calls `then` after the commit. Answers `to` itself after an error.
-  template <class Then>
   void commit(const user_id& user, const command& command, answer to,
-              Then then) {
+              std::function<void()> then) {
     deadlines_.add(to, mono_now(self_));
     propose_command(self_, *world_, shard_of(user), command,
                     [to, then](const apply_result& result) mutable {

@@ -46,8 +46,8 @@ public:
     if (found)
       control = add(control_shard);
     else
-      control = spawn<replica_impl>(
-        replica_deps{world, control_shard, {}, {}, shard_actor{}});
+      control = keep(spawn_replica(
+        system(), replica_deps{world, control_shard, {}, {}, shard_actor{}}));
     world->now = [] { return unix_ms{1'800'000'000'000}; };
     world->replicas.assign(limits::group_count, control);
     world->steward = spawn<fake_steward>(steward);
@@ -85,7 +85,7 @@ public:
     deps.fatal = fatal.handler();
     deps.on_removed = [this] { ++removals; };
     deps.keys = keys;
-    controller = spawn<controller_impl>(std::move(deps));
+    controller = keep(spawn_controller(system(), std::move(deps)));
     tell(controller, caf::tick_atom_v);
     run();
   }

@@ -65,14 +65,6 @@ public:
     return handle;
   }
 
-  /// Takes over an actor that a function has spawned in `system()`.
-  template <class Handle>
-  Handle keep(Handle handle) {
-    spawned_.push_back(caf::actor_cast<caf::strong_actor_ptr>(handle));
-    run();
-    return handle;
-  }
-
   /// Delivers the queued messages in order until none is left. Fires no timer.
   /// Throws after `max_steps`, because two actors may never stop talking.
   void run(std::size_t max_steps = 1'000'000) {

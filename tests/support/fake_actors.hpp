@@ -1,7 +1,7 @@
 // Fake actors for tests of the actors that talk to them.
 #pragma once
 
-#include "actors/presence_frame.hpp"
+#include "actors/event_frames.hpp"
 #include "actors/services.hpp"
 #include "actors/type_ids.hpp"
 #include "no_members.hpp"

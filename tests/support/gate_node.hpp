@@ -68,7 +68,7 @@ public:
     if (!config_.problem.empty())
       throw std::runtime_error(config_.problem);
     lock_down(system);
-    gate = system.spawn<gate_impl>(refuse_links(), admit());
+    gate = spawn_gate(system, refuse_links(), admit());
     port = std::get<std::uint16_t>(open_gate(system, gate, options));
   }
 

@@ -45,10 +45,11 @@ public:
 
   void start(link_node& node) {
     auto& keeper = node.id == node_id{0} ? keeper_a : keeper_b;
-    keeper = spawn<link_keeper_impl>(
-      node.deps([this] { return system().spawn<name_dialer>(all); }));
+    keeper = keep(spawn_link_keeper(system(), node.deps([this] {
+      return system().spawn<name_dialer>(all);
+    })));
     (*all)[node.id == node_id{0} ? "a" : "b"]
-      = spawn<gate_impl>(keeper, node.join);
+      = keep(spawn_gate(system(), keeper, node.join));
   }
 
   void connect() {

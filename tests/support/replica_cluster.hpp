@@ -2,11 +2,9 @@
 // deterministic scheduler.
 #pragma once
 
-#include "actors/replica/applier.hpp"
-#include "actors/replica/log_writer.hpp"
+#include "actors/replica/disk_writers.hpp"
 #include "actors/replica/replica.hpp"
-#include "actors/replica/snapshot_fetch.hpp"
-#include "actors/replica/snapshot_source.hpp"
+#include "actors/replica/snapshot_transfer.hpp"
 #include "actors/shard/reader.hpp"
 #include "deterministic.hpp"
 #include "model/command.hpp"
@@ -70,27 +68,30 @@ public:
     *node.disk_hangs = false;
     world.node = id_of(at);
     world.now = [] { return unix_ms{1'700'000'000'000}; };
-    auto disk = keep(at, spawn<log_writer_impl>(node.disk.log.get(), stats_,
-                                                node.disk.fatal.handler()));
-    world.log_writer = keep(at, spawn<held_writer>(disk, node.disk_hangs));
-    world.applier = keep(at, spawn<applier_impl>(&node.disk.db->state(), stats_,
-                                                 node.disk.fatal.handler()));
-    world.readers.push_back(
-      keep(at, spawn<reader_impl>(&node.disk.db->state(), node.disk.log.get(),
-                                  node.disk.fatal.handler())));
+    auto disk
+      = run_on(at, keep(spawn_log_writer(system(), node.disk.log.get(), stats_,
+                                         node.disk.fatal.handler())));
+    world.log_writer = run_on(at, spawn<held_writer>(disk, node.disk_hangs));
+    world.applier
+      = run_on(at, keep(spawn_applier(system(), &node.disk.db->state(), stats_,
+                                      node.disk.fatal.handler())));
+    world.readers.push_back(run_on(
+      at, keep(spawn_reader(system(), &node.disk.db->state(),
+                            node.disk.log.get(), node.disk.fatal.handler()))));
     auto& snapshots = node.disk.db->snapshots();
     world.snapshots = &snapshots;
-    world.snapshot_source = keep(at, spawn<snapshot_source_impl>(&snapshots));
+    world.snapshot_source
+      = run_on(at, keep(spawn_snapshot_source(system(), &snapshots)));
     world.snapshot_fetch
-      = keep(at, spawn<snapshot_fetch_impl>(node.world, &snapshots,
-                                            node.disk.fatal.handler()));
+      = run_on(at, keep(spawn_snapshot_fetch(system(), node.world, &snapshots,
+                                             node.disk.fatal.handler())));
     replica_deps deps{node.world, shard, node.disk.load(shard),
                       {},         {},    bounds_};
     deps.options.id = deps.found.replica;
     deps.options.seed = ++seed_;
     deps.options.election = limits::raft_election;
     deps.options.heartbeat = limits::raft_heartbeat;
-    auto replica = keep(at, spawn<replica_impl>(std::move(deps)));
+    auto replica = run_on(at, keep(spawn_replica(system(), std::move(deps))));
     world.replicas.push_back(replica);
     for (std::size_t i = 0; i < nodes_.size(); ++i)
       if (i != at && nodes_[i]->up) {
@@ -239,7 +240,7 @@ private:
   using asker_impl = caf::stateful_actor<asker_state>;
 
   template <class Handle>
-  Handle keep(std::size_t at, Handle handle) {
+  Handle run_on(std::size_t at, Handle handle) {
     nodes_[at]->actors.push_back(caf::actor_cast<caf::actor>(handle));
     return handle;
   }
@@ -248,7 +249,7 @@ private:
     auto& seen = links_[{from, to}];
     if (!seen)
       seen = std::make_shared<mail_link_state::counts>();
-    auto link = keep(from, spawn<mail_link>(nodes_[to]->world, seen));
+    auto link = run_on(from, spawn<mail_link>(nodes_[to]->world, seen));
     nodes_[from]->world->links.put(id_of(to),
                                    caf::actor_cast<link_actor>(link));
   }

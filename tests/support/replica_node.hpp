@@ -2,8 +2,7 @@
 // deterministic scheduler. `restart` simulates a restart of the node.
 #pragma once
 
-#include "actors/replica/applier.hpp"
-#include "actors/replica/log_writer.hpp"
+#include "actors/replica/disk_writers.hpp"
 #include "actors/replica/replica.hpp"
 #include "actors/shard/reader.hpp"
 #include "deterministic.hpp"
@@ -110,8 +109,9 @@ public:
   replica_actor open(shard_id shard) {
     replication::peer_options options{own_id, 1, limits::raft_election,
                                       limits::raft_heartbeat};
-    auto replica = spawn<replica_impl>(
-      replica_deps{world, shard, disk.load(shard), options, shard_actor{}});
+    auto replica = keep(
+      spawn_replica(system(), replica_deps{world, shard, disk.load(shard),
+                                           options, shard_actor{}}));
     (*replicas)[shard] = replica;
     tell(replica, caf::tick_atom_v);
     run();
@@ -148,12 +148,13 @@ private:
   void build() {
     world = std::make_shared<services>();
     world->now = [] { return unix_ms{1}; };
-    world->log_writer
-      = spawn<log_writer_impl>(disk.log.get(), log_stats, disk.fatal.handler());
-    world->applier = spawn<applier_impl>(
-      &disk.db->state(), std::make_shared<disk_stats>(), disk.fatal.handler());
-    world->readers.push_back(spawn<reader_impl>(
-      &disk.db->state(), disk.log.get(), disk.fatal.handler()));
+    world->log_writer = keep(spawn_log_writer(system(), disk.log.get(),
+                                              log_stats, disk.fatal.handler()));
+    world->applier = keep(spawn_applier(system(), &disk.db->state(),
+                                        std::make_shared<disk_stats>(),
+                                        disk.fatal.handler()));
+    world->readers.push_back(keep(spawn_reader(
+      system(), &disk.db->state(), disk.log.get(), disk.fatal.handler())));
     world->courier = spawn<courier_recorder>();
     world->router = spawn<propose_router>(replicas, world->readers.front());
   }

@@ -1,6 +1,6 @@
 // Tests that an ended token opens no session and closes its open ones.
+#include "actors/event_frames.hpp"
 #include "actors/fanout/recent_revocations.hpp"
-#include "actors/presence_frame.hpp"
 #include "model/limits.hpp"
 #include "support/connection_fixture.hpp"
 

@@ -25,8 +25,10 @@ public:
     };
     replicas[shard_id{3}] = replica(shard_id{3}, 30, true);
     replicas[shard_id{5}] = replica(shard_id{5}, 50, false);
-    world->backup = spawn<backup_impl>(
-      backup_deps{world, [this](const std::string& dir) { return copy(dir); }});
+    world->backup = keep(
+      spawn_backup(system(), backup_deps{world, [this](const std::string& dir) {
+                                           return copy(dir);
+                                         }}));
   }
 
   ~copying_node() { world->clear(); }

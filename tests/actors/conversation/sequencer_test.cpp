@@ -59,7 +59,7 @@ using lessee = courier_actor::stateful_impl<lessee_state>;
 
 struct fixture : caucus::test::deterministic {
   sequencer_actor start() {
-    auto keeper = spawn<horizon_keeper_impl>(&store, fatal.handler());
+    auto keeper = keep(spawn_horizon_keeper(system(), &store, fatal.handler()));
     return keep(spawn_sequencer(system(), {node_id{3}, [this] { return now; },
                                            load_horizon(store).value(), keeper,
                                            &events}));

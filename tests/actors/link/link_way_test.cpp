@@ -18,10 +18,11 @@ class three_nodes : public deterministic {
 public:
   three_nodes() {
     for (std::uint16_t i = 0; i < count; ++i)
-      keepers[i] = spawn<link_keeper_impl>(nodes[i].deps(
-        [this, i] { return system().spawn<name_dialer>(known[i]); }));
+      keepers[i] = keep(spawn_link_keeper(system(), nodes[i].deps([this, i] {
+        return system().spawn<name_dialer>(known[i]);
+      })));
     for (std::uint16_t i = 0; i < count; ++i) {
-      gate[i] = spawn<gate_impl>(keepers[i], nodes[i].join);
+      gate[i] = keep(spawn_gate(system(), keepers[i], nodes[i].join));
       for (auto& list : known)
         (*list)[std::to_string(i)] = gate[i];
     }

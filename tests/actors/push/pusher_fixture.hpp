@@ -56,7 +56,7 @@ struct pusher_fixture : replica_node {
       spawn_pusher(system(), {world, &disk.db->state(), sender,
                               std::make_shared<const push::request_maker>(
                                 push::accounts{"secret", "", {}, {}}),
-                              stats, 1U, /*has_own_thread=*/false}));
+                              stats, 1U}));
     for (const auto& [shard, replica] : *replicas) {
       const leadership news{shard, true, true, log_term{1}};
       tell(courier, news);

@@ -1,5 +1,5 @@
 // Tests how the applier batches jobs, and what it does after a failure.
-#include "actors/replica/applier.hpp"
+#include "actors/replica/disk_writers.hpp"
 #include "actors/type_ids.hpp"
 #include "deterministic.hpp"
 #include "model/command.hpp"
@@ -45,8 +45,8 @@ struct fixture : caucus::test::deterministic {
   fixture() {
     for (auto shard : {shard_id{1}, shard_id{2}})
       disk.create(shard, {{replica_id{1}, true}});
-    applier
-      = spawn<applier_impl>(&disk.db->state(), stats, disk.fatal.handler());
+    applier = keep(
+      spawn_applier(system(), &disk.db->state(), stats, disk.fatal.handler()));
     one = spawn<waiter>();
     two = spawn<waiter>();
   }

@@ -1,6 +1,6 @@
 // Tests which actors learn that a disk is slow or full.
 #include "actors/actor_clock.hpp"
-#include "actors/replica/disk_guard.hpp"
+#include "actors/replica/disk_writers.hpp"
 #include "deterministic.hpp"
 #include "link_nodes.hpp"
 #include "model/limits.hpp"
@@ -23,8 +23,9 @@ struct guarded_disk : test::deterministic {
     world->node = node_id{3};
     world->steward
       = as_actor<steward_actor>(spawn<recorder>("steward", steward));
-    guard = spawn<disk_guard_impl>(
-      disk_guard_deps{world, {stats}, [free = free] { return *free; }, 1000});
+    guard = keep(spawn_disk_guard(
+      system(),
+      disk_guard_deps{world, {stats}, [free = free] { return *free; }, 1000}));
     run();
   }
   ~guarded_disk() { world->clear(); }

@@ -1,5 +1,5 @@
 // Tests how the log writer batches writes and syncs.
-#include "actors/replica/log_writer.hpp"
+#include "actors/replica/disk_writers.hpp"
 #include "actors/type_ids.hpp"
 #include "deterministic.hpp"
 #include "no_members.hpp"
@@ -40,8 +40,8 @@ struct fixture : caucus::test::deterministic {
   fixture() {
     for (auto shard : {shard_id{1}, shard_id{2}, shard_id{3}})
       disk.create(shard, {{replica_id{1}, true}});
-    writer
-      = spawn<log_writer_impl>(disk.log.get(), stats, disk.fatal.handler());
+    writer = keep(
+      spawn_log_writer(system(), disk.log.get(), stats, disk.fatal.handler()));
     from = spawn<waiter>();
   }
 

@@ -1,6 +1,5 @@
 // Tests how a node fetches the tables of another one.
-#include "actors/replica/snapshot_fetch.hpp"
-#include "actors/replica/snapshot_source.hpp"
+#include "actors/replica/snapshot_transfer.hpp"
 #include "deterministic.hpp"
 #include "link_nodes.hpp"
 #include "model/limits.hpp"
@@ -33,9 +32,9 @@ struct fixture : caucus::test::deterministic {
     asked->answer = [this](const caf::message& message) {
       return answer(message.get_as<snapshot_chunk_request>(0));
     };
-    source = spawn<snapshot_source_impl>(&from.db->snapshots());
-    fetch = spawn<snapshot_fetch_impl>(world, &to.db->snapshots(),
-                                       to.fatal.handler());
+    source = keep(spawn_snapshot_source(system(), &from.db->snapshots()));
+    fetch = keep(spawn_snapshot_fetch(system(), world, &to.db->snapshots(),
+                                      to.fatal.handler()));
     fill.converse(group, {ann});
     if (!to.log->create(shard, replica_id{9}, nullptr).ok())
       throw std::runtime_error("no replica");

@@ -174,8 +174,8 @@ namespace {
 struct with_node : test::deterministic, with_tables {
   with_node() {
     world->now = [] { return unix_ms{1}; };
-    world->readers
-      = {spawn<reader_impl>(&store, disk.log.get(), disk.fatal.handler())};
+    world->readers = {keep(
+      spawn_reader(system(), &store, disk.log.get(), disk.fatal.handler()))};
     world->shards.resize(limits::group_count);
     world->replicas.resize(limits::group_count);
     world->map.put({.version = 1, .cluster = cluster_id{77}});
@@ -305,8 +305,8 @@ TEST_CASE_FIXTURE(with_readers,
                   "a reader asks again if a node did not answer") {
   const auto begin = page({});
   const auto works = world->readers;
-  world->readers
-    = {spawn<reader_impl>(&store, disk.log.get(), disk.fatal.handler())};
+  world->readers = {
+    keep(spawn_reader(system(), &store, disk.log.get(), disk.fatal.handler()))};
   caf::anon_send_exit(world->readers[0], caf::exit_reason::user_shutdown);
   run();
   const auto got = wait({.after = begin.next});

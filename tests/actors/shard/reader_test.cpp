@@ -20,8 +20,8 @@ const conv_id tea{"g:1"};
 
 struct fixture : caucus::test::deterministic {
   fixture() {
-    reader = spawn<reader_impl>(&disk.db->state(), disk.log.get(),
-                                disk.fatal.handler(), &floor);
+    reader = keep(spawn_reader(system(), &disk.db->state(), disk.log.get(),
+                               disk.fatal.handler(), &floor));
   }
 
   frame::history_page page(frame::msg_history request) {

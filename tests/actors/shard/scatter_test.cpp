@@ -72,11 +72,11 @@ TEST_CASE(
   CHECK(shared.nodes == std::vector{node_id{1}, node_id{2}});
   CHECK(shared.parts[0].size() == 2);
   CHECK(shared.parts[1][1].conv == conv_id{"b2"});
-  CHECK(!shared.homeless);
+  CHECK(!shared.lacks_node);
 }
 
 TEST_CASE("the whole query waits if one part has no node") {
-  CHECK(share_out(named({"a1", "?"}), where).homeless);
+  CHECK(share_out(named({"a1", "?"}), where).lacks_node);
 }
 
 TEST_CASE("users that no node knows are returned as missing, in the order of "

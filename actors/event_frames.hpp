@@ -1,4 +1,4 @@
-// Encodes one user's presence for clients.
+// Encodes events for clients, and says how a slow reader gets them.
 #pragma once
 
 #include "net/frame_codec.hpp"
@@ -8,6 +8,14 @@
 #include <string>
 
 namespace caucus {
+
+/// An event at `seq` of a conversation. A slow reader gets only the head of the
+/// conversation instead.
+[[nodiscard]] inline net::outgoing
+ordered_frame(const frame::event& event, const conv_id& conv, message_seq seq) {
+  return {std::make_shared<const std::string>(net::encode_event(event)),
+          net::traffic::message, conv, seq};
+}
 
 /// A slow reader gets only the newest of these frames for each user.
 [[nodiscard]] inline net::outgoing

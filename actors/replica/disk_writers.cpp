@@ -1,0 +1,226 @@
+// Writes the log and the tables of all shards, and watches the disk.
+#include "actors/replica/disk_writers.hpp"
+
+#include "actors/actor_clock.hpp"
+#include "actors/blocking.hpp"
+#include "actors/type_ids.hpp"
+#include "cluster/disk_judge.hpp"
+#include "model/limits.hpp"
+#include "replication/invariant.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <unordered_map>
+#include <utility>
+
+namespace caucus {
+
+namespace {
+
+class log_writer_state {
+public:
+  static inline const char* name = "log_writer";
+
+  log_writer_state(log_writer_actor::pointer self, storage::log_store* store,
+                   std::shared_ptr<disk_stats> stats, fatal_handler fatal)
+    : self_(self), store_(store), stats_(std::move(stats)),
+      fatal_(std::move(fatal)) {}
+
+  log_writer_actor::behavior_type make_behavior() {
+    return {[this](const log_job& job) { queue(job); },
+            [this](caf::flush_atom) { flush(); }};
+  }
+
+private:
+  void queue(const log_job& job) {
+    if (failed_)
+      return;
+    // The flush runs after all jobs that are in the mailbox now.
+    if (queue_.empty())
+      self_->send(self_, caf::flush_atom_v);
+    queue_.push_back(job);
+  }
+
+  void flush() {
+    const auto jobs = std::exchange(queue_, {});
+    std::vector<log_write> batch;
+    batch.reserve(jobs.size());
+    std::size_t entries = 0;
+    for (const auto& job : jobs) {
+      batch.push_back(*job.write); // cheap: payloads are shared
+      entries += job.write->entries.size();
+    }
+    const disk_batch timer{*stats_, self_};
+    if (auto status = store_->write(batch); !status.ok())
+      return fail("write", status);
+    if (auto status = store_->sync(); !status.ok())
+      return fail("sync", status);
+    timer.written(jobs.size(), entries);
+    for (const auto& job : jobs)
+      self_->send(job.from, log_written{job.ticket});
+  }
+
+  void fail(const char* step, const storage::io_status& status) {
+    failed_ = true;
+    fatal_(std::string{"what=log_write_failed step="} + step + " error=\""
+             + status.error + "\"",
+           status.damaged);
+  }
+
+  log_writer_actor::pointer self_;
+  storage::log_store* store_;
+  std::shared_ptr<disk_stats> stats_;
+  fatal_handler fatal_;
+  std::vector<log_job> queue_;
+  bool failed_ = false;
+};
+
+class applier_state {
+public:
+  static inline const char* name = "applier";
+
+  applier_state(applier_actor::pointer self, storage::state_store* store,
+                std::shared_ptr<disk_stats> stats, fatal_handler fatal)
+    : self_(self), store_(store), stats_(std::move(stats)),
+      fatal_(std::move(fatal)) {}
+
+  applier_actor::behavior_type make_behavior() {
+    return {[this](const apply_job& job) { queue(job); },
+            [this](caf::flush_atom) { flush(); }};
+  }
+
+private:
+  void queue(const apply_job& job) {
+    if (failed_)
+      return;
+    if (jobs_waiting_++ == 0)
+      self_->send(self_, caf::flush_atom_v);
+    const auto [at, fresh]
+      = place_of_.try_emplace(job.request.shard, requests_.size());
+    if (fresh) {
+      from_.push_back(job.from);
+      requests_.push_back(job.request);
+      return;
+    }
+    auto& entries = requests_[at->second].entries;
+    entries.insert(entries.end(), job.request.entries.begin(),
+                   job.request.entries.end());
+  }
+
+  void flush() {
+    const auto from = std::exchange(from_, {});
+    const auto requests = std::exchange(requests_, {});
+    const auto jobs = std::exchange(jobs_waiting_, 0);
+    place_of_.clear();
+    std::size_t entries = 0;
+    for (const auto& request : requests)
+      entries += request.entries.size();
+    std::vector<std::vector<storage::applied_entry>> out;
+    const disk_batch timer{*stats_, self_};
+    if (auto status = store_->apply(requests, out); !status.ok()) {
+      failed_ = true;
+      fatal_("what=apply_failed error=\"" + status.error + "\"",
+             status.damaged);
+      return;
+    }
+    replication::require(out.size() == requests.size(),
+                         "apply answers each request");
+    timer.written(jobs, entries);
+    for (std::size_t i = 0; i < from.size(); ++i)
+      self_->send(from[i], entries_applied{std::move(out[i])});
+  }
+
+  applier_actor::pointer self_;
+  storage::state_store* store_;
+  std::shared_ptr<disk_stats> stats_;
+  fatal_handler fatal_;
+  std::size_t jobs_waiting_ = 0;
+  /// Both have the same length: `from_[i]` asked for `requests_[i]`.
+  std::vector<replica_actor> from_;
+  std::vector<storage::apply_request> requests_;
+  std::unordered_map<shard_id, std::size_t> place_of_;
+  bool failed_ = false;
+};
+
+class disk_guard_state {
+public:
+  static inline const char* name = "disk_guard";
+
+  disk_guard_state(disk_guard_actor::pointer self, disk_guard_deps deps)
+    : self_(self), deps_(std::move(deps)), judge_(deps_.min_free) {}
+
+  disk_guard_actor::behavior_type make_behavior() {
+    self_->send(self_, caf::tick_atom_v);
+    return {[this](caf::tick_atom) { look(); }};
+  }
+
+private:
+  void look() {
+    self_->delayed_send(self_, limits::disk_look_interval, caf::tick_atom_v);
+    judge_.look(facts(), mono_now(self_));
+    deps_.world->room.store(judge_.room(), std::memory_order_relaxed);
+    if (const auto now = judge_.obstacle(); now != std::exchange(told_, now)) {
+      self_->send(deps_.world->steward, node_fitness{deps_.world->node, now});
+      log(now);
+    }
+  }
+
+  [[nodiscard]] cluster::disk_facts facts() const {
+    constexpr auto unknown = std::numeric_limits<std::uint64_t>::max();
+    cluster::disk_facts seen;
+    seen.free = deps_.free().value_or(unknown);
+    for (const auto& one : deps_.writers)
+      if (const auto since = one->busy_since_ms.load(std::memory_order_relaxed))
+        seen.oldest_write
+          = std::max(seen.oldest_write,
+                     std::chrono::milliseconds{mono_now(self_) - since});
+    return seen;
+  }
+
+  void log(lead_obstacle now) {
+    auto& events = deps_.world->events;
+    if (now == lead_obstacle::none)
+      events.add(log_level::info, "disk_well", {},
+                 "writes are taken, and this node may lead again");
+    if (now == lead_obstacle::slow_disk)
+      events.add(log_level::warning, "disk_slow", {},
+                 "a write takes longer than a second: other nodes, if there "
+                 "are any, lead in this node's place until it is well; check "
+                 "the disk");
+    if (now == lead_obstacle::low_disk)
+      events.add(log_level::error, "disk_low", {},
+                 "less than --min-free is free: this node refuses writes until "
+                 "there is room; free some, or add some");
+  }
+
+  disk_guard_actor::pointer self_;
+  disk_guard_deps deps_;
+  cluster::disk_judge judge_;
+  lead_obstacle told_ = lead_obstacle::none;
+};
+
+} // namespace
+
+log_writer_actor spawn_log_writer(caf::actor_system& system,
+                                  storage::log_store* store,
+                                  std::shared_ptr<disk_stats> stats,
+                                  fatal_handler fatal) {
+  return spawn_blocking<log_writer_actor::stateful_impl<log_writer_state>>(
+    system, store, std::move(stats), std::move(fatal));
+}
+
+applier_actor spawn_applier(caf::actor_system& system,
+                            storage::state_store* store,
+                            std::shared_ptr<disk_stats> stats,
+                            fatal_handler fatal) {
+  return spawn_blocking<applier_actor::stateful_impl<applier_state>>(
+    system, store, std::move(stats), std::move(fatal));
+}
+
+disk_guard_actor spawn_disk_guard(caf::actor_system& system,
+                                  disk_guard_deps deps) {
+  return spawn_blocking<disk_guard_actor::stateful_impl<disk_guard_state>>(
+    system, std::move(deps));
+}
+
+} // namespace caucus
