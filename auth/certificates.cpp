@@ -2,6 +2,7 @@
 #include "auth/certificates.hpp"
 
 #include "model/freed_by.hpp"
+#include "model/text.hpp"
 
 #include <arpa/inet.h>
 #include <openssl/bn.h>
@@ -10,7 +11,6 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
-#include <algorithm>
 #include <ctime>
 #include <memory>
 #include <stdexcept>
@@ -148,13 +148,8 @@ bool is_address(const std::string& host) {
 }
 
 bool is_plain(std::string_view text) {
-  constexpr std::string_view marks = "._-";
-  return !text.empty() && marks.find(text.front()) == std::string_view::npos
-         && std::all_of(text.begin(), text.end(), [marks](char c) {
-              return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-                     || (c >= '0' && c <= '9')
-                     || marks.find(c) != std::string_view::npos;
-            });
+  return !text.empty() && is_letter_or_digit(text.front())
+         && is_plain_name(text);
 }
 
 std::string alternative_names(const node_subject& node) {
@@ -204,10 +199,7 @@ certified make_cluster_ca(unix_ms now, int days) try {
   auto* self = cert.get();
   // A part of the serial number, to tell the CAs of two clusters apart.
   const auto* serial = X509_get0_serialNumber(self);
-  std::string tag;
-  for (int i = 0; i < 4; ++i)
-    for (const int half : {serial->data[i] >> 4, serial->data[i] & 15})
-      tag += "0123456789abcdef"[half];
+  const auto tag = to_hex({reinterpret_cast<const char*>(serial->data), 4});
   set_name(X509_get_subject_name(self), "Caucus cluster " + tag);
   check(X509_set_issuer_name(self, X509_get_subject_name(self)),
         "cannot set the name of a certificate");

@@ -3,8 +3,10 @@
 #include "auth/issuer.hpp"
 
 #include "auth/jwt.hpp"
+#include "model/file.hpp"
 #include "model/freed_by.hpp"
 #include "model/limits.hpp"
+#include "model/text.hpp"
 
 #include <nlohmann/json.hpp>
 #include <openssl/core_names.h>
@@ -17,7 +19,6 @@
 #include <algorithm>
 #include <bit>
 #include <cstdlib>
-#include <fstream>
 #include <iterator>
 #include <jwt.h>
 #include <optional>
@@ -249,15 +250,14 @@ std::string read_secret(std::string text, bool base64,
   return {};
 }
 
-std::string read_file(const issuer_options& options, const std::string& file,
+std::string read_keys(const issuer_options& options, const std::string& file,
                       std::vector<issuer_key>& keys) {
   const bool is_public = !options.key.empty() || !options.jwks.empty();
   struct stat info {};
   if (!is_public && ::stat(file.c_str(), &info) == 0
       && (info.st_mode & 077) != 0)
     return "others may read it; chmod 600 it";
-  std::ifstream in{file, std::ios::binary};
-  const std::string text{std::istreambuf_iterator<char>{in}, {}};
+  const auto text = read_whole_file(file);
   if (text.empty())
     return "is missing or empty";
   if (text.size() > limits::jwt_file_bytes_max)
@@ -343,10 +343,10 @@ std::vector<issuer_key> read_jwks(std::string_view text) {
 loaded_issuer load_issuer(const issuer_options& options) {
   loaded_issuer out;
   out.value = {options.issuer, options.audience, options.user_claim, {}};
-  // Only one of them is given.
+  // Only one of the four paths is set.
   const auto file
     = options.key + options.jwks + options.secret + options.secret64;
-  if (auto error = read_file(options, file, out.value.keys); !error.empty())
+  if (auto error = read_keys(options, file, out.value.keys); !error.empty())
     out.error = file + ": " + error;
   return out;
 }
@@ -356,7 +356,7 @@ loaded_issuer load_issuer(const issuer_options& options) {
 parsed_issuer parse_issuer(std::string_view text) {
   parsed_issuer out;
   auto& to = out.value;
-  struct {
+  struct option_field {
     std::string_view name;
     std::string* to;
     bool given = false;
@@ -365,14 +365,11 @@ parsed_issuer parse_issuer(std::string_view text) {
              {"jwks", &to.jwks},        {"secret", &to.secret},
              {"secret64", &to.secret64}};
   while (!text.empty()) {
-    const auto part = text.substr(0, text.find(','));
-    text.remove_prefix(std::min(part.size() + 1, text.size()));
-    const auto at = part.find('=');
-    auto* field = std::find_if(
-      std::begin(fields), std::end(fields),
-      [&](const auto& one) { return one.name == part.substr(0, at); });
-    if (field == std::end(fields) || at == std::string_view::npos
-        || at + 1 == part.size()) {
+    const auto part = take_part(text, ',');
+    auto value = part;
+    const auto name = take_part(value, '=');
+    auto* field = std::ranges::find(fields, name, &option_field::name);
+    if (field == std::end(fields) || value.empty()) {
       out.error = std::string{part}
                   + " is not NAME=VALUE of issuer, audience, "
                     "user, key, jwks, secret, secret64";
@@ -383,7 +380,7 @@ parsed_issuer parse_issuer(std::string_view text) {
                   + "= is there twice; each issuer needs an option of its own";
       return out;
     }
-    *field->to = part.substr(at + 1);
+    *field->to = value;
   }
   const auto files = !to.key.empty() + !to.jwks.empty() + !to.secret.empty()
                      + !to.secret64.empty();

@@ -66,7 +66,7 @@ std::vector<service_key> key_book::take(std::vector<service_key> keys) {
 errc key_book::find(std::string_view text, unix_ms now, service_key& out) {
   const auto hash = hash_of_key(text);
   std::lock_guard lock{mutex_};
-  // Compares each hash in full, so that the time tells nothing about them.
+  // Compares each hash in full, so that timing reveals nothing about them.
   const service_key* found = nullptr;
   for (const auto& key : keys_)
     if (key.hash.size() == hash.size()

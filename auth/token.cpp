@@ -5,6 +5,7 @@
 #include "auth/issuer.hpp"
 #include "auth/jwt.hpp"
 #include "auth/key_book.hpp"
+#include "model/file.hpp"
 #include "model/limits.hpp"
 
 #include <sys/stat.h>
@@ -35,29 +36,20 @@ std::string failure(const std::filesystem::path& file,
   return "secret file " + file.string() + ": " + std::string{problem};
 }
 
-/// Closes the file descriptor at the end of the scope.
-struct descriptor {
-  int fd;
-  ~descriptor() {
-    if (fd >= 0)
-      ::close(fd);
-  }
-};
-
 /// Writes a new file, syncs and renames it, so a crash leaves no half secret.
 bool write_file(const std::filesystem::path& file, std::string_view bytes) {
   const auto aside = file.string() + ".new";
   ::unlink(aside.c_str());
-  descriptor out{
+  const fd out{
     ::open(aside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
-  if (out.fd < 0
-      || ::write(out.fd, bytes.data(), bytes.size())
+  if (out.raw() < 0
+      || ::write(out.raw(), bytes.data(), bytes.size())
            != static_cast<ssize_t>(bytes.size())
-      || ::fsync(out.fd) != 0 || ::rename(aside.c_str(), file.c_str()) != 0)
+      || ::fsync(out.raw()) != 0 || ::rename(aside.c_str(), file.c_str()) != 0)
     return false;
-  descriptor folder{
+  const fd folder{
     ::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-  return folder.fd >= 0 && ::fsync(folder.fd) == 0;
+  return folder.raw() >= 0 && ::fsync(folder.raw()) == 0;
 }
 
 } // namespace
@@ -257,9 +249,9 @@ errc token_authority::open(std::string_view token, unix_ms now,
   if (!found || jwt_get_alg(found.get()) != JWT_ALG_HS256
       || text_in(found, "iss") != own_issuer)
     return errc::bad_token;
-  // libjwt returns -1 for an absent claim. Tokens from before there were epochs
-  // belong to epoch 0. Times are below the year 33658, so that ms cannot
-  // overflow.
+  // libjwt returns -1 for an absent claim, which becomes 0: old tokens without
+  // an epoch belong to epoch 0. The upper bound (the year 33658) keeps times
+  // from overflowing as milliseconds.
   const auto number = [&found](const char* name) {
     return std::clamp(jwt_get_grant_int(found.get(), name), 0L,
                       1'000'000'000'000L);
@@ -285,14 +277,14 @@ secret load_secret(const std::filesystem::path& file) {
   const auto refuse = [&file](std::string_view problem) {
     return secret{{}, failure(file, problem)};
   };
-  const descriptor in{::open(file.c_str(), O_RDONLY | O_CLOEXEC)};
+  const fd in{::open(file.c_str(), O_RDONLY | O_CLOEXEC)};
   struct stat info {};
-  if (in.fd < 0 || ::fstat(in.fd, &info) != 0)
+  if (in.raw() < 0 || ::fstat(in.raw(), &info) != 0)
     return refuse(std::strerror(errno));
   if ((info.st_mode & 077) != 0)
     return refuse("others may read it; chmod 600 it");
   std::string bytes(secret_bytes + 1, '\0');
-  if (::read(in.fd, bytes.data(), bytes.size())
+  if (::read(in.raw(), bytes.data(), bytes.size())
       != static_cast<ssize_t>(secret_bytes))
     return refuse("is not 32 bytes long; it was made by someone else or is "
                   "damaged");

@@ -56,8 +56,8 @@ bool can_lose(const group_view& group, const step_facts& facts,
 }
 
 /// Removes unwanted standbys, and unwanted voters of removed nodes.
-std::optional<step> take_out_the_dead(const group_view& group,
-                                      const step_facts& facts) {
+std::optional<step> remove_unneeded(const group_view& group,
+                                    const step_facts& facts) {
   for (const auto& one : group.members) {
     if (one.id == group.self || !surplus(group, facts, one))
       continue;
@@ -98,8 +98,8 @@ step bring_in(const group_view& group, const step_facts& facts, node_id node) {
 }
 
 /// One node at a time, existing members first. Empty if all wanted nodes vote.
-std::optional<step> bring_in_the_wanted(const group_view& group,
-                                        const step_facts& facts) {
+std::optional<step> add_wanted_nodes(const group_view& group,
+                                     const step_facts& facts) {
   std::optional<step> waits;
   for (const auto begun : {true, false}) {
     for (auto node : facts.wanted) {
@@ -133,13 +133,13 @@ replica_id successor(const group_view& group, const step_facts& facts) {
 }
 
 step next_step(const group_view& group, const step_facts& facts) {
-  if (auto next = take_out_the_dead(group, facts))
+  if (auto next = remove_unneeded(group, facts))
     return *next;
   const auto here = node_of(group.self);
   if (!wants(facts, here) || !is_active(facts.map, here))
     if (const auto to = successor(group, facts); to != replica_id{})
       return {.action = kind::transfer, .to = to};
-  if (auto next = bring_in_the_wanted(group, facts))
+  if (auto next = add_wanted_nodes(group, facts))
     return *next;
   auto next = step{};
   for (const auto& one : group.members) {

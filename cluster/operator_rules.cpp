@@ -14,7 +14,7 @@ std::string name(node_id node) {
 }
 
 /// Refuses if no other active node could take over.
-refusal last_one(const operator_facts& facts) {
+refusal refuse_if_last_active(const operator_facts& facts) {
   const auto active = active_nodes(facts.map);
   if (std::ranges::any_of(active,
                           [&](node_id one) { return one != facts.node; }))
@@ -31,8 +31,9 @@ bool needs(const placement_row& row, const operator_facts& facts) {
          && 2 * static_cast<std::size_t>(others) <= row.nodes.size();
 }
 
-/// Refuses if a shard has no leader: it may need this node, which is down.
-refusal missed(const operator_facts& facts) {
+/// Refuses if a shard has no leader. That shard may need this node, which is
+/// down.
+refusal refuse_if_leaderless(const operator_facts& facts) {
   if (facts.led)
     for (const auto& row : facts.map.placement)
       if (!facts.led(row.shard))
@@ -54,7 +55,7 @@ refusal may_remove(const operator_facts& facts) {
     return {errc::conflict, name(facts.node) + " still has "
                               + std::to_string(left)
                               + " replicas: wait for the drain"};
-  return facts.up ? refusal{} : missed(facts);
+  return facts.up ? refusal{} : refuse_if_leaderless(facts);
 }
 
 refusal may_replace(const operator_facts& facts) {
@@ -65,9 +66,9 @@ refusal may_replace(const operator_facts& facts) {
       return {errc::conflict, "shard " + std::to_string(row.shard.value())
                                 + " has no majority without "
                                 + name(facts.node)};
-  if (auto no = missed(facts); no.code != errc::none)
+  if (auto no = refuse_if_leaderless(facts); no.code != errc::none)
     return no;
-  return last_one(facts);
+  return refuse_if_last_active(facts);
 }
 
 } // namespace
@@ -79,7 +80,7 @@ refusal judge(admin_op op, const operator_facts& facts) {
   if (row->state == node_state::removed)
     return {errc::node_not_found, name(facts.node) + " was removed"};
   switch (op) {
-    case admin_op::drain: return last_one(facts);
+    case admin_op::drain: return refuse_if_last_active(facts);
     case admin_op::undrain: return {};
     case admin_op::remove: return may_remove(facts);
     case admin_op::replace: return may_replace(facts);

@@ -179,7 +179,7 @@ private:
 
 using row_list = std::vector<nodes*>;
 using counts = std::map<node_id, std::size_t>;
-/// For each node that can get leadership: the row whose first node gives it.
+/// Maps each node that can become a leader to the row that it would take over.
 using paths = std::map<node_id, nodes*>;
 
 /// All nodes that can get leadership from `from`, in one or more steps.
@@ -215,13 +215,13 @@ bool improve(const row_list& all, counts& led) {
   for (const auto& [node, count] : led)
     order.emplace_back(count, node);
   std::sort(order.rbegin(), order.rend());
-  for (const auto& [most, from] : order) {
+  for (const auto& [count, from] : order) {
     const auto seen = reach(all, led, from);
     auto best = from;
     for (const auto& [to, row] : seen)
       if (led.at(to) < led.at(best))
         best = to;
-    if (led.at(best) + 1 >= most)
+    if (led.at(best) + 1 >= count)
       continue;
     follow_back(seen, best);
     --led.at(from);

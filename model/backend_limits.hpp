@@ -13,8 +13,8 @@ inline constexpr std::size_t keys_max = 100;
 /// How long a key may be valid. Beyond: `bad_request`. Sessions of keys that
 /// never expire end after this time, too.
 inline constexpr std::chrono::days key_life_max{3650};
-/// Users of whom a session remembers that they exist, because its service has
-/// acted for them. Beyond: it asks again.
+/// A service's session remembers this many users that it has acted for, so that
+/// it need not check again that they exist. Beyond: it checks again.
 inline constexpr std::size_t users_known_max = 10'000;
 
 /// What a password hash of `user.put` may cost each time it is checked: about

@@ -6,9 +6,10 @@
 
 namespace caucus {
 
-/// The bytes that one user has written to this node since the node last told
-/// the user's shard, and whether the shard has closed the user's day. The shard
-/// adds up what all nodes tell it (`count_bytes`). Thread safe.
+/// Counts the bytes that one user has written to this node and that the user's
+/// shard does not know of yet. The shard adds up the reports of all nodes
+/// (`count_bytes`). Also remembers whether the user has reached the daily
+/// limit. Thread safe.
 class byte_count {
 public:
   using time = rate_bucket::time;

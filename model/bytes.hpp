@@ -1,5 +1,5 @@
-// Reads and writes little-endian fields of fixed width: checksums, and the few
-// formats that model/codec.hpp does not write.
+// Reads and writes numbers of fixed width: checksums, keys, and the few formats
+// that model/codec.hpp does not write.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,23 @@
 
 namespace caucus {
 
-/// Appends fields to a string that the caller owns.
+/// Appends the lowest `size` bytes of `value`, the most significant one first.
+inline void append_big_endian(std::string& out, std::uint64_t value,
+                              std::size_t size) {
+  while (size-- > 0)
+    out.push_back(static_cast<char>(value >> (8 * size)));
+}
+
+/// Reads a number of at most eight bytes.
+[[nodiscard]] inline std::uint64_t
+read_big_endian(std::string_view bytes) noexcept {
+  std::uint64_t value = 0;
+  for (const unsigned char byte : bytes)
+    value = value << 8 | byte;
+  return value;
+}
+
+/// Appends little-endian fields to a string that the caller owns.
 class byte_writer {
 public:
   explicit byte_writer(std::string& out) : out_(out) {}

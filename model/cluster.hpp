@@ -66,8 +66,8 @@ struct cluster_map {
 
 /// A setting of the control group: the cluster's id, in decimal, set once.
 inline constexpr std::string_view setting_cluster_id = "cluster_id";
-/// Before the name of a service_key, whose bytes are the setting's value. An
-/// empty value removes the key.
+/// A service key is stored in the setting `key/NAME`. An empty value removes
+/// the key.
 inline constexpr std::string_view setting_key_prefix = "key/";
 
 } // namespace caucus

@@ -9,8 +9,8 @@ namespace {
 
 constexpr char batch_version = 2;
 
-/// Refuses what only a newer program knows: a replica that ignored it would get
-/// other tables than the rest.
+/// Refuses fields that only a newer program knows. A replica that ignored them
+/// would end up with different tables than the others.
 template <class T>
 std::optional<T> read(std::string_view bytes) {
   T result;

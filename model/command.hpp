@@ -205,9 +205,9 @@ struct delete_conversation {
   unix_ms now_ms = 0;
 };
 
-/// Stores messages of the past, in this order. Each one has its own `id`, which
-/// is new, and a `ts`, which is old. Skips those whose `cid` is known. `added`:
-/// how many were new; `seq`: the last one's place. `users`: as in
+/// Stores imported messages, in this order. Each one has a new `id` and its
+/// original `ts`. Skips messages whose `cid` is known. In the result, `added`
+/// counts the new ones, `seq` is that of the last one, and `users` is as in
 /// `append_message`. `forbidden`: not privileged.
 struct import_messages {
   conv_id conv{};
@@ -288,8 +288,9 @@ struct note_news {
   unix_ms now_ms = 0;
 };
 
-/// Work on news up to `seq` is done; newer news stay. Without `user`: the
-/// conversation has told its members' shards. With `user`: the push is done.
+/// Marks the news up to `seq` as handled, and keeps newer news. Without `user`:
+/// the conversation has told its members' shards. With `user`: the push is
+/// done.
 struct finish_news {
   user_id user{};
   conv_id conv{};

@@ -26,10 +26,10 @@ struct quota_cost {
   std::size_t bytes = 0;
 };
 
-// How many of each are one unit, as measured on one node. Reading a row takes a
-// few look-ups. Telling a person takes a look-up of sessions and often a write
-// to a socket. A new member costs a whole unit: an entry in the log of that
-// user's shard.
+// How many rows, messages, people or bytes cost one unit, as measured on one
+// node. Reading a row takes a few look-ups. Telling a person takes a look-up of
+// sessions and often a write to a socket. A new member costs a whole unit: an
+// entry in the log of that user's shard.
 inline constexpr std::size_t rows_per_unit = 8;
 inline constexpr std::size_t messages_per_unit = 16;
 inline constexpr std::size_t people_per_unit = 200;

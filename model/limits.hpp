@@ -159,14 +159,14 @@ inline constexpr double burst_seconds = commands_burst / commands_per_second;
 /// The day's bytes are divided into this many parts. A node reports each used
 /// part to the user's shard, so a user may exceed the limit by one per node.
 inline constexpr std::uint64_t user_bytes_parts = 64;
-/// Bytes not told to the shard that a node may forget when the user is gone.
+/// A node may forget this many unreported bytes after their user has left.
 inline constexpr std::uint64_t bytes_forgotten_max = 64 * 1024;
 /// How long a user with too many connections should wait before a new one.
 inline constexpr auto crowded_wait = 5s;
 /// Users, and addresses, that a node counts. Beyond: new ones have no limit.
 inline constexpr std::size_t counted_max = 500'000;
-/// After this many new ones, the node forgets those that are back at 0. If more
-/// than this remain, the next time is after as many new ones as remained.
+/// The node drops idle counts after this many new ones. If more than this
+/// remain, it waits for as many new ones as remained.
 inline constexpr std::size_t counted_sweep_min = 1024;
 /// Networks or origins in one option. Beyond: the node does not start.
 inline constexpr std::size_t option_values_max = 64;
@@ -292,8 +292,8 @@ inline constexpr std::size_t push_secret_bytes_min = 16;
 /// Time from a message to the first check of who lacks it. By then connected
 /// clients have confirmed it, and messages in a row become one push.
 inline constexpr auto push_delay = 1s;
-/// Pause after a conversation's members were told of news, for each member:
-/// each costs a log entry, and thousands of a busy group may be away.
+/// A conversation pauses this long for each member that it told of news: each
+/// costs a log entry, and thousands of a busy group may be away.
 inline constexpr auto push_member_rest = 20ms;
 /// How long the node waits for an online user to confirm a message, as the
 /// connection may be lost unnoticed. Then the message counts as received.
@@ -375,8 +375,8 @@ inline constexpr std::size_t snapshot_chunk_bytes_max = 4 * 1024 * 1024;
 inline constexpr std::size_t snapshot_bytes_per_second = 32 * 1024 * 1024;
 /// Frozen states that a node keeps for others. Beyond: others ask again later.
 inline constexpr std::size_t snapshot_frozen_max = 8;
-/// A frozen state is dropped when nobody has read it for the first time, or is
-/// older than the second. It keeps rows on disk that were deleted since.
+/// A frozen state keeps deleted rows on disk, so the node drops it when it has
+/// been unread for `snapshot_idle_max` or is older than `snapshot_age_max`.
 inline constexpr auto snapshot_idle_max = 30s;
 inline constexpr auto snapshot_age_max = std::chrono::minutes{10};
 /// Time to answer a request for a chunk, and to give up without a new chunk.

@@ -48,8 +48,8 @@ inline constexpr unix_ms time_error_max = 1000;
 
 namespace caucus {
 
-/// The node stores this fact about itself: the time in its message ids so far
-/// is below this one, in ms since 1970, in decimal.
+/// The name of a stored fact. Its value is later than the time in every message
+/// id that this node has made: ms since 1970, in decimal.
 inline constexpr std::string_view fact_sequencer_horizon
   = "sequencer_horizon_ms";
 

@@ -28,8 +28,9 @@ struct token_facts {
   return hash == 0 ? 1 : hash;
 }
 
-/// The `issuer` in the token_facts of service keys. Only keys open a user who
-/// has it. No external issuer can have this name, because of the zero byte.
+/// The `issuer` in the token_facts of service keys. A user with this issuer can
+/// log in only with a key. No external issuer can have this name, because of
+/// the zero byte.
 [[nodiscard]] inline std::uint64_t key_issuer() noexcept {
   return issuer_hash(std::string_view{"caucus\0key", 10});
 }
@@ -64,8 +65,8 @@ struct token_rule {
            && std::ranges::count(ended, token.hash, &ended_token::hash) == 0;
   }
 
-  /// Like `allows`, for someone who may hear of a newer token before its rule.
-  /// The shard that allowed a token of a newer epoch has a newer rule.
+  /// Like `allows`, but this rule may be out of date. Also accepts a token of a
+  /// newer epoch, because the shard that allowed it has a newer rule.
   [[nodiscard]] bool may_allow(const token_facts& token) const {
     return allows(token)
            || (token.issuer == 0 && issuer == 0 && token.epoch > epoch);

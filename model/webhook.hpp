@@ -30,7 +30,7 @@ struct webhook_progress {
 };
 
 inline constexpr std::string_view setting_webhooks = "webhooks";
-/// Before the name of a webhook, whose progress is the setting's value.
+/// The progress of a webhook is stored in the setting `webhook/NAME`.
 inline constexpr std::string_view setting_webhook_prefix = "webhook/";
 
 /// What an operator or a back end sees.

@@ -1,11 +1,11 @@
 // Parses the allowed origins, and writes the headers for their pages.
 #include "net/allowed_origins.hpp"
 
+#include "model/text.hpp"
 #include "net/http_message.hpp"
 #include "net/http_router.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 
 namespace caucus::net {
@@ -25,10 +25,7 @@ bool is_web(std::string_view origin) noexcept {
 
 /// Whether `text` is a port, without zeros in front.
 bool is_port(std::string_view text) noexcept {
-  std::uint16_t port = 0;
-  const auto* end = text.data() + text.size();
-  const auto [rest, fault] = std::from_chars(text.data(), end, port);
-  return fault == std::errc{} && rest == end && text.front() != '0';
+  return parse_number<std::uint16_t>(text) && text.front() != '0';
 }
 
 /// Whether `text` is NAME or NAME:PORT, in lower case.

@@ -2,6 +2,7 @@
 // deep as it is long.
 #include "net/cbor.hpp"
 
+#include "model/bytes.hpp"
 #include "net/json_writer.hpp"
 
 #include <algorithm>
@@ -136,9 +137,7 @@ private:
     const auto size = std::size_t{1} << (head.info - 24);
     if (size > 8 || size > in_.size())
       return false;
-    head.number = 0;
-    for (const auto byte : in_.substr(0, size))
-      head.number = head.number << 8 | static_cast<unsigned char>(byte);
+    head.number = read_big_endian(in_.substr(0, size));
     in_.remove_prefix(size);
     return true;
   }
@@ -250,11 +249,6 @@ private:
 
 // -- writing ------------------------------------------------------------------
 
-void append_bytes(std::string& out, std::uint64_t number, int size) {
-  while (size-- > 0)
-    out.push_back(static_cast<char>(number >> (8 * size)));
-}
-
 /// Appends a type and its number in the shortest form.
 void append_head(std::string& out, unsigned type, std::uint64_t number) {
   const auto lead = type << 5;
@@ -267,7 +261,7 @@ void append_head(std::string& out, unsigned type, std::uint64_t number) {
                     : number <= 0xFFFFFFFF ? 2
                                            : 3;
   out.push_back(static_cast<char>(lead | (24U + static_cast<unsigned>(power))));
-  append_bytes(out, number, 1 << power);
+  append_big_endian(out, number, 1 << power);
 }
 
 class writer {
@@ -368,7 +362,7 @@ private:
     // decimal point depends on the locale, so the node keeps the locale "C".
     const auto real = std::strtod(std::string{raw}.c_str(), nullptr);
     out_.push_back('\xFB');
-    append_bytes(out_, std::bit_cast<std::uint64_t>(real), 8);
+    append_big_endian(out_, std::bit_cast<std::uint64_t>(real), 8);
   }
 
   std::string_view in_;

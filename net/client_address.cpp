@@ -1,12 +1,12 @@
 // Parses IP addresses and networks, and finds the client behind proxies.
 #include "net/client_address.hpp"
 
+#include "model/text.hpp"
 #include "net/http_message.hpp"
 
 #include <boost/asio/ip/address.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 
 namespace caucus::net {
@@ -69,15 +69,12 @@ std::optional<network> parse_network(std::string_view text) {
     return std::nullopt;
   if (slash == text.size())
     return network{*address};
-  const auto digits = text.substr(slash + 1);
+  const auto bits = parse_number<unsigned>(text.substr(slash + 1));
   const unsigned skipped
     = text.find(':') == std::string_view::npos ? mapped_bits : 0;
-  unsigned bits = 0;
-  const auto* last = digits.data() + digits.size();
-  const auto [end, fault] = std::from_chars(digits.data(), last, bits);
-  if (fault != std::errc{} || end != last || bits > 128 - skipped)
+  if (!bits || *bits > 128 - skipped)
     return std::nullopt;
-  return network{*address, bits + skipped};
+  return network{*address, *bits + skipped};
 }
 
 bool is_loopback(const std::string& host) {

@@ -33,8 +33,9 @@ using tcp_socket
 /// The IP address of the other end. Empty if the connection has ended.
 [[nodiscard]] std::string peer_address(const tcp_socket& socket);
 
-/// The first buffers of a sequence that are not empty. Beast has dozens of
-/// sequence types, so the code behind them is compiled for this one.
+/// The first `Max` non-empty buffers of a sequence. Beast has dozens of
+/// sequence types. Converting them to this one lets the socket's code compile
+/// only once.
 template <class Buffer, std::size_t Max>
 class buffer_list {
 public:

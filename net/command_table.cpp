@@ -36,7 +36,7 @@ frame::op read_watch(field_reader& in, bool on) {
   return result;
 }
 
-/// Older nodes accepted invisible reactions. Users can still remove them.
+/// Older nodes accepted invisible reactions, so removing one must still work.
 std::string read_reaction(field_reader& in, bool on) {
   auto text = on ? in.label("reaction", limits::reaction_bytes_max)
                  : in.prose("reaction", limits::reaction_bytes_max);
@@ -323,8 +323,7 @@ constexpr command_entry commands[] = {
        .add = false,
      };
    }},
-  {"conv.update",
-   [](field_reader& in) -> frame::op { return read_update(in); }},
+  {"conv.update", read_update},
   {"conv.info",
    [](field_reader& in) -> frame::op {
      return frame::conv_info{in.conv("conv")};
@@ -366,7 +365,7 @@ constexpr command_entry commands[] = {
      result.device.device = in.text("device", limits::device_bytes_max);
      return result;
    }},
-  {"user.put", [](field_reader& in) -> frame::op { return read_user(in); }},
+  {"user.put", read_user},
   {"user.info",
    [](field_reader& in) -> frame::op {
      return frame::user_info{in.user("user")};
@@ -385,7 +384,7 @@ constexpr command_entry commands[] = {
        .ttl_s = read_seconds(in, limits::token_lifetime),
      };
    }},
-  {"conv.put", [](field_reader& in) -> frame::op { return read_group(in); }},
+  {"conv.put", read_group},
   {"conv.delete",
    [](field_reader& in) -> frame::op {
      return frame::conv_delete{in.conv("conv")};
@@ -399,7 +398,7 @@ constexpr command_entry commands[] = {
        .wait_s = in.page("wait_s", limits::http_wait_max.count()),
      };
    }},
-  {"msg.import", [](field_reader& in) -> frame::op { return read_import(in); }},
+  {"msg.import", read_import},
 };
 
 // -- frames -------------------------------------------------------------------

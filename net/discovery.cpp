@@ -16,7 +16,6 @@
 #include <array>
 #include <condition_variable>
 #include <mutex>
-#include <sstream>
 #include <thread>
 #include <utility>
 
@@ -75,11 +74,11 @@ struct discovery::impl {
     if (note->type == discovery_note::kind::ask)
       return answer();
     if (member != cluster_id{} && note->cluster != member)
-      tell_other(*note);
+      report_other_cluster(*note);
     keep({note->address, note->cluster});
   }
 
-  void tell_other(const discovery_note& note) {
+  void report_other_cluster(const discovery_note& note) {
     const auto now = std::chrono::steady_clock::now();
     if (!options.on_other || now < next_other)
       return;
@@ -126,11 +125,8 @@ struct discovery::impl {
                            });
   }
 
-  /// `192.0.2.1:9000` or `[2001:db8::1]:9000`.
   static std::string text_of(const tcp::endpoint& endpoint) {
-    std::ostringstream text;
-    text << endpoint;
-    return text.str();
+    return join_address({endpoint.address().to_string(), endpoint.port()});
   }
 
   // -- both -------------------------------------------------------------------
@@ -153,7 +149,7 @@ struct discovery::impl {
         && found.size() < limits::discovery_addresses_max
         && std::find(found.begin(), found.end(), sighting) == found.end()) {
       found.push_back(std::move(sighting));
-      turned_up.notify_one();
+      found_more.notify_one();
     }
   }
 
@@ -183,7 +179,7 @@ struct discovery::impl {
   cluster_id member{};
   bool resolving = false;
   std::mutex mutex;
-  std::condition_variable turned_up;
+  std::condition_variable found_more;
   std::vector<sighting> found; // guarded by mutex
   std::thread thread;
 };
@@ -210,8 +206,8 @@ std::string discovery::start() {
 
 std::vector<sighting> discovery::found(std::chrono::milliseconds wait) {
   std::unique_lock guard{impl_->mutex};
-  impl_->turned_up.wait_for(guard, wait,
-                            [this] { return !impl_->found.empty(); });
+  impl_->found_more.wait_for(guard, wait,
+                             [this] { return !impl_->found.empty(); });
   return std::exchange(impl_->found, {});
 }
 

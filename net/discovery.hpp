@@ -2,15 +2,14 @@
 // announces this node to them. It does not decide who may join: the links do.
 #pragma once
 
+#include "model/host_port.hpp"
 #include "model/ids.hpp"
 
 #include <chrono>
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace caucus::net {
@@ -20,9 +19,9 @@ struct discovery_options {
   std::string own_address{}; // HOST:PORT; `found` never returns it
   std::vector<std::string> seeds{};
   /// Host name and port. Every A and AAAA record is an address to try.
-  std::optional<std::pair<std::string, std::uint16_t>> dns{};
+  std::optional<host_port> dns{};
   /// IPv4 group and port.
-  std::optional<std::pair<std::string, std::uint16_t>> multicast{};
+  std::optional<host_port> multicast{};
   /// The IPv4 address of multicast's interface.
   std::string interface = "127.0.0.1";
   /// Called when another cluster with the same name is on this network, on

@@ -2,10 +2,10 @@
 #include "net/discovery_text.hpp"
 
 #include "model/limits.hpp"
+#include "model/text.hpp"
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdio>
 #include <ranges>
 #include <vector>
@@ -17,13 +17,8 @@ namespace {
 constexpr std::string_view magic = "caucus1";
 
 bool parse_cluster(std::string_view text, cluster_id& out) {
-  std::uint64_t value = 0;
-  const auto* end = text.data() + text.size();
-  const auto [last, error] = std::from_chars(text.data(), end, value, 16);
-  if (text.size() != 16 || error != std::errc{} || last != end || value == 0)
-    return false;
-  out = cluster_id{value};
-  return true;
+  out = cluster_id{parse_number<std::uint64_t>(text, 16).value_or(0)};
+  return text.size() == 16 && out != cluster_id{};
 }
 
 /// Whether `text` looks like HOST:PORT: printable, not too long, a valid port.
@@ -33,24 +28,16 @@ bool plausible_address(std::string_view text) noexcept {
       || colon == std::string_view::npos)
     return false;
   const auto printable = [](char c) { return c > ' ' && c < 0x7f; };
-  if (!std::all_of(text.begin(), text.end(), printable))
-    return false;
-  std::uint16_t port = 0;
-  const auto* end = text.data() + text.size();
-  const auto [last, error]
-    = std::from_chars(text.data() + colon + 1, end, port);
-  return error == std::errc{} && last == end && port != 0;
+  return std::ranges::all_of(text, printable)
+         && parse_number<std::uint16_t>(text.substr(colon + 1)).value_or(0)
+              != 0;
 }
 
 } // namespace
 
 bool valid_cluster_name(std::string_view name) noexcept {
-  const auto fits = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-           || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
-  };
   return !name.empty() && name.size() <= limits::cluster_name_bytes_max
-         && std::all_of(name.begin(), name.end(), fits);
+         && is_plain_name(name);
 }
 
 std::string encode_note(const discovery_note& note) {

@@ -3,6 +3,7 @@
 
 #include "model/error.hpp"
 #include "model/limits.hpp"
+#include "model/text.hpp"
 #include "net/field_reader.hpp"
 #include "net/frame_codec.hpp"
 #include "net/json_writer.hpp"
@@ -45,8 +46,9 @@ constexpr resource resources[] = {
   {http_method::post, "/api/v1/users/{user}/token", "user.token"},
 };
 
-/// Begins a command with the fields of `object`, and lacks its closing brace.
-/// `as`: for whom a service acts, unless the fields say so. Empty: nobody.
+/// Begins a command with the fields of `object`. The caller adds the closing
+/// brace. `as`: the user for whom a service acts, unless `object` names one;
+/// empty: none.
 std::string begin_command(std::string_view as, json_value object) {
   std::string result = "{";
   json_fields put{result};
@@ -106,8 +108,8 @@ bool read_query(std::string_view target, std::string_view op,
     const auto value = url_decoded(field);
     if (!name || !value)
       return false;
-    // An empty value counts as absent. But without a name in `as`, the service
-    // would act as itself: that is an error.
+    // An empty value counts as absent, except in `as`. There it must cause an
+    // error, or the service would act as itself.
     if (!value->empty() || *name == "as")
       write_field(*name, *value, op, put);
   }
@@ -128,9 +130,9 @@ bool read_wait(std::string_view seconds, std::chrono::milliseconds& out) {
   return true;
 }
 
-/// Turns the fields of a request into those of its command. Knows few of them:
-/// `decode_frame` checks them later. Returns why the request is refused, or
-/// nothing (empty).
+/// Turns the fields of a request into those of its command, without checking
+/// them: `decode_frame` does that later. Returns why the request is refused, or
+/// an empty text.
 std::string_view read_fields(const http_request& request,
                              const resource& wanted, http_command& command) {
   std::string fields = request.body.empty() ? "{}" : std::string{request.body};
@@ -142,8 +144,8 @@ std::string_view read_fields(const http_request& request,
     return "the body must be a JSON object";
   auto& text = command.text;
   text = begin_command(request.as, json_root(fields));
-  // If a name occurs twice, the last value counts. So a request cannot change
-  // these.
+  // If a name occurs twice, the last value counts. So the request's own fields
+  // cannot override the ones below.
   json_fields put{text};
   put("op", wanted.op);
   put("rid", http_command::rid);

@@ -1,13 +1,13 @@
 // Parses the parts of HTTP requests, and builds responses and their headers.
 #include "net/http_message.hpp"
 
+#include "model/text.hpp"
 #include "net/json_writer.hpp"
 
 #include <boost/beast/core/string.hpp>
 #include <boost/beast/http/status.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 namespace caucus::net {
@@ -108,13 +108,11 @@ std::optional<std::string> path_decoded(std::string_view text) {
       result.push_back(text[i]);
       continue;
     }
-    unsigned char byte = 0;
     const auto digits = text.substr(i + 1, 2);
-    const auto* end = digits.data() + digits.size();
-    if (digits.size() < 2
-        || std::from_chars(digits.data(), end, byte, 16).ptr != end)
+    const auto byte = parse_number<unsigned char>(digits, 16);
+    if (digits.size() < 2 || !byte)
       return std::nullopt;
-    result.push_back(static_cast<char>(byte));
+    result.push_back(static_cast<char>(*byte));
     i += 2;
   }
   return result;
@@ -134,12 +132,6 @@ std::string_view method_name(http_method method) noexcept {
     case http_method::del: return "DELETE";
     default: return "";
   }
-}
-
-std::string_view take_part(std::string_view& text, char separator) noexcept {
-  const auto part = text.substr(0, text.find(separator));
-  text.remove_prefix(std::min(part.size() + 1, text.size()));
-  return part;
 }
 
 std::string_view path_of(std::string_view target) noexcept {

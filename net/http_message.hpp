@@ -105,11 +105,6 @@ bearer_token(std::string_view authorization) noexcept;
 
 [[nodiscard]] std::string_view method_name(http_method method) noexcept;
 
-/// Removes the text up to the first separator, and the separator. Returns that
-/// text.
-std::string_view take_part(std::string_view& text,
-                           char separator = '/') noexcept;
-
 /// A request's target without its query.
 [[nodiscard]] std::string_view path_of(std::string_view target) noexcept;
 

@@ -3,12 +3,12 @@
 
 #include "model/feed_limits.hpp"
 #include "model/limits.hpp"
+#include "model/text.hpp"
 #include "net/field_reader.hpp"
 #include "net/json_writer.hpp"
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -118,11 +118,9 @@ bool read_path(std::string_view path, admin_request& into) {
     into.key = name;
     return true;
   }
-  std::uint16_t number = 0;
-  const auto* end = name.data() + name.size();
-  const auto [last, error] = std::from_chars(name.data(), end, number);
-  into.node = node_id{number};
-  return error == std::errc{} && last == end && number < limits::node_count_max;
+  const auto number = parse_number<std::uint16_t>(name);
+  into.node = node_id{number.value_or(0)};
+  return number && *number < limits::node_count_max;
 }
 
 /// Reads the body of a request that has one.

@@ -102,12 +102,8 @@ private:
   void watch() {
     if (buffer_.size() != 0)
       return;
-    const auto room = std::min<std::size_t>(buffer_.max_size() - buffer_.size(),
-                                            limits::http_header_bytes_max / 16);
-    if (room == 0)
-      return;
     watching_ = true;
-    stream_.async_read_some(buffer_.prepare(room),
+    stream_.async_read_some(buffer_.prepare(limits::http_header_bytes_max / 16),
                             bound(&http_session::on_watched));
   }
 
@@ -210,7 +206,7 @@ private:
       context_.router.route(request, std::move(done));
   }
 
-  /// Takes one of the few attempts that each address has.
+  /// Counts the request against its address's limit of logins, then routes it.
   void change_account(http_request& request, http_call::on_response done) {
     const auto address = stream_.address();
     const auto forwarded = forwarded_for();

@@ -1,6 +1,7 @@
 // Checks JSON, and reads its values in place.
 #include "net/json_reader.hpp"
 
+#include "model/text.hpp"
 #include "net/utf8.hpp"
 
 #include <algorithm>
@@ -232,9 +233,7 @@ json_value first_value(std::string_view text) noexcept {
 }
 
 char32_t hex4(std::string_view raw) noexcept {
-  unsigned result = 0;
-  std::from_chars(raw.data(), raw.data() + 4, result, 16);
-  return result;
+  return parse_number<unsigned>({raw.data(), 4}, 16).value_or(0);
 }
 
 /// A decoded escape sequence.
@@ -376,12 +375,9 @@ std::optional<std::string> json_string(json_value value) {
 }
 
 std::optional<std::uint64_t> json_uint(json_value value) noexcept {
-  std::uint64_t result = 0;
-  auto end = value.raw.data() + value.raw.size();
-  auto [stop, error] = std::from_chars(value.raw.data(), end, result);
-  if (value.kind != json_kind::number || error != std::errc{} || stop != end)
+  if (value.kind != json_kind::number)
     return std::nullopt;
-  return result;
+  return parse_number<std::uint64_t>(value.raw);
 }
 
 std::optional<bool> json_bool(json_value value) noexcept {

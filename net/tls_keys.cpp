@@ -11,24 +11,12 @@ namespace caucus::net {
 
 namespace {
 
-/// Describes OpenSSL's first error, which is the cause. Then empties the error
-/// queue, or the next call would report the same errors again.
-std::string failure(const std::string& problem) {
-  const auto code = ERR_peek_error();
-  const auto* reason = ERR_SYSTEM_ERROR(code)
-                         ? std::strerror(ERR_GET_REASON(code))
-                         : ERR_reason_error_string(code);
-  auto text = reason == nullptr ? problem : problem + ": " + reason;
-  ERR_clear_error();
-  return text;
-}
-
 /// Refuses encrypted keys: OpenSSL would ask for a passphrase on the terminal.
 int no_passphrase(char*, int, int, void*) {
   return -1;
 }
 
-bool settle(SSL_CTX* context) {
+bool configure_tls(SSL_CTX* context) {
   SSL_CTX_set_default_passwd_cb(context, &no_passphrase);
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION);
   // Clients resume with tickets, so the node stores no TLS sessions. This makes
@@ -47,22 +35,33 @@ bool settle(SSL_CTX* context) {
 
 } // namespace
 
+std::string openssl_failure(const std::string& problem) {
+  const auto code = ERR_peek_error();
+  const auto* reason = ERR_SYSTEM_ERROR(code)
+                         ? std::strerror(ERR_GET_REASON(code))
+                         : ERR_reason_error_string(code);
+  auto text = reason == nullptr ? problem : problem + ": " + reason;
+  ERR_clear_error();
+  return text;
+}
+
 std::string tls_keys::load(const tls_files& files) {
   ERR_clear_error();
   std::shared_ptr<SSL_CTX> context{SSL_CTX_new(TLS_server_method()),
                                    &SSL_CTX_free};
-  if (!context || !settle(context.get()))
-    return failure("cannot set up TLS");
+  if (!context || !configure_tls(context.get()))
+    return openssl_failure("cannot set up TLS");
   if (SSL_CTX_use_certificate_chain_file(context.get(),
                                          files.certificate.c_str())
       != 1)
-    return failure("cannot use the certificate in " + files.certificate);
+    return openssl_failure("cannot use the certificate in "
+                           + files.certificate);
   // This also fails if the key does not belong to the certificate.
   if (SSL_CTX_use_PrivateKey_file(context.get(), files.key.c_str(),
                                   SSL_FILETYPE_PEM)
       != 1)
-    return failure("cannot use the key in " + files.key + " with "
-                   + files.certificate);
+    return openssl_failure("cannot use the key in " + files.key + " with "
+                           + files.certificate);
   std::lock_guard guard{mutex_};
   context_ = std::move(context);
   return {};

@@ -16,6 +16,10 @@ struct tls_files {
   std::string key;
 };
 
+/// Adds OpenSSL's first error, which is the cause, to `problem`. Then empties
+/// the error queue, or the next call would report the same errors again.
+[[nodiscard]] std::string openssl_failure(const std::string& problem);
+
 /// The OpenSSL context for new connections. Thread safe.
 class tls_keys {
 public:

@@ -106,7 +106,7 @@ utf8_piece first_piece(std::string_view text) noexcept {
   const auto size
     = static_cast<std::size_t>(u8_mbtouc(&point, bytes_of(text), text.size()));
   // The library returns U+FFFD for a broken character.
-  return {size, point != 0xFFFD || valid_utf8(text.substr(0, size))};
+  return {size, point != 0xFFFD || valid_utf8(text.substr(0, size)), point};
 }
 
 void append_utf8(std::string& out, char32_t point) {

@@ -12,11 +12,12 @@ namespace caucus::net {
 /// U+10FFFF.
 [[nodiscard]] bool valid_utf8(std::string_view text) noexcept;
 
-/// The size of a text's first character. If it is broken, `whole` is false and
-/// `size` is the number of bytes that one U+FFFD replaces.
+/// A text's first character. If it is broken, `whole` is false and `size` is
+/// the number of bytes that one U+FFFD replaces.
 struct utf8_piece {
   std::size_t size = 0;
   bool whole = false;
+  char32_t point = 0; // U+FFFD if it is broken
 };
 
 /// `text` must not be empty.

@@ -123,7 +123,7 @@ public:
     lane_.wheel().schedule(*this, next);
     if (queue_.empty())
       queue_.shrink();
-    act(action);
+    carry_out(action);
   }
 
   void on_shutdown() override {
@@ -291,7 +291,7 @@ private:
       [this](websocket::frame_type, auto) { timer_.heard(lane_.now()); });
   }
 
-  void act(timer_action action) {
+  void carry_out(timer_action action) {
     switch (action) {
       case timer_action::none: return;
       case timer_action::ping: return ping();
@@ -345,7 +345,7 @@ private:
     queue_.clear();
     slot_ = {};
     if (close_sent_)
-      asio::post(lane_.context(), bound(&ws_session::let_go));
+      asio::post(lane_.context(), bound(&ws_session::destroy_stream));
     if (owner_)
       std::exchange(owner_, nullptr)->on_closed(code);
   }
@@ -355,7 +355,7 @@ private:
   // for the other's lock. Cutting the socket wakes neither, and both would keep
   // the session alive. Destroying their stream ends them. `finish` posts this
   // call, so that the operations which the cut has aborted run first.
-  void let_go() { const auto last = std::move(ws_); }
+  void destroy_stream() { const auto last = std::move(ws_); }
 
   close_code code_of(error_code error) {
     namespace websocket = boost::beast::websocket;

@@ -1,7 +1,6 @@
 // Reads the node's options from flags, the `CAUCUS_*` environment and a file.
 #include "node/config.hpp"
 
-#include "actors/link/host_port.hpp"
 #include "net/discovery_text.hpp"
 #include "node/config_checks.hpp"
 
@@ -15,7 +14,6 @@
 #include <iostream>
 #include <string_view>
 #include <thread>
-#include <tuple>
 #include <unistd.h>
 
 namespace caucus::node {
@@ -82,8 +80,8 @@ void add_flag(CLI::App& app, const char* name, bool& into, const char* help) {
 
 /// Whether another process can connect to this HOST:PORT.
 bool is_address(const std::string& text) {
-  const auto where = split_listen(text);
-  return where && where->second != 0;
+  const auto where = split_address(text);
+  return where && where->port != 0;
 }
 
 bool is_web_url(const std::string& text) {
@@ -121,15 +119,16 @@ void describe_options(CLI::App& app, config& c) {
       "folder of the store and the secret; `./dev run` uses "
       "~/.local/share/caucus");
   const auto listen = [&c](const std::string& text) {
-    const auto where = split_listen(text);
+    const auto where = split_address(text);
     if (!where)
       refuse_option("listen", text + " is not HOST:PORT");
-    std::tie(c.host, c.port) = *where;
+    c.host = where->host;
+    c.port = where->port;
   };
   add_read<std::string>(
     app, "listen", listen,
     "HOST:PORT of the page, HTTP and WebSocket; port 0 takes any free port")
-    ->default_str(join_listen({c.host, c.port}));
+    ->default_str(join_address({c.host, c.port}));
   add_read<std::uint16_t>(
     app, "node", [&c](const std::uint16_t& number) { c.node = number; },
     "the number that this node would like, a part of every message id; "
@@ -297,7 +296,7 @@ void describe_discovery(CLI::App& app, cluster_config& c,
     ->delimiter(',')
     ->check(check_that(is_address, "not HOST:PORT"));
   add_read<std::string>(
-    app, "discovery-dns", [&c](auto& text) { c.dns = split_listen(text); },
+    app, "discovery-dns", [&c](auto& text) { c.dns = split_address(text); },
     "NAME:PORT: all addresses that DNS has for this name are nodes of the "
     "cluster")
     ->check(check_if_given(is_address, "not NAME:PORT"));
@@ -313,7 +312,7 @@ void describe_discovery(CLI::App& app, cluster_config& c,
 void describe_cluster(CLI::App& app, cluster_config& c) {
   const auto is_host_port = check_if_given(is_address, "not HOST:PORT");
   add_read<std::string>(
-    app, "cluster-listen", [&c](auto& text) { c.listen = split_listen(text); },
+    app, "cluster-listen", [&c](auto& text) { c.listen = split_address(text); },
     "HOST:PORT for links from other nodes; default: none, so no node can join")
     ->check(is_host_port);
   add(
@@ -470,19 +469,6 @@ void fill_zeros(config& c) {
 }
 
 } // namespace
-
-std::optional<host_and_port> split_listen(const std::string& text) {
-  auto [host, port] = split_address(text);
-  if (host.empty() || host.front() == '[') // such as []:80
-    return std::nullopt;
-  return host_and_port{std::move(host), port};
-}
-
-std::string join_listen(const host_and_port& where) {
-  const auto& [host, port] = where;
-  const auto v6 = host.find(':') != std::string::npos;
-  return (v6 ? '[' + host + ']' : host) + ':' + std::to_string(port);
-}
 
 parsed parse(int argc, const char* const* argv) {
   CLI::App app{"caucusd: a chat node. Each option can also come from the "

@@ -4,6 +4,7 @@
 
 #include "auth/issuer.hpp"
 #include "model/feed_limits.hpp"
+#include "model/host_port.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/registration.hpp"
@@ -15,26 +16,23 @@
 #include <filesystem>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace caucus::node {
-
-using host_and_port = std::pair<std::string, std::uint16_t>;
 
 // config.cpp describes each option, as `caucusd --help` prints it.
 
 /// How this node finds other nodes and connects to them. Without `listen`, it
 /// starts a cluster of its own, and no other node can join.
 struct cluster_config {
-  std::optional<host_and_port> listen{};
+  std::optional<host_port> listen{};
   std::string advertise{}; // HOST:PORT
   std::string client_url{};
   std::string name = "caucus"; // not a secret
   bool bootstrap = false;
   std::vector<std::string> seeds{}; // HOST:PORT each
-  std::optional<host_and_port> dns{};
-  std::optional<host_and_port> multicast{};
+  std::optional<host_port> dns{};
+  std::optional<host_port> multicast{};
   std::string interface {};
   /// Either all three or none. With none, links work on loopback only.
   std::filesystem::path tls_ca{};
@@ -104,13 +102,5 @@ struct parsed {
 /// Reads and checks all options, and replaces each zero by its default. Prints
 /// help to stdout and errors to stderr. Main thread, once.
 [[nodiscard]] parsed parse(int argc, const char* const* argv);
-
-/// Splits `HOST:PORT` or `[IPV6]:PORT`. Empty if the text is malformed or the
-/// port is above 65535.
-[[nodiscard]] std::optional<host_and_port>
-split_listen(const std::string& text);
-
-/// The reverse of `split_listen`.
-[[nodiscard]] std::string join_listen(const host_and_port& where);
 
 } // namespace caucus::node

@@ -1,18 +1,16 @@
 // Reads the texts of options, and checks which options go together.
 #include "node/config_checks.hpp"
 
+#include "model/file.hpp"
 #include "model/limits.hpp"
+#include "model/text.hpp"
 #include "push/request_maker.hpp"
 
 #include <CLI/CLI.hpp>
 #include <arpa/inet.h>
 
 #include <algorithm>
-#include <charconv>
-#include <fstream>
-#include <iterator>
 #include <map>
-#include <system_error>
 #include <utility>
 
 namespace caucus::node {
@@ -54,14 +52,14 @@ void check_alone(const cluster_config& cluster, const std::string& multicast) {
 }
 
 void choose_advertised(cluster_config& cluster) {
-  const auto& host = cluster.listen->first;
+  const auto& host = cluster.listen->host;
   if (cluster.advertise.empty() && is_any_address(host))
     refuse_option("cluster-listen",
                   "other nodes cannot connect to " + host
                     + "; give an address that other nodes can reach with "
                       "--cluster-advertise");
   if (cluster.advertise.empty())
-    cluster.advertise = join_listen(*cluster.listen);
+    cluster.advertise = join_address(*cluster.listen);
   if (cluster.advertise.size() > limits::address_bytes_max)
     refuse_option("cluster-advertise", "is too long");
 }
@@ -74,7 +72,7 @@ void check_tls(const cluster_config& cluster) {
   const auto given = std::ranges::count(
     files, true, [](const auto& file) { return file.second; });
   // Without TLS, whoever can connect has all the rights of a node.
-  if (given == 0 && !net::is_loopback(cluster.listen->first))
+  if (given == 0 && !net::is_loopback(cluster.listen->host))
     refuse_option("cluster-listen",
                   "links to other machines need TLS: give --tls-ca, --tls-cert "
                   "and --tls-key, or listen on 127.0.0.1");
@@ -89,14 +87,14 @@ void choose_multicast(cluster_config& cluster, const std::string& text) {
     return;
   if (text == "auto") {
     // `auto` means multicast on loopback only, and only without seeds and DNS.
-    if (net::is_loopback(cluster.listen->first) && cluster.seeds.empty()
+    if (net::is_loopback(cluster.listen->host) && cluster.seeds.empty()
         && !cluster.dns)
-      cluster.multicast = {multicast_group, multicast_port};
+      cluster.multicast = host_port{multicast_group, multicast_port};
     return;
   }
-  cluster.multicast = split_listen(text);
-  if (!cluster.multicast || cluster.multicast->second == 0
-      || !is_multicast_group(cluster.multicast->first))
+  cluster.multicast = split_address(text);
+  if (!cluster.multicast || cluster.multicast->port == 0
+      || !is_multicast_group(cluster.multicast->host))
     refuse_option("discovery-multicast",
                   text + " is not off, auto, or GROUP:PORT of IPv4 multicast");
 }
@@ -105,12 +103,12 @@ void choose_multicast(cluster_config& cluster, const std::string& text) {
 /// kernel would use the default route's. Empty if no option has its IPv4
 /// address.
 std::string own_interface(const cluster_config& cluster) {
-  const auto& listen = cluster.listen->first;
+  const auto& listen = cluster.listen->host;
   if (is_ipv4(listen) && !is_any_address(listen))
     return listen;
   if (net::is_loopback(listen))
     return "127.0.0.1";
-  const auto advertise = split_listen(cluster.advertise)->first;
+  const auto advertise = split_address(cluster.advertise)->host;
   return is_ipv4(advertise) ? advertise : std::string{};
 }
 
@@ -122,23 +120,16 @@ using fields = std::map<std::string, std::string>;
 fields fields_of(std::string_view text) {
   fields out;
   while (!text.empty()) {
-    const auto one = text.substr(0, text.find(','));
-    text.remove_prefix(std::min(one.size() + 1, text.size()));
-    const auto equals = one.find('=');
-    out[std::string{one.substr(0, equals)}]
-      = equals == std::string_view::npos ? "" : one.substr(equals + 1);
+    auto field = take_part(text, ',');
+    const auto name = take_part(field, '=');
+    out[std::string{name}] = field;
   }
   return out;
 }
 
-std::string bytes_of(const std::string& file) {
-  std::ifstream in{file, std::ios::binary};
-  return {std::istreambuf_iterator<char>{in}, {}};
-}
-
 std::string load_fcm(const std::string& text, push::accounts& out) {
   auto from = fields_of(text);
-  out.fcm = push::read_fcm_account(bytes_of(from["key"]), from["url"]);
+  out.fcm = push::read_fcm_account(read_whole_file(from["key"]), from["url"]);
   return out.fcm ? ""
                  : "--push-fcm: give key=FILE with the key of a Firebase "
                    "service account; there is none in \""
@@ -149,7 +140,7 @@ std::string load_apns(const std::string& text, push::accounts& out) {
   const std::string usage
     = "--push-apns: give key=FILE,id=ID,team=ID,topic=BUNDLE; ";
   auto from = fields_of(text);
-  auto key = push::signing_key::read(bytes_of(from["key"]));
+  auto key = push::signing_key::read(read_whole_file(from["key"]));
   if (!key || key->algorithm() != "ES256")
     return usage + "there is no key for APNs in \"" + from["key"] + '"';
   for (const auto* name : {"id", "team", "topic"})
@@ -176,16 +167,13 @@ std::optional<std::uint64_t> min_free_of(std::string_view text,
   if (text.back() != '%')
     return size_of(std::string{text});
   text.remove_suffix(1);
-  std::uint64_t percent = 0;
-  const auto* end = text.data() + text.size();
-  const auto [rest, bad] = std::from_chars(text.data(), end, percent);
-  return bad == std::errc{} && rest == end && percent <= 100
-           ? std::optional{total / 100 * percent}
-           : std::nullopt;
+  const auto percent = parse_number<std::uint64_t>(text);
+  if (!percent || *percent > 100)
+    return std::nullopt;
+  return total / 100 * *percent;
 }
 
 std::optional<std::uint64_t> size_of(std::string text) {
-  std::uint64_t bytes = 0;
   if (text.empty() || text.front() < '0' || text.front() > '9')
     return std::nullopt; // CLI11 reads -1 as the largest number
   try {
@@ -194,10 +182,7 @@ std::optional<std::uint64_t> size_of(std::string text) {
   } catch (const CLI::Error&) {
     return std::nullopt;
   }
-  const auto* end = text.data() + text.size();
-  const auto [rest, bad] = std::from_chars(text.data(), end, bytes);
-  return bad == std::errc{} && rest == end ? std::optional{bytes}
-                                           : std::nullopt;
+  return parse_number<std::uint64_t>(text);
 }
 
 void check_access(const access_config& access, const std::string& host) {

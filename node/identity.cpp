@@ -3,9 +3,9 @@
 
 #include "model/codec.hpp"
 #include "model/limits.hpp"
+#include "model/text.hpp"
 #include "replication/raft_peer.hpp"
 
-#include <charconv>
 #include <random>
 #include <string_view>
 #include <vector>
@@ -19,15 +19,6 @@ constexpr std::string_view cluster_key = "cluster_id";
 constexpr std::string_view map_key = "cluster_map";
 constexpr std::string_view attempt_key = "join_attempt";
 
-template <class T>
-std::optional<T> number_in(std::string_view text) {
-  T out = 0;
-  const auto* end = text.data() + text.size();
-  const auto [last, error] = std::from_chars(text.data(), end, out);
-  return error == std::errc{} && last == end ? std::optional{out}
-                                             : std::nullopt;
-}
-
 } // namespace
 
 std::uint64_t random_number() {
@@ -38,13 +29,13 @@ std::uint64_t random_number() {
 
 std::string load_identity(storage::node_store& facts, identity& out) {
   if (const auto kept = facts.get(node_key)) {
-    const auto number = number_in<std::uint16_t>(*kept);
+    const auto number = parse_number<std::uint16_t>(*kept);
     if (!number || *number >= limits::node_count_max)
       return "its node number is damaged";
     out.node = node_id{*number};
   }
   if (const auto kept = facts.get(cluster_key)) {
-    const auto number = number_in<std::uint64_t>(*kept);
+    const auto number = parse_number<std::uint64_t>(*kept);
     if (!number)
       return "its cluster id is damaged";
     out.cluster = cluster_id{*number};
@@ -74,7 +65,7 @@ std::string save_map(storage::node_store& facts, const cluster_map& map) {
 
 std::uint64_t join_attempt(storage::node_store& facts) {
   if (const auto kept = facts.get(attempt_key))
-    if (const auto number = number_in<std::uint64_t>(*kept))
+    if (const auto number = parse_number<std::uint64_t>(*kept))
       return *number;
   const auto fresh = random_number();
   return facts.put(attempt_key, std::to_string(fresh)).ok() ? fresh : 0;

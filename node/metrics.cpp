@@ -37,18 +37,6 @@ void append_caf_metrics(std::string& out, caf::actor_system& sys) {
   out.append(text.begin(), text.end());
 }
 
-void append_numbers(std::string& out, const std::vector<metric>& metrics) {
-  std::string_view before;
-  for (const auto& [name, help, value, label] : metrics) {
-    if (name != before)
-      fmt::format_to(std::back_inserter(out),
-                     "# HELP {0} {1}\n# TYPE {0} {2}\n", name, help,
-                     name.ends_with("_total") ? "counter" : "gauge");
-    fmt::format_to(std::back_inserter(out), "{}{} {}\n", name, label, value);
-    before = name;
-  }
-}
-
 void append_token_metrics(std::string& out,
                           const auth::token_refusals& refusals) {
   std::vector<metric> numbers;

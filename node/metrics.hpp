@@ -6,28 +6,16 @@
 #include "actors/replica/disk_stats.hpp"
 #include "actors/services.hpp"
 #include "auth/token_refusals.hpp"
+#include "model/metric.hpp"
 #include "net/server_counters.hpp"
 
 #include <caf/actor_system.hpp>
 
-#include <cstdint>
 #include <mutex>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace caucus::node {
-
-/// A counter if its name ends with `_total`, else a gauge.
-struct metric {
-  std::string_view name;
-  std::string_view help;
-  std::uint64_t value = 0;
-  std::string label{}; // `{name="value"}`; empty: none
-};
-
-/// Numbers of one name with different labels must follow each other.
-void append_numbers(std::string& out, const std::vector<metric>& metrics);
 
 /// CAF's own metrics: actors, messages, memory, CPU.
 void append_caf_metrics(std::string& out, caf::actor_system& sys);

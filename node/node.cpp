@@ -44,7 +44,6 @@
 #include <random>
 #include <ranges>
 #include <string_view>
-#include <tuple>
 #include <unistd.h>
 #include <utility>
 
@@ -74,8 +73,10 @@ caf::actor_system_config& configure(caf::actor_system_config& cfg,
 
 remoting_options remoting_of(const cluster_config& cluster) {
   remoting_options out;
-  if (cluster.listen)
-    std::tie(out.host, out.port) = *cluster.listen;
+  if (cluster.listen) {
+    out.host = cluster.listen->host;
+    out.port = cluster.listen->port;
+  }
   out.tls = {cluster.tls_ca.string(), cluster.tls_cert.string(),
              cluster.tls_key.string()};
   return out;

@@ -29,7 +29,7 @@ bool knows_others(const cluster_map& map, node_id self) {
 using steady = std::chrono::steady_clock;
 
 /// How often the search checks whether the process must stop.
-constexpr std::chrono::milliseconds look{200};
+constexpr std::chrono::milliseconds stop_check_interval{200};
 
 /// Searches for a cluster that admits this node. Logs what it waits for.
 class searcher {
@@ -47,7 +47,7 @@ public:
                                  bool may_begin) {
     const auto begin_at = steady::now() + limits::discovery_bootstrap_listen;
     while (!stopped()) {
-      for (const auto& one : discovery_.found(look)) {
+      for (const auto& one : discovery_.found(stop_check_interval)) {
         const auto rumour = one.cluster != cluster_id{};
         cluster_seen_ = cluster_seen_ || rumour;
         schedule_.add(one.address, steady::now(), rumour);
@@ -97,7 +97,7 @@ private:
 
 } // namespace
 
-// A start that cannot go on throws: see `stop_with`.
+// If the start fails, these functions throw: see `stop_with`.
 
 void node::find_identity(const std::function<bool()>& stopped) {
   stop_if(load_issuers());
@@ -256,9 +256,9 @@ cluster::node_address node::address() const {
     return {given.listen ? given.advertise : no_address, given.client_url};
   auto host = settings_.host;
   if (given.listen && (host == "0.0.0.0" || host == "::"))
-    host = split_address(given.advertise).host;
+    host = split_address(given.advertise)->host;
   return {given.listen ? given.advertise : no_address,
-          scheme() + join_listen({host, port_})};
+          scheme() + join_address({host, port_})};
 }
 
 } // namespace caucus::node

@@ -26,7 +26,7 @@ using storage::snapshot_store;
 
 /// The fake clock advances by this step for each shard, so that the snapshot of
 /// the previous shard expires.
-constexpr mono_ms moment
+constexpr mono_ms clock_step
   = std::chrono::milliseconds{limits::snapshot_age_max}.count() + 1;
 
 /// Copies the applied state of a shard. It becomes a new Raft group in `to`,
@@ -34,7 +34,7 @@ constexpr mono_ms moment
 /// fails.
 std::string copy_shard(storage::database& from, storage::database& to,
                        node_id self, shard_id shard) {
-  const auto now = moment * shard.value();
+  const auto now = clock_step * shard.value();
   auto meta = from.snapshots().offer(shard, {}, now);
   if (meta.index == log_index{})
     return "it has gone from the copy";
@@ -132,8 +132,9 @@ std::vector<command> read_back_ends(storage::state_store& from) {
     webhook_progress progress;
     if (!from_bytes(from.setting(name).value_or(""), progress))
       continue;
-    // The cursor may be ahead of the other shards' copies. Events are stored
-    // some time after the moment that they name.
+    // The cursor may be ahead of the other shards' copies, so replace it by a
+    // time. Go back a minute, because a shard stores an event a little after
+    // its timestamp.
     constexpr unix_ms minute = 60'000;
     progress.cursor
       = "@" + std::to_string(std::max(progress.caught_up_ms, minute) - minute);

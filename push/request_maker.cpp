@@ -2,6 +2,7 @@
 #include "push/request_maker.hpp"
 
 #include "model/base64url.hpp"
+#include "model/text.hpp"
 #include "push/web_push.hpp"
 
 #include <nlohmann/json.hpp>
@@ -43,16 +44,6 @@ std::string words_of(const notice& notice) {
 /// device is offline. At most 32 characters (RFC 8030, section 5.4).
 std::string topic_of(const conv_id& conv) {
   return to_base64url(hmac_sha256("topic", conv.value()).substr(0, 24));
-}
-
-std::string to_hex(std::string_view bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string out;
-  for (const unsigned char byte : bytes) {
-    out += digits[byte >> 4];
-    out += digits[byte & 15];
-  }
-  return out;
 }
 
 // The signature covers the time, so receivers can refuse repeated requests.

@@ -13,7 +13,7 @@ namespace caucus::push {
 /// A random secret, `whsec_...`. The receiver needs it to check signatures.
 [[nodiscard]] std::string new_webhook_secret();
 
-/// A random id for a message. Its retries have the same one.
+/// A random id for a message. Use the same id for its retries.
 [[nodiscard]] std::string new_webhook_id();
 
 /// The headers for the message: its id, the time, and the signature.

@@ -1,7 +1,7 @@
 // The program caucus-redis: the first approach of the case study. README.md
 // follows its steps through these files.
-#include "actors/link/host_port.hpp"
 #include "auth/password.hpp"
+#include "model/host_port.hpp"
 #include "net/server.hpp"
 #include "redis/accounts.hpp"
 #include "redis/schema.hpp"
@@ -122,7 +122,7 @@ int main(int argc, char** argv) {
   }
   const auto own = split_address(listen);
   const auto store = split_address(redis);
-  if (own.host.empty() || store.host.empty())
+  if (!own || !store)
     end(cannot_start, "--listen and --redis take HOST:PORT (see --help)");
   sigset_t signals;
   sigemptyset(&signals);
@@ -141,5 +141,5 @@ int main(int argc, char** argv) {
     end(cannot_start, "the system has no source of random numbers");
   caf::core::init_global_meta_objects();
   caf::init_global_meta_objects<caf::id_block::caucus_redis>();
-  run(own, {store.host, store.port, password}, signals);
+  run(*own, {store->host, store->port, password}, signals);
 }

@@ -82,8 +82,8 @@ struct conversation_commands : state_machine {
     return put_members(command);
   }
 
-  /// If a deleted conversation had this id, continues its numbers. So late
-  /// commands for that one, and the rows of lists, do not fit the new one.
+  /// If a deleted conversation had this id, the new one continues its numbers.
+  /// So late commands and list rows of the old one cannot affect the new one.
   void continue_former(const conv_id& conv) {
     const auto key = keys_.former(conv);
     former_row before;
@@ -159,7 +159,8 @@ struct conversation_commands : state_machine {
     return {.fresh = true};
   }
 
-  /// Takes it off its members' lists, with the deletion's seq as the version.
+  /// Takes the conversation off its members' lists, with the deletion's seq as
+  /// the version.
   apply_result on(const delete_conversation& command) {
     if (!command.privileged)
       return {.error = errc::forbidden};

@@ -10,8 +10,9 @@ namespace caucus::storage {
 
 namespace {
 
-/// Ends all tokens issued until now. Keeps the list of an issuer's single ended
-/// tokens: one may carry a later time than `now_ms`, because clocks differ.
+/// Revokes all tokens issued until now. With an external issuer, the list of
+/// single revoked tokens stays: clocks differ, so one of them may have a later
+/// time than `now_ms`.
 void begin_epoch(token_rule& tokens, unix_ms now_ms) {
   ++tokens.epoch;
   tokens.since_ms = std::max(tokens.since_ms, now_ms);
@@ -42,9 +43,9 @@ struct user_commands : state_machine {
     view_.put(keys_.credentials(command.user),
               credentials_row{.password_hash = command.password_hash,
                               .tokens = {.issuer = command.issuer}});
-    // The time comes from the node where the user registered. If its clock is
-    // wrong, it must not drive the shard's clock, which the leader's times
-    // move.
+    // `now_ms` comes from the node where the user registered, whose clock may
+    // be wrong. So it does not advance the shard's clock: only the leader's
+    // times do.
     put_event({.kind = feed_kind::user_changed,
                .name = command.user.value(),
                .at_ms = command.now_ms,
@@ -203,8 +204,9 @@ struct user_commands : state_machine {
     auto key = keys_.written(command.user);
     written_row row;
     view_.read(key, row); // no row: start from zero
-    // The day before still counts: its clock is a little behind. If the day is
-    // older, the last leader's clock was days ahead: start again.
+    // A command for the day before counts for the stored day, because its
+    // node's clock is a little behind. An even older day means that the last
+    // leader's clock was days ahead, so start again.
     if (command.day > row.day || command.day + 1 < row.day)
       row = {.day = command.day};
     row.bytes += command.bytes;

@@ -120,7 +120,7 @@ private:
   /// Keeps the memory of `changes_` for the next batch.
   std::pmr::unsynchronized_pool_resource pool_;
   row_changes changes_{&pool_};
-  /// They come before `changes_`, which has no older rows in these ranges.
+  /// These are written before `changes_`, so rows in `changes_` survive them.
   key_ranges erased_;
   row_cache<conversation_row> conversations_;
   row_cache<member_row> members_;

@@ -2,6 +2,8 @@
 #include "storage/database.hpp"
 
 #include "model/limits.hpp"
+#include "model/metric.hpp"
+#include "model/text.hpp"
 #include "storage/folder_lock.hpp"
 #include "storage/keys.hpp"
 #include "storage/records.hpp"
@@ -16,7 +18,6 @@
 #include <rocksdb/utilities/checkpoint.h>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <stdexcept>
 #include <system_error>
@@ -120,12 +121,6 @@ void open_stores(const database_options& options, rocksdb::Env* env,
   refuse_if(open_rocks(how, rocks_dir, families, handles));
 }
 
-unsigned number_of(std::string_view text) {
-  unsigned value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
-}
-
 /// Refuses an unsupported schema version. Marks a new database with ours.
 void check_schema(const rocks_handles& handles) {
   std::string value;
@@ -134,7 +129,7 @@ void check_schema(const rocks_handles& handles) {
     std::string version;
     if (!decode_fact(value, version))
       throw refusal{"is damaged: its schema version cannot be read"};
-    if (number_of(version) > number_of(schema_version))
+    if (leading_number(version) > leading_number(schema_version))
       throw refusal{"was written by a newer Caucus (schema " + version
                     + ", this program knows " + std::string{schema_version}
                     + ")"};
@@ -153,19 +148,6 @@ void check_schema(const rocks_handles& handles) {
   synced.sync = true;
   refuse_if(handles.db->Put(synced, handles.node, schema_key(),
                             encode_fact(schema_version)));
-}
-
-/// The lines before a metric in Prometheus' format.
-void begin_metric(std::string& out, const char* name, const char* help,
-                  const char* type) {
-  out.append("# HELP ").append(name).append(" ").append(help).append("\n");
-  out.append("# TYPE ").append(name).append(" ").append(type).append("\n");
-}
-
-void add_metric(std::string& out, const char* name, const char* help,
-                const char* type, std::uint64_t value) {
-  begin_metric(out, name, help, type);
-  out.append(name).append(" ").append(std::to_string(value)).append("\n");
 }
 
 /// Facts about the node, in RocksDB.
@@ -366,35 +348,34 @@ std::string database::sizes() {
         "Estimated bytes that compaction must rewrite",
         properties::kEstimatePendingCompactionBytes}};
   auto* db = handles().db;
-  std::string out;
+  std::vector<metric> found;
   std::uint64_t value = 0;
-  for (const auto& one : per_family) {
-    begin_metric(out, one.name, one.help, "gauge");
+  for (const auto& [name, help, property] : per_family)
     for (auto* family : {handles().raft, handles().data, handles().node})
-      if (db->GetIntProperty(family, one.property, &value))
-        out.append(one.name)
-          .append("{family=\"" + family->GetName() + "\"} ")
-          .append(std::to_string(value) + "\n");
-  }
+      if (db->GetIntProperty(family, property, &value))
+        found.push_back(
+          {name, help, value, "{family=\"" + family->GetName() + "\"}"});
   // `raft` and `data` share one cache, so count it only once.
   if (db->GetIntProperty(handles().data, properties::kBlockCacheUsage, &value))
-    add_metric(out, "caucus_rocksdb_block_cache_bytes",
-               "Bytes in the block cache", "gauge", value);
+    found.push_back(
+      {"caucus_rocksdb_block_cache_bytes", "Bytes in the block cache", value});
+  std::string out;
+  append_numbers(out, found);
   return out;
 }
 
 std::string database::counters() {
   std::string out;
   const auto& counts = parts_->snapshots.counts();
-  add_metric(out, "caucus_snapshots_begun_total",
-             "Copies of other nodes' tables begun here, anew ones too",
-             "counter", counts.begun);
-  add_metric(out, "caucus_snapshot_chunks_sent_total",
-             "Chunks of tables read for nodes that need a replica", "counter",
-             counts.chunks_read);
-  add_metric(out, "caucus_snapshot_chunks_received_total",
-             "Chunks of other nodes' tables written here", "counter",
-             counts.chunks_staged);
+  append_numbers(
+    out,
+    {{"caucus_snapshots_begun_total",
+      "Copies of other nodes' tables begun here, anew ones too", counts.begun},
+     {"caucus_snapshot_chunks_sent_total",
+      "Chunks of tables read for nodes that need a replica",
+      counts.chunks_read},
+     {"caucus_snapshot_chunks_received_total",
+      "Chunks of other nodes' tables written here", counts.chunks_staged}});
   return out;
 }
 

@@ -22,11 +22,6 @@ std::string holder_of(int file) {
 
 } // namespace
 
-folder_lock::~folder_lock() {
-  if (file_ >= 0)
-    ::close(file_);
-}
-
 folder_lock::outcome folder_lock::take(const std::filesystem::path& dir,
                                        std::string& text) {
   std::error_code error;
@@ -40,18 +35,18 @@ folder_lock::outcome folder_lock::take(const std::filesystem::path& dir,
     return outcome::unwritable;
   };
   const auto name = dir / "caucus.lock";
-  file_ = ::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-  if (file_ < 0)
+  file_ = fd{::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)};
+  if (file_.raw() < 0)
     return fail();
-  if (::flock(file_, LOCK_EX | LOCK_NB) != 0) {
+  if (::flock(file_.raw(), LOCK_EX | LOCK_NB) != 0) {
     if (errno != EWOULDBLOCK)
       return fail();
-    text = holder_of(file_);
+    text = holder_of(file_.raw());
     return outcome::held_by_another;
   }
   const auto pid = std::to_string(::getpid());
-  if (::ftruncate(file_, 0) != 0
-      || ::pwrite(file_, pid.data(), pid.size(), 0)
+  if (::ftruncate(file_.raw(), 0) != 0
+      || ::pwrite(file_.raw(), pid.data(), pid.size(), 0)
            != static_cast<ssize_t>(pid.size()))
     return fail();
   return outcome::taken;

@@ -1,6 +1,8 @@
 // Prevents two nodes from using the same data folder, even within one process.
 #pragma once
 
+#include "model/file.hpp"
+
 #include <filesystem>
 #include <string>
 
@@ -13,17 +15,12 @@ class folder_lock {
 public:
   enum class outcome { taken, held_by_another, unwritable };
 
-  folder_lock() = default;
-  ~folder_lock();
-  folder_lock(const folder_lock&) = delete;
-  folder_lock& operator=(const folder_lock&) = delete;
-
   /// Creates the folder if it is missing. On failure `text` gives the reason,
   /// without the folder's name. Call it once.
   outcome take(const std::filesystem::path& dir, std::string& text);
 
 private:
-  int file_ = -1;
+  fd file_;
 };
 
 } // namespace caucus::storage

@@ -1,6 +1,8 @@
 // Builds and parses the keys of all rows (docs/reference/storage_format.md).
 #include "storage/keys.hpp"
 
+#include "model/bytes.hpp"
+
 namespace caucus::storage {
 
 namespace {
@@ -10,8 +12,7 @@ constexpr std::size_t number_bytes = 8;
 
 template <class Int>
 void append_number(std::string& key, Int value) {
-  for (int shift = (sizeof(Int) - 1) * 8; shift >= 0; shift -= 8)
-    key.push_back(static_cast<char>((value >> shift) & 0xff));
+  append_big_endian(key, value, sizeof(Int));
 }
 
 } // namespace
@@ -112,12 +113,8 @@ std::uint16_t last_small_of(std::string_view key) noexcept {
 }
 
 std::uint64_t last_number_of(std::string_view key) noexcept {
-  std::uint64_t value = 0;
-  auto tail
-    = key.size() < number_bytes ? key : key.substr(key.size() - number_bytes);
-  for (unsigned char byte : tail)
-    value = (value << 8) | byte;
-  return value;
+  return read_big_endian(
+    key.size() < number_bytes ? key : key.substr(key.size() - number_bytes));
 }
 
 std::string_view rest_of(std::string_view key,

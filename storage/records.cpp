@@ -70,7 +70,8 @@ entry_frame frame_of(const log_entry& x) {
   return frame;
 }
 
-// Not as other rows: every program must be able to read the schema version.
+// Facts have a format of their own that never changes, because every program
+// must be able to read the schema version.
 std::string encode_fact(std::string_view bytes) {
   return seal([&](std::string& value) { byte_writer{value}.bytes(bytes); },
               fact_version);

@@ -1,6 +1,7 @@
 // Builds a working store from the intact parts of a damaged one.
 #include "storage/repair.hpp"
 
+#include "model/bytes.hpp"
 #include "model/limits.hpp"
 #include "storage/database.hpp"
 #include "storage/keys.hpp"
@@ -42,8 +43,7 @@ std::string between(const std::string& low, const std::string& high) {
   const auto a = number(low);
   const auto middle = a + (number(high) - a) / 2;
   auto out = low.substr(0, same);
-  for (int shift = 56; shift >= 0; shift -= 8)
-    out.push_back(static_cast<char>(middle >> shift));
+  append_big_endian(out, middle, 8);
   return out;
 }
 

@@ -1,6 +1,7 @@
 // Repair: replays RocksDB's logs, batch by batch. Each message is in two
 // batches: one wrote it to the Raft log, the other one applied it.
 #include "model/bytes.hpp"
+#include "model/file.hpp"
 #include "storage/checksum.hpp"
 #include "storage/keys.hpp"
 #include "storage/log_store.hpp"
@@ -17,8 +18,6 @@
 #include <array>
 #include <bitset>
 #include <charconv>
-#include <fstream>
-#include <iterator>
 #include <vector>
 
 namespace caucus::storage {
@@ -156,7 +155,8 @@ private:
     const auto first = first_.find(family);
     if (first != first_.end() && log_ < first->second)
       return nullptr; // already in the tables
-    // Families by order of creation, which may differ from their current ids.
+    // The log numbers the families in their order of creation, which may differ
+    // from their current ids.
     const std::array all{static_cast<rocksdb::ColumnFamilyHandle*>(nullptr),
                          handles_.raft, handles_.data, handles_.node};
     return family < all.size() ? all.at(family) : nullptr;
@@ -221,8 +221,7 @@ std::vector<logged_batch> read_rocks_logs(const std::filesystem::path& dir) {
   std::sort(files.begin(), files.end());
   std::vector<logged_batch> out;
   for (const auto& [number, path] : files) {
-    std::ifstream in{path, std::ios::binary};
-    const std::string bytes{std::istreambuf_iterator<char>{in}, {}};
+    const auto bytes = read_whole_file(path);
     record_reader{number, bytes, out}.run();
   }
   return out;

@@ -67,8 +67,9 @@ protected:
 
   /// Numbers the rows and stores them. Returns how many there are.
   std::uint32_t put_outbox(std::vector<outbox_row> rows);
-  /// Stores one row for each conversation, however many messages wait. Returns
-  /// 0 if there was a row: the pusher looks again after a row that changed.
+  /// Stores one row of news for the conversation, however many messages wait.
+  /// Returns 1 if the row is new. Otherwise returns 0: the pusher notices by
+  /// itself that the row has changed.
   std::uint32_t put_news(const apply_view::conversation_entry& conv);
 
   apply_view& view_;

@@ -6,6 +6,7 @@
 
 #include "model/codec.hpp"
 #include "model/limits.hpp"
+#include "model/text.hpp"
 #include "storage/records.hpp"
 #include "storage/rocks_handles.hpp"
 #include "storage/shard_table.hpp"
@@ -15,7 +16,6 @@
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <mutex>
 #include <utility>
@@ -29,12 +29,6 @@ io_status broken(const apply_request& request, log_index index,
   return {"cannot apply entry " + std::to_string(index.value()) + " of shard "
             + std::to_string(request.shard.value()) + ": " + std::string{why},
           why.starts_with("damaged")};
-}
-
-cluster_id cluster_id_of(std::string_view decimal) {
-  std::uint64_t number = 0;
-  std::from_chars(decimal.data(), decimal.data() + decimal.size(), number);
-  return cluster_id{number};
 }
 
 /// Reads a row, and sets the field that is in its key.
@@ -433,7 +427,8 @@ cluster_map state_store::cluster() {
   do {
     table_.stable(control_shard, [&](const data_keys& keys) {
       map.version = version(keys);
-      map.cluster = cluster_id_of(setting(setting_cluster_id).value_or(""));
+      map.cluster
+        = cluster_id{leading_number(setting(setting_cluster_id).value_or(""))};
       map.nodes = read_page<node_record>(
         handles_, keys.begin_of(data_table::node), {}, limits::node_count_max,
         [](const std::string&, node_record& found) {

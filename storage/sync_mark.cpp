@@ -8,15 +8,11 @@
 
 namespace caucus::storage {
 
-sync_mark::~sync_mark() {
-  if (file_ >= 0)
-    ::close(file_);
-}
-
 std::uint64_t sync_mark::open(const std::filesystem::path& dir) {
-  file_ = ::open((dir / file_name).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+  file_
+    = fd{::open((dir / file_name).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)};
   row_.resize(2 * sizeof(std::uint64_t));
-  if (file_ < 0 || ::pread(file_, row_.data(), row_.size(), 0) <= 0)
+  if (file_.raw() < 0 || ::pread(file_.raw(), row_.data(), row_.size(), 0) <= 0)
     return 0;
   byte_reader row{row_};
   const auto sequence = row.u64();
@@ -29,8 +25,8 @@ void sync_mark::write(std::uint64_t sequence) {
   row.u64(sequence);
   row.u64(~sequence); // detects a torn write
   // If the write fails, the old mark stays, and is still true.
-  if (file_ >= 0)
-    (void)!::pwrite(file_, row_.data(), row_.size(), 0);
+  if (file_.raw() >= 0)
+    (void)!::pwrite(file_.raw(), row_.data(), row_.size(), 0);
 }
 
 } // namespace caucus::storage

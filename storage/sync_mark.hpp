@@ -1,6 +1,8 @@
 // Detects that a disk has lost data which it had reported as synced.
 #pragma once
 
+#include "model/file.hpp"
+
 #include <cstdint>
 #include <filesystem>
 #include <string>
@@ -16,11 +18,6 @@ class sync_mark {
 public:
   static constexpr const char* file_name = "caucus.synced";
 
-  sync_mark() = default;
-  ~sync_mark();
-  sync_mark(const sync_mark&) = delete;
-  sync_mark& operator=(const sync_mark&) = delete;
-
   /// Creates the file if it is missing. Returns the number that an earlier run
   /// wrote, or 0 if there is none. Without this call `write` does nothing.
   std::uint64_t open(const std::filesystem::path& dir);
@@ -30,7 +27,7 @@ public:
 
 private:
   std::string row_; // a member, to reuse its memory
-  int file_ = -1;
+  fd file_;
 };
 
 } // namespace caucus::storage

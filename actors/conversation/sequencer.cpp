@@ -5,8 +5,7 @@
 #include "actors/blocking.hpp"
 #include "actors/conversation/sequencer_logic.hpp"
 #include "model/limits.hpp"
-
-#include <charconv>
+#include "model/text.hpp"
 
 namespace caucus {
 
@@ -170,12 +169,8 @@ std::optional<unix_ms> load_horizon(storage::node_store& store) {
   const auto text = store.get(fact_sequencer_horizon);
   if (!text)
     return 0;
-  unix_ms found = 0;
-  const auto* end = text->data() + text->size();
-  const auto [stop, error] = std::from_chars(text->data(), end, found);
-  if (error != std::errc{} || stop != end || found < 0)
-    return std::nullopt;
-  return found;
+  const auto found = parse_number<unix_ms>(*text);
+  return found && *found >= 0 ? found : std::nullopt;
 }
 
 } // namespace caucus

@@ -14,6 +14,7 @@
 
 #include "actors/link/middleman.hpp"
 #include "actors/type_ids.hpp"
+#include "model/host_port.hpp"
 #include "net/client_address.hpp"
 #include "net/probe.hpp"
 
@@ -151,11 +152,11 @@ void end_remoting(caf::actor_system& system) {
 std::variant<gate_actor, dial_problem> dial(caf::actor_system& system,
                                             const std::string& address) {
   const auto where = split_address(address);
-  if (where.host.empty() || where.port == 0)
+  if (!where || where->port == 0)
     return dial_problem{errc::bad_request, address + " is not HOST:PORT"};
   const auto [connector, over_tls] = find_middleman(system);
   // Without TLS, nothing proves that the other end is a node of this cluster.
-  if (!over_tls && !net::is_loopback(where.host))
+  if (!over_tls && !net::is_loopback(where->host))
     return dial_problem{errc::forbidden,
                         address
                           + " is not this machine: a link without TLS "
@@ -163,14 +164,14 @@ std::variant<gate_actor, dial_problem> dial(caf::actor_system& system,
   // CAF connects to all peers on one thread, with a blocking connect(2): a host
   // that drops packets would stall every link for two minutes.
   if (auto problem
-      = net::probe(where.host, where.port, limits::link_connect_timeout);
+      = net::probe(where->host, where->port, limits::link_connect_timeout);
       !problem.empty())
     return dial_problem{errc::unavailable, address + ": " + problem};
   std::variant<gate_actor, dial_problem> result;
   caf::scoped_actor self{system, true};
   self
     ->request(connector, limits::link_hello_timeout, caf::connect_atom_v,
-              where.host, where.port)
+              where->host, where->port)
     .receive(
       [&](const caf::node_id&, const caf::strong_actor_ptr& found,
           const std::set<std::string>& speaks) {

@@ -2,7 +2,6 @@
 // remoting.cpp lists CAF's problems and our workarounds.
 #pragma once
 
-#include "actors/link/host_port.hpp"
 #include "actors/link/interface.hpp"
 #include "actors/link/tls_context.hpp"
 #include "model/error.hpp"

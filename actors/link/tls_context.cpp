@@ -1,26 +1,18 @@
 // Loads the certificates for TLS between nodes.
 #include "actors/link/tls_context.hpp"
 
+#include "net/tls_keys.hpp"
+
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
-
-#include <cstring>
 
 namespace caucus {
 
 namespace {
 
-/// Makes an error text of OpenSSL's first error, which is the cause. Empties
-/// its error queue, so that the next call does not find old errors.
 loaded_tls failed(const std::string& problem) {
-  const auto code = ERR_peek_error();
-  const auto* reason = ERR_SYSTEM_ERROR(code)
-                         ? std::strerror(ERR_GET_REASON(code))
-                         : ERR_reason_error_string(code);
-  auto text = reason == nullptr ? problem : problem + ": " + reason;
-  ERR_clear_error();
-  return {nullptr, std::move(text)};
+  return {nullptr, net::openssl_failure(problem)};
 }
 
 /// Why other nodes would refuse our certificate; empty if they accept it.

@@ -5,9 +5,9 @@
 #include "model/base64url.hpp"
 #include "model/codec.hpp"
 #include "model/feed_limits.hpp"
+#include "model/text.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 namespace caucus {
 
@@ -34,13 +34,11 @@ feed_place get_place(decoder& from) {
 }
 
 errc read_time(std::string_view digits, std::vector<feed_start>& into) {
-  unix_ms since = 0;
-  const auto* end = digits.data() + digits.size();
-  const auto [stop, error] = std::from_chars(digits.data(), end, since);
-  if (error != std::errc{} || stop != end || since < 0)
+  const auto since = parse_number<unix_ms>(digits);
+  if (!since || *since < 0)
     return errc::bad_request;
   for (auto& start : into)
-    start.since = since;
+    start.since = *since;
   return errc::none;
 }
 

@@ -1,6 +1,7 @@
 // The protocols of Caucus and of the servers in bench/peers.
 #include "bench/load/dialect.hpp"
 #include "cli/load/client.hpp"
+#include "model/text.hpp"
 
 #include <algorithm>
 #include <unistd.h>
@@ -203,7 +204,7 @@ private:
         room.on_error(line);
       return behind;
     }
-    const auto size = cli::to_number(line.substr(line.rfind(' ') + 1));
+    const auto size = leading_number(line.substr(line.rfind(' ') + 1));
     if (text.size() < behind + size + line_end.size())
       return 0;
     read_message(session, line, text.substr(behind, size), room);
@@ -219,7 +220,7 @@ private:
     const auto subject = line.substr(4, line.find(' ', 4) - 4);
     const auto number = subject.substr(subject.rfind('.') + 1);
     if (number != "stream") // the answer to the stream's creation
-      room.on_acknowledged(cli::to_number(number));
+      room.on_acknowledged(leading_number(number));
   }
 
   bool durable_;
@@ -245,7 +246,7 @@ public:
     if (frame.starts_with("42")) // an event
       room.on_message(session, number_after(frame, R"("n")"));
     else if (frame.starts_with("43")) // an answer, with our number
-      room.on_acknowledged(cli::to_number(frame.substr(2)));
+      room.on_acknowledged(leading_number(frame.substr(2)));
     else if (frame.starts_with("44"))
       room.on_error(frame);
     else if (frame.starts_with("40"))

@@ -108,8 +108,8 @@ target node_to_ask(const admin_options& options) {
   return *where;
 }
 
-/// Sends a request to a node of the cluster and returns the answer. Tries again
-/// for `patience` after a 503: the node says that it has done nothing.
+/// Sends a request to a node of the cluster and returns the answer. A 503 means
+/// that the node has done nothing, so this retries it for up to `retry_time`.
 std::string ask(const admin_options& options, std::string_view method,
                 const std::string& path, const json& body = {},
                 seconds answer_time = request_time,

@@ -10,7 +10,7 @@
 
 namespace caucus::cli {
 
-/// Each command uses some of these.
+/// The options of all admin commands. Each command reads only its own.
 struct admin_options {
   int (*command)(const admin_options&) = nullptr; // the chosen one
   // -- requests to a node

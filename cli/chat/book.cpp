@@ -1,8 +1,9 @@
 // Stores the conversations and people that a client knows.
 #include "cli/chat/book.hpp"
 
+#include "model/text.hpp"
+
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <utility>
 
@@ -21,7 +22,8 @@ void conversation::take_row(const row& from) {
   }
   active_at = std::max(active_at, from.last.ts);
   log.note_head(from.head);
-  // This node does not have our newest read mark yet, so it counts too many.
+  // The node does not have our newest read mark yet, so its unread count is too
+  // high.
   if (from.read < read)
     return;
   read = from.read;
@@ -91,12 +93,10 @@ conversation& book::ensure(const std::string& conv, std::uint64_t start) {
 found_conversation book::find(const std::string& text) {
   if (auto* exact = at(text))
     return {.one = exact};
-  std::size_t number = 0;
-  const auto* end = text.data() + text.size();
-  const auto digits = std::from_chars(text.data(), end, number).ptr == end;
+  const auto number = parse_number<std::size_t>(text);
   std::vector<conversation*> same, begins;
   for (auto& [conv, one] : all_) {
-    if (digits && one.number == number)
+    if (one.number == number)
       return {.one = &one};
     if (one.name() == text)
       same.push_back(&one);

@@ -1,12 +1,17 @@
-// Runs `caucus chat`: waits for the socket, the keyboard, signals and timers.
-#include "cli/chat/chat.hpp"
-
+// Runs `caucus chat`: logs in, then waits for the socket, the keyboard, signals
+// and timers.
+//
+//   client.hpp      speaks the protocol, and keeps all conversations (book.hpp)
+//   presenter.hpp   runs what the user types, and tells the view what happens
+//   view.hpp        draws: plain_view prints lines, screen/ fills the terminal
 #include "cli/chat/presenter.hpp"
 #include "cli/chat/safe_text.hpp"
 #include "cli/chat/screen/screen_view.hpp"
 #include "cli/commands.hpp"
+#include "cli/http_client.hpp"
 #include "cli/target.hpp"
 #include "cli/ws_session.hpp"
+#include "model/file.hpp"
 #include "model/ids.hpp"
 
 #include <boost/asio/error.hpp>
@@ -14,16 +19,21 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
+#include <nlohmann/json.hpp>
 
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <cstdlib>
+#include <fcntl.h>
+#include <fstream>
 #include <iostream>
 #include <memory>
 #include <optional>
 #include <poll.h>
 #include <random>
 #include <stdexcept>
+#include <termios.h>
 #include <unistd.h>
 
 namespace caucus::cli::chat {
@@ -38,13 +48,133 @@ using namespace std::chrono_literals;
 constexpr auto farewell_time = 30s;
 /// How long we wait for the node's close frame.
 constexpr auto close_time = 1s;
-/// If the node refuses a token so soon after a login, a new one will not help.
+/// If the node refuses a token within this time after a login, another login
+/// will not help.
 constexpr auto login_again_time = 10s;
+
+struct options {
+  std::vector<std::string> urls{"http://127.0.0.1:8080"};
+  std::string user{};
+  std::string open{};       // conversation to open first; empty: none
+  std::string token_file{}; // empty: log in with a password
+  std::string ca_file{};    // certificates to trust; empty: the system's
+  bool registers = false;
+  bool plain = false;
+  bool allow_remote = false;
+};
+
+// -- the user's token ---------------------------------------------------------
+
+constexpr std::chrono::seconds login_time{15};
+
+json post_json(http_client& client, const char* path, const json& body,
+               unsigned wanted) {
+  const auto reply = client.post(path, body.dump());
+  auto answer = json::parse(reply.body, nullptr, false);
+  if (reply.status == wanted && answer.is_object())
+    return answer;
+  throw std::domain_error{"the node refuses: " + reply.problem()};
+}
+
+std::string log_in_at(const target& where, const options& flags,
+                      const std::string& password) {
+  http_client client{
+    where, http_client::clock::now() + login_time, {}, flags.ca_file};
+  const json who{{"user", flags.user}, {"password", password}};
+  if (flags.registers)
+    (void)post_json(client, "/api/v1/register", who, 201);
+  const auto answer = post_json(client, "/api/v1/login", who, 200);
+  return answer.value("token", "");
+}
+
+std::string token_in(const std::string& file) {
+  std::ifstream in{file};
+  if (!in)
+    throw std::runtime_error{"cannot open " + file};
+  std::string token;
+  if (!(in >> token))
+    throw std::runtime_error{file + ": there is no token in it"};
+  return token;
+}
+
+constexpr char interrupt = 3; // Ctrl-C
+
+/// Turns off the terminal's echo during its lifetime. Ctrl-C ends the line, so
+/// it cannot end the process before the echo is back.
+class silent_terminal {
+public:
+  explicit silent_terminal(int tty) : tty_(tty) {
+    checked(::tcgetattr(tty_, &before_), "tcgetattr");
+    auto now = before_;
+    now.c_iflag |= ICRNL | IUTF8;
+    now.c_lflag &= ~static_cast<tcflag_t>(ECHO | ISIG);
+    now.c_cc[VEOL] = interrupt;
+    checked(::tcsetattr(tty_, TCSAFLUSH, &now), "tcsetattr");
+  }
+  ~silent_terminal() { ::tcsetattr(tty_, TCSAFLUSH, &before_); }
+  silent_terminal(const silent_terminal&) = delete;
+  silent_terminal& operator=(const silent_terminal&) = delete;
+
+  [[nodiscard]] std::string read_line() const {
+    std::string typed;
+    char c = 0;
+    while (::read(tty_, &c, 1) == 1 && c != interrupt) {
+      if (c == '\n')
+        return typed;
+      typed += c;
+    }
+    throw std::runtime_error{"no password was given"};
+  }
+
+private:
+  int tty_;
+  termios before_{};
+};
+
+/// Returns the token from the file, or logs in with the password at the first
+/// node that answers. Registers the user first if the flags say so. Blocks for
+/// up to 15 s for each node. Throws std::runtime_error with a text for the
+/// user.
+std::string log_in(const options& flags, const std::string& password) {
+  if (!flags.token_file.empty())
+    return token_in(flags.token_file);
+  std::string why;
+  for (const auto& url : flags.urls)
+    try {
+      return log_in_at(parse_url(url).value(), flags, password);
+    } catch (const std::domain_error& refused) {
+      throw std::runtime_error{refused.what()};
+    } catch (const std::runtime_error& unreachable) {
+      why = unreachable.what();
+    }
+  throw std::runtime_error{why};
+}
+
+/// Returns CAUCUS_PASSWORD, or asks for the password at the terminal. Throws
+/// std::runtime_error if there is no terminal or the user presses Ctrl-C.
+std::string read_password(const std::string& user) {
+  if (const auto* given = std::getenv("CAUCUS_PASSWORD"))
+    return given;
+  const fd tty{::open("/dev/tty", O_RDWR | O_CLOEXEC | O_NOCTTY)};
+  if (tty.raw() < 0)
+    throw std::runtime_error{"there is no terminal to ask for the password: "
+                             "set CAUCUS_PASSWORD, or give --token-file"};
+  const auto say = [&tty](std::string_view text) {
+    return ::write(tty.raw(), text.data(), text.size());
+  };
+  const silent_terminal silent{tty.raw()};
+  (void)say("Password of " + user + ": ");
+  auto typed = silent.read_line();
+  (void)say("\n");
+  return typed;
+}
+
+// -- the loop -----------------------------------------------------------------
 
 /// The lines of a script, which are read in pieces and used one by one.
 class line_source {
 public:
-  /// Stops reading while so much text waits. Splits a line that is longer.
+  /// Reading pauses while this much text waits. A longer line is split.
   static constexpr std::size_t bytes_max = 64 * 1024;
 
   explicit line_source(std::string first) : text_(std::move(first)) {}
@@ -191,7 +321,7 @@ private:
     reading_ = true;
     const auto ready = [this](error_code ec = {}) {
       reading_ = false;
-      // Nobody can wait for a file or /dev/null: they are always readable.
+      // epoll refuses regular files and /dev/null, which are always readable.
       if (!ec || ec == asio::error::operation_not_supported)
         on_input();
     };

@@ -23,7 +23,7 @@ constexpr auto open_timeout = 15s;
 constexpr std::size_t command_bytes_max = 60 * 1024;
 /// Hides a typist after this time, because the event for it may get lost.
 constexpr auto typing_shown = 7s;
-/// Marks wait for so long, so that several leave together.
+/// Marks wait this long, so that the client can send several together.
 constexpr auto marks_delay = 200ms;
 /// Time for missing entries to arrive by themselves before we fetch them.
 constexpr auto hole_grace = 250ms;
@@ -64,8 +64,9 @@ void client::later(clock::duration delay, std::function<void()> task) {
 }
 
 clock::duration client::random_up_to(std::uint64_t ms) const {
-  const std::chrono::duration<double, std::milli> most{ms};
-  return std::chrono::duration_cast<clock::duration>(most * options_.random());
+  const std::chrono::duration<double, std::milli> longest{ms};
+  return std::chrono::duration_cast<clock::duration>(longest
+                                                     * options_.random());
 }
 
 void client::start(clock::time_point now) {
@@ -292,7 +293,7 @@ void client::take_entry(const entry& entry) {
   auto& conversation = book_.ensure(entry.conv, entry.seq - 1);
   if (conversation.known())
     return deliver(conversation, {entry});
-  // Its name is missing. The entry is fetched again after the row.
+  // We lack the conversation's name. Load its row, then fetch the entry again.
   conversation.log.note_head(entry.seq);
   load_row(entry.conv);
 }
@@ -436,7 +437,7 @@ void client::catch_up(const std::string& after) {
         later(random_up_to(retry_delay.count()), [this] { catch_up({}); });
       return;
     }
-    // First, because a new conversation may have the id of a deleted one.
+    // Before the rows, because a new conversation may reuse a deleted one's id.
     for (const auto& conv : page.gone)
       drop(conv, {.code = "not_member"});
     for (const auto& row : page.rows) {
@@ -483,7 +484,7 @@ void client::ask_history(const conversation& of, const char* side,
        {"conv", of.conv()},
        {side, seq},
        {"limit", limits::history_page_max},
-       // The node may know less than the one that we used before.
+       // This node may be behind the one that we used before.
        {"seen", of.log.head()}},
       std::move(then));
 }
@@ -513,7 +514,7 @@ void client::fill_hole(const std::string& conv) {
         return load_row(conv); // the user may have been removed
       if (!page.refused)
         deliver(*still, page.messages);
-      // The missing ones belonged to a deleted conversation with this id.
+      // The missing entries belonged to a deleted conversation with this id.
       if (!page.messages.empty() && page.messages.front().seq > before + 1)
         still->log = message_log{still->log.head()};
       plan_fill(*still, still->log.seen() > before ? 0ms : retry_delay);

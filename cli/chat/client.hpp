@@ -75,8 +75,10 @@ struct client_options {
 /// `random` is in [0, 1).
 [[nodiscard]] inline std::chrono::milliseconds reconnect_delay(unsigned attempt,
                                                                double random) {
-  const auto most = std::min(15'000.0, 400.0 * (1U << std::min(attempt, 10U)));
-  return std::chrono::milliseconds{static_cast<long>(most / 2 * (1 + random))};
+  const auto longest
+    = std::min(15'000.0, 400.0 * (1U << std::min(attempt, 10U)));
+  return std::chrono::milliseconds{
+    static_cast<long>(longest / 2 * (1 + random))};
 }
 
 /// Speaks docs/reference/protocol.md: resumes after a lost connection, fetches

@@ -3,9 +3,9 @@
 
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "model/text.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 namespace caucus::cli::chat {
@@ -69,10 +69,7 @@ std::uint64_t take_number(std::string_view& rest) {
   auto word = take_word(rest);
   if (word.starts_with('#')) // messages are shown with #
     word.erase(0, 1);
-  std::uint64_t number = 0;
-  const auto* end = word.data() + word.size();
-  const auto read = std::from_chars(word.data(), end, number);
-  return read.ec == std::errc{} && read.ptr == end ? number : 0;
+  return parse_number<std::uint64_t>(word).value_or(0);
 }
 
 /// `choices`: words with `|` between them.
@@ -129,11 +126,6 @@ std::string usage_of(const known_command& known) {
   return text;
 }
 
-bool begins_name(char c) noexcept {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-         || (c >= '0' && c <= '9');
-}
-
 bool in_name(char c) noexcept {
   return valid_user_id({&c, 1}) || c == '.';
 }
@@ -180,7 +172,7 @@ std::vector<std::string> mentions_in(std::string_view text) {
       continue; // an email address
     const auto* const begin = text.begin() + at + 1;
     std::string_view name{begin, std::find_if_not(begin, text.end(), in_name)};
-    while (!name.empty() && !begins_name(name.back()))
+    while (!name.empty() && !is_letter_or_digit(name.back()))
       name.remove_suffix(1); // the end of a sentence
     if (valid_user_id(name) && result.size() < limits::mentions_max
         && std::find(result.begin(), result.end(), name) == result.end())

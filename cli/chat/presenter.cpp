@@ -15,7 +15,7 @@ namespace {
 
 /// How many lines a conversation shows when it is opened.
 constexpr std::size_t opening_lines = 20;
-/// A script pauses while so many messages wait to be sent.
+/// A script pauses while this many messages wait to be sent.
 constexpr std::size_t unsent_pause = 200;
 /// While the user types, we repeat the event: others show it only for a while.
 constexpr std::chrono::seconds typing_again{4};

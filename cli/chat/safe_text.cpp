@@ -15,16 +15,6 @@ namespace {
 constexpr char32_t replacement = U'\uFFFD';
 constexpr char32_t line_break = U'\u23CE';
 
-char32_t decode(std::string_view valid) noexcept {
-  const auto lead = static_cast<unsigned char>(valid.front());
-  if (valid.size() == 1)
-    return lead;
-  char32_t point = lead & (0x7FU >> valid.size());
-  for (const auto c : valid.substr(1))
-    point = (point << 6U) | (static_cast<unsigned char>(c) & 0x3FU);
-  return point;
-}
-
 bool is_control(char32_t c) noexcept {
   return c < 0x20 || (c >= 0x7F && c < 0xA0) || c == 0x2028 || c == 0x2029;
 }
@@ -53,8 +43,8 @@ std::size_t count_fitting(std::u32string_view text, std::size_t columns) {
 std::u32string code_points(std::string_view text) {
   std::u32string result;
   while (!text.empty()) {
-    const auto [size, whole] = net::first_piece(text);
-    result += whole ? decode(text.substr(0, size)) : replacement;
+    const auto [size, whole, point] = net::first_piece(text);
+    result += point;
     text.remove_prefix(whole ? size : 1);
   }
   return result;

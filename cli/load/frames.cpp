@@ -1,8 +1,10 @@
 // Reads and writes WebSocket frames, and reads the JSON in them.
 #include "cli/load/frames.hpp"
 
+#include "model/bytes.hpp"
+#include "model/text.hpp"
+
 #include <algorithm>
-#include <charconv>
 
 namespace caucus::cli {
 
@@ -13,18 +15,6 @@ constexpr std::uint8_t reserved_bits = 0x70;
 constexpr std::uint8_t mask_bit = 0x80;
 constexpr std::uint8_t two_bytes = 126;
 constexpr std::uint8_t eight_bytes = 127;
-
-std::uint64_t big_endian(std::string_view bytes) noexcept {
-  std::uint64_t value = 0;
-  for (const char each : bytes)
-    value = value << 8U | static_cast<std::uint8_t>(each);
-  return value;
-}
-
-void append_big_endian(std::string& to, std::uint64_t value, unsigned bytes) {
-  while (bytes-- > 0)
-    to += static_cast<char>(value >> 8U * bytes & 0xFFU);
-}
 
 } // namespace
 
@@ -42,7 +32,7 @@ ws_next take_frame(std::string_view& bytes, ws_frame& out) noexcept {
     head += second == eight_bytes ? 8 : 2;
     if (bytes.size() < head)
       return ws_next::incomplete;
-    size = big_endian(bytes.substr(2, head - 2));
+    size = read_big_endian(bytes.substr(2, head - 2));
   }
   if (size > ws_payload_max)
     return ws_next::broken;
@@ -70,7 +60,7 @@ void append_frame(std::string& to, ws_op op, std::string_view payload) {
   to += payload;
 }
 
-// -- what is in them ----------------------------------------------------------
+// -- the JSON in them ---------------------------------------------------------
 
 namespace {
 
@@ -153,15 +143,9 @@ bool take_item(std::string_view& frame, frame_item& item) noexcept {
   return true;
 }
 
-std::uint64_t to_number(std::string_view digits) noexcept {
-  std::uint64_t value = 0;
-  std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  return value;
-}
-
 std::uint64_t number_after(std::string_view text,
                            std::string_view quoted_key) noexcept {
-  return to_number(value_after(text, quoted_key));
+  return leading_number(value_after(text, quoted_key));
 }
 
 std::string_view string_after(std::string_view text,

@@ -37,7 +37,7 @@ void append_frame(std::string& to, ws_op op, std::string_view payload);
 
 inline constexpr std::uint64_t ws_payload_max = 4 * 1024 * 1024;
 
-// -- what is in them ----------------------------------------------------------
+// -- the JSON in them ---------------------------------------------------------
 
 /// The parts of one JSON object that a load generator needs.
 struct frame_item {
@@ -54,9 +54,6 @@ struct frame_item {
 /// object is, so a message's body may contain any key.
 [[nodiscard]] bool take_item(std::string_view& frame,
                              frame_item& item) noexcept;
-
-/// The number at the beginning of `digits`, or 0.
-[[nodiscard]] std::uint64_t to_number(std::string_view digits) noexcept;
 
 /// The number behind `"key":`, or 0. Takes the first match anywhere in `text`,
 /// so the key must be there only once.

@@ -1,6 +1,7 @@
-// A fast WebSocket client for load generators. See the header.
+// A fast WebSocket client for load generators, with its own event loop.
 #include "cli/load/lean_session.hpp"
 
+#include "model/bytes.hpp"
 #include "model/limits.hpp"
 
 #include <netinet/in.h>
@@ -297,8 +298,7 @@ void lean_session::on_frame(const ws_frame& frame) {
 void lean_session::on_close_frame(std::string_view payload) {
   if (payload.size() < 2)
     return end("closed");
-  const auto code = static_cast<std::uint8_t>(payload[0]) << 8U
-                    | static_cast<std::uint8_t>(payload[1]);
+  const auto code = read_big_endian(payload.substr(0, 2));
   end("closed with " + std::to_string(code) + ' '
       + std::string{payload.substr(2)});
 }

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "cli/agenda.hpp"
-#include "cli/fd.hpp"
 #include "cli/load/frames.hpp"
 #include "cli/ws_session.hpp"
+#include "model/file.hpp"
 
 #include <sys/socket.h>
 

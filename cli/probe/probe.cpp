@@ -3,8 +3,8 @@
 // limits.
 #include "cli/agenda.hpp"
 #include "cli/commands.hpp"
-#include "cli/fd.hpp"
 #include "cli/load/histogram.hpp"
+#include "model/file.hpp"
 #include "node/file_limit.hpp"
 
 #include <boost/asio/buffer.hpp>

@@ -47,6 +47,7 @@ void ask(http_method method, std::string_view target, std::string_view body) {
   service.logins.clear();
   service.with_tokens.clear();
   admin.asked.clear();
+  admin.hooks.clear();
   if (answers != 1)
     std::abort();
 }

@@ -68,7 +68,7 @@ TEST_CASE("on loopback, a node uses multicast by default") {
   CHECK_FALSE(got.bootstrap);
   options["discovery-multicast"] = "239.1.2.3:77";
   got = accepted(options);
-  CHECK(got.multicast == host_and_port{"239.1.2.3", 77});
+  CHECK(got.multicast == caucus::host_port{"239.1.2.3", 77});
   options = on_loopback();
   options["discovery-seed"] = "127.0.0.1:9001,[::1]:9002";
   got = accepted(options);
@@ -76,7 +76,7 @@ TEST_CASE("on loopback, a node uses multicast by default") {
   CHECK(got.seeds.size() == 2);
   options = on_loopback();
   options["discovery-dns"] = "nodes.example:9000";
-  CHECK(accepted(options).dns == host_and_port{"nodes.example", 9000});
+  CHECK(accepted(options).dns == caucus::host_port{"nodes.example", 9000});
 }
 
 TEST_CASE("only a new node must be able to create or find a cluster") {

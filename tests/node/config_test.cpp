@@ -245,7 +245,7 @@ TEST_CASE(
   CHECK(from_env.port == 2);
   CHECK(from_env.node == 2);
   CHECK(from_env.log_level == "error");
-  CHECK(from_env.cluster.listen == host_and_port{"127.0.0.1", 9});
+  CHECK(from_env.cluster.listen == caucus::host_port{"127.0.0.1", 9});
   CHECK(from_env.cluster.seeds == std::vector<std::string>{"c:2"});
   CHECK(from_env.access.addresses.free.size() == 1);
   REQUIRE(from_env.access.issuers.size() == 1);
@@ -297,7 +297,7 @@ TEST_CASE("the cluster options are parsed, and --seed can be repeated") {
     {"--cluster-listen", "127.0.0.1:9000", "--discovery-seed", "127.0.0.1:9001",
      "--discovery-seed", "127.0.0.1:9002", "--cluster-name", "chat"});
   REQUIRE(got.value);
-  CHECK(got.value->cluster.listen == host_and_port{"127.0.0.1", 9000});
+  CHECK(got.value->cluster.listen == caucus::host_port{"127.0.0.1", 9000});
   CHECK(got.value->cluster.seeds
         == std::vector<std::string>{"127.0.0.1:9001", "127.0.0.1:9002"});
   CHECK(got.value->cluster.name == "chat");
@@ -323,14 +323,13 @@ TEST_CASE("an error in the cluster options says where it comes from") {
 }
 
 TEST_CASE("HOST:PORT is split, and anything else is refused") {
-  CHECK(split_listen("0.0.0.0:80")
-        == std::pair<std::string, std::uint16_t>{"0.0.0.0", 80});
-  CHECK(split_listen("[::]:80")
-        == std::pair<std::string, std::uint16_t>{"::", 80});
+  CHECK(caucus::split_address("0.0.0.0:80")
+        == caucus::host_port{"0.0.0.0", 80});
+  CHECK(caucus::split_address("[::]:80") == caucus::host_port{"::", 80});
   for (auto text : {"", ":", "a", "a:", ":1", "a:b", "a:1x", "a:-1", "::1:80",
                     "[]:80", "[::1:80", "a:65536"}) {
     CAPTURE(text);
-    CHECK_FALSE(split_listen(text));
+    CHECK_FALSE(caucus::split_address(text));
   }
 }
 

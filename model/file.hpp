@@ -1,12 +1,15 @@
-// Closes a file or socket automatically.
+// Closes a file or socket automatically, and reads whole files.
 #pragma once
 
 #include <cerrno>
+#include <fstream>
+#include <iterator>
+#include <string>
 #include <system_error>
 #include <unistd.h>
 #include <utility>
 
-namespace caucus::cli {
+namespace caucus {
 
 /// Owns a file descriptor. Can be moved, but not copied.
 class fd {
@@ -36,4 +39,10 @@ inline long checked(long result, const char* call) {
   return result;
 }
 
-} // namespace caucus::cli
+/// Empty if the file cannot be opened.
+[[nodiscard]] inline std::string read_whole_file(const std::string& path) {
+  std::ifstream in{path, std::ios::binary};
+  return {std::istreambuf_iterator<char>{in}, {}};
+}
+
+} // namespace caucus
