@@ -40,3 +40,6 @@
 // CONTROLLER admits nodes and plans where replicas go. STEWARD moves them.
 // BACKUP copies the store.
 #include "actors/control/interface.hpp"
+
+// Three small actors declare their own messages: SUPERVISOR (supervisor.hpp),
+// EVENT WRITER (event_writer.hpp), HORIZON KEEPER (conversation/sequencer.hpp).

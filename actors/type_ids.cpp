@@ -10,8 +10,8 @@
 
 // CAF writes our messages to a link with the bytes of model/codec.hpp. A new
 // message that crosses links needs a type id (type_ids.hpp), a line in
-// link_actor and a case in link_target.cpp. The rule of model/codec.hpp holds
-// for its fields.
+// link_actor and a case in link_target.cpp. Its fields may change only as
+// model/codec.hpp allows.
 
 namespace caucus {
 
@@ -40,9 +40,8 @@ constexpr bool
 /// decode any other.
 template <class T>
 constexpr bool crosses_links
-  = handles<
-      T,
-      link_actor> || handles<T, link_peer_actor> || handles<T, gate_actor> || std::is_same_v<T, link_relay>;
+  = (handles<T, link_actor>) || (handles<T, link_peer_actor>)
+    || (handles<T, gate_actor>) || (std::is_same_v<T, link_relay>);
 
 template <class T>
 struct message_access {

@@ -7,9 +7,9 @@
 
 namespace caucus {
 
-/// Use it like its base, which is a std::variant. The difference: copy, move
-/// and destructor are compiled once, in large_variant.cpp. Those of the base
-/// are compiled in every source file that uses them, which takes seconds.
+/// Use it like a std::variant. Its copy, move and destructor compile once,
+/// which saves seconds in every other file. A new one needs a line in
+/// large_variant.cpp.
 template <class Variant>
 struct large_variant : Variant {
   using base = Variant;

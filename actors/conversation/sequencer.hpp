@@ -1,6 +1,7 @@
 // The node's only source of message ids.
 #pragma once
 
+#include "actors/conversation/interface.hpp"
 #include "actors/event_log.hpp"
 #include "actors/fatal.hpp"
 #include "actors/type_ids.hpp"

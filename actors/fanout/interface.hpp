@@ -36,7 +36,8 @@ using relay_actor = caf::typed_actor<
   caf::result<void>(wake_me, connection_actor),
   // INTERNAL: a wake-up, or a batch of presence changes, is due.
   caf::result<void>(caf::tick_atom),
-  // Passed to the thread's connections. Also to new ones if `clients` is 0.
+  // Passed to the thread's connections. If `clients` is 0, later ones get it
+  // too.
   caf::result<void>(go_away),
   // Answers true when no connection is left. A stopping node waits for this.
   caf::result<bool>(caf::join_atom)>;

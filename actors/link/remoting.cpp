@@ -46,14 +46,22 @@ to_gate(caf::actor_system& system, const std::string& address,
   return caf::actor_cast<gate_actor>(std::move(found));
 }
 
-dialer_actor::behavior_type dial_on_request(dialer_actor::pointer self) {
-  return {[self](const std::string& address) -> caf::result<gate_actor> {
-    auto found = dial(self->home_system(), address);
-    if (auto* problem = std::get_if<dial_problem>(&found))
-      return caf::make_error(problem->code, problem->text);
-    return std::get<gate_actor>(found);
-  }};
-}
+struct dialer_state {
+  static inline const char* name = "dialer";
+
+  explicit dialer_state(dialer_actor::pointer self) : system(self->system()) {}
+
+  dialer_actor::behavior_type make_behavior() {
+    return {[this](const std::string& address) -> caf::result<gate_actor> {
+      auto found = dial(system, address);
+      if (auto* problem = std::get_if<dial_problem>(&found))
+        return caf::make_error(problem->code, problem->text);
+      return std::get<gate_actor>(found);
+    }};
+  }
+
+  caf::actor_system& system;
+};
 
 /// Waits until every scheduler worker has finished its current job, because it
 /// may still send to the broker, whose mailbox never closes. Gives each worker
@@ -208,7 +216,8 @@ ask_to_join(caf::actor_system& system, const std::string& address,
 }
 
 dialer_actor spawn_dialer(caf::actor_system& system) {
-  return system.spawn<caf::detached>(dial_on_request);
+  return system
+    .spawn<dialer_actor::stateful_impl<dialer_state>, caf::detached>();
 }
 
 } // namespace caucus

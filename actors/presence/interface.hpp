@@ -16,8 +16,8 @@ using presence_actor = caf::typed_actor<
   caf::result<void>(session_up),
   // A session ended. Soon after the last one the user is offline.
   caf::result<void>(session_down),
-  // INTERNAL: from the shard: for limits::presence_linger the user has had no
-  // session and sent no command. The user is offline.
+  // INTERNAL: from the shard: the user is offline, after
+  // limits::presence_linger without a session or a command.
   caf::result<void>(caf::tick_atom)>;
 
 } // namespace caucus

@@ -27,7 +27,7 @@ using router_actor = caf::typed_actor<
   caf::result<std::vector<user_id>>(find_users),
   // Asks all shards. errc::unavailable if one has no known leader.
   caf::result<frame::reply>(list_users),
-  // Asks all shards concerned, and merges their answers, as do the next three.
+  // These four ask every shard concerned, and merge the answers.
   caf::result<std::vector<frame::presence_row>>(presence_query),
   caf::result<std::vector<frame::conv_summary>>(read_summaries),
   caf::result<sync_rows>(read_sync),

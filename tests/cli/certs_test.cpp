@@ -1,4 +1,4 @@
-// Behaviour of cli/admin/certs.hpp, through the program's flags.
+// Behaviour of cli/admin/certs.cpp, through the program's flags.
 #include "caught.hpp"
 #include "temp_dir.hpp"
 #include "x509.hpp"

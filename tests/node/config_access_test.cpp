@@ -9,9 +9,9 @@
 namespace config_access_test {
 
 using namespace caucus::node;
-using caucus::node::test::flags;
-using caucus::node::test::parse_flags;
-using caucus::node::test::refused;
+using caucus::test::flags;
+using caucus::test::parse_flags;
+using caucus::test::refused;
 
 namespace {
 

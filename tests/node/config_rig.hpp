@@ -9,13 +9,13 @@
 #include <string>
 #include <vector>
 
-namespace caucus::node::test {
+namespace caucus::test {
 
 /// Values by option, without dashes. An empty value is not given.
 using flags = std::map<std::string, std::string>;
 
 struct flags_result {
-  parsed got;
+  node::parsed got;
   /// The option that is wrong. Empty if all are valid.
   std::string refused{};
 };
@@ -30,7 +30,7 @@ inline flags_result parse_flags(const flags& options) {
     argv.push_back(arg.c_str());
   std::ostringstream said;
   auto* before = std::cerr.rdbuf(said.rdbuf());
-  flags_result result{parse(static_cast<int>(argv.size()), argv.data())};
+  flags_result result{node::parse(static_cast<int>(argv.size()), argv.data())};
   std::cerr.rdbuf(before);
   const std::string start = "caucusd: --";
   if (const auto text = said.str(); text.starts_with(start))
@@ -44,4 +44,4 @@ inline std::string refused(const flags& options) {
   return parse_flags(options).refused;
 }
 
-} // namespace caucus::node::test
+} // namespace caucus::test

@@ -53,7 +53,7 @@ TEST_CASE("every command has a function in one of apply_*.cpp") {
       CHECK((here.error == errc::internal)
             != (control.error == errc::internal));
     };
-    (try_one(command{std::in_place_index<I>}), ...);
+    (try_one(std::variant_alternative_t<I, command::base>{}), ...);
   };
   try_all(std::make_index_sequence<std::variant_size_v<command::base>>{});
 }
