@@ -5,6 +5,8 @@
 #include "net/frame_codec.hpp"
 #include "net/json_writer.hpp"
 
+#include <algorithm>
+
 namespace caucus::net {
 
 namespace {
@@ -448,6 +450,19 @@ std::string encode_failure(std::optional<std::uint64_t> rid,
   put.object("err", [&] { write_failure(put, why); });
   result.push_back('}');
   return result;
+}
+
+std::vector<std::string_view> feed_event_names() {
+  std::vector<std::string_view> names;
+  for (auto kind = static_cast<int>(message_kind::first);
+       kind <= static_cast<int>(message_kind::last); ++kind) {
+    const auto name = event_name(static_cast<message_kind>(kind));
+    if (std::ranges::find(names, name) == names.end()) // kinds may share one
+      names.push_back(name);
+  }
+  names.insert(names.end(), {"conv.added", "conv.removed", "user.changed",
+                             "mark", "typing", "presence"});
+  return names;
 }
 
 } // namespace caucus::net

@@ -2,6 +2,7 @@
 #include "net/field_reader.hpp"
 
 #include "model/base64url.hpp"
+#include "net/frame_codec.hpp"
 #include "net/utf8.hpp"
 
 #include <algorithm>
@@ -289,12 +290,7 @@ std::vector<std::string> field_reader::texts(std::string_view name,
 }
 
 std::vector<std::string> field_reader::event_types(std::string_view name) {
-  static const std::vector<std::string_view> all{
-    "message",        "message.edited",    "message.deleted",
-    "message.pinned", "message.reaction",  "conv.added",
-    "conv.removed",   "conv.member_added", "conv.member_removed",
-    "conv.updated",   "user.changed",      "mark",
-    "typing",         "presence"};
+  static const auto all = feed_event_names();
   auto result = texts(name, limits::event_types_max);
   for (const auto& one : result)
     if (std::ranges::find(all, one) == all.end())

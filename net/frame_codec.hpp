@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace caucus::net {
 
@@ -31,5 +32,8 @@ namespace caucus::net {
 
 /// `{"ev":...}`.
 [[nodiscard]] std::string encode_event(const frame::event& event);
+
+/// The names of all events that readers of the event feed may ask for.
+[[nodiscard]] std::vector<std::string_view> feed_event_names();
 
 } // namespace caucus::net
