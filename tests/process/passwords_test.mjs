@@ -16,7 +16,8 @@ let alone; // the ms of a login when nobody else logs in
 
 // With one thread for hashes, all logins wait in one queue.
 before(async () => {
-  node = await Node.start({ args: ["--account-threads", "1"] });
+  node = await Node.start({ args: ["--account-threads", "1"],
+    realHashes: true });
   [ann, bob] = await node.accounts("ann", "bob");
   const times = [];
   for (let i = 0; i < 3; ++i)

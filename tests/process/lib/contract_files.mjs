@@ -28,8 +28,9 @@ async function parsed(path) {
   }
 }
 
-const ajv = new Ajv({ strict: true, strictTypes: false,
-  strictRequired: false });
+// Each test file compiles the schemas that it uses again, so that must be cheap.
+const ajv = new Ajv({ strict: true, strictTypes: false, strictRequired: false,
+  validateSchema: false, inlineRefs: false, code: { optimize: false } });
 // Tells Ajv that these keys are not misspelt keywords of a schema.
 ajv.addVocabulary(["asyncapi", "openapi", "info", "defaultContentType",
   "servers", "tags", "channels", "operations", "paths", "components",

@@ -8,6 +8,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fetch } from "./contract_http.mjs";
+import { preload } from "./preload.mjs";
 import { longMs, parallel, until, within } from "./wait.mjs";
 
 export const binary = process.env.CAUCUSD ?? "";
@@ -77,8 +78,8 @@ function environment() {
   for (const name of Object.keys(env))
     if (name.startsWith("CAUCUS_")) delete env[name];
   const asan = env.ASAN_OPTIONS ? `${env.ASAN_OPTIONS}:` : "";
-  // Tests of slow disks and wrong clocks preload a library before that of the
-  // sanitizer, which would otherwise refuse to start.
+  // Tests preload a library before that of the sanitizer, which would otherwise
+  // refuse to start.
   env.ASAN_OPTIONS
     = `${asan}quarantine_size_mb=4:malloc_context_size=6`
       + ":verify_asan_link_order=0";
@@ -116,9 +117,11 @@ export class Node {
   }
 
   /// `ulimit` has arguments for the shell's command, such as `-n 700`. `wrap`
-  /// is a command line that runs caucusd by `exec`. Both are optional.
-  constructor({ data, port, host = "127.0.0.1", args = [], ulimit, wrap = [] }) {
-    Object.assign(this, { data, port, host, args, ulimit, wrap });
+  /// is a command line that runs caucusd by `exec`. With `realHashes`, passwords
+  /// cost what they cost in production. All three are optional.
+  constructor({ data, port, host = "127.0.0.1", args = [], ulimit, wrap = [],
+    realHashes = false }) {
+    Object.assign(this, { data, port, host, args, ulimit, wrap, realHashes });
   }
 
   get http() { return `http://${this.host}:${this.port}`; }
@@ -150,8 +153,10 @@ export class Node {
   launch() {
     const line = [...this.wrap, ...limited(this.ulimit, [binary, "--data",
       this.data, "--listen", `${this.host}:${this.port}`, ...this.args])];
+    const env = environment();
+    if (!this.realHashes) env.LD_PRELOAD = preload("cheap_hashes");
     const child = spawn(line[0], line.slice(1),
-      { stdio: ["ignore", "pipe", "pipe"], env: environment() });
+      { stdio: ["ignore", "pipe", "pipe"], env });
     this.#child = child;
     this.#gone = once(child, "close");
     this.#gone.catch(() => {}); // it could not be started, which `ready` notices

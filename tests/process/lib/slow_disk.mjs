@@ -1,27 +1,17 @@
 // Makes the disks of single nodes slow while the nodes run.
-import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { tempDir } from "./node.mjs";
+import { preload } from "./preload.mjs";
 
 export class SlowDisks {
   #dir = tempDir();
-  #library = join(this.#dir, "slow_sync.so");
-
-  constructor() {
-    const source = fileURLToPath(new URL("slow_sync.c", import.meta.url));
-    const made = spawnSync("cc", ["-shared", "-fPIC", "-O1", "-o",
-      this.#library, source, "-ldl"], { encoding: "utf8" });
-    assert.equal(made.status, 0, `${made.error ?? made.stderr}`);
-  }
 
   #knob(name) { return join(this.#dir, name); }
 
   /// The command that runs a node whose disk has this name.
   wrap(name) {
-    return ["env", `LD_PRELOAD=${this.#library}`,
+    return ["env", `LD_PRELOAD=${preload("slow_sync")}`,
       `SLOW_SYNC=${this.#knob(name)}`];
   }
 
