@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# ./dev test: builds with sanitizers and runs the tests. The last line is "N
-# passed, N failed", the sum of all kinds.
+# ./dev test: builds and runs the tests. The last line is "N passed, N failed",
+# the sum of all kinds.
 # ctest runs the unit tests, which are doctest programs. node runs the process
 # and browser tests against the real caucusd, see scripts/process_tests.sh.
 
@@ -20,43 +20,41 @@ add_counts() {
 }
 
 run_unit() {
-  local code=0 log="$root/build/dev/Testing/Temporary/LastTest.log"
+  local code=0 log="$root/build/$preset/Testing/Temporary/LastTest.log"
   say "unit tests"
   rm -f "$log"
-  ctest --test-dir "$root/build/dev" -L unit \
+  ctest --test-dir "$root/build/$preset" -L unit \
     --output-on-failure --no-tests=error --parallel "$(nproc)" || code=$?
   add_counts "unit tests" "$code" ctest "$log"
 }
 
+# Usage: run_node_tests KIND...
 run_node_tests() {
-  local kind="$1" code=0 log="$root/build/dev/$1_tests.log"
-  if [ ! -x "$root/scripts/process_tests.sh" ]; then
-    echo "$kind tests: none in this tree"
-    return
-  fi
-  say "$kind tests"
-  CAUCUSD="$root/build/dev/caucusd" "$root/scripts/process_tests.sh" "$kind" 2>&1 \
+  local code=0 log="$root/build/$preset/node_tests.log"
+  say "$* tests"
+  "$root/scripts/process_tests.sh" "$root/build/$preset/caucusd" "$@" 2>&1 \
     | tee "$log" || code=$?
-  add_counts "$kind tests" "$code" node "$log"
+  add_counts "$* tests" "$code" node "$log"
 }
 
-kinds=("$@")
-[ $# -gt 0 ] || kinds=(unit process browser)
+preset=quick
+[ "${1:-}" != --sanitize ] || { preset=dev && shift; }
+[ $# -gt 0 ] || set -- unit process browser
+with_unit=
+node_kinds=()
 words=()
-for kind in "${kinds[@]}"; do
+for kind in "$@"; do
   case "$kind" in
-    unit) ;;
-    process) words+=(node redis) ;;
-    browser) words+=(node browser redis) ;;
-    *) fail "unknown kind of test '$kind'; use unit, process or browser" ;;
+    unit) with_unit=1 ;;
+    process) node_kinds+=(process) words+=(node redis) ;;
+    browser) node_kinds+=(browser) words+=(node browser redis) ;;
+    *) fail "unknown kind of test '$kind'; use unit, process or browser, and put --sanitize first" ;;
   esac
 done
-build_preset dev "${words[@]}"
-for kind in "${kinds[@]}"; do
-  case "$kind" in
-    unit) run_unit ;;
-    *) run_node_tests "$kind" ;;
-  esac
-done
+# shellcheck disable=SC2034 # build_preset reads it
+[ -n "$with_unit" ] || targets=(caucusd caucus caucus-redis)
+build_preset "$preset" "${words[@]}"
+[ -z "$with_unit" ] || run_unit
+[ ${#node_kinds[@]} = 0 ] || run_node_tests "${node_kinds[@]}"
 echo "$passed passed, $failed failed"
 [ "$passed" -gt 0 ] && [ "$failed" = 0 ]

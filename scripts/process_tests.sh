@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Runs the tests that need a real caucusd: tests/process, and tests/browser with
-# Chromium. Prints "KIND tests: N passed, N failed" for each kind. Fails if a
-# test failed.
+# Chromium. The last line has the numbers of passed and failed tests.
 #
 # Usage: process_tests.sh [CAUCUSD] [process|browser]...
 # CAUCUSD is the path of the program; it can also be an environment variable.
@@ -10,61 +9,71 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 . "$root/scripts/lib.sh"
 . "$root/scripts/deps_node.sh"
 
-# These tests run without another one beside them, because they limit how long
-# five nodes may take. Names are without _test.mjs.
-alone=(partition)
+# These take longest, so they start first and no core is idle at the end. Names
+# are without _test.mjs.
+first=(partition replace grow copy failover hand_over backup stuck_readers
+  feed_cluster presence reconnect)
 
-# Runs FILEs, as many at a time as WIDTH says, and adds their output to LOG.
-# --test-timeout limits each file, not each test. Both limits only end what hangs:
-# a slow machine must stay far below them.
-# Usage: run_files LOG WIDTH FILE...
-run_files() {
-  timeout 3600 node --test --test-reporter=spec --test-concurrency="$2" \
-    --test-timeout=900000 "${@:3}" 2>&1 | tee -a "$1"
+# Prints the test files of these kinds, in the order in which they start.
+test_files() {
+  local kind name
+  for kind in "$@"; do
+    for name in "${first[@]}" '*'; do
+      compgen -G "$root/tests/$kind/${name}_test.mjs" || true
+    done
+  done | awk '!seen[$0]++'
 }
 
-run_kind() {
-  local kind="$1" dir="$root/tests/$1" log code=0 passed failed file
-  local files=("$dir"/*_test.mjs) together=() single=()
-  if [ ! -e "${files[0]}" ]; then
-    echo "$kind tests: none in this tree"
-    return 0
-  fi
-  # Browser tests use tests/process/lib, too.
-  install_test_packages "$root/tests/process"
-  install_test_packages "$dir"
-  log="$(mktemp)"
-  for file in "${files[@]}"; do
-    case " ${alone[*]} " in
-      *" $(basename "$file" _test.mjs) "*) single+=("$file") ;;
-      *) together+=("$file") ;;
-    esac
-  done
-  cd "$dir"
-  run_files "$log" 4 "${together[@]}" || code=$?
-  [ ${#single[@]} = 0 ] || run_files "$log" 1 "${single[@]}" || code=$?
-  read -r passed failed < <(python3 "$root/scripts/count_tests.py" node "$log")
-  rm -f "$log"
-  [ "$code" = 0 ] || [ "$failed" != 0 ] || failed=1
-  echo "$kind tests: $passed passed, $failed failed"
-  [ "$failed" = 0 ] && [ "$passed" -gt 0 ]
+# Runs one file, and prints its report in one piece. The time limits only end
+# what hangs: a slow machine must stay far below them.
+run_file() {
+  local report code=0
+  cd "$(dirname "$1")"
+  report=$(timeout --foreground -k 10 1000 node --test --test-reporter=spec \
+    --test-timeout=900000 "$1" 2>&1) || code=1
+  {
+    flock 9
+    printf '%s\n%s\n' "--- ${1#"$root"/}: ${SECONDS}s" "$report"
+  } 9<"$CAUCUSD" # any file that all jobs share can be the lock
+  return "$code"
+}
+
+# Runs the files that stdin names, JOBS at a time. Usage: run_files JOBS
+run_files() {
+  xargs -r -d '\n' -n 1 -P "$1" bash -c 'run_file "$1"' bash | tee -a "$log"
 }
 
 if [ $# -gt 0 ] && [ -f "$1" ]; then
   CAUCUSD="$1"
   shift
 fi
-[ -x "${CAUCUSD:-}" ] || fail "CAUCUSD=${CAUCUSD:-}: there is no such program; run: ./dev build dev"
+[ -x "${CAUCUSD:-}" ] || fail "CAUCUSD=${CAUCUSD:-}: there is no such program; run: ./dev build quick"
 CAUCUSD="$(realpath "$CAUCUSD")"
 export CAUCUSD
 use_node
 node_runs_our_tests || fail "node 20 is missing; run: scripts/deps.sh node"
 [ $# -gt 0 ] || set -- process browser
-failures=0
 for kind in "$@"; do
-  case "$kind" in
-    process | browser) run_kind "$kind" || failures=1 ;;
-    *) fail "unknown kind of test '$kind'; use process or browser" ;;
-  esac
+  [[ "$kind" =~ ^(process|browser)$ ]] || fail "unknown kind of test '$kind'; use process or browser"
+  install_test_packages "$root/tests/$kind"
 done
-exit "$failures"
+install_test_packages "$root/tests/process" # browser tests use its lib/, too
+
+log="$(mktemp)"
+trap 'rm -f "$log"' EXIT
+export root
+export -f run_file
+code=0
+if grep -q __asan_init "$CAUCUSD"; then
+  # Nodes with sanitizers are slow, and partition_test limits how long five of
+  # them may take. So it runs alone.
+  test_files "$@" | sed /partition_test/d | run_files 4 || code=1
+  test_files "$@" | sed -n /partition_test/p | run_files 1 || code=1
+else
+  # Tests often wait for a timeout, so more of them run than there are cores.
+  test_files "$@" | run_files 6 || code=1
+fi
+read -r passed failed < <(python3 "$root/scripts/count_tests.py" node "$log")
+[ "$code" = 0 ] || [ "$failed" != 0 ] || failed=1
+echo "$* tests: $passed passed, $failed failed"
+[ "$failed" = 0 ] && [ "$passed" -gt 0 ]
