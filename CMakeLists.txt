@@ -38,15 +38,18 @@ caucus_library(actors PUBLIC caucus_model caucus_cluster caucus_replication
                              caucus_storage caucus_net caucus_auth caucus_push
                              CAF::core CAF::io
                PRIVATE OpenSSL::SSL)
-# Each actor compiles alone, so that a change to it takes seconds. What they all
-# include is compiled once (docs/internals/decisions/0022).
-set_target_properties(caucus_actors PROPERTIES UNITY_BUILD OFF)
+# Once somebody edits the actors, each compiles alone, so that a change takes
+# seconds (docs/internals/decisions/0022).
+if(caucus_edited MATCHES "(^|;)actors/")
+  set_target_properties(caucus_actors PROPERTIES UNITY_BUILD OFF)
+endif()
 target_precompile_headers(caucus_actors PRIVATE <actors/services.hpp>
                           <actors/type_ids.hpp>)
 caucus_web_library()
 caucus_library(node PUBLIC caucus_actors caucus_web CAF::io
                            CLI11::CLI11 spdlog::spdlog
                PRIVATE Boost::headers nlohmann_json::nlohmann_json)
+target_precompile_headers(caucus_node REUSE_FROM caucus_actors)
 caucus_library(cli PUBLIC caucus_model caucus_net caucus_auth
                PRIVATE caucus_node Boost::headers OpenSSL::SSL CLI11::CLI11
                        nlohmann_json::nlohmann_json PkgConfig::ncursesw
@@ -61,13 +64,17 @@ caucus_library(redis PUBLIC caucus_net caucus_auth caucus_web CAF::core
 caucus_executable(caucusd node)
 caucus_executable(caucus cli)
 caucus_executable(caucus-redis redis)
-foreach(target caucus_node caucusd)
-  target_precompile_headers(${target} REUSE_FROM caucus_actors)
-endforeach()
+
+# With sanitizers these take minutes to optimise, and no test needs their speed.
+if(CAUCUS_SANITIZE)
+  foreach(target caucus_cli caucus_redis caucus-redis)
+    target_compile_options(${target} PRIVATE -Og)
+  endforeach()
+endif()
 
 # The presets compile several files as one (docs/internals/decisions/0022).
-# These stay alone: two include headers that redefine names of other headers, and
-# the sessions take so long that they should have a core for themselves.
+# These compile alone. The first two include headers whose names clash with
+# others. The last two are so slow that each needs a core.
 set_source_files_properties(
   cli/chat/screen/screen_view.cpp net/tcp_progress.cpp
   net/http_session.cpp tests/net/session_rig_test.cpp

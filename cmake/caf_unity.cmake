@@ -17,7 +17,11 @@ set(caf_hot_files
     message_queue scribe scribe_impl stream tcp worker)
 
 # These declare names that other files declare too.
-set(caf_lone_files binary_serializer json_reader native_socket)
+set(caf_lone_files binary_serializer native_socket)
+
+# Neither Caucus nor the rest of CAF uses these.
+set(caf_unused_files actor_companion actor_pool json json_reader json_writer
+                     monotonic_buffer_resource sha1)
 
 function(caf_group_sources target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON
@@ -27,7 +31,9 @@ function(caf_group_sources target)
   foreach(source ${sources})
     cmake_path(GET source STEM name)
     cmake_path(ABSOLUTE_PATH source BASE_DIRECTORY "${CMAKE_SOURCE_DIR}/${target}")
-    if(name IN_LIST caf_lone_files)
+    if(name IN_LIST caf_unused_files)
+      set(property HEADER_FILE_ONLY ON)
+    elseif(name IN_LIST caf_lone_files)
       set(property COMPILE_OPTIONS -O2)
     elseif(name IN_LIST caf_hot_files)
       set(property UNITY_GROUP hot)

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Runs apt-get with a configuration of our own, for two archives that the
 # machine's own sources do not list: Debian experimental (source of CAF) and
 # backports (C-Raft). The mirror, keyring and proxy settings are read from the

@@ -3,6 +3,7 @@
 # real nodes, with the thread sanitizer. Needs a CAF that is built with it. Not
 # part of ./dev check, because the build takes many minutes.
 
+# shellcheck disable=SC2034 # build_preset reads it
 targets=(actors_test net_test cluster_test caucusd)
 build_preset tsan node
 say "unit tests with the thread sanitizer"

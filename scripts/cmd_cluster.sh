@@ -17,7 +17,7 @@ read_arguments() {
         exit 0
         ;;
       --nodes | --data) [ $# -gt 1 ] || fail "$1 needs a value" ;;
-      *) fail "unknown option '$1'; use --nodes N or --data DIR" ;;
+      *) fail "unknown option '$1'; use --nodes N or --data DIR, and put --release first" ;;
     esac
     if [ "$1" = --nodes ]; then count="$2"; else data="$2"; fi
     shift 2

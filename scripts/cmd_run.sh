@@ -11,7 +11,7 @@ run_node() {
   "$root/build/$preset/caucusd" "$@" 2> >(announce) &
   node=$!
   set +m
-  # expands now, while $node is known
+  # shellcheck disable=SC2064 # expands now, while $node is known
   trap "signalled=1; kill -TERM $node 2>/dev/null || true" INT TERM
   # A signal ends `wait` before the node has ended, so wait again.
   signalled=1
@@ -24,6 +24,7 @@ run_node() {
 }
 
 case " $* " in
+  *" --release "*) fail "--release must be the first argument of ./dev run" ;;
   *" --nodes "*) fail "./dev run starts only one node; for several, run: ./dev cluster --nodes N" ;;
 esac
 # shellcheck disable=SC2034 # build_preset reads it

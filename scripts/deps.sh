@@ -39,14 +39,21 @@ main() {
     say "another run is installing dependencies; waiting until it is done"
     flock 9
   }
-  install_packages "${groups[@]}"
+  install_packages compiler
+  # CAF's download needs the package lists too, so they must not come later.
+  # shellcheck disable=SC2046 # one word per package
+  [ -z "$(missing_packages $(packages_of build))" ] || update_apt
+  # CAF compiles while apt installs the rest. Its messages wait in the pipe.
+  for word in "${variants[@]}"; do
+    install_caf $word
+  done | {
+    install_packages "${groups[@]}" </dev/null
+    install_craft </dev/null
+    cat
+  }
   case " $* " in
     *" node "*) install_node ;;
   esac
-  install_craft
-  for word in "${variants[@]}"; do
-    install_caf $word
-  done
 }
 
 main "$@"

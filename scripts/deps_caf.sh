@@ -21,6 +21,7 @@ install_caf() {
     -DCMAKE_INSTALL_LIBDIR=lib -DCAF_LOG_LEVEL=QUIET -DCAF_ENABLE_TESTING=OFF
     -DCAF_ENABLE_EXAMPLES=OFF -DCAF_ENABLE_TOOLS=OFF)
   stamp="$name $ID-$VERSION_ID $(dpkg --print-architecture) ${flags[*]}"
+  stamp+=" $(grep -v '^#' "${here%/*}/cmake/caf_unity.cmake" | cksum)"
   [ "$(cat "$caucus_cache/$name/.stamp" 2>/dev/null)" != "$stamp" ] || return 0
   fetch_caf
   say "building CAF $caf_version${1:+ ($1)}, once: about a minute on 2 cores"

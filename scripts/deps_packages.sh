@@ -5,8 +5,11 @@
 # Prints the packages of GROUP; leaves out tools that are already there.
 packages_of() {
   case "$1" in
+    compiler)
+      echo g++ cmake ninja-build ca-certificates curl
+      ;;
     build)
-      echo g++ cmake ninja-build mold ccache git ca-certificates python3 curl pkg-config
+      echo mold ccache git python3 pkg-config
       echo librocksdb-dev nlohmann-json3-dev doctest-dev libbenchmark-dev
       echo libsodium-dev libssl-dev libjwt-dev libcli11-dev libspdlog-dev libfmt-dev libncurses-dev liburing-dev
       echo libcurl4-openssl-dev libunistring-dev libzip-dev libhiredis-dev
@@ -38,7 +41,7 @@ packages_of() {
       # It has the server too (scripts/cmd_simple.sh), but no service.
       echo redis-tools
       ;;
-    *) fail "unknown package group '$1'; use build, format, node, browser or redis" ;;
+    *) fail "unknown package group '$1'; use compiler, build, format, node, browser or redis" ;;
   esac
 }
 
@@ -59,6 +62,18 @@ missing_packages() {
   done
 }
 
+apt_get() {
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get -q -o DPkg::Lock::Timeout=600 "$@"
+}
+
+# Reads the package lists, once in each run.
+update_apt() {
+  [ -z "${apt_is_updated:-}" ] || return 0
+  apt_is_updated=1
+  # An unrelated package source may be broken, so errors here are not fatal.
+  apt_get update || say "apt-get update reported errors; trying to install anyway"
+}
+
 # Installs the missing packages of the given groups; prints nothing if none is
 # missing.
 install_packages() {
@@ -70,10 +85,8 @@ install_packages() {
   missing=$(missing_packages "${wanted[@]}")
   [ -n "$missing" ] || return 0
   say "installing Debian packages:" $missing
-  local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -q -o DPkg::Lock::Timeout=600)
-  # An unrelated package source may be broken, so errors here are not fatal.
-  as_root "${apt[@]}" update || say "apt-get update reported errors; trying to install anyway"
+  update_apt
   # shellcheck disable=SC2086 # one word per package
-  as_root "${apt[@]}" install -y --no-install-recommends $missing \
+  apt_get install -y --no-install-recommends $missing \
     || fail "apt-get could not install the following packages, see its errors above:" $missing
 }
