@@ -84,10 +84,30 @@ TEST_CASE("fields of all kinds survive the link") {
   CHECK(page.messages == std::vector{some_entry()});
   const conversation_link link{
     conv_id{"g:1"}, conv_kind::group, user_id{}, 3, message_seq{4}, true};
-  CHECK(cross(std::vector{link}) == std::vector{link});
+  CHECK(cross(read_summaries{user_id{"ann"}, {link}}).links
+        == std::vector{link});
   const std::vector users{
     user_row{user_id{"ann"}, "Ann", 1, 2, presence_status::away}};
   CHECK(cross(users) == users);
+}
+
+TEST_CASE("a message that stays on its node can be neither written nor read") {
+  caf::byte_buffer out;
+  caf::binary_serializer sink{nullptr, out};
+  CHECK_FALSE(caf::make_message(find_users{{user_id{"ann"}}}).save(sink));
+
+  // The fields of read_users fit presence_query and find_users.
+  auto bytes = bytes_of(caf::make_message(read_users{{user_id{"ann"}}}));
+  REQUIRE(read(bytes));
+  constexpr std::size_t type_at = 1; // after the number of values; big-endian
+  const auto set_type = [&bytes](caf::type_id_t type) {
+    bytes[type_at] = static_cast<caf::byte>(type >> 8);
+    bytes[type_at + 1] = static_cast<caf::byte>(type);
+  };
+  set_type(caf::type_id_v<presence_query>);
+  REQUIRE(read(bytes));
+  set_type(caf::type_id_v<find_users>);
+  CHECK_FALSE(read(bytes));
 }
 
 TEST_CASE("a missing frame arrives as an empty one, not as null") {
@@ -123,7 +143,7 @@ TEST_CASE("no flipped bit causes a huge allocation or a crash") {
 }
 
 TEST_CASE("a list that claims four billion users is refused immediately") {
-  auto bytes = bytes_of(caf::make_message(find_users{{}}));
+  auto bytes = bytes_of(caf::make_message(read_users{{}}));
   bytes.pop_back(); // its size: zero
   for (auto part : {0xff, 0xff, 0xff, 0xff, 0x0f})
     bytes.push_back(static_cast<caf::byte>(part));

@@ -130,7 +130,6 @@ inline std::vector<caf::message> commands() {
     make_message(session_down{user_id{"ann"}, session_id{1}, node_id{2}}),
     make_message(
       propose{shard_id{3}, std::make_shared<const std::string>("command")}),
-    make_message(find_users{{user_id{"ann"}}}),
     make_message(presence_query{{user_id{"ann"}}}),
     make_message(some_fan_out()),
     make_message(
@@ -168,12 +167,9 @@ inline std::vector<caf::message> answers() {
     make_message(std::vector{user_id{"ann"}}),
     make_message(std::vector{
       user_row{user_id{"ann"}, "Ann", 1, 2, presence_status::away, 3}}),
-    make_message(std::vector{
-      conversation_link{conv_id{"g:1"}, conv_kind::group, user_id{}, 3}}),
     make_message(sync_rows{{{some_summary(), {some_message()}, true}}, true}),
     make_message(
       storage::credentials_row{user_id{"ann"}, "hash", {1, 2, {{3, 4}}, 5}}),
-    make_message(conv_snapshot{some_summary().conv, {{user_id{"ann"}}}}),
     make_message(replica_id{77}),
     make_message(read_feed{{}, {{shard_id{1}, 2, 3}}, 4, {"message"}}),
     make_message(
@@ -189,10 +185,6 @@ inline std::vector<caf::message> between_nodes() {
   using caf::make_message;
   const std::vector<conversation_link> links{{conv_id{"g:1"}}};
   return {
-    make_message(read_conversation{conv_id{"g:1"}, true}),
-    make_message(
-      read_history{user_id{"ann"}, {conv_id{"g:1"}, {}, message_seq{2}, 3}}),
-    make_message(read_links{user_id{"ann"}, "x", 5}),
     make_message(read_summaries{user_id{"ann"}, links}),
     make_message(read_sync{user_id{"ann"}, links, {{conv_id{"g:1"}, {}}}}),
     make_message(read_users{{user_id{"ann"}}}),
