@@ -39,6 +39,7 @@ make_root() {
     || { tail -n 20 "$1.log" >&2; fail "debootstrap failed"; }
   apt-config dump Acquire >"$1/etc/apt/apt.conf.d/90machine"
   cp /etc/resolv.conf "$1/etc/resolv.conf"
+  echo "127.0.0.1 localhost" >"$1/etc/hosts" # an installer would write it
   mkdir -p "$1/usr/local/share/ca-certificates" "$1/root/.cache"
   find /usr/local/share/ca-certificates -name '*.crt' \
     -exec cp -t "$1/usr/local/share/ca-certificates/" {} +

@@ -34,8 +34,7 @@ packages_of() {
       ;;
     browser)
       # Without a font, Chromium draws text as empty boxes.
-      command -v chromium >/dev/null || echo chromium
-      echo fonts-dejavu-core
+      echo chromium-headless-shell fonts-dejavu-core
       ;;
     redis)
       # It has the server too (scripts/cmd_simple.sh), but no service.

@@ -19,7 +19,7 @@ test_files() {
   local kind name
   for kind in "$@"; do
     for name in "${first[@]}" '*'; do
-      compgen -G "$root/tests/$kind/${name}_test.mjs" || true
+      compgen -G "$root/tests/$kind/${name}_test.mjs" | sort || true
     done
   done | awk '!seen[$0]++'
 }

@@ -32,11 +32,11 @@ const fieldsOf = (() => {
   const bodies = new Map([...functions.matchAll(/ (\w+)\(field_reader& in.*?^\}/gms)]
     .map(([body, name]) => [name, body]));
   const names = (code) => [
-    ...[...code.matchAll(/\bin\.\w+\("(\w+)"/g)].map(([, name]) => name),
-    ...[...code.matchAll(/(\w+)\(in\b/g)]
+    ...[...code.matchAll(/\bin\.\w+\(\s*"(\w+)"/g)].map(([, name]) => name),
+    ...[...code.matchAll(/(read_\w+$|\w+(?=\(in\b))/g)]
       .flatMap(([, name]) => names(bodies.get(name))),
   ];
-  return new Map([...table.matchAll(/^ {2}\{"([a-z.]+)",(.*?)\}\},$/gms)]
+  return new Map([...table.matchAll(/^ {2}\{"([a-z.]+)",( \w+|.*?\})\},$/gms)]
     .map(([, op, code]) => [op, [...new Set(names(code))]]));
 })();
 

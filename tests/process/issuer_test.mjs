@@ -44,7 +44,7 @@ before(async () => {
   writeJwks(["r", rsa], ["e", ec]);
   writeFileSync(join(dir, "secret"), secret.toString("base64"), { mode: 0o600 });
   writeFileSync(join(dir, "ec.pem"), ec.publicKey.export({ type: "spki", format: "pem" }));
-  node = await Node.start({ args: ["--registration", "open",
+  node = await Node.start({ realHashes: true, args: ["--registration", "open",
     "--jwt-issuer", `issuer=https://id.example,audience=chat,jwks=${jwks}`,
     "--jwt-issuer", `issuer=shop,user=name,secret64=${join(dir, "secret")}`,
     "--jwt-issuer", `issuer=pem,key=${join(dir, "ec.pem")}`] });

@@ -10,7 +10,9 @@ export const PASSWORD = "correct horse 9";
 /** Much more than any step takes, for machines that are busy. */
 const WITHIN_MS = 60_000;
 const SCREENSHOTS = new URL("../../../docs/screenshots/", import.meta.url);
-const CHROMIUM = [process.env.CHROMIUM, "/usr/bin/chromium"]
+// The headless shell has no windows of its own, so it needs less CPU.
+const CHROMIUM = [process.env.CHROMIUM, "/usr/bin/chromium-headless-shell",
+                  "/usr/bin/chromium"]
   .find(path => path && existsSync(path));
 
 /** Only the page itself may use the network. */
