@@ -36,7 +36,7 @@ main() {
   # Only one run at a time, because two would build in the same folders.
   exec 9>"$caucus_cache/lock"
   flock --nonblock 9 || {
-    say "another run is installing dependencies; waiting until it is done"
+    say "another run is checking or installing dependencies; waiting until it is done"
     flock 9
   }
   install_packages compiler
