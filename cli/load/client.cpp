@@ -3,6 +3,7 @@
 
 #include "cli/http_client.hpp"
 #include "cli/load/progress.hpp"
+#include "model/limits.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -61,16 +62,30 @@ void client::open(loop& on) {
   if (session_)
     session_->cut();
   asked_.clear();
+  pages_ = others_ = {};
   session_ = on.open(*this);
 }
 
 void client::ask(std::string_view op, std::string_view fields, answer then) {
   const auto rid = next_rid_++;
-  asked_.emplace(rid, std::move(then));
+  auto& way = op == "msg.history" || op == "conv.list" ? pages_ : others_;
+  asked_.emplace(rid, request{&way, std::move(then)});
   std::string text = R"({"op":")";
   text.append(op).append(R"(","rid":)").append(std::to_string(rid));
   text.append(fields).append("}");
-  session_->send(std::move(text));
+  way.held.push_back(std::move(text));
+  send_held(way);
+}
+
+void client::send_held(lane& way) {
+  // Pages count against both limits, so the others leave room for them.
+  const auto max = &way == &pages_
+                     ? limits::pages_in_flight_max
+                     : limits::in_flight_max - limits::pages_in_flight_max;
+  for (; way.in_flight < max && !way.held.empty(); way.held.pop_front()) {
+    ++way.in_flight;
+    session_->send(std::move(way.held.front()));
+  }
 }
 
 void client::on_open() {
@@ -84,12 +99,16 @@ void client::on_open() {
 }
 
 void client::on_frame(std::string_view frame) {
+  ++crowd_.frames_;
   for (frame_item item; take_item(frame, item);)
     if (item.rid == 0) {
       if (crowd_.on_event)
         crowd_.on_event(*this, item);
     } else if (auto found = asked_.extract(item.rid)) {
-      found.mapped()(item);
+      auto& [way, then] = found.mapped();
+      --way->in_flight;
+      send_held(*way);
+      then(item);
     }
 }
 

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <string>
@@ -44,12 +45,24 @@ public:
   void open(loop& on);
 
   /// Sends `{"op":OP,"rid":...FIELDS}` and calls `then` with the answer. FIELDS
-  /// begins with a comma, or is empty.
+  /// begins with a comma, or is empty. Holds the request back while the session
+  /// has as many in flight as the protocol allows, as real clients do.
   void ask(std::string_view op, std::string_view fields, answer then);
 
   const std::size_t number;
 
 private:
+  /// The requests that count against one of the node's limits.
+  struct lane {
+    std::size_t in_flight = 0;
+    std::list<std::string> held; // allocates nothing for an idle session
+  };
+  struct request {
+    lane* way;
+    answer then;
+  };
+
+  void send_held(lane& way);
   void on_open() override;
   void on_frame(std::string_view frame) override;
   void on_closed(const closing& how) override;
@@ -57,7 +70,9 @@ private:
   crowd& crowd_;
   const account& who_;
   std::shared_ptr<lean_session> session_;
-  std::map<std::uint64_t, answer> asked_;
+  std::map<std::uint64_t, request> asked_;
+  lane pages_;
+  lane others_;
   std::uint64_t next_rid_ = 1;
 };
 
@@ -84,6 +99,8 @@ public:
   [[nodiscard]] client& operator[](std::size_t i) { return *clients_[i]; }
   /// How many sessions have closed.
   [[nodiscard]] std::size_t lost() const noexcept { return lost_; }
+  /// How many frames the sessions have received.
+  [[nodiscard]] std::uint64_t frames() const noexcept { return frames_; }
   /// Why the first session closed. Empty if none did.
   [[nodiscard]] const std::string& failure() const noexcept { return failure_; }
 
@@ -97,6 +114,7 @@ private:
   std::vector<std::unique_ptr<client>> clients_;
   std::function<void()> on_ready_;
   std::size_t lost_ = 0;
+  std::uint64_t frames_ = 0;
   std::string failure_;
 };
 

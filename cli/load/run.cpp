@@ -10,6 +10,7 @@
 #include <iostream>
 #include <random>
 #include <stdexcept>
+#include <utility>
 
 namespace caucus::cli {
 
@@ -18,7 +19,8 @@ namespace {
 using clock = loop::clock;
 
 constexpr auto setup_max = std::chrono::seconds{120};
-constexpr auto drain_max = std::chrono::seconds{5};
+/// The wait for the last answers ends when nothing has arrived for this long.
+constexpr auto silence_max = std::chrono::seconds{5};
 constexpr auto reconnect_max = std::chrono::seconds{60};
 constexpr double warm_up_share = 0.1;
 constexpr std::size_t opening_max = 64; // sessions that open at a time
@@ -317,7 +319,7 @@ public:
                                   ask_anything(below(sessions), clock::now());
                                   return pace_step::next;
                                 });
-    // The node refuses more pages in flight than this.
+    // More pages than this would only wait in the generator.
     const auto max = sessions * limits::pages_in_flight_max;
     for (std::size_t i = 0; i < std::min(context_.options.window, max); ++i)
       ask_page(i % sessions, clock::now());
@@ -425,6 +427,16 @@ void measure(load_context& run, void (*work)(load_context&, double seconds)) {
   report.own.end = own_usage();
 }
 
+/// Waits until `is_quiet`, for as long as the node keeps sending something.
+void drain(load_context& run, const std::function<bool()>& is_quiet) {
+  const auto deadline = clock::now() + setup_max;
+  for (std::uint64_t before = 0;
+       std::exchange(before, run.crowd.frames()) != run.crowd.frames();)
+    if (run.loop.run_until(std::min(deadline, clock::now() + silence_max),
+                           is_quiet))
+      return;
+}
+
 /// Sends messages until the conversation has `depth` of them.
 void write_history(load_context& run, talk& talking) {
   const std::uint64_t depth = run.options.depth;
@@ -438,8 +450,7 @@ void write_history(load_context& run, talk& talking) {
   talking.stop();
   if (!full || run.crowd.lost() > 0)
     throw std::runtime_error{"the conversation was not written in time"};
-  (void)run.loop.run_until(clock::now() + drain_max,
-                           [&talking] { return talking.quiet(); });
+  drain(run, [&talking] { return talking.quiet(); });
 }
 
 void talk_and_listen(load_context& run) {
@@ -457,8 +468,7 @@ void talk_and_listen(load_context& run) {
   measure(run, pass_time);
   talking.stop();
   running.stop();
-  (void)run.loop.run_until(clock::now() + drain_max,
-                           [&] { return talking.quiet() && running.quiet(); });
+  drain(run, [&] { return talking.quiet() && running.quiet(); });
   run.report.totals.unanswered = talking.unanswered();
   if (run.options.read_back)
     run.report.found = talking.read_back(clock::now() + setup_max);

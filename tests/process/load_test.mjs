@@ -19,7 +19,8 @@ after(() => node?.remove());
 async function load(scenario, ...more) {
   const file = join(node.data, `${scenario}.json`);
   const { code, text } = await caucus("load", "--url", node.http.replace("http", "ws"),
-    "--scenario", scenario, "--users", "4", "--seconds", "1", "--json", file, ...more);
+    "--scenario", scenario, "--users", "4", "--json", file, ...more,
+    ...(more.includes("--seconds") ? [] : ["--seconds", "1"]));
   assert.equal(code, 0, text);
   const report = JSON.parse(await readFile(file, "utf8"));
   assert(report.good, text);
@@ -27,12 +28,17 @@ async function load(scenario, ...more) {
 }
 
 for (const [scenario, ...more] of [["groups", "--members", "4", "--marks"],
-  ["fanout", "--members", "8"], ["mixed"]])
+  ["fanout", "--members", "8"], ["mixed", "--rate", "100"]])
   test(`${scenario}: everything that was sent is delivered and can be read`, async () => {
     const report = await load(scenario, "--connections", "8", "--read-back", ...more);
     assert(report.read_back.acknowledged > 0);
     assert(report.delivered > 0);
   });
+
+test("a burst waits in the generator and does not exceed a session's limits", async () => {
+  const report = await load("mixed", "--connections", "4", "--rate", "3000", "--seconds", "0.1");
+  assert.deepEqual(report.errors, {});
+});
 
 test("history: sessions read pages", async () => {
   const report = await load("history", "--connections", "4", "--depth", "300");
