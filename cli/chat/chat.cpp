@@ -246,6 +246,9 @@ public:
       problems.push_back("! not sent: " + safe_text(one.text));
     if (screen_ == nullptr && lines_.next() && !presenter_.quits())
       problems.emplace_back("! some input was not processed");
+    if (const auto count = presenter_.refused_messages();
+        screen_ == nullptr && count > 0)
+      problems.push_back("! refused messages: " + std::to_string(count));
     if (!failure_.empty())
       problems.push_back("caucus chat: " + safe_text(failure_));
     return problems;
@@ -346,7 +349,7 @@ private:
          line && !presenter_.quits() && presenter_.takes(*line);
          line = lines_.next()) {
       farewell_until_.reset();
-      presenter_.take_line(*line);
+      presenter_.take_script_line(*line);
       lines_.drop_line();
     }
   }

@@ -154,6 +154,11 @@ line_command read_line(std::string_view line) {
   return made;
 }
 
+bool opens_conversation(std::string_view line) {
+  const auto name = take_word(line);
+  return name == "/open" || name == "/dm" || name == "/new" || name == "/join";
+}
+
 std::vector<std::string> help_lines() {
   std::vector<std::string> lines;
   for (const auto& one : commands) {

@@ -88,6 +88,12 @@ void presenter::take_line(std::string_view line) {
   run(read_line(typed_text(line)));
 }
 
+void presenter::take_script_line(std::string_view line) {
+  if (opens_conversation(typed_text(line)))
+    current_.clear();
+  take_line(line);
+}
+
 void presenter::run(const line_command& line) {
   switch (line.action) {
     case verb::nothing: return;
@@ -114,6 +120,8 @@ void presenter::run(const line_command& line) {
   }
   if (auto* conversation = current())
     return run_here(line, *conversation);
+  if (line.action == verb::send)
+    ++refused_messages_;
   view_.problem("no conversation is open: /list, /open NAME, /dm USER, "
                 "/new group TITLE USER...");
 }
@@ -122,10 +130,11 @@ void presenter::run(const line_command& line) {
 void presenter::run_here(const line_command& line, conversation& conversation) {
   switch (line.action) {
     case verb::send:
-      if (!client_.send(conversation.conv(), line.text))
-        view_.problem(
-          "too many messages wait to be sent; this one is not taken");
-      return;
+      if (client_.send(conversation.conv(), line.text))
+        return;
+      ++refused_messages_;
+      return view_.problem(
+        "too many messages wait to be sent; this one is not taken");
     case verb::history:
       return show_older(line.number == 0 ? opening_lines : line.number);
     case verb::who: return show_members(conversation);
@@ -281,6 +290,7 @@ void presenter::presence_changed(const std::string& user) {
 }
 
 void presenter::not_sent(const draft& draft, const failure& why) {
+  ++refused_messages_;
   view_.problem("not sent: " + safe_text(draft.text) + " ("
                 + safe_text(why.code) + ')');
 }

@@ -21,6 +21,10 @@ public:
 
   /// Runs a command or sends a message.
   void take_line(std::string_view line);
+  /// Like `take_line`, but if the line fails to open a conversation, none is
+  /// open afterwards. A script does not notice the failure, and its next
+  /// messages would reach the wrong people.
+  void take_script_line(std::string_view line);
 
   /// Whether the line can run now, because the lines before it were answered.
   /// For scripts, whose lines all arrive at once.
@@ -28,6 +32,10 @@ public:
   /// Whether nothing waits for an answer.
   [[nodiscard]] bool idle() const;
   [[nodiscard]] bool quits() const noexcept { return quits_; }
+  /// How many messages this client or the node has refused.
+  [[nodiscard]] std::size_t refused_messages() const noexcept {
+    return refused_messages_;
+  }
 
   /// Loads a page of older lines of the open conversation, then calls `next`.
   void load_page(std::function<void()> next);
@@ -70,6 +78,7 @@ private:
   std::uint64_t shown_from_ = 0;            // older lines were not shown yet
   std::map<std::string, std::string> told_; // the last status by user
   std::size_t under_way_ = 0;
+  std::size_t refused_messages_ = 0;
   bool types_ = false;
   clock::time_point typed_at_{};
   bool quits_ = false;

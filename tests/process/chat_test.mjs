@@ -132,6 +132,15 @@ describe("a script", () => {
       [[1, "one"], [2, "two [+1 eve]"], [4, "three"]]);
   });
 
+  test("sends nothing after a failed /open, and exits with 1", async () => {
+    const chat = open(node, "eve");
+    chat.write("/dm fay\n/open nothing\na secret\n");
+    chat.endInput();
+    assert.equal(await chat.ends(), 1);
+    assert.match(chat.errors, /^! refused messages: 1$/m);
+    assert.doesNotMatch(chat.text, /a secret/);
+  });
+
   test("can be a file, or empty", async () => {
     const file = join(node.data, "script");
     writeFileSync(file, "/dm fay\nfrom a file\n");

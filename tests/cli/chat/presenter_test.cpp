@@ -71,6 +71,21 @@ TEST_CASE("conversations can be listed, opened and scrolled back") {
   CHECK(has(rig.printed(), "#1 "));
 }
 
+TEST_CASE("a script that fails to open a conversation sends nothing") {
+  for (const auto* line : {"/open nothing", "/open", "/dm", "/dm nobody",
+                           "/new group club nobody", "/join nothing"}) {
+    CAPTURE(line);
+    chat_rig rig;
+    rig.begin(json::array({chat_rig::row("a", 0)}));
+    rig.user.take_script_line("/open a");
+    rig.user.take_script_line(line);
+    rig.sent.clear();
+    rig.user.take_script_line("a secret");
+    CHECK(rig.sent.empty());
+    CHECK(rig.user.refused_messages() == 1);
+  }
+}
+
 TEST_CASE("text is sent to the open conversation") {
   chat_rig rig;
   rig.begin(json::array({chat_rig::row("a", 0)}));
