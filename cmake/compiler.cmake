@@ -23,6 +23,9 @@ if(MOLD_PROGRAM)
   add_link_options(-fuse-ld=mold)
 endif()
 
+# GNU ar writes the index itself. ranlib would copy the archive once more.
+set(CMAKE_CXX_ARCHIVE_FINISH "")
+
 add_compile_options(-Wall -Wextra -Wpedantic
                     $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor>
                     $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual>)

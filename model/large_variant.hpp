@@ -7,6 +7,12 @@
 
 namespace caucus {
 
+template <class T, class Variant>
+inline constexpr bool is_alternative = false;
+template <class T, class... All>
+inline constexpr bool
+  is_alternative<T, std::variant<All...>> = (std::is_same_v<T, All> || ...);
+
 /// Use it like a std::variant. Its copy, move and destructor compile once,
 /// which saves seconds in every other file. A new one needs a line in
 /// large_variant.cpp.
@@ -22,9 +28,11 @@ struct large_variant : Variant {
   ~large_variant();
 
   /// Holds `value`, whose type must be one of the alternatives.
-  template <class T, class Tag = std::in_place_type_t<std::remove_cvref_t<T>>,
-            class = std::enable_if_t<std::is_constructible_v<base, Tag, T>>>
-  large_variant(T&& value) : base(Tag{}, std::forward<T>(value)) {}
+  template <class T>
+  requires is_alternative<std::remove_cvref_t<T>, Variant>
+  large_variant(T&& value)
+    : base(std::in_place_type<std::remove_cvref_t<T>>, std::forward<T>(value)) {
+  }
 };
 
 } // namespace caucus

@@ -53,11 +53,11 @@ node_is_new_enough() {
 
 # Prints those of the given packages that are not installed.
 missing_packages() {
-  local package state
+  local package states
+  # shellcheck disable=SC2016 # dpkg-query expands this, not the shell
+  states=$(dpkg-query -W -f ' ${Package}=${db:Status-Status} ' "$@" 2>/dev/null) || true
   for package in "$@"; do
-    # shellcheck disable=SC2016 # dpkg-query expands this, not the shell
-    state=$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null) || state=
-    [ "$state" = installed ] || echo "$package"
+    [[ "$states" == *" $package=installed "* ]] || echo "$package"
   done
 }
 

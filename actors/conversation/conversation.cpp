@@ -435,7 +435,7 @@ private:
 
   void add_entry(const conv_call& call, reply_promise promise) {
     auto [command, entry]
-      = std::visit(new_entry{conv_, call.user, call.privileged}, call.op);
+      = make_entry(conv_, call.user, call.privileged, call.op);
     if (entry.from.value().empty()) { // not a command for a conversation
       refuse(promise, errc::bad_request);
       return;

@@ -16,4 +16,20 @@ namespace caucus {
 [[nodiscard]] router_actor spawn_router(caf::actor_system& system,
                                         services_ptr world);
 
+/// An actor that answers `Message` with `R`.
+template <class R, class Message>
+using receiver = caf::typed_actor<caf::result<R>(Message)>;
+
+/// The receiver of `Message`s on that node: `local()` on this one, else the
+/// link. Null: the node is unknown or cannot be reached.
+template <class R, class Message, class Local>
+receiver<R, Message> find_receiver(const services& world,
+                                   std::optional<node_id> node, Local local) {
+  if (!node)
+    return {};
+  if (*node == world.node)
+    return local();
+  return world.links.find(*node);
+}
+
 } // namespace caucus

@@ -1,15 +1,10 @@
 // Answers the commands about one user, in the user's shard.
 #pragma once
 
-#include "actors/actor_clock.hpp"
 #include "actors/conversation/call_deadlines.hpp"
-#include "actors/forward.hpp"
-#include "actors/proposal.hpp"
-#include "actors/shard/user_lists.hpp"
-#include "push/sender.hpp"
+#include "actors/services.hpp"
 
-#include <algorithm>
-#include <utility>
+#include <functional>
 
 namespace caucus {
 
@@ -23,225 +18,32 @@ public:
                 call_deadlines<answer>& deadlines)
     : self_(self), world_(std::move(world)), deadlines_(deadlines) {}
 
-  caf::result<frame::reply> handle(const user_call& call) {
-    if (const auto* op = std::get_if<frame::conv_list>(&call.op))
-      return list_conversations(self_, world_, call, *op);
-    if (const auto* op = std::get_if<frame::sync>(&call.op))
-      return sync_conversations(self_, world_, call, *op);
-    if (const auto* op = std::get_if<frame::presence_watch>(&call.op))
-      return show_presence(*op);
-    if (const auto* op = std::get_if<frame::contact_set>(&call.op))
-      return set_contact(call.user, *op);
-    if (const auto* op = std::get_if<frame::contact_list>(&call.op))
-      return list_contacts(call.user, *op);
-    if (const auto* op = std::get_if<frame::push_set>(&call.op))
-      return set_device(call.user, *op);
-    if (std::holds_alternative<frame::user_info>(call.op))
-      return find_user(call.user);
-    if (const auto* op = std::get_if<frame::user_put>(&call.op))
-      return change_user(call.user, *op);
-    return caf::make_error(errc::bad_request); // a conversation's command
-  }
+  caf::result<frame::reply> handle(const user_call& call);
 
 private:
   using presence_rows = std::vector<frame::presence_row>;
 
-  // -- contacts and push devices ----------------------------------------------
-  // They are in the user's shard. Presence comes from the shard of each
-  // contact. The outbox tells that shard who watches the contact.
-
-  /// Answers `to` with `make(rows)`: the presence of `users`, in name order.
   void with_presence(std::vector<user_id> users, answer to,
-                     std::function<frame::reply(presence_rows)> make) {
-    self_
-      ->request(world_->router, caf::infinite, presence_query{std::move(users)})
-      .then(
-        [to, make = std::move(make)](presence_rows& rows) mutable {
-          std::ranges::sort(rows, {}, &frame::presence_row::user);
-          to.deliver(make(std::move(rows)));
-        },
-        pass_error_to(to));
-  }
-
+                     std::function<frame::reply(presence_rows)> make);
   caf::result<frame::reply> set_contact(const user_id& user,
-                                        const frame::contact_set& request) {
-    if (request.user == user)
-      return caf::make_error(errc::bad_request,
-                             std::string{"nobody is their own contact"});
-    auto to = self_->make_response_promise<frame::reply>();
-    self_->request(world_->router, caf::infinite, find_users{{request.user}})
-      .then(
-        [this, user, request, to](const std::vector<user_id>& missing) mutable {
-          if (missing.empty())
-            propose_contact(user, request, to);
-          else
-            to.deliver(caf::make_error(
-              errc::user_not_found, "no such user: " + request.user.value()));
-        },
-        pass_error_to(to));
-    return to;
-  }
-
-  /// Calls `then` after the commit. Answers `to` itself after an error.
+                                        const frame::contact_set& request);
   void commit(const user_id& user, const command& command, answer to,
-              std::function<void()> then) {
-    deadlines_.add(to, mono_now(self_));
-    propose_command(self_, *world_, shard_of(user), command,
-                    [to, then](const apply_result& result) mutable {
-                      if (result.error != errc::none)
-                        to.deliver(caf::make_error(result.error));
-                      else
-                        then();
-                    });
-  }
-
+              std::function<void()> then);
   void propose_contact(const user_id& user, const frame::contact_set& request,
-                       answer to) {
-    commit(user, caucus::set_contact{user, request.user, request.on}, to,
-           [this, request, to]() mutable {
-             if (!request.on)
-               return to.deliver(frame::reply{frame::done{}});
-             with_presence(
-               {request.user}, to, [user = request.user](auto rows) {
-                 return rows.empty() ? frame::presence_row{.user = user}
-                                     : rows.front();
-               });
-           });
-  }
-
-  /// The user's conversations learn of the first device through the outbox.
+                       answer to);
   caf::result<frame::reply> set_device(const user_id& user,
-                                       const frame::push_set& request) {
-    const auto kind = request.device.kind;
-    if (request.on && std::ranges::count(world_->unreachable, kind) > 0)
-      return caf::make_error(
-        errc::forbidden,
-        std::string{"this server has no account for such devices"});
-    if (request.on
-        && (kind == push_kind::webhook || kind == push_kind::webpush))
-      if (const auto fault
-          = push::url_fault(request.device.target, world_->push_private);
-          !fault.empty())
-        return caf::make_error(errc::bad_request, "`url` " + fault);
-    auto to = self_->make_response_promise<frame::reply>();
-    commit(user, caucus::set_device{user, request.device, request.on}, to,
-           [to]() mutable { to.deliver(frame::reply{frame::done{}}); });
-    return to;
-  }
-
+                                       const frame::push_set& request);
   caf::result<frame::reply> list_contacts(const user_id& user,
-                                          const frame::contact_list& request) {
-    const auto limit = page_rows(request.limit);
-    auto to = self_->make_response_promise<frame::reply>();
-    self_
-      ->request(world_->reader(), caf::infinite,
-                read_contacts{user, request.after, limit + 1})
-      .then(
-        [this, to, limit](std::vector<user_id>& found) mutable {
-          frame::contact_page page;
-          if (found.size() > limit) {
-            found.pop_back();
-            page.next = found.back().value();
-          }
-          with_presence(std::move(found), to,
-                        [page = std::move(page)](auto rows) mutable {
-                          page.contacts = std::move(rows);
-                          return std::move(page);
-                        });
-        },
-        pass_error_to(to));
-    return to;
-  }
-
-  /// The relay already knows that this client watches them, so it tells the
-  /// client of later changes.
-  caf::result<frame::reply>
-  show_presence(const frame::presence_watch& request) {
-    auto to = self_->make_response_promise<frame::reply>();
-    with_presence(request.users, to, [](auto rows) {
-      return frame::presence_list{std::move(rows)};
-    });
-    return to;
-  }
-
-  // -- users, for back ends ---------------------------------------------------
-  // The connection has checked that the caller may do this.
-
-  caf::result<frame::reply> find_user(const user_id& user) {
-    auto to = self_->make_response_promise<frame::reply>();
-    answer_row(user, false, to);
-    return to;
-  }
-
-  /// Answers after the commit. If the command disables the user, ends the
-  /// user's sessions on all nodes.
+                                          const frame::contact_list& request);
+  caf::result<frame::reply> show_presence(const frame::presence_watch& request);
+  caf::result<frame::reply> find_user(const user_id& user);
   caf::result<frame::reply> change_user(const user_id& user,
-                                        const frame::user_put& request) {
-    auto to = self_->make_response_promise<frame::reply>();
-    deadlines_.add(to, mono_now(self_));
-    put_user command{.user = user,
-                     .name = request.name,
-                     .data = request.data,
-                     .role = request.role,
-                     .disabled = request.disabled,
-                     .now_ms = world_->now(),
-                     .password_hash = request.password_hash};
-    if (command.name && command.name->empty())
-      command.name = user.value(); // as for those who register themselves
-    // Relays keep the last rule for sessions that begin later, so they must
-    // also hear that a user may log in again. Sessions ask for the user's role.
-    const bool rights
-      = request.disabled || request.role || request.password_hash;
-    propose_command(self_, *world_, shard_of(user), command,
-                    [this, user, rights, to](const apply_result& result) {
-                      // A command without an answer may have been committed all
-                      // the same. A retry that changes nothing ends the
-                      // sessions too. New users have none.
-                      const bool done = result.error == errc::none
-                                        || result.error == errc::timeout;
-                      if (rights && done && !result.created)
-                        tell_sessions(user, result, to);
-                      else
-                        answer_change(user, result, to);
-                    });
-    return to;
-  }
-
-  /// Tells the user's sessions what has changed, then answers.
+                                        const frame::user_put& request);
   void tell_sessions(const user_id& user, const apply_result& result,
-                     answer to) {
-    self_->request(world_->router, caf::infinite, read_credentials{user})
-      .then(
-        [this, user, result, to](const storage::credentials_row& row) {
-          end_sessions(self_, *world_, row);
-          answer_change(user, result, to);
-        },
-        pass_error_to(to));
-  }
-
+                     answer to);
   void answer_change(const user_id& user, const apply_result& result,
-                     answer to) {
-    if (result.error == errc::none)
-      return answer_row(user, result.created, to);
-    std::string text{describe(result.error)};
-    if (result.error == errc::conflict)
-      text = "a person cannot become a service, nor a service a person";
-    else if (result.error == errc::forbidden)
-      text = "a service key or a token issuer decides that for this user";
-    to.deliver(caf::make_error(result.error, std::move(text)));
-  }
-
-  void answer_row(const user_id& user, bool created, answer to) {
-    self_->request(world_->reader(), caf::infinite, read_users{{user}})
-      .then(
-        [to, created](const std::vector<user_row>& found) mutable {
-          if (found.empty())
-            to.deliver(caf::make_error(errc::user_not_found));
-          else
-            to.deliver(frame::reply{frame::user_reply{found.front(), created}});
-        },
-        pass_error_to(to));
-  }
+                     answer to);
+  void answer_row(const user_id& user, bool created, answer to);
 
   shard_actor::pointer self_;
   services_ptr world_;
