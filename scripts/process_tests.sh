@@ -9,31 +9,34 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 . "$root/scripts/lib.sh"
 . "$root/scripts/deps_node.sh"
 
-# These take longest, so they start first and no core is idle at the end. Names
-# are without _test.mjs.
-first=(partition replace grow copy failover hand_over backup stuck_readers
-  feed_cluster presence reconnect)
+# These take longest, so they start first and no core is idle at the end.
+first=(browser/{chat,groups,changes} process/{partition,replace,grow,copy}
+  process/{failover,hand_over,backup,stuck_readers,feed_cluster,presence}
+  process/reconnect browser/{page_written,own_account,page,friends})
 
 # Prints the test files of these kinds, in the order in which they start.
 test_files() {
   local kind name
-  for kind in "$@"; do
-    for name in "${first[@]}" '*'; do
-      compgen -G "$root/tests/$kind/${name}_test.mjs" | sort || true
+  for name in "${first[@]}" {process,browser}/'*'; do
+    for kind in "$@"; do
+      [[ "$name" != "$kind"/* ]] || compgen -G "$root/tests/${name}_test.mjs" | sort
     done
   done | awk '!seen[$0]++'
 }
 
 # Runs one file, and prints its report in one piece. The time limits only end
-# what hangs: a slow machine must stay far below them.
+# what hangs: a slow machine must stay far below them. --no-opt: the tests end
+# before V8's optimising compiler pays off.
 run_file() {
   local report code=0
   cd "$(dirname "$1")"
-  report=$(timeout --foreground -k 10 1000 node --test --test-reporter=spec \
-    --test-timeout=900000 "$1" 2>&1) || code=1
+  report=$(timeout --foreground -k 10 1000 node --no-opt --test \
+    --test-reporter=spec --test-timeout=900000 "$1" 2>&1) || code=1
   {
     flock 9
     printf '%s\n%s\n' "--- ${1#"$root"/}: ${SECONDS}s" "$report"
+    [ "$code" = 0 ] || printf '%s\n%s\n' "--- ${1#"$root"/} failed:" \
+      "$(tail -n 60 <<<"$report")" >>"$log.failed"
   } 9<"$CAUCUSD" # any file that all jobs share can be the lock
   return "$code"
 }
@@ -60,8 +63,8 @@ done
 install_test_packages "$root/tests/process" # browser tests use its lib/, too
 
 log="$(mktemp)"
-trap 'rm -f "$log"' EXIT
-export root
+trap 'rm -f "$log" "$log.failed"' EXIT
+export root log
 export -f run_file
 code=0
 if grep -q __asan_init "$CAUCUSD"; then
@@ -73,6 +76,9 @@ else
   # Tests often wait for a timeout, so more of them run than there are cores.
   test_files "$@" | run_files 6 || code=1
 fi
+# Repeats the failures, because CI shows only the end of the output. The counts
+# are left out, so that they are not added twice.
+[ ! -f "$log.failed" ] || grep -v '^ℹ' "$log.failed"
 read -r passed failed < <(python3 "$root/scripts/count_tests.py" node "$log")
 [ "$code" = 0 ] || [ "$failed" != 0 ] || failed=1
 echo "$* tests: $passed passed, $failed failed"

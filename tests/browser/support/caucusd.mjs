@@ -10,6 +10,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
+import { preload } from "../../process/lib/preload.mjs";
+
 const READY_WITHIN_MS = 120_000;
 const POLL_MS = 25;
 
@@ -52,7 +54,11 @@ export class Caucusd {
     this.#process = spawn(this.binary, [
       "--data", this.folder, "--listen", `127.0.0.1:${this.port}`,
       ...this.options,
-    ], { stdio: ["ignore", "pipe", "pipe"] });
+    ], { stdio: ["ignore", "pipe", "pipe"], env: {
+      ...process.env, LD_PRELOAD: preload("cheap_hashes"),
+      // The sanitizer would refuse to start behind a preloaded library.
+      ASAN_OPTIONS: "verify_asan_link_order=0",
+    } });
     for (const stream of [this.#process.stdout, this.#process.stderr])
       stream.on("data", data => { this.#output += data; });
     const deadline = Date.now() + READY_WITHIN_MS;

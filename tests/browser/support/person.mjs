@@ -15,10 +15,12 @@ const CHROMIUM = [process.env.CHROMIUM, "/usr/bin/chromium-headless-shell",
                   "/usr/bin/chromium"]
   .find(path => path && existsSync(path));
 
-/** Only the page itself may use the network. */
+/** Only the page itself may use the network. The last two flags save CPU: they
+ * turn two helper processes into threads. */
 const FLAGS = ["--headless", "--no-sandbox", "--disable-gpu", "--disable-quic",
                "--no-first-run", "--disable-background-networking",
-               "--disable-component-update", "--disable-sync"];
+               "--disable-component-update", "--disable-sync",
+               "--in-process-gpu", "--enable-features=NetworkServiceInProcess2"];
 
 export const DESK = { width: 1280, height: 800 };
 export const PHONE = { width: 390, height: 844 };
@@ -44,7 +46,9 @@ export class Person {
   static async arrive(browser, url, name, { before, ...options } = {}) {
     const person = new Person();
     person.name = name;
-    person.context = await browser.newContext({ viewport: DESK, ...options });
+    // Without a GPU, animations cost much CPU, and each click waits for them.
+    person.context = await browser.newContext(
+      { viewport: DESK, reducedMotion: "reduce", ...options });
     person.context.setDefaultTimeout(WITHIN_MS);
     person.page = await person.context.newPage();
     person.page.on("pageerror", error => person.faults.push(error.stack));
