@@ -25,12 +25,16 @@ test_files() {
 }
 
 # Runs one file, and prints its report in one piece. The time limits only end
-# what hangs: a slow machine must stay far below them. --no-opt: the tests end
-# before V8's optimising compiler pays off.
+# what hangs: a slow machine must stay far below them.
 run_file() {
-  local report code=0
+  local report code=0 wrap=()
   cd "$(dirname "$1")"
-  report=$(timeout --foreground -k 10 1000 node --no-opt --test \
+  # Chromium aborts all requests when an interface of the machine changes. So a
+  # test that creates interfaces gets a network of its own.
+  if grep -q lib/network.mjs "$1" && unshare --net true 2>/dev/null; then
+    wrap=(unshare --net sh -c 'ip link set lo up && exec "$@"' sh)
+  fi
+  report=$(timeout --foreground -k 10 1000 "${wrap[@]}" node --test \
     --test-reporter=spec --test-timeout=900000 "$1" 2>&1) || code=1
   {
     flock 9

@@ -75,7 +75,7 @@ void feed_readers::add_waiting_reader(const feed_job_ptr& job) {
                      });
 }
 
-/// Asks a reader on each node that leads shards.
+/// Asks a reader actor on each node that leads shards.
 void feed_readers::read_feeds(const feed_job_ptr& job) {
   std::map<node_id, std::vector<feed_start>> parts;
   for (const auto& start : job->pager.from())

@@ -11,7 +11,7 @@ namespace caucus {
 /// this node's relays, which tell the router.
 class feed_readers {
 public:
-  /// All three must outlive this object.
+  /// The arguments must outlive this object.
   feed_readers(router_actor::pointer self, services& world,
                const leader_table& leaders)
     : self_(self), world_(world), leaders_(leaders) {}
@@ -38,7 +38,7 @@ private:
   services& world_;
   const leader_table& leaders_;
   std::vector<feed_job_ptr> waiting_; // those that may wait for events
-  std::uint64_t news_ = 0;            // how often they had to look again
+  std::uint64_t news_ = 0;            // events noted while readers waited
   mono_ms next_wake_ = 0;
   bool wake_planned_ = false;
   bool retry_planned_ = false;

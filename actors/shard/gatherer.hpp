@@ -12,7 +12,7 @@ class gatherer {
 public:
   using presence_rows = std::vector<frame::presence_row>;
 
-  /// All three must outlive this object.
+  /// The arguments must outlive this object.
   gatherer(router_actor::pointer self, const services& world,
            const leader_table& leaders)
     : self_(self), world_(world), leaders_(leaders) {}

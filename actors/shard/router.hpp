@@ -20,8 +20,8 @@ namespace caucus {
 template <class R, class Message>
 using receiver = caf::typed_actor<caf::result<R>(Message)>;
 
-/// The receiver of `Message`s on that node: `local()` on this one, else the
-/// link. Null: the node is unknown or cannot be reached.
+/// Returns `local()` if `node` is this node, otherwise the link to it. Returns
+/// null if the node is unknown or unreachable.
 template <class R, class Message, class Local>
 receiver<R, Message> find_receiver(const services& world,
                                    std::optional<node_id> node, Local local) {

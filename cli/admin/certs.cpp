@@ -111,7 +111,7 @@ auth::pem_pair load_or_create_ca(const admin_options& options, unix_ms now) {
   return std::move(fresh.pem);
 }
 
-void print_usage(const admin_options& options) {
+void print_start_commands(const admin_options& options) {
   const auto ca = files_of(options.dir, ca_name);
   if (!options.node_names.empty())
     std::cout << "start the nodes with:\n";
@@ -162,7 +162,7 @@ int make_certs(const admin_options& options) {
       save(options, name,
            auth::make_node_certificate(ca, {name, options.hosts}, now,
                                        options.cert_days));
-    print_usage(options);
+    print_start_commands(options);
     return 0;
   } catch (const std::exception& e) {
     std::cerr << "caucus admin certs: " << e.what() << '\n';

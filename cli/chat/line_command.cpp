@@ -154,9 +154,15 @@ line_command read_line(std::string_view line) {
   return made;
 }
 
-bool opens_conversation(std::string_view line) {
-  const auto name = take_word(line);
-  return name == "/open" || name == "/dm" || name == "/new" || name == "/join";
+bool may_open_conversation(std::string_view line) {
+  if (!line.starts_with('/') || line.starts_with("//"))
+    return false;
+  line.remove_prefix(1);
+  const auto* const known
+    = std::ranges::find(commands, take_word(line), &known_command::name);
+  return known == std::end(commands) || known->action == verb::open
+         || known->action == verb::direct || known->action == verb::group
+         || known->action == verb::join;
 }
 
 std::vector<std::string> help_lines() {

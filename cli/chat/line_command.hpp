@@ -48,9 +48,9 @@ struct line_command {
 /// one `/`. The line must be valid UTF-8.
 [[nodiscard]] line_command read_line(std::string_view line);
 
-/// Whether the line is meant to open a conversation, even if its arguments are
-/// wrong.
-[[nodiscard]] bool opens_conversation(std::string_view line);
+/// Whether the line is a command that opens a conversation, even with wrong
+/// arguments, or an unknown command, which may be a typo for one.
+[[nodiscard]] bool may_open_conversation(std::string_view line);
 
 /// The help: one line for each command.
 [[nodiscard]] std::vector<std::string> help_lines();

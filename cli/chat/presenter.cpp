@@ -89,7 +89,7 @@ void presenter::take_line(std::string_view line) {
 }
 
 void presenter::take_script_line(std::string_view line) {
-  if (opens_conversation(typed_text(line)))
+  if (may_open_conversation(typed_text(line)))
     current_.clear();
   take_line(line);
 }

@@ -3,7 +3,6 @@
 
 #include "cli/http_client.hpp"
 #include "cli/load/progress.hpp"
-#include "model/limits.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -62,29 +61,27 @@ void client::open(loop& on) {
   if (session_)
     session_->cut();
   asked_.clear();
-  pages_ = others_ = {};
+  pages_ = {pages_.in_flight_max};
+  others_ = {others_.in_flight_max};
   session_ = on.open(*this);
 }
 
 void client::ask(std::string_view op, std::string_view fields, answer then) {
   const auto rid = next_rid_++;
-  auto& way = op == "msg.history" || op == "conv.list" ? pages_ : others_;
-  asked_.emplace(rid, request{&way, std::move(then)});
+  auto& queue = op == "msg.history" || op == "conv.list" ? pages_ : others_;
+  asked_.emplace(rid, request{&queue, std::move(then)});
   std::string text = R"({"op":")";
   text.append(op).append(R"(","rid":)").append(std::to_string(rid));
   text.append(fields).append("}");
-  way.held.push_back(std::move(text));
-  send_held(way);
+  queue.held.push_back(std::move(text));
+  send_held(queue);
 }
 
-void client::send_held(lane& way) {
-  // Pages count against both limits, so the others leave room for them.
-  const auto max = &way == &pages_
-                     ? limits::pages_in_flight_max
-                     : limits::in_flight_max - limits::pages_in_flight_max;
-  for (; way.in_flight < max && !way.held.empty(); way.held.pop_front()) {
-    ++way.in_flight;
-    session_->send(std::move(way.held.front()));
+void client::send_held(request_queue& queue) {
+  for (; queue.in_flight < queue.in_flight_max && !queue.held.empty();
+       queue.held.pop_front()) {
+    ++queue.in_flight;
+    session_->send(std::move(queue.held.front()));
   }
 }
 
@@ -105,9 +102,9 @@ void client::on_frame(std::string_view frame) {
       if (crowd_.on_event)
         crowd_.on_event(*this, item);
     } else if (auto found = asked_.extract(item.rid)) {
-      auto& [way, then] = found.mapped();
-      --way->in_flight;
-      send_held(*way);
+      auto& [queue, then] = found.mapped();
+      --queue->in_flight;
+      send_held(*queue);
       then(item);
     }
 }

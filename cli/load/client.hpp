@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/load/lean_session.hpp"
+#include "model/limits.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -53,16 +54,17 @@ public:
 
 private:
   /// The requests that count against one of the node's limits.
-  struct lane {
+  struct request_queue {
+    std::size_t in_flight_max;
     std::size_t in_flight = 0;
-    std::list<std::string> held; // allocates nothing for an idle session
+    std::list<std::string> held{}; // allocates nothing for an idle session
   };
   struct request {
-    lane* way;
+    request_queue* queue;
     answer then;
   };
 
-  void send_held(lane& way);
+  void send_held(request_queue& queue);
   void on_open() override;
   void on_frame(std::string_view frame) override;
   void on_closed(const closing& how) override;
@@ -71,8 +73,9 @@ private:
   const account& who_;
   std::shared_ptr<lean_session> session_;
   std::map<std::uint64_t, request> asked_;
-  lane pages_;
-  lane others_;
+  request_queue pages_{limits::pages_in_flight_max};
+  // Pages count against both limits, so the others leave room for them.
+  request_queue others_{limits::in_flight_max - limits::pages_in_flight_max};
   std::uint64_t next_rid_ = 1;
 };
 

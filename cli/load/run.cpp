@@ -10,7 +10,6 @@
 #include <iostream>
 #include <random>
 #include <stdexcept>
-#include <utility>
 
 namespace caucus::cli {
 
@@ -427,14 +426,16 @@ void measure(load_context& run, void (*work)(load_context&, double seconds)) {
   report.own.end = own_usage();
 }
 
-/// Waits until `is_quiet`, for as long as the node keeps sending something.
+/// Waits until `is_quiet`, as long as the node keeps sending something, but at
+/// most `setup_max`.
 void drain(load_context& run, const std::function<bool()>& is_quiet) {
   const auto deadline = clock::now() + setup_max;
-  for (std::uint64_t before = 0;
-       std::exchange(before, run.crowd.frames()) != run.crowd.frames();)
-    if (run.loop.run_until(std::min(deadline, clock::now() + silence_max),
-                           is_quiet))
+  for (;;) {
+    const auto frames = run.crowd.frames();
+    const auto until = std::min(deadline, clock::now() + silence_max);
+    if (run.loop.run_until(until, is_quiet) || run.crowd.frames() == frames)
       return;
+  }
 }
 
 /// Sends messages until the conversation has `depth` of them.

@@ -185,7 +185,9 @@ describe("the connection is closed", () => {
 
 describe("a flood", () => {
   test("of commands gets errors that ask for a retry later", async () => {
-    const c = await Client.open(node, ann);
+    // Not Ann: the flood uses up its user's quota, and Ann must be served afterwards.
+    const c = await Client.open(node, eve);
+    const { conv } = await c.ask("conv.create", { kind: "direct", members: ["eve"] });
     const list = JSON.stringify(Array.from({ length: 64 }, (_, i) =>
       ({ op: "typing", rid: i + 1, conv, on: true })));
     const refused = () => c.events.filter((e) => e.err);

@@ -57,7 +57,7 @@ export class Caucusd {
     ], { stdio: ["ignore", "pipe", "pipe"], env: {
       ...process.env, LD_PRELOAD: preload("cheap_hashes"),
       // The sanitizer would refuse to start behind a preloaded library.
-      ASAN_OPTIONS: "verify_asan_link_order=0",
+      ASAN_OPTIONS: `${process.env.ASAN_OPTIONS ?? ""}:verify_asan_link_order=0`,
     } });
     for (const stream of [this.#process.stdout, this.#process.stderr])
       stream.on("data", data => { this.#output += data; });

@@ -72,8 +72,9 @@ TEST_CASE("conversations can be listed, opened and scrolled back") {
 }
 
 TEST_CASE("a script that fails to open a conversation sends nothing") {
-  for (const auto* line : {"/open nothing", "/open", "/dm", "/dm nobody",
-                           "/new group club nobody", "/join nothing"}) {
+  for (const auto* line :
+       {"/open nothing", "/open", "/dm", "/dm nobody", "/new group club nobody",
+        "/join nothing", "/ open nothing", "/opne a"}) {
     CAPTURE(line);
     chat_rig rig;
     rig.begin(json::array({chat_rig::row("a", 0)}));
@@ -83,6 +84,17 @@ TEST_CASE("a script that fails to open a conversation sends nothing") {
     rig.user.take_script_line("a secret");
     CHECK(rig.sent.empty());
     CHECK(rig.user.refused_messages() == 1);
+  }
+}
+
+TEST_CASE("a script's message may look like a command") {
+  for (const auto* line : {" /open b", "\"/open\" is a command", "//open"}) {
+    CAPTURE(line);
+    chat_rig rig;
+    rig.begin(json::array({chat_rig::row("a", 0)}));
+    rig.user.take_script_line("/open a");
+    rig.user.take_script_line(line);
+    CHECK(rig.next("msg.send")["conv"] == "a");
   }
 }
 
