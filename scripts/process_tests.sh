@@ -24,8 +24,8 @@ test_files() {
   done | awk '!seen[$0]++'
 }
 
-# Runs one file, and prints its report in one piece. The time limits only end
-# what hangs: a slow machine must stay far below them.
+# Runs one file, and prints its report in one piece. The time limit only ends
+# what hangs: a slow machine must stay far below it.
 run_file() {
   local report code=0 wrap=()
   cd "$(dirname "$1")"
@@ -34,8 +34,10 @@ run_file() {
   if grep -q lib/network.mjs "$1" && unshare --net true 2>/dev/null; then
     wrap=(unshare --net sh -c 'ip link set lo up && exec "$@"' sh)
   fi
-  report=$(timeout --foreground -k 10 1000 "${wrap[@]}" node --test \
-    --test-reporter=spec --test-timeout=900000 "$1" 2>&1) || code=1
+  # `node --test` would start a second process, and extra certificates would
+  # double the time that each needs to start.
+  report=$(timeout --foreground -k 10 1000 env -u NODE_EXTRA_CA_CERTS \
+    "${wrap[@]}" node --test-reporter=spec "$1" 2>&1) || code=1
   {
     flock 9
     printf '%s\n%s\n' "--- ${1#"$root"/}: ${SECONDS}s" "$report"

@@ -14,29 +14,29 @@ export const rest = (ms) => new Promise((resume) => setTimeout(resume, ms));
 
 /// Rejects if `promise` takes longer than `ms`. `what` describes the condition:
 /// a text, or a function that makes the text when it is needed.
-export async function within(ms, what, promise) {
-  let timer;
-  const late = new Promise((_, reject) => {
-    timer = setTimeout(
+export function within(ms, what, promise) {
+  // Makes few promises: the test runner tracks each one, at a high cost.
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(
       () => reject(new Late(`not within ${ms} ms: ${say(what)}`)), ms);
+    Promise.resolve(promise).then(
+      (value) => { clearTimeout(timer); resolve(value); },
+      (error) => { clearTimeout(timer); reject(error); });
   });
-  try {
-    return await Promise.race([promise, late]);
-  } finally {
-    clearTimeout(timer);
-  }
 }
 
 /// Calls `probe` repeatedly until it returns something truthy, and returns
-/// that. For conditions without an event to wait for.
+/// that. For conditions without an event to wait for. The pause between two calls
+/// grows to a twentieth of the time so far, at most 250 ms, because probes cost CPU.
 export async function until(what, probe, { ms = longMs, pause = 20 } = {}) {
-  const end = Date.now() + ms;
+  const began = Date.now();
   for (;;) {
     const found = await probe();
     if (found) return found;
-    if (Date.now() >= end)
+    const waited = Date.now() - began;
+    if (waited >= ms)
       throw new Late(`not within ${ms} ms: ${say(what)}`);
-    await rest(pause);
+    await rest(Math.max(pause, Math.min(waited / 20, 250)));
   }
 }
 
