@@ -90,7 +90,7 @@ conversation& book::ensure(const std::string& conv, std::uint64_t start) {
     .first->second;
 }
 
-found_conversation book::find(const std::string& text) {
+found_conversation book::find(const std::string& text, bool allow_prefix) {
   if (auto* exact = at(text))
     return {.one = exact};
   const auto number = parse_number<std::size_t>(text);
@@ -100,7 +100,7 @@ found_conversation book::find(const std::string& text) {
       return {.one = &one};
     if (one.name() == text)
       same.push_back(&one);
-    else if (one.name().starts_with(text))
+    else if (allow_prefix && one.name().starts_with(text))
       begins.push_back(&one);
   }
   const auto& fitting = same.empty() ? begins : same;

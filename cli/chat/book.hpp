@@ -67,8 +67,10 @@ public:
   conversation& ensure(const std::string& conv, std::uint64_t start);
   void drop(const std::string& conv) { all_.erase(conv); }
 
-  /// Finds by `conv`, number, name, or a beginning that fits only one name.
-  [[nodiscard]] found_conversation find(const std::string& text);
+  /// Finds by `conv`, number, name, or, with `allow_prefix`, a beginning that
+  /// fits only one name.
+  [[nodiscard]] found_conversation find(const std::string& text,
+                                        bool allow_prefix = true);
 
   /// Sorted by `conv`, like the pages of `sync`.
   [[nodiscard]] std::map<std::string, conversation>& all() noexcept {

@@ -174,7 +174,7 @@ std::string read_password(const std::string& user) {
 /// The lines of a script, which are read in pieces and used one by one.
 class line_source {
 public:
-  /// Reading pauses while this much text waits. A longer line is split.
+  /// Reading pauses while this much text waits. A longer line is cut off.
   static constexpr std::size_t bytes_max = 64 * 1024;
 
   explicit line_source(std::string first) : text_(std::move(first)) {}
@@ -187,11 +187,12 @@ public:
       text_.append(bytes.data(), static_cast<std::size_t>(count));
     else
       ended_ = count == 0 || (errno != EINTR && errno != EAGAIN);
+    if (is_skipping_)
+      drop_line();
   }
   [[nodiscard]] bool wants_more() const noexcept {
     return !ended_ && text_.size() < bytes_max;
   }
-  [[nodiscard]] bool ended() const noexcept { return ended_; }
 
   /// The next line, or nothing if it is not complete.
   [[nodiscard]] std::optional<std::string_view> next() const {
@@ -200,11 +201,18 @@ public:
       return std::nullopt;
     return std::string_view{text_}.substr(0, end);
   }
-  void drop_line() { text_.erase(0, next().value().size() + 1); }
+  /// Also drops the part of the line that has not arrived yet. Otherwise that
+  /// part could run as a command.
+  void drop_line() {
+    const auto end = text_.find('\n');
+    is_skipping_ = end == text_.npos;
+    text_.erase(0, is_skipping_ ? text_.size() : end + 1);
+  }
 
 private:
   std::string text_;
   bool ended_ = false;
+  bool is_skipping_ = false; // the rest of a line that was cut off
 };
 
 /// Runs one chat client. Use it on one thread only.
@@ -359,7 +367,8 @@ private:
       return fail(client().reason());
     if (screen_ == nullptr && !std::cout)
       return fail("the output is closed");
-    if (!presenter_.quits() && !lines_.ended())
+    // While reading pauses, the end of the input cannot arrive.
+    if (!presenter_.quits() && lines_.wants_more())
       return;
     const auto now = clock::now();
     const auto all_taken = presenter_.quits() || !lines_.next();

@@ -91,7 +91,9 @@ void presenter::take_line(std::string_view line) {
 void presenter::take_script_line(std::string_view line) {
   if (may_open_conversation(typed_text(line)))
     current_.clear();
+  is_script_line_ = true;
   take_line(line);
+  is_script_line_ = false;
 }
 
 void presenter::run(const line_command& line) {
@@ -166,7 +168,7 @@ void presenter::list() {
 }
 
 void presenter::open_named(const std::string& name) {
-  const auto found = client_.book().find(name);
+  const auto found = client_.book().find(name, !is_script_line_);
   if (found.one == nullptr)
     return problem(found.problem);
   open(*found.one);

@@ -23,7 +23,8 @@ public:
   void take_line(std::string_view line);
   /// Like `take_line`, but if the line fails to open a conversation, none is
   /// open afterwards. A script does not notice the failure, and its next
-  /// messages would reach the wrong people.
+  /// messages would reach the wrong people. For the same reason, `/open` does
+  /// not accept the beginning of a name.
   void take_script_line(std::string_view line);
 
   /// Whether the line can run now, because the lines before it were answered.
@@ -79,6 +80,7 @@ private:
   std::map<std::string, std::string> told_; // the last status by user
   std::size_t under_way_ = 0;
   std::size_t refused_messages_ = 0;
+  bool is_script_line_ = false; // while one runs
   bool types_ = false;
   clock::time_point typed_at_{};
   bool quits_ = false;

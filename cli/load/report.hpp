@@ -31,7 +31,7 @@ struct load_totals {
   std::uint64_t delivered = 0;  // to listeners
   std::uint64_t expected = 0;   // deliveries for all acknowledged messages
   std::uint64_t heads = 0;      // `heads` events: the session read too slowly
-  std::uint64_t unanswered = 0; // messages without an answer
+  std::uint64_t unanswered = 0; // requests without an answer
   std::size_t sessions_lost = 0;
   std::map<std::string, std::uint64_t> errors{}; // by code
 };

@@ -326,7 +326,7 @@ public:
 
   /// Sends no more requests.
   void stop() { running_ = false; }
-  [[nodiscard]] bool quiet() const { return waiting_ == 0; }
+  [[nodiscard]] std::size_t unanswered() const { return waiting_; }
 
 private:
   /// Of 10 requests on average, 4 mark, 3 type, 2 read a page and 1 reads a
@@ -469,8 +469,8 @@ void talk_and_listen(load_context& run) {
   measure(run, pass_time);
   talking.stop();
   running.stop();
-  drain(run, [&] { return talking.quiet() && running.quiet(); });
-  run.report.totals.unanswered = talking.unanswered();
+  drain(run, [&] { return talking.quiet() && running.unanswered() == 0; });
+  run.report.totals.unanswered = talking.unanswered() + running.unanswered();
   if (run.options.read_back)
     run.report.found = talking.read_back(clock::now() + setup_max);
 }

@@ -141,6 +141,17 @@ describe("a script", () => {
     assert.doesNotMatch(chat.text, /a secret/);
   });
 
+  test("does not run the end of an overlong line", async () => {
+    const file = join(node.data, "overlong");
+    // The client reads 16 KiB at a time, so it cuts the line right before `/list`.
+    const begin = "/dm fay\n";
+    writeFileSync(file, `${begin}${"a".repeat(80 * 1024 - begin.length)}/list\n/who\n`);
+    const chat = new FileChat(node, "eve", file);
+    running.push(chat);
+    assert.equal(await chat.ends(), 1);
+    assert.doesNotMatch(chat.text, /^\* 1 fay \(direct/m);
+  });
+
   test("can be a file, or empty", async () => {
     const file = join(node.data, "script");
     writeFileSync(file, "/dm fay\nfrom a file\n");

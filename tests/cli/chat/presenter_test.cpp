@@ -87,6 +87,15 @@ TEST_CASE("a script that fails to open a conversation sends nothing") {
   }
 }
 
+TEST_CASE("a script cannot open a conversation by the beginning of its name") {
+  chat_rig rig;
+  rig.begin(json::array({chat_rig::row("bobby", 0)}));
+  rig.user.take_script_line("/open bob");
+  CHECK(rig.user.current() == nullptr);
+  rig.user.take_line("/open bob");
+  CHECK(rig.user.current() != nullptr);
+}
+
 TEST_CASE("a script's message may look like a command") {
   for (const auto* line : {" /open b", "\"/open\" is a command", "//open"}) {
     CAPTURE(line);
