@@ -150,47 +150,4 @@ private:
 
 using services_ptr = std::shared_ptr<services>;
 
-/// Sends a message to all relays of all nodes that can be reached. `Self` is
-/// the sending actor.
-template <class Self>
-void send_to_relays(Self* self, const services& world,
-                    const caf::message& message) { // one allocation for all
-  const auto give = [self, &message](const auto& whom) {
-    caf::actor_cast<caf::abstract_actor*>(whom)->enqueue(
-      nullptr, caf::make_message_id(), message, self->context());
-  };
-  for (const auto& relay : world.relays)
-    give(relay);
-  world.links.each([&give](node_id, const auto& link) { give(link); });
-}
-
-/// Ends the sessions whose tokens this user's row no longer allows.
-template <class Self>
-void end_sessions(Self* self, const services& world,
-                  const storage::credentials_row& row) {
-  send_to_relays(self, world,
-                 caf::make_message(revoke_sessions{row.user, row.tokens}));
-}
-
-/// Sends one frame to every session of `users`, on all threads of all nodes
-/// that can be reached.
-template <class Self>
-void send_to_users(Self* self, const services& world,
-                   const fan_out& broadcast) {
-  send_to_relays(self, world, caf::make_message(broadcast));
-}
-
-/// Sends to one session on `node`. Lost if the session or the node is gone.
-template <class Self>
-void send_to_session(Self* self, const services& world, node_id node,
-                     const session_greeting& greeting) {
-  if (node != world.node) {
-    if (const auto link = world.links.find(node))
-      self->send(link, greeting);
-    return;
-  }
-  for (const auto& relay : world.relays)
-    self->send(relay, greeting);
-}
-
 } // namespace caucus

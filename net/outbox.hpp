@@ -50,7 +50,7 @@ topic_of(std::string_view kind, std::string_view about, std::string_view user) {
 ///
 /// Thread: only the I/O thread that owns the socket. Frames leave in the order
 /// of `push`. The thread first handles every event that is ready. Then it sends
-/// the waiting frames of each socket in one write.
+/// the waiting frames of each socket together (`write_queue::take`).
 class outbox {
 public:
   virtual ~outbox() = default;

@@ -6,7 +6,7 @@
 #include "node/node.hpp"
 
 #include "actors/client/accounts.hpp"
-#include "actors/client/socket_bridge.hpp"
+#include "actors/client/connection.hpp"
 #include "actors/control/backup.hpp"
 #include "actors/control/controller.hpp"
 #include "actors/control/steward.hpp"

@@ -7,7 +7,7 @@
 #include "actors/client/wrong_passwords.hpp"
 #include "actors/fair_queue.hpp"
 #include "actors/fresh_seed.hpp"
-#include "actors/proposal.hpp"
+#include "actors/messaging.hpp"
 #include "actors/type_ids.hpp"
 #include "auth/password.hpp"
 #include "model/command.hpp"
@@ -311,6 +311,10 @@ private:
       [close_sessions, done, f](const apply_result& result) {
         if (result.error == errc::none)
           close_sessions(f);
+        else if (result.error == errc::conflict)
+          done(account_refusal(
+            result.error,
+            "the user's tokens were revoked in the meantime; log in again"));
         else
           done(account_refusal(result.error));
       },

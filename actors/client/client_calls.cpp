@@ -1,16 +1,74 @@
-// Keeps each command of a client until it has its answer.
+// Sends a client's commands on, retries them, and writes their answers.
 #include "actors/client/client_calls.hpp"
 
-#include "actors/forward.hpp"
+#include "actors/client/command_cost.hpp"
 #include "actors/fresh_seed.hpp"
+#include "actors/messaging.hpp"
+#include "net/frame_codec.hpp"
 
 namespace caucus {
 
 client_calls::client_calls(connection_actor::pointer self,
-                           std::shared_ptr<const connection_world> world)
-  : self_(self), world_(std::move(world)), rng_(fresh_seed()) {}
+                           std::shared_ptr<const connection_world> world,
+                           std::shared_ptr<net::outbox> out)
+  : self_(self), world_(std::move(world)), out_(std::move(out)),
+    rng_(fresh_seed()) {}
 
 client_calls::~client_calls() = default;
+
+// -- sending ------------------------------------------------------------------
+
+void client_calls::call_conversation(rid_type rid, const person& by,
+                                     conv_id conv, frame::op op,
+                                     continuation then) {
+  const bool is_page = asks_for_page(op);
+  auto key = conv.value();
+  conv_call call{std::move(conv), by.user, session_, std::move(op)};
+  call.hidden = by.hidden;
+  call.privileged = role_ != user_role::member;
+  if (is_page)
+    call.by = as_asker();
+  begin(std::move(key),
+        {caf::make_message(std::move(call)), rid, is_page, std::move(then)});
+}
+
+void client_calls::call_user(rid_type rid, const user_id& user, frame::op op,
+                             continuation then) {
+  const bool is_page = asks_for_page(op);
+  const bool sets_status = std::holds_alternative<frame::presence_set>(op);
+  user_call call{user, session_, std::move(op)};
+  if (is_page)
+    call.by = as_asker();
+  // One key for all changes of status, so that retries keep their order.
+  const std::string key = user != user_ ? user.value()
+                          : sets_status ? "presence"
+                                        : "";
+  begin(key,
+        {caf::make_message(std::move(call)), rid, is_page, std::move(then)});
+}
+
+asker client_calls::as_asker() {
+  if (!asker_)
+    asker_ = asker::of_client();
+  return asker_;
+}
+
+void client_calls::read_login(
+  rid_type rid, const user_id& user,
+  std::function<void(const storage::credentials_row&)> then) {
+  ++in_flight_;
+  self_
+    ->request(world_->services->router, caf::infinite, read_credentials{user})
+    .then(
+      [this, then](const storage::credentials_row& row) {
+        --in_flight_;
+        then(row);
+      },
+      [this, rid](const caf::error& why) {
+        --in_flight_;
+        pass_error(rid, why);
+      });
+}
 
 void client_calls::begin(std::string key, call call) {
   const auto now = mono_now(self_);
@@ -93,6 +151,38 @@ void client_calls::arm_tick() {
   const auto wait = std::max<mono_ms>(*due - mono_now(self_), 1);
   self_->send(world_->relay, wake_me{static_cast<std::uint32_t>(wait)},
               connection_actor{self_});
+}
+
+// -- answering ----------------------------------------------------------------
+
+void client_calls::answer(rid_type rid, const frame::reply& reply) {
+  if (rid)
+    push(net::encode_reply(*rid, reply));
+}
+
+void client_calls::fail(rid_type rid, frame::failure why) {
+  if (why.text.empty())
+    why.text = describe(why.code);
+  if (why.code == errc::overloaded)
+    why.code = errc::unavailable;
+  if (why.code == errc::unavailable && why.retry_after_ms == 0) {
+    std::uniform_int_distribution wait{in_ms(limits::unavailable_wait_min),
+                                       in_ms(limits::unavailable_wait_max)};
+    why.retry_after_ms = static_cast<std::uint32_t>(wait(rng_));
+  }
+  push(net::encode_failure(rid, why));
+}
+
+void client_calls::pass_error(rid_type rid, const caf::error& why) {
+  fail(rid, {to_errc(why), text_of(why)});
+}
+
+void client_calls::push(std::string text) {
+  if (out_)
+    out_->push({std::make_shared<const std::string>(std::move(text)),
+                net::traffic::control,
+                {},
+                {}});
 }
 
 } // namespace caucus

@@ -1,5 +1,5 @@
-// Keeps each command of a client until it has its answer, and retries it while
-// its shard has no leader.
+// Sends a client's commands to their owners, retries them while their shard has
+// no leader, and writes their answers.
 #pragma once
 
 #include "actors/actor_clock.hpp"
@@ -12,14 +12,21 @@
 
 namespace caucus {
 
+/// The id that a client gave its command. Empty: it wants no answer.
+using rid_type = std::optional<std::uint64_t>;
+
+/// The user that a command runs as: the session's, or one named by `as`.
+struct person {
+  user_id user;
+  bool hidden = false; // others do not see typing and marks
+};
+
 /// The calls of one connection that have no answer yet. Every command may be
 /// repeated: a message has its cid, a mark only moves forward, a group has its
 /// id, other entries change nothing the second time, and the rest reads or sets
 /// a value (docs/internals/decisions/0008-retry-at-the-origin.md).
 class client_calls {
-protected:
-  using rid_type = std::optional<std::uint64_t>;
-
+public:
   /// Takes the outcome of a call: the answer, or null and the error.
   using continuation
     = std::function<void(const frame::reply*, const caf::error&)>;
@@ -33,8 +40,41 @@ protected:
     mono_ms asked_at = 0;
   };
 
+  /// Sends a command to the conversation `conv`.
+  void call_conversation(rid_type rid, const person& by, conv_id conv,
+                         frame::op op, continuation then = {});
+
+  /// Sends a command to the shard of `user`.
+  void call_user(rid_type rid, const user_id& user, frame::op op,
+                 continuation then = {});
+
+  /// Sends any call to the router, after earlier ones with the same key.
+  void begin(std::string key, call call);
+
+  /// Travels with reads of pages, so that readers skip them if the client left.
+  [[nodiscard]] asker as_asker();
+
+  /// These three end a command. `fail` and `pass_error` add the standard text
+  /// if the error has none.
+  void answer(rid_type rid, const frame::reply& reply);
+  void fail(rid_type rid, frame::failure why);
+  void pass_error(rid_type rid, const caf::error& why);
+
+  /// Reads how `user` logs in, as a part of the command `rid`. Fails the
+  /// command if there is no answer.
+  void read_login(rid_type rid, const user_id& user,
+                  std::function<void(const storage::credentials_row&)> then);
+
+  [[nodiscard]] const connection_world& world() const noexcept {
+    return *world_;
+  }
+  [[nodiscard]] const user_id& user() const noexcept { return user_; }
+  [[nodiscard]] user_role role() const noexcept { return role_; }
+
+protected:
   client_calls(connection_actor::pointer self,
-               std::shared_ptr<const connection_world> world);
+               std::shared_ptr<const connection_world> world,
+               std::shared_ptr<net::outbox> out);
 
   client_calls(const client_calls&) = delete;
   client_calls& operator=(const client_calls&) = delete;
@@ -52,15 +92,19 @@ protected:
            && (!is_page || pages_ < limits::pages_in_flight_max);
   }
 
-  /// Sends a call, after earlier ones with the same key.
-  void begin(std::string key, call call);
+  /// Sends an answer or an event of the session itself to the client.
+  void push(std::string text);
 
   /// Call this at a tick: retries what is due.
   void wake();
 
   connection_actor::pointer self_;
   std::shared_ptr<const connection_world> world_;
-  std::minstd_rand rng_;
+  std::shared_ptr<net::outbox> out_; // null: the socket is gone
+  user_id user_;                     // empty before hello
+  session_id session_;
+  asker asker_; // created for the first page
+  user_role role_ = user_role::member;
   std::uint16_t in_flight_ = 0; // the client's commands without an answer
   bool closing_ = false;        // nothing more is done for this client
 
@@ -77,6 +121,7 @@ private:
   void arm_tick();
 
   std::uint16_t pages_ = 0; // of those in flight
+  std::minstd_rand rng_;
   calls calls_;
   /// Errors that wait for a fixed time after the command. Key: when to send.
   std::multimap<mono_ms, std::pair<call, caf::error>> held_;

@@ -1,7 +1,7 @@
 // What a command uses of its user's quotas.
 #include "actors/client/command_cost.hpp"
 
-#include "actors/proposal.hpp"
+#include "actors/messaging.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>

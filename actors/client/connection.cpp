@@ -1,15 +1,14 @@
 // The actor of one client's connection: checks who the client is and what it
 // may do, sends each command to its owner, and writes the answers.
-// long: one class. Its last third is only for services and admins.
 #include "actors/client/connection.hpp"
 
+#include "actors/client/back_end_commands.hpp"
 #include "actors/client/client_calls.hpp"
 #include "actors/client/command_cost.hpp"
 #include "actors/client/privileges.hpp"
 #include "actors/event_frames.hpp"
-#include "actors/proposal.hpp"
+#include "actors/messaging.hpp"
 #include "actors/type_ids.hpp"
-#include "auth/password.hpp"
 #include "model/limits.hpp"
 #include "net/frame_codec.hpp"
 #include "net/outbox.hpp"
@@ -36,7 +35,7 @@ public:
   connection_state(connection_actor::pointer self,
                    std::shared_ptr<const connection_world> world,
                    std::shared_ptr<net::outbox> out)
-    : client_calls(self, std::move(world)), out_(std::move(out)) {}
+    : client_calls(self, std::move(world), std::move(out)) {}
 
   ~connection_state() override {
     // The actor ended before its socket did: the client must not wait.
@@ -59,12 +58,6 @@ public:
   }
 
 private:
-  /// The user that a command runs as: the session's, or one named by `as`.
-  struct person {
-    user_id user;
-    bool hidden = false; // others do not see typing and marks
-  };
-
   struct greeting {
     rid_type rid;
     user_id user;
@@ -132,36 +125,6 @@ private:
       close(net::close_code::abusive);
   }
 
-  void answer(rid_type rid, const frame::reply& reply) {
-    if (rid)
-      push(net::encode_reply(*rid, reply));
-  }
-
-  void fail(rid_type rid, frame::failure why) {
-    if (why.text.empty())
-      why.text = describe(why.code);
-    if (why.code == errc::overloaded)
-      why.code = errc::unavailable;
-    if (why.code == errc::unavailable && why.retry_after_ms == 0) {
-      std::uniform_int_distribution wait{in_ms(limits::unavailable_wait_min),
-                                         in_ms(limits::unavailable_wait_max)};
-      why.retry_after_ms = static_cast<std::uint32_t>(wait(rng_));
-    }
-    push(net::encode_failure(rid, why));
-  }
-
-  void pass_error(rid_type rid, const caf::error& why) {
-    fail(rid, {to_errc(why), text_of(why)});
-  }
-
-  void push(std::string text) {
-    if (out_)
-      out_->push({std::make_shared<const std::string>(std::move(text)),
-                  net::traffic::control,
-                  {},
-                  {}});
-  }
-
   void close(net::close_code code) {
     closing_ = true;
     if (out_)
@@ -214,7 +177,9 @@ private:
   /// or the compiler prefers this template.
   template <class Request>
   void on(rid_type rid, const person& by, Request& request) {
-    if constexpr (requires { request.conv; }) {
+    if constexpr (back_end_command<Request>) {
+      run_for_back_end(*this, rid, by, std::move(request));
+    } else if constexpr (requires { request.conv; }) {
       auto conv = request.conv;
       call_conversation(rid, by, std::move(conv), std::move(request));
     } else {
@@ -255,34 +220,6 @@ private:
         else
           pass_error(rid, why);
       });
-  }
-
-  void call_conversation(rid_type rid, const person& by, conv_id conv,
-                         frame::op op, continuation then = {}) {
-    const bool is_page = asks_for_page(op);
-    auto key = conv.value();
-    conv_call call{std::move(conv), by.user, session_, std::move(op)};
-    call.hidden = by.hidden;
-    call.privileged = role_ != user_role::member;
-    if (is_page)
-      call.by = as_asker();
-    begin(std::move(key),
-          {caf::make_message(std::move(call)), rid, is_page, std::move(then)});
-  }
-
-  void call_user(rid_type rid, const user_id& user, frame::op op,
-                 continuation then = {}) {
-    const bool is_page = asks_for_page(op);
-    const bool sets_status = std::holds_alternative<frame::presence_set>(op);
-    user_call call{user, session_, std::move(op)};
-    if (is_page)
-      call.by = as_asker();
-    // One key for all changes of status, so that retries keep their order.
-    const std::string key = user != user_ ? user.value()
-                            : sets_status ? "presence"
-                                          : "";
-    begin(key,
-          {caf::make_message(std::move(call)), rid, is_page, std::move(then)});
   }
 
   void finish(const call& done, const frame::reply* reply,
@@ -570,13 +507,6 @@ private:
             {}};
   }
 
-  /// Travels with reads of pages, so that readers skip them if the client left.
-  asker as_asker() {
-    if (!asker_)
-      asker_ = asker::of_client();
-    return asker_;
-  }
-
   // -- whose presence the client watches --------------------------------------
 
   void on(rid_type rid, const person&, frame::presence_watch& request) {
@@ -650,7 +580,7 @@ private:
                 connection_actor{self_});
   }
 
-  // -- what only services and admins may do -----------------------------------
+  // -- services and admins ----------------------------------------------------
 
   /// Only the limit of commands in flight applies to a program. Its sessions
   /// make nobody appear online.
@@ -708,183 +638,49 @@ private:
     dispatch(command, {command.as, hidden});
   }
 
-  // -- users and the event feed, for back ends --------------------------------
-
-  void on(rid_type rid, const person&, frame::user_put& request) {
-    const auto& hash = request.password_hash;
-    if (hash && !hash->empty() && !auth::is_password_hash(*hash))
-      return fail(
-        rid, {errc::bad_request,
-              "`password_hash` must be an argon2id hash of a moderate cost"});
-    const auto user = request.user;
-    call_user(rid, user, std::move(request));
-  }
-
-  void on(rid_type rid, const person&, frame::user_info& request) {
-    call_user(rid, request.user, request);
-  }
-
-  void on(rid_type rid, const person&, frame::user_list& request) {
-    begin({}, {caf::make_message(list_users{std::move(request)}), rid, true});
-  }
-
-  /// The user may lose the role while the command waits for an event.
-  void on(rid_type rid, const person&, frame::event_list& request) {
-    auto then = [this, rid](const frame::reply* reply, const caf::error& why) {
-      if (reply == nullptr)
-        pass_error(rid, why);
-      else if (role_ == user_role::member)
-        fail(rid, {errc::forbidden, {}});
-      else
-        answer(rid, *reply);
-    };
-    list_events query{std::move(request), user_, as_asker()};
-    begin({},
-          {caf::make_message(std::move(query)), rid, true, std::move(then)});
-  }
-
-  // -- tokens for front ends --------------------------------------------------
-
-  void on(rid_type rid, const person&, frame::user_token& request) {
-    const auto read_rule = [this, rid, request] {
-      ++in_flight_; // until the user's shard answers
-      self_
-        ->request(world_->services->router, caf::infinite,
-                  read_credentials{request.user})
-        .then(
-          [this, rid, request](const storage::credentials_row& row) {
-            --in_flight_;
-            if (row.password_hash.empty())
-              issue_token(rid, request, row.tokens);
-            else // somebody may have taken the name before the back end did
-              fail(rid, {errc::forbidden, "this user logs in with a password"});
-          },
-          [this, rid](const caf::error& why) {
-            --in_flight_;
-            pass_error(rid, why);
-          });
-    };
-    call_user(
-      rid, request.user, frame::user_info{request.user},
-      [this, rid, read_rule](const frame::reply* reply, const caf::error& why) {
-        if (reply == nullptr)
-          return pass_error(rid, why);
-        const auto* found = std::get_if<frame::user_reply>(reply);
-        if (found != nullptr && found->row.role == user_role::service)
-          return fail(rid, {errc::forbidden,
-                            "this user is a service, which needs a key"});
-        read_rule();
-      });
-  }
-
-  void issue_token(rid_type rid, const frame::user_token& request,
-                   const token_rule& rule) {
-    if (rule.disabled)
-      return fail(rid, {errc::forbidden, "this user is disabled"});
-    if (rule.issuer != 0)
-      return fail(rid, {errc::forbidden,
-                        "the tokens of this user come from another issuer"});
-    constexpr auto longest = in_ms(limits::token_lifetime);
-    const auto now = world_->services->now();
-    auto expires = now + longest;
-    if (request.ttl_s != 0)
-      expires = now + std::min(longest, unix_ms{request.ttl_s} * 1000);
-    expires -= expires % 1000; // a token stores whole seconds
-    const auto token
-      = world_->tokens->issue({request.user, expires, {0, rule.epoch}}, now);
-    if (token.empty())
-      return fail(rid, {errc::internal, {}});
-    answer(rid, frame::token_made{request.user, token, expires});
-  }
-
-  // -- groups of back ends ----------------------------------------------------
-
-  /// If there is nothing to delete, an earlier try may have succeeded.
-  void on(rid_type rid, const person& by, frame::conv_delete& request) {
-    auto then = [this, rid](const frame::reply* reply, const caf::error& why) {
-      if (reply != nullptr || to_errc(why) == errc::conv_not_found)
-        answer(rid, frame::done{});
-      else
-        pass_error(rid, why);
-    };
-    call_conversation(rid, by, request.conv, request, std::move(then));
-  }
-
-  /// `conv.put` is a chain of commands. Each changes nothing the second time,
-  /// so a retry after a lost answer is safe.
-  void on(rid_type rid, const person& by, frame::conv_put& request) {
-    frame::conv_update update{request.conv, request.title, request.open,
-                              request.data};
-    if (!is_named(request.conv)) // only a back end's own ids can be new
-      return change_group(rid, by, std::move(request), std::move(update));
-    frame::conv_create create{.kind = conv_kind::group,
-                              .members = request.members,
-                              .title = request.title.value_or(""),
-                              .open = request.open.value_or(false),
-                              .data = request.data.value_or("")};
-    const auto conv = request.conv;
-    call_conversation(
-      rid, by, conv, std::move(create),
-      [this, rid, by, request = std::move(request), update = std::move(update)](
-        const frame::reply* reply, const caf::error& why) {
-        if (reply == nullptr)
-          return pass_error(rid, why);
-        const auto* made = std::get_if<frame::conv_created>(reply);
-        if (made != nullptr && made->created)
-          answer(rid, *reply);
-        else
-          change_group(rid, by, request, update);
-      });
-  }
-
-  /// Runs one command on a group that exists, and then adds the members.
-  void change_group(rid_type rid, const person& by, frame::conv_put request,
-                    frame::op change) {
-    const auto conv = request.conv;
-    call_conversation(
-      rid, by, conv, std::move(change),
-      [this, rid, by, request = std::move(request)](const frame::reply* reply,
-                                                    const caf::error& why) {
-        if (reply != nullptr)
-          add_members(rid, by, request);
-        else if (to_errc(why) == errc::conv_not_found && is_named(request.conv))
-          fail(rid, {errc::unavailable, {}}); // just deleted: a retry makes it
-        else
-          pass_error(rid, why);
-      });
-  }
-
-  /// Adds as many as one command may, and then the rest.
-  void add_members(rid_type rid, const person& by, frame::conv_put request) {
-    auto& rest = request.members;
-    if (rest.empty())
-      return answer(rid, frame::conv_created{request.conv, false});
-    const auto first = rest.end()
-                       - static_cast<std::ptrdiff_t>(
-                         std::min(rest.size(), limits::people_change_max));
-    frame::conv_people people{request.conv, {first, rest.end()}, true};
-    rest.erase(first, rest.end());
-    change_group(rid, by, std::move(request), std::move(people));
-  }
-
-  std::shared_ptr<net::outbox> out_; // null: the socket is gone
-  rate_bucket bucket_;               // commands of this connection
-  user_id user_;                     // empty before hello
+  rate_bucket bucket_; // commands of this connection
   token_facts token_;
   std::unique_ptr<greeting> greeting_;   // set: a hello is being checked
   std::unique_ptr<token_facts> renewal_; // a newer token that is being checked
   user_quotas::pass quota_;              // empty before hello
-  asker asker_;                          // created for the first page
-  session_id session_;
   std::shared_ptr<const std::vector<user_id>> watched_; // sorted; null: nobody
   std::unique_ptr<deputy> deputy_; // null: has not acted for others
   std::uint32_t bad_frames_ = 0;
   presence_status status_ = presence_status::online; // the user's, as chosen
-  user_role role_ = user_role::member;
   bool has_key_ = false; // its token is a service_key
 };
 
+/// Passes the events of one socket to its connection actor.
+class socket_bridge : public net::session_events {
+public:
+  socket_bridge(io_unit& unit, std::shared_ptr<const connection_world> world)
+    : unit_(unit), world_(std::move(world)) {}
+
+  void on_open(std::shared_ptr<net::outbox> out) override {
+    connection_ = spawn_connection(unit_, std::move(world_), std::move(out));
+  }
+
+  void on_message(std::string_view text) override {
+    caf::anon_send(connection_, frame_in{std::string{text}});
+  }
+
+  void on_closed(net::close_code) override {
+    if (connection_)
+      caf::anon_send(connection_, socket_closed{});
+    connection_ = nullptr;
+  }
+
+private:
+  io_unit& unit_;
+  std::shared_ptr<const connection_world> world_; // until on_open
+  connection_actor connection_;
+};
+
 } // namespace
+
+std::shared_ptr<net::session_events> connection_spawner::accept() {
+  return std::make_shared<socket_bridge>(unit_, world_);
+}
 
 connection_actor spawn_connection(io_unit& unit,
                                   std::shared_ptr<const connection_world> world,

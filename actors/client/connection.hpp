@@ -5,6 +5,7 @@
 #include "actors/services.hpp"
 #include "auth/token.hpp"
 #include "net/quota_table.hpp"
+#include "net/session_events.hpp"
 
 #include <functional>
 #include <memory>
@@ -41,5 +42,21 @@ struct connection_world {
 connection_actor spawn_connection(io_unit& unit,
                                   std::shared_ptr<const connection_world> world,
                                   std::shared_ptr<net::outbox> out);
+
+/// Makes a connection actor for each new WebSocket of one I/O thread.
+///
+/// Thread: the I/O thread. Lives as long as the thread's `io_unit`.
+class connection_spawner : public net::session_acceptor {
+public:
+  connection_spawner(io_unit& unit,
+                     std::shared_ptr<const connection_world> world)
+    : unit_(unit), world_(std::move(world)) {}
+
+  std::shared_ptr<net::session_events> accept() override;
+
+private:
+  io_unit& unit_;
+  std::shared_ptr<const connection_world> world_;
+};
 
 } // namespace caucus

@@ -5,7 +5,7 @@
 #include "actors/actor_clock.hpp"
 #include "actors/blocking.hpp"
 #include "actors/control/node_reports.hpp"
-#include "actors/proposal.hpp"
+#include "actors/messaging.hpp"
 #include "actors/type_ids.hpp"
 #include "cluster/client_drain.hpp"
 #include "cluster/join_memory.hpp"

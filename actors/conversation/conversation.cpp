@@ -8,7 +8,7 @@
 #include "actors/conversation/conversation_log.hpp"
 #include "actors/conversation/entries.hpp"
 #include "actors/conversation/id_pool.hpp"
-#include "actors/proposal.hpp"
+#include "actors/messaging.hpp"
 #include "actors/type_ids.hpp"
 #include "model/command.hpp"
 #include "model/ids.hpp"
@@ -516,6 +516,12 @@ private:
 
   /// Answers the caller and tells the members, after the commit.
   void finish_draft(draft& made, const apply_result& result) {
+    const auto kind = made.entry.kind;
+    if (result.error == errc::conflict
+        && (kind == message_kind::members_removed
+            || kind == message_kind::roles))
+      return refuse(made.promise, result.error,
+                    "the last owner must first make another member an owner");
     if (!is_committed(result, made.promise))
       return;
     if (std::holds_alternative<import_messages>(made.command))

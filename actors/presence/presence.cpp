@@ -3,8 +3,8 @@
 
 #include "actors/event_frames.hpp"
 #include "actors/fresh_seed.hpp"
+#include "actors/messaging.hpp"
 #include "actors/presence/presence_logic.hpp"
-#include "actors/proposal.hpp"
 #include "actors/type_ids.hpp"
 #include "model/limits.hpp"
 #include "net/outbox.hpp"

@@ -3,7 +3,7 @@
 
 #include "actors/actor_clock.hpp"
 #include "actors/blocking.hpp"
-#include "actors/proposal.hpp"
+#include "actors/messaging.hpp"
 #include "actors/push/push_job.hpp"
 #include "actors/type_ids.hpp"
 

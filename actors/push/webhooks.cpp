@@ -2,7 +2,7 @@
 #include "actors/push/webhooks.hpp"
 
 #include "actors/actor_clock.hpp"
-#include "actors/proposal.hpp"
+#include "actors/messaging.hpp"
 #include "actors/push/webhook_job.hpp"
 #include "actors/type_ids.hpp"
 #include "model/codec.hpp"

@@ -4,7 +4,7 @@
 #include "actors/actor_clock.hpp"
 #include "actors/backoff.hpp"
 #include "actors/event_frames.hpp"
-#include "actors/proposal.hpp"
+#include "actors/messaging.hpp"
 #include "actors/shard/outbox_sweep.hpp"
 #include "actors/shard/reader_queries.hpp"
 #include "actors/type_ids.hpp"

@@ -1,6 +1,7 @@
 // Asks several nodes for their parts of an answer.
 #include "actors/shard/gatherer.hpp"
 
+#include "actors/messaging.hpp"
 #include "actors/shard/router.hpp"
 #include "actors/shard/scatter.hpp"
 #include "actors/shard/user_lists.hpp"
@@ -38,9 +39,7 @@ void ask_part(router_actor::pointer self,
         if (--job->missing == 0)
           job->to.deliver(job->merge(std::move(job->parts)));
       },
-      [job](const caf::error& why) {
-        job->to.deliver(caf::make_error(to_errc(why)));
-      });
+      pass_error_to(job->to));
 }
 
 } // namespace

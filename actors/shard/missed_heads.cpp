@@ -3,6 +3,7 @@
 #include "actors/shard/missed_heads.hpp"
 
 #include "actors/event_frames.hpp"
+#include "actors/messaging.hpp"
 #include "actors/type_ids.hpp"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 #include "actors/shard/router.hpp"
 
 #include "actors/actor_clock.hpp"
-#include "actors/forward.hpp"
+#include "actors/messaging.hpp"
 #include "actors/shard/feed_readers.hpp"
 #include "actors/shard/gatherer.hpp"
 #include "actors/shard/leader_table.hpp"

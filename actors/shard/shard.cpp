@@ -5,7 +5,7 @@
 #include "actors/actor_clock.hpp"
 #include "actors/conversation/call_deadlines.hpp"
 #include "actors/conversation/conversation.hpp"
-#include "actors/forward.hpp"
+#include "actors/messaging.hpp"
 #include "actors/presence/presence.hpp"
 #include "actors/presence/presence_table.hpp"
 #include "actors/shard/child_table.hpp"

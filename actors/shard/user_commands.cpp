@@ -2,8 +2,7 @@
 #include "actors/shard/user_commands.hpp"
 
 #include "actors/actor_clock.hpp"
-#include "actors/forward.hpp"
-#include "actors/proposal.hpp"
+#include "actors/messaging.hpp"
 #include "actors/shard/user_lists.hpp"
 #include "push/sender.hpp"
 

@@ -1,7 +1,7 @@
 // Reads a user's list of conversations, and what is new in them, from disk.
 #include "actors/shard/user_lists.hpp"
 
-#include "actors/forward.hpp"
+#include "actors/messaging.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-#include "actors/forward.hpp"
+#include "actors/messaging.hpp"
 #include "support/deterministic.hpp"
 
 #include <doctest/doctest.h>
