@@ -130,6 +130,16 @@ bool in_name(char c) noexcept {
   return valid_user_id({&c, 1}) || c == '.';
 }
 
+bool is_command(std::string_view line) {
+  return line.starts_with('/') && !line.starts_with("//");
+}
+
+/// The row of `commands` that a line such as `/open club` names, or their end.
+const known_command* find_command(std::string_view line) {
+  line.remove_prefix(1);
+  return std::ranges::find(commands, take_word(line), &known_command::name);
+}
+
 } // namespace
 
 line_command read_line(std::string_view line) {
@@ -154,12 +164,14 @@ line_command read_line(std::string_view line) {
   return made;
 }
 
+bool is_unknown_command(std::string_view line) {
+  return is_command(line) && find_command(line) == std::end(commands);
+}
+
 bool may_open_conversation(std::string_view line) {
-  if (!line.starts_with('/') || line.starts_with("//"))
+  if (!is_command(line))
     return false;
-  line.remove_prefix(1);
-  const auto* const known
-    = std::ranges::find(commands, take_word(line), &known_command::name);
+  const auto* const known = find_command(line);
   return known == std::end(commands) || known->action == verb::open
          || known->action == verb::direct || known->action == verb::group
          || known->action == verb::join;

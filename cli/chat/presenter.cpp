@@ -89,11 +89,15 @@ void presenter::take_line(std::string_view line) {
 }
 
 void presenter::take_script_line(std::string_view line) {
-  if (may_open_conversation(typed_text(line)))
+  const auto text = typed_text(line);
+  if (may_open_conversation(text))
     current_.clear();
-  is_script_line_ = true;
-  take_line(line);
-  is_script_line_ = false;
+  if (is_unknown_command(text)) // probably a message that begins with a slash
+    ++refused_messages_;
+  if (const auto command = read_line(text); command.action == verb::open)
+    open_named(command.text, false);
+  else
+    run(command);
 }
 
 void presenter::run(const line_command& line) {
@@ -106,7 +110,7 @@ void presenter::run(const line_command& line) {
       return;
     case verb::quit: quits_ = true; return;
     case verb::list: return list();
-    case verb::open: return open_named(line.text);
+    case verb::open: return open_named(line.text, true);
     case verb::direct:
     case verb::group:
       return ask(command_of(line),
@@ -167,8 +171,8 @@ void presenter::list() {
     view_.notice(list_line(*conversation, client_.book()));
 }
 
-void presenter::open_named(const std::string& name) {
-  const auto found = client_.book().find(name, !is_script_line_);
+void presenter::open_named(const std::string& name, bool may_be_prefix) {
+  const auto found = client_.book().find(name, may_be_prefix);
   if (found.one == nullptr)
     return problem(found.problem);
   open(*found.one);

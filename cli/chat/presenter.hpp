@@ -62,7 +62,7 @@ private:
   void run_here(const line_command& line, conversation& conversation);
   void list();
   void open(conversation& conversation);
-  void open_named(const std::string& name);
+  void open_named(const std::string& name, bool may_be_prefix);
   /// Loads the row of a new conversation and opens it.
   void open_new(const std::string& conv);
   void show_members(const conversation& conversation);
@@ -80,7 +80,6 @@ private:
   std::map<std::string, std::string> told_; // the last status by user
   std::size_t under_way_ = 0;
   std::size_t refused_messages_ = 0;
-  bool is_script_line_ = false; // while one runs
   bool types_ = false;
   clock::time_point typed_at_{};
   bool quits_ = false;

@@ -58,7 +58,7 @@ std::string event_text(const entry& one) {
     case entry_kind::updated:
       if (!one.role.empty())
         return " made " + names(one.members) + ' ' + safe_text(one.role);
-      return " called it \"" + safe_text(one.title) + "\", "
+      return " changed the group: \"" + safe_text(one.title) + "\", "
              + (one.open ? "open" : "closed");
     default: return " did what this client does not know";
   }

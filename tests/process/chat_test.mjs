@@ -102,7 +102,7 @@ test("a group can be created, renamed and left; its messages edited and deleted"
   b.line("/status away");
   await a.says(/^\* dan is away$/m);
   a.line("/title a better club");
-  await b.says(/cat called it "a better club", closed$/m);
+  await b.says(/cat changed the group: "a better club", closed$/m);
   b.line("/title mine");
   await b.says(/^! .*\(forbidden\)$/m);
   const later = open(node, "dan", "--open", "a better club");
@@ -139,6 +139,14 @@ describe("a script", () => {
     assert.equal(await chat.ends(), 1);
     assert.match(chat.errors, /^! refused messages: 1$/m);
     assert.doesNotMatch(chat.text, /a secret/);
+  });
+
+  test("exits with 1 if a message begins with a slash", async () => {
+    const chat = open(node, "eve");
+    chat.write("/dm fay\n/var/log is full\n");
+    chat.endInput();
+    assert.equal(await chat.ends(), 1);
+    assert.match(chat.errors, /^! refused messages: 1$/m);
   });
 
   test("does not run the end of an overlong line", async () => {

@@ -144,7 +144,7 @@ describe("on one node", () => {
     assert.deepEqual(page.gone, [conv]);
     const { conversations } = await cat.ask("conv.list");
     assert(!conversations.some((row) => row.conv === conv));
-    assert.equal(await ann.refusal("conv.leave", { conv }), "conflict");
+    await assert.rejects(ann.ask("conv.leave", { conv }), /conflict: the last owner/);
     const { members } = await ann.ask("conv.members", { conv });
     assert.deepEqual(members.map(({ user, role }) => [user, role]),
       [["ann", "owner"], ["bob", "admin"]]);
