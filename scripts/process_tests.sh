@@ -24,10 +24,10 @@ test_files() {
   done | awk '!seen[$0]++'
 }
 
-# Runs one file, and prints its report in one piece. The time limit only ends
-# what hangs: a slow machine must stay far below it.
+# Runs one file, and prints its times and its report in one piece. The time limit
+# only ends what hangs: a slow machine must stay far below it.
 run_file() {
-  local report code=0 wrap=()
+  local report code=0 wrap=() TIMEFORMAT="--- ${1#"$root"/}: %0Rs, CPU %1Us user, %1Ss system"
   cd "$(dirname "$1")"
   # Chromium aborts all requests when an interface of the machine changes. So a
   # test that creates interfaces gets a network of its own.
@@ -36,11 +36,11 @@ run_file() {
   fi
   # `node --test` would start a second process, and extra certificates would
   # double the time that each needs to start.
-  report=$(timeout --foreground -k 10 1000 env -u NODE_EXTRA_CA_CERTS \
-    "${wrap[@]}" node --test-reporter=spec "$1" 2>&1) || code=1
+  report=$({ time timeout --foreground -k 10 1000 env -u NODE_EXTRA_CA_CERTS \
+    "${wrap[@]}" node --test-reporter=spec "$1"; } 2>&1) || code=1
   {
     flock 9
-    printf '%s\n%s\n' "--- ${1#"$root"/}: ${SECONDS}s" "$report"
+    printf '%s\n%s\n' "${report##*$'\n'}" "${report%$'\n'*}"
     [ "$code" = 0 ] || printf '%s\n%s\n' "--- ${1#"$root"/} failed:" \
       "$(tail -n 60 <<<"$report")" >>"$log.failed"
   } 9<"$CAUCUSD" # any file that all jobs share can be the lock
@@ -80,7 +80,7 @@ if grep -q __asan_init "$CAUCUSD"; then
   test_files "$@" | sed -n /partition_test/p | run_files 1 || code=1
 else
   # Tests often wait for a timeout, so more of them run than there are cores.
-  test_files "$@" | run_files 6 || code=1
+  test_files "$@" | run_files 5 || code=1
 fi
 # Repeats the failures, because CI shows only the end of the output. The counts
 # are left out, so that they are not added twice.

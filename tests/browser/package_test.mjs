@@ -73,7 +73,8 @@ describe("the package caucus-chat", () => {
       writeFileSync(join(project, "src/program.ts"), PROGRAM);
       const { status, stdout } = spawnSync(process.execPath, [TSC, "--strict",
         "--noEmit", "--target", "es2022", "--lib", "es2023,dom,dom.iterable",
-        "--module", module, "--moduleResolution", resolution, "src/program.ts"], { cwd: project, encoding: "utf8" });
+        "--skipDefaultLibCheck", "--module", module, "--moduleResolution",
+        resolution, "src/program.ts"], { cwd: project, encoding: "utf8" });
       assert.equal(status, 0, stdout);
     });
 

@@ -29,7 +29,7 @@ function run(program, ...args) {
 describe("the Python package", () => {
   before(() => {
     run("python3", "-m", "venv", folder);
-    run(python, "-m", "pip", "install", "--quiet", home);
+    run(python, "-m", "pip", "install", "--quiet", "--no-compile", home);
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 

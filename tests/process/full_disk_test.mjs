@@ -126,7 +126,8 @@ test("other nodes lead while the disk of one node is full", async (t) => {
     await cluster.ready();
     await cluster.balanced();
     const [, victim] = cluster.nodes;
-    traffic = await Traffic.begin(cluster, { bytes: 8000, patience: 20000 });
+    traffic = await Traffic.begin(cluster,
+      { bytes: 8000, pause: 100, patience: 20000 });
     const begin = performance.now();
     leave(0);
     const took = Math.round(await traffic.everyoneWrites());

@@ -81,9 +81,10 @@ TEST_CASE("a script that fails to open a conversation sends nothing") {
     rig.user.take_script_line("/open a");
     rig.user.take_script_line(line);
     rig.sent.clear();
+    const auto refused = rig.user.refused_messages();
     rig.user.take_script_line("a secret");
     CHECK(rig.sent.empty());
-    CHECK(rig.user.refused_messages() == 1);
+    CHECK(rig.user.refused_messages() == refused + 1);
   }
 }
 

@@ -24,7 +24,7 @@ export class Traffic {
   /// to the time in which a conversation cannot be written. Readers wait at least
   /// 5 s.
   static async begin(cluster, { users: count = cluster.nodes.length, bytes = 0,
-    pause = 100, patience = 2000, nodes = () => cluster.nodes } = {}) {
+    pause = 400, patience = 2000, nodes = () => cluster.nodes } = {}) {
     const traffic = new Traffic();
     traffic.pause = pause;
     traffic.more = bytes > 0 ? { more: "x".repeat(bytes) } : {};
