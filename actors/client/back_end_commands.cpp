@@ -51,7 +51,8 @@ void change_group(client_calls& client, rid_type rid, const person& by,
       if (reply != nullptr)
         add_members(client, rid, by, request);
       else if (to_errc(why) == errc::conv_not_found && is_named(request.conv))
-        client.fail(rid, {errc::unavailable, {}}); // deleted: a retry makes it
+        // The group was just deleted. A retry creates it again.
+        client.fail(rid, {errc::unavailable, {}});
       else
         client.pass_error(rid, why);
     });

@@ -1,7 +1,8 @@
 // Runs the commands with which a product's back end manages users and groups.
 //
-// The connection has checked the client's role before (`privileges.hpp`). Each
-// function answers `rid` exactly once, possibly after several calls.
+// Each function answers `rid` exactly once, possibly after several calls. None
+// checks the client's role: list each new command in `is_for_back_ends`
+// (`privileges.hpp`), or every member can run it.
 #pragma once
 
 #include "actors/client/client_calls.hpp"
@@ -38,7 +39,7 @@ void run_for_back_end(client_calls& client, rid_type rid, const person& by,
 
 /// A command that has one of the functions above.
 template <class Request>
-concept back_end_command = requires(client_calls& client, Request request) {
+concept has_back_end_handler = requires(client_calls& client, Request request) {
   run_for_back_end(client, rid_type{}, person{}, std::move(request));
 };
 

@@ -21,10 +21,13 @@ struct person {
   bool hidden = false; // others do not see typing and marks
 };
 
-/// The calls of one connection that have no answer yet. Every command may be
-/// repeated: a message has its cid, a mark only moves forward, a group has its
-/// id, other entries change nothing the second time, and the rest reads or sets
-/// a value (docs/internals/decisions/0008-retry-at-the-origin.md).
+/// The part of a connection that runs commands: it knows whose they are, keeps
+/// the calls that have no answer yet, and writes to the socket.
+///
+/// Every command may be repeated: a message has its cid, a mark only moves
+/// forward, a group has its id, other entries change nothing the second time,
+/// and the rest reads or sets a value
+/// (docs/internals/decisions/0008-retry-at-the-origin.md).
 class client_calls {
 public:
   /// Takes the outcome of a call: the answer, or null and the error.
@@ -54,8 +57,8 @@ public:
   /// Travels with reads of pages, so that readers skip them if the client left.
   [[nodiscard]] asker as_asker();
 
-  /// These three end a command. `fail` and `pass_error` add the standard text
-  /// if the error has none.
+  /// These three write the answer to the client. `fail` and `pass_error` add
+  /// the standard text if the error has none.
   void answer(rid_type rid, const frame::reply& reply);
   void fail(rid_type rid, frame::failure why);
   void pass_error(rid_type rid, const caf::error& why);

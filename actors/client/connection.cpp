@@ -1,5 +1,6 @@
 // The actor of one client's connection: checks who the client is and what it
-// may do, sends each command to its owner, and writes the answers.
+// may do, and finds the owner of each command.
+// long: one actor, whose parts all use the state of the session.
 #include "actors/client/connection.hpp"
 
 #include "actors/client/back_end_commands.hpp"
@@ -172,12 +173,12 @@ private:
                command.op);
   }
 
-  /// The default for a command: sends it to the conversation that it names, or
-  /// else to the user's shard. An overload must also take a mutable reference,
-  /// or the compiler prefers this template.
+  /// The default for a command. If it has no handler for back ends, it goes to
+  /// the conversation that it names, or else to the user's shard. An overload
+  /// must also take a mutable reference, or the compiler prefers this template.
   template <class Request>
   void on(rid_type rid, const person& by, Request& request) {
-    if constexpr (back_end_command<Request>) {
+    if constexpr (has_back_end_handler<Request>) {
       run_for_back_end(*this, rid, by, std::move(request));
     } else if constexpr (requires { request.conv; }) {
       auto conv = request.conv;

@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace forward_test {
+namespace messaging_test {
 
 using namespace caucus;
 using namespace caucus::test;
@@ -67,4 +67,4 @@ TEST_CASE_FIXTURE(
   CHECK(ask<std::string>(first, std::string{"a"}) == std::string{"b"});
 }
 
-} // namespace forward_test
+} // namespace messaging_test
