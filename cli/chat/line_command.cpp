@@ -134,7 +134,7 @@ bool is_command(std::string_view line) {
   return line.starts_with('/') && !line.starts_with("//");
 }
 
-/// The row of `commands` that a line such as `/open club` names, or their end.
+/// The row for a line such as `/open club`, or `std::end(commands)`.
 const known_command* find_command(std::string_view line) {
   line.remove_prefix(1);
   return std::ranges::find(commands, take_word(line), &known_command::name);

@@ -95,7 +95,7 @@ void presenter::take_script_line(std::string_view line) {
   if (is_unknown_command(text)) // probably a message that begins with a slash
     ++refused_messages_;
   if (const auto command = read_line(text); command.action == verb::open)
-    open_named(command.text, false);
+    open_named(command.text, /*may_be_prefix=*/false);
   else
     run(command);
 }
@@ -110,7 +110,7 @@ void presenter::run(const line_command& line) {
       return;
     case verb::quit: quits_ = true; return;
     case verb::list: return list();
-    case verb::open: return open_named(line.text, true);
+    case verb::open: return open_named(line.text, /*may_be_prefix=*/true);
     case verb::direct:
     case verb::group:
       return ask(command_of(line),

@@ -33,7 +33,8 @@ public:
   /// Whether nothing waits for an answer.
   [[nodiscard]] bool idle() const;
   [[nodiscard]] bool quits() const noexcept { return quits_; }
-  /// How many messages this client or the node has refused.
+  /// How many messages this client or the node has refused. An unknown command
+  /// in a script counts too.
   [[nodiscard]] std::size_t refused_messages() const noexcept {
     return refused_messages_;
   }

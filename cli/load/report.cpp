@@ -125,11 +125,14 @@ nlohmann::json to_json(const load_report& report) {
     result["server"] = usage_json(report, report.server);
     result["rss_bytes_per_session"] = rss_per_session(report);
   }
-  if (const auto& found = report.found)
+  if (const auto& found = report.found) {
     result["read_back"] = {{"acknowledged", found->acknowledged},
                            {"lost", found->lost},
                            {"doubled", found->doubled},
                            {"whole", found->whole}};
+    if (!found->whole) // a missing message may be on a page that was not read
+      result["read_back"]["lost"] = nullptr;
+  }
   return result;
 }
 

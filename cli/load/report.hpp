@@ -40,7 +40,7 @@ struct read_back_counts {
   std::uint64_t acknowledged = 0;
   std::uint64_t lost = 0;    // acknowledged, but not in the conversation
   std::uint64_t doubled = 0; // in the conversation more than once
-  bool whole = true;         // all pages were read; if not, `lost` is 0
+  bool whole = true;         // whether all pages were read
 };
 
 /// Counts how often each message of a run was found.

@@ -144,8 +144,6 @@ public:
       deadline, [this] { return unread_ == 0 || context_.crowd.lost() > 0; });
     auto result = found_->counts();
     result.whole = unread_ == 0;
-    if (!result.whole) // a missing message may be on a page that was not read
-      result.lost = 0;
     return result;
   }
 

@@ -41,6 +41,14 @@ TEST_CASE("rates and costs are per second and per delivery") {
   CHECK(json["good"] == true);
 }
 
+TEST_CASE("the number of lost messages is unknown if a page was not read") {
+  auto report = sample();
+  report->found = {.acknowledged = 20, .lost = 5, .whole = false};
+  auto json = to_json(*report);
+  CHECK(json["read_back"]["lost"].is_null());
+  CHECK(json["good"] == false);
+}
+
 TEST_CASE("an idle session costs CPU per second") {
   auto report = sample();
   report->options.workload = scenario::idle;

@@ -88,6 +88,15 @@ TEST_CASE("a script that fails to open a conversation sends nothing") {
   }
 }
 
+TEST_CASE("an unknown command in a script counts as a refused message") {
+  chat_rig rig;
+  rig.begin(json::array({chat_rig::row("a", 0)}));
+  rig.user.take_script_line("/open nothing");
+  CHECK(rig.user.refused_messages() == 0);
+  rig.user.take_script_line("/var/log is full");
+  CHECK(rig.user.refused_messages() == 1);
+}
+
 TEST_CASE("a script cannot open a conversation by the beginning of its name") {
   chat_rig rig;
   rig.begin(json::array({chat_rig::row("bobby", 0)}));
