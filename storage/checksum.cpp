@@ -2,6 +2,8 @@
 #include "storage/checksum.hpp"
 
 #include <array>
+#include <cstring>
+#include <endian.h>
 
 namespace caucus::storage {
 
@@ -34,9 +36,8 @@ constexpr auto tables = make_tables();
 
 std::uint32_t little_endian(const char* at) noexcept {
   std::uint32_t value = 0;
-  for (int i = 3; i >= 0; --i)
-    value = (value << 8) | static_cast<unsigned char>(at[i]);
-  return value;
+  std::memcpy(&value, at, sizeof value);
+  return le32toh(value);
 }
 
 } // namespace

@@ -215,12 +215,24 @@ private:
   power& power_;
 };
 
+/// RocksDB sleeps for a second after each failed flush. This one does not.
+class sleepless_env final : public rocksdb::EnvWrapper {
+public:
+  explicit sleepless_env(const std::shared_ptr<rocksdb::FileSystem>& files)
+    : EnvWrapper(rocksdb::NewCompositeEnv(files)) {
+    file_system_ = files;
+  }
+
+  const char* Name() const override { return "sleepless"; }
+  void SleepForMicroseconds(int) override {}
+};
+
 /// A disk in memory whose power can fail.
 class cut_disk {
 public:
   explicit cut_disk(std::uint64_t seed)
     : random_(seed), memory_(rocksdb::NewMemEnv(rocksdb::Env::Default())),
-      env_(rocksdb::NewCompositeEnv(
+      env_(std::make_unique<sleepless_env>(
         std::make_shared<cut_file_system>(memory_->GetFileSystem(), power_))) {}
 
   [[nodiscard]] rocksdb::Env* env() { return env_.get(); }
