@@ -80,7 +80,7 @@ if grep -q __asan_init "$CAUCUSD"; then
   test_files "$@" | sed -n /partition_test/p | run_files 1 || code=1
 else
   # Tests often wait for a timeout, so more of them run than there are cores.
-  test_files "$@" | run_files 5 || code=1
+  test_files "$@" | run_files 6 || code=1
 fi
 # Repeats the failures, because CI shows only the end of the output. The counts
 # are left out, so that they are not added twice.

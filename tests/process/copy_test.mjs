@@ -86,7 +86,7 @@ test("a copy survives the death of the receiver and of the sender", async () => 
   const cluster = await Cluster.start(1);
   let traffic;
   try {
-    traffic = await Traffic.begin(cluster, { users: 3 });
+    traffic = await Traffic.begin(cluster, { users: 3, pause: 400 });
     const begin = Date.now();
     // Fills a shard to which the traffic writes all the time.
     const bulk = await Bulk.fill(cluster.nodes[0], shardOf(traffic.convs[0]),

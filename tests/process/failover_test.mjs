@@ -56,7 +56,7 @@ test("three nodes store every message of many senders", async () => {
 
 test("kill -9 of the node that leads the most groups", async () => {
   const { victim, leaders } = await topLeader();
-  const traffic = await Traffic.begin(cluster, { pause: 100 });
+  const traffic = await Traffic.begin(cluster);
   try {
     await rest(1000);
     const killed = performance.now();
@@ -76,7 +76,7 @@ test("kill -9 of the node that leads the most groups", async () => {
 
 test("a node freezes for 10 s and continues", async () => {
   const { victim, leaders } = await topLeader();
-  const traffic = await Traffic.begin(cluster, { pause: 100 });
+  const traffic = await Traffic.begin(cluster);
   try {
     const stopped = performance.now();
     process.kill(victim.pid, "SIGSTOP");
@@ -99,7 +99,7 @@ test("a node freezes for 10 s and continues", async () => {
 });
 
 test("all nodes restart, one after the other", async () => {
-  const traffic = await Traffic.begin(cluster, { pause: 100 });
+  const traffic = await Traffic.begin(cluster);
   try {
     for (const node of cluster.nodes) {
       const begin = performance.now();

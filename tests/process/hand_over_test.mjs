@@ -122,7 +122,7 @@ async function through(name, work) {
   // Clients use the other nodes only, because the victim sends its own clients
   // away.
   const traffic = await Traffic.begin(cluster,
-    { users: 4, pause: 100, patience, nodes: () => staying });
+    { users: 4, patience, nodes: () => staying });
   try {
     const limit = waitMs + 10 * usual(traffic.history);
     const begin = performance.now();

@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Cluster, moveMs } from "./lib/cluster.mjs";
+import { SlowDisks } from "./lib/slow_disk.mjs";
 import { add, replace, settled, underLoad } from "./lib/under_load.mjs";
 import { until } from "./lib/wait.mjs";
 
@@ -46,17 +47,29 @@ test("a replaced node learns of it even if it waits for others to connect", asyn
   }
 });
 
-test("a new node survives two kills while it receives replicas", () =>
+test("a new node survives two kills while it receives replicas", (t) =>
   underLoad("kill while copying", 3, async (cluster) => {
-    const fresh = await cluster.launch();
-    await fresh.ready();
-    for (const least of [1, 10]) {
-      await until(`${least} replicas on the new node, and not all`, async () =>
-        (await cluster.status()).nodes.some((one) =>
-          one.node === fresh.number && one.replicas >= least
-          && one.replicas < one.placed), { ms: moveMs });
+    const disks = new SlowDisks();
+    t.after(() => disks.remove());
+    const fresh = await cluster.launch({ wrap: disks.wrap("fresh") });
+    let seen = { replicas: 0 };
+    for (let kills = 0; kills < 2; ++kills) {
+      await fresh.ready();
+      // Nodes report every 2 s. With a fast disk, all replicas can arrive between
+      // two reports.
+      disks.slow("fresh", 500);
+      const before = seen.replicas;
+      await until(() => `more replicas: ${JSON.stringify(seen)}`, async () => {
+        const { nodes } = await cluster.status();
+        seen = nodes.find((one) => one.node === fresh.number) ?? seen;
+        return seen.replicas > before;
+      }, { ms: moveMs });
       await fresh.kill();
-      await fresh.up();
+      console.log(`killed with ${seen.replicas} of ${seen.placed} replicas`);
+      assert(seen.replicas < seen.placed, "the kill came too late");
+      disks.mend("fresh");
+      fresh.launch();
     }
+    await fresh.ready();
     await settled(cluster, "kill while copying", 4);
   }));

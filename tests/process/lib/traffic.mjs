@@ -11,6 +11,11 @@ import { longMs, parallel, rest, until, within } from "./wait.mjs";
 
 const convCount = 12; // enough that each of a few nodes leads at least one
 
+/// The default pause of a writer after its message number `n`, in ms. Tests cause
+/// their fault in the first 10 s, and then mostly wait for replicas to move. The
+/// full rate would then take CPU from the other tests.
+const usualPause = (n) => (n < 100 ? 100 : 400);
+
 export class Traffic {
   history = new History();
   #over = false;
@@ -24,7 +29,7 @@ export class Traffic {
   /// to the time in which a conversation cannot be written. Readers wait at least
   /// 5 s.
   static async begin(cluster, { users: count = cluster.nodes.length, bytes = 0,
-    pause = 400, patience = 2000, nodes = () => cluster.nodes } = {}) {
+    pause, patience = 2000, nodes = () => cluster.nodes } = {}) {
     const traffic = new Traffic();
     traffic.pause = pause;
     traffic.more = bytes > 0 ? { more: "x".repeat(bytes) } : {};
@@ -74,7 +79,7 @@ export class Traffic {
       const ack = await this.writers[i].ask("msg.send", { conv, cid, body });
       this.history.acknowledged(record, ack);
       await this.#change(conv, i, ack.seq, n);
-      await rest(this.pause);
+      await rest(this.pause ?? usualPause(n));
     }
   }
 
