@@ -134,10 +134,15 @@ bool is_command(std::string_view line) {
   return line.starts_with('/') && !line.starts_with("//");
 }
 
+/// The text between the slash and the first blank. So `/ quit` has no name.
+std::string_view name_of_command(std::string_view line) {
+  return line.substr(0, line.find(' ')).substr(1);
+}
+
 /// The row for a line such as `/open club`, or `std::end(commands)`.
 const known_command* find_command(std::string_view line) {
-  line.remove_prefix(1);
-  return std::ranges::find(commands, take_word(line), &known_command::name);
+  return std::ranges::find(commands, name_of_command(line),
+                           &known_command::name);
 }
 
 } // namespace
@@ -147,14 +152,15 @@ line_command read_line(std::string_view line) {
     return {};
   if (!line.starts_with('/'))
     return {.action = verb::send, .text = std::string{line}};
-  line.remove_prefix(1);
-  if (line.starts_with('/'))
-    return {.action = verb::send, .text = std::string{line}};
-  const auto name = take_word(line);
+  if (!is_command(line))
+    return {.action = verb::send, .text = std::string{line.substr(1)}};
+  const std::string name{name_of_command(line)};
+  const auto* const known = find_command(line);
+  line.remove_prefix(1 + name.size());
+  while (line.starts_with(' '))
+    line.remove_prefix(1);
   while (line.ends_with(' '))
     line.remove_suffix(1);
-  const auto* const known
-    = std::ranges::find(commands, name, &known_command::name);
   if (known == std::end(commands))
     return {.action = verb::wrong,
             .text = "there is no command /" + name + "; /help shows them"};

@@ -64,7 +64,7 @@ int run_and_report(load_options options) {
     std::ofstream{options.json_file} << result.dump(2) << '\n';
   if (good(report))
     return 0;
-  std::cerr << "caucus load: the node did not keep its word, see above\n";
+  std::cerr << "caucus load: the run had errors or losses, see above\n";
   return 1;
 }
 

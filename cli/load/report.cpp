@@ -130,8 +130,8 @@ nlohmann::json to_json(const load_report& report) {
                            {"lost", found->lost},
                            {"doubled", found->doubled},
                            {"whole", found->whole}};
-    if (!found->whole) // a missing message may be on a page that was not read
-      result["read_back"]["lost"] = nullptr;
+    if (!found->whole) // the pages that were not read would change both
+      result["read_back"].update({{"lost", nullptr}, {"doubled", nullptr}});
   }
   return result;
 }

@@ -46,6 +46,7 @@ TEST_CASE("the number of lost messages is unknown if a page was not read") {
   report->found = {.acknowledged = 20, .lost = 5, .whole = false};
   auto json = to_json(*report);
   CHECK(json["read_back"]["lost"].is_null());
+  CHECK(json["read_back"]["doubled"].is_null());
   CHECK(json["good"] == false);
 }
 

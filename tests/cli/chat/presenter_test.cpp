@@ -95,6 +95,9 @@ TEST_CASE("an unknown command in a script counts as a refused message") {
   CHECK(rig.user.refused_messages() == 0);
   rig.user.take_script_line("/var/log is full");
   CHECK(rig.user.refused_messages() == 1);
+  rig.user.take_script_line("/ quit");
+  CHECK(rig.user.refused_messages() == 2);
+  CHECK(!rig.user.quits());
 }
 
 TEST_CASE("a script cannot open a conversation by the beginning of its name") {
