@@ -319,29 +319,45 @@ private:
     open_.pop_back();
     std::string head;
     append_head(head, type, type == map ? items / 2 : items);
-    out_.replace(start, 1, head);
+    if (head.size() == 1)
+      out_[start] = head.front();
+    else
+      out_.replace(start, 1, head);
     ++at_;
   }
 
   void string() {
     const auto start = at_ + 1;
     auto end = start;
-    while (in_[end] != '"')
-      end += in_[end] == '\\' ? 2 : 1;
+    bool is_escaped = false;
+    for (; in_[end] != '"'; ++end)
+      if (in_[end] == '\\') {
+        is_escaped = true;
+        ++end;
+      }
     at_ = end + 1;
     const auto raw = in_.substr(start, end - start);
-    const bool escaped = raw.find('\\') != std::string_view::npos;
-    const auto decoded = escaped ? json_unescape(raw) : std::string{};
-    const auto plain = escaped ? std::string_view{decoded} : raw;
+    if (is_escaped)
+      append_text(json_unescape(raw));
+    else
+      append_text(raw);
+  }
+
+  void append_text(std::string_view plain) {
     append_head(out_, text, plain.size());
     out_.append(plain);
   }
 
+  /// Whether the character ends a number, `true`, `false` or `null`.
+  static bool ends_word(char next) noexcept {
+    return next == ',' || next == ']' || next == '}' || next <= ' ';
+  }
+
   void word() {
-    const auto end
-      = std::min(in_.find_first_of(",:]} \n\r\t", at_), in_.size());
-    const auto raw = in_.substr(at_, end - at_);
-    at_ = end;
+    const auto start = at_++;
+    while (at_ < in_.size() && !ends_word(in_[at_]))
+      ++at_;
+    const auto raw = in_.substr(start, at_ - start);
     switch (raw.front()) {
       case 'f': out_.push_back('\xF4'); return;
       case 't': out_.push_back('\xF5'); return;

@@ -117,8 +117,10 @@ private:
     // All receivers share one message object: nothing is copied for each.
     const auto msg = caf::make_message(broadcast.content);
     if (broadcast.is_for_large_group()) {
-      const auto find
-        = [this](const user_id& user) { return &sessions_of(user); };
+      const auto find = [this](const user_id& user) {
+        const auto found = by_user_.find(user);
+        return found == by_user_.end() ? nullptr : &found->second;
+      };
       for (const auto& conn : members_.of(broadcast.users, find))
         enqueue_shared(conn, msg);
     } else {
