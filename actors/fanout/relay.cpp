@@ -117,6 +117,7 @@ private:
     // All receivers share one message object: nothing is copied for each.
     const auto msg = caf::make_message(broadcast.content);
     if (broadcast.is_for_large_group()) {
+      // Not `sessions_of`: most members are absent, and null skips them faster.
       const auto find = [this](const user_id& user) {
         const auto found = by_user_.find(user);
         return found == by_user_.end() ? nullptr : &found->second;

@@ -11,9 +11,9 @@ import { longMs, parallel, rest, until, within } from "./wait.mjs";
 
 const convCount = 12; // enough that each of a few nodes leads at least one
 
-/// The default pause of a writer after its message number `n`, in ms. Tests cause
-/// their fault in the first 10 s, and then mostly wait for replicas to move. The
-/// full rate would then take CPU from the other tests.
+/// The default pause of a writer after its message number `n`, in ms. A test
+/// that runs longer than 10 s mostly waits for replicas to move, and the full rate
+/// would take CPU from the other tests. Pass `pause` to keep one rate throughout.
 const usualPause = (n) => (n < 100 ? 100 : 400);
 
 export class Traffic {
