@@ -24,7 +24,7 @@ include(layers)
 caucus_library(model)
 caucus_library(cluster PUBLIC caucus_model)
 caucus_library(replication PUBLIC caucus_model PRIVATE CRaft::raft)
-caucus_library(storage PUBLIC caucus_model PRIVATE PkgConfig::rocksdb)
+caucus_library(storage PUBLIC caucus_model PRIVATE RocksDB::rocksdb)
 caucus_library(auth PUBLIC caucus_model
                PRIVATE PkgConfig::sodium PkgConfig::jwt OpenSSL::Crypto
                        nlohmann_json::nlohmann_json unistring)

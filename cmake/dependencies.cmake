@@ -31,13 +31,24 @@ find_package(spdlog REQUIRED)
 find_package(doctest REQUIRED)
 
 find_package(PkgConfig REQUIRED)
-pkg_check_modules(rocksdb REQUIRED IMPORTED_TARGET rocksdb)
 pkg_check_modules(sodium REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(jwt REQUIRED IMPORTED_TARGET libjwt)
 pkg_check_modules(libcurl REQUIRED IMPORTED_TARGET libcurl)
 pkg_check_modules(hiredis REQUIRED IMPORTED_TARGET hiredis)
 pkg_check_modules(libzip REQUIRED IMPORTED_TARGET libzip)
 pkg_check_modules(ncursesw REQUIRED IMPORTED_TARGET ncursesw)
+
+# Static, because the shared RocksDB calls a function for each use of a
+# thread-local variable (docs/internals/decisions/0023). The thread sanitizer
+# needs the shared one (cmake/tests.cmake).
+add_library(RocksDB::rocksdb INTERFACE IMPORTED)
+if(CAUCUS_SANITIZE MATCHES "thread")
+  find_library(rocksdb_LIBRARY rocksdb REQUIRED)
+else()
+  find_library(rocksdb_LIBRARY librocksdb.a REQUIRED)
+endif()
+target_link_libraries(RocksDB::rocksdb INTERFACE "${rocksdb_LIBRARY}"
+                      bz2 lz4 snappy z zstd Threads::Threads)
 
 # libunistring has no pkg-config file.
 find_path(unistring_INCLUDE_DIR uninorm.h REQUIRED)

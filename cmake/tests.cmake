@@ -94,7 +94,7 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/tests/main.cpp")
   caucus_fuzz_programs()
   caucus_tests(mutants caucus_test_main)
   caucus_sim_program()
-  caucus_tests(storage caucus_test_main PkgConfig::rocksdb)
+  caucus_tests(storage caucus_test_main RocksDB::rocksdb)
   caucus_tests(auth caucus_test_main PkgConfig::sodium PkgConfig::jwt
                OpenSSL::Crypto)
   caucus_tests(net caucus_test_main caucus_auth nlohmann_json::nlohmann_json
@@ -135,7 +135,7 @@ if(CAUCUS_BENCH)
       caucus_bench PRIVATE "${PROJECT_SOURCE_DIR}/tests"
                            "${PROJECT_SOURCE_DIR}/tests/support")
     target_link_libraries(caucus_bench PRIVATE caucus_node Boost::headers
-                          OpenSSL::SSL PkgConfig::rocksdb benchmark::benchmark)
+                          OpenSSL::SSL RocksDB::rocksdb benchmark::benchmark)
   endif()
   # The load generator for Caucus and for the servers that it is compared with.
   file(GLOB rooms CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/bench/load/*.cpp")
