@@ -119,6 +119,8 @@ public:
   /// Writes seven bits in each byte, the lowest first. The highest bit says
   /// that more bytes follow.
   void put_number(std::uint64_t value) {
+    if (value <= 0x7f) // most numbers
+      return out_.push_back(static_cast<char>(value));
     char raw[number_bytes_max];
     out_.append(raw, number_to(value, raw));
   }

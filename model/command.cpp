@@ -24,7 +24,10 @@ std::optional<T> read(std::string_view bytes) {
 } // namespace
 
 std::string encode_command(const command& command) {
-  return to_bytes(command);
+  std::string bytes;
+  bytes.reserve(256); // enough for a short message
+  encoder{bytes}.put(command);
+  return bytes;
 }
 
 std::optional<command> decode_command(std::string_view bytes) {

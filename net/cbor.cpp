@@ -394,7 +394,9 @@ std::string_view cbor_to_json(std::string_view bytes, std::size_t depth_max,
   return reader{bytes, depth_max, json, flaws}.run();
 }
 
-std::string json_to_cbor(std::string_view json) {
+// The writer appends a few bytes at a time. Without `flatten`, GCC calls a
+// function for each of them.
+[[gnu::flatten]] std::string json_to_cbor(std::string_view json) {
   return writer{json}.run();
 }
 

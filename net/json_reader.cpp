@@ -13,6 +13,12 @@ namespace caucus::net {
 
 namespace {
 
+// Loops with such tests are faster than `find_first_of`, which calls `memchr`
+// for each character.
+constexpr bool is_space(char next) noexcept {
+  return next == ' ' || next == '\n' || next == '\r' || next == '\t';
+}
+
 // -- checking -----------------------------------------------------------------
 
 /// Checks the grammar of RFC 8259 without recursion, because a text may nest as
@@ -48,9 +54,7 @@ private:
   }
 
   void space() noexcept {
-    while (at_ < text_.size()
-           && (text_[at_] == ' ' || text_[at_] == '\n' || text_[at_] == '\r'
-               || text_[at_] == '\t'))
+    while (is_space(peek()))
       ++at_;
   }
 
@@ -186,17 +190,28 @@ private:
 // -- reading ------------------------------------------------------------------
 
 std::string_view skip_space(std::string_view text) noexcept {
-  auto start = text.find_first_not_of(" \n\r\t");
-  return start == std::string_view::npos ? std::string_view{}
-                                         : text.substr(start);
+  while (!text.empty() && is_space(text.front()))
+    text.remove_prefix(1);
+  return text;
 }
 
 /// The size of the string at the start of `text`, with its quotes.
 std::size_t string_size(std::string_view text) noexcept {
-  std::size_t at = 1;
-  while (at < text.size() && text[at] != '"')
-    at += text[at] == '\\' ? 2 : 1;
-  return at + 1;
+  for (auto quote = text.find('"', 1); quote != std::string_view::npos;
+       quote = text.find('"', quote + 1)) {
+    const auto backslashes = quote - 1 - text.find_last_not_of('\\', quote - 1);
+    if (backslashes % 2 == 0) // they escape each other, not the quote
+      return quote + 1;
+  }
+  return text.size();
+}
+
+/// The size of the number, `true`, `false` or `null` at the start of `text`.
+std::size_t word_size(std::string_view text) noexcept {
+  const auto end = std::ranges::find_if(text, [](char next) {
+    return next == ',' || next == ']' || next == '}' || is_space(next);
+  });
+  return static_cast<std::size_t>(end - text.begin());
 }
 
 /// The size of the object or array at the start of `text`.
@@ -224,7 +239,7 @@ json_value first_value(std::string_view text) noexcept {
     case '"': return {json_kind::string, text.substr(0, string_size(text))};
     default: break;
   }
-  auto raw = text.substr(0, text.find_first_of(",]} \n\r\t"));
+  auto raw = text.substr(0, word_size(text));
   if (raw == "true" || raw == "false")
     return {json_kind::boolean, raw};
   if (raw == "null")
