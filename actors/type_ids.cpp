@@ -43,36 +43,35 @@ constexpr bool crosses_links
   = (handles<T, link_actor>) || (handles<T, link_peer_actor>)
     || (handles<T, gate_actor>) || (std::is_same_v<T, link_relay>);
 
+/// Gives CAF a message as one string, whose bytes model/codec.hpp writes.
 template <class T>
 struct message_access {
-  template <class Inspector>
-  static bool apply(Inspector& f, T& x) {
-    if constexpr (std::is_same_v<Inspector,
-                                 caf::detail::stringification_inspector>) {
-      return f.value(caf::type_name_v<T>); // for CAF's own log lines
-    } else if constexpr (!crosses_links<T>) {
-      return false;
-    } else if constexpr (Inspector::is_loading) {
-      std::string bytes;
-      return f.apply(bytes) && (decode(bytes, x) || refuse(f));
-    } else {
-      auto bytes = encode(x);
-      return f.apply(bytes);
-    }
-  }
-
-  // CAF has two writers and two readers, which share these functions.
-  [[gnu::noinline]] static std::string encode(const T& x) {
+  static bool apply(caf::binary_serializer& sink,
+                    T& message) requires crosses_links<T> {
     std::string bytes;
-    encoder{bytes}.put_last(x);
-    return bytes;
+    bytes.reserve(256); // enough for most messages
+    encoder{bytes}.put_last(message);
+    return sink.value(bytes);
   }
 
-  [[gnu::noinline]] static bool decode(std::string_view bytes, T& x) {
-    decoder from{bytes};
-    from.get_last(x);
-    return from.done();
+  static bool apply(caf::binary_deserializer& source,
+                    T& message) requires crosses_links<T> {
+    std::size_t size = 0;
+    if (!source.begin_sequence(size) || size > source.remaining())
+      return refuse(source);
+    decoder fields{{reinterpret_cast<const char*>(source.current()), size}};
+    source.skip(size);
+    fields.get_last(message);
+    return fields.done() || refuse(source);
   }
+
+  /// For CAF's own log lines.
+  static bool apply(caf::detail::stringification_inspector& text, T&) {
+    return text.value(caf::type_name_v<T>);
+  }
+
+  /// Links use none of CAF's other formats.
+  static bool apply(auto&, T&) { return false; }
 };
 
 } // namespace caucus

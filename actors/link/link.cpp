@@ -24,6 +24,14 @@ namespace caucus {
 
 namespace {
 
+/// Whether one of the signatures of a typed actor takes `message`.
+template <class... Results, class... Messages>
+bool is_one_of(const caf::message& message,
+               caf::detail::type_list<Results(Messages)...>) noexcept {
+  return message.size() == 1
+         && ((message.type_at(0) == caf::type_id_v<Messages>) || ...);
+}
+
 class link_state {
 public:
   static inline const char* name = "link";
@@ -36,6 +44,15 @@ public:
       if (session_ && message.source == remote_)
         down("the connection is gone");
     });
+    // One handler serves all messages of link_actor: it sends them to the peer.
+    self_->set_default_handler(
+      [this](caf::scheduled_actor* self,
+             caf::message& message) -> caf::skippable_result {
+        if (!is_one_of(message, link_actor::signatures{}))
+          return caf::print_and_drop(self, message);
+        carry();
+        return caf::delegated<caf::message>{};
+      });
     self_->delayed_send(self_, limits::link_ping_interval, caf::tick_atom_v);
     if (is_dialer())
       self_->send(self_, caf::connect_atom_v);
@@ -43,7 +60,28 @@ public:
 
   link_core_actor::behavior_type make_behavior() {
     deps_.world->links.add_link(peer_.node, self_as<link_actor>());
-    return behavior_of(link_actor::signatures{});
+    return {
+      [this](const link_batch& batch) { on_batch(batch); },
+      [this](const link_ack& ack) { on_ack(ack); },
+      [this](const link_ping& ping) { (void)note_sign_of_life(ping.epoch); },
+      [this](const link_bye& bye) {
+        if (is_current(bye.epoch))
+          down("the peer ended it");
+      },
+      [this](const link_relay& relayed) { on_relay(relayed); },
+      [this](const link_hello& hello, const link_peer_actor& peer) {
+        return accept(hello, peer);
+      },
+      [this](const node_row& row) { peer_ = row; },
+      [this](const shard_moved& move) { on_shard_moved(move.shard); },
+      [this](const link_answer& answer) { on_answer(answer); },
+      [this](caf::flush_atom) { flush(); },
+      [this](caf::connect_atom) {
+        dial_due_ = false;
+        dial();
+      },
+      [this](caf::tick_atom) { tick(); },
+    };
   }
 
   /// Called when the actor ends. Answers everyone who still waits.
@@ -79,43 +117,6 @@ private:
 
   [[nodiscard]] bool is_current(std::uint64_t epoch) const noexcept {
     return session_ && session_->epoch() == epoch;
-  }
-
-  /// All handlers of link_actor do the same: they send the message to the peer.
-  template <class R, class Message>
-  auto carrier(caf::result<R> (*)(Message)) {
-    return [this](const Message&) -> caf::delegated<R> {
-      carry();
-      return {};
-    };
-  }
-
-  template <class... Signatures>
-  link_core_actor::behavior_type
-  behavior_of(caf::detail::type_list<Signatures...>) {
-    return {
-      carrier(static_cast<Signatures*>(nullptr))...,
-      [this](const link_batch& batch) { on_batch(batch); },
-      [this](const link_ack& ack) { on_ack(ack); },
-      [this](const link_ping& ping) { (void)note_sign_of_life(ping.epoch); },
-      [this](const link_bye& bye) {
-        if (is_current(bye.epoch))
-          down("the peer ended it");
-      },
-      [this](const link_relay& relayed) { on_relay(relayed); },
-      [this](const link_hello& hello, const link_peer_actor& peer) {
-        return accept(hello, peer);
-      },
-      [this](const node_row& row) { peer_ = row; },
-      [this](const shard_moved& move) { on_shard_moved(move.shard); },
-      [this](const link_answer& answer) { on_answer(answer); },
-      [this](caf::flush_atom) { flush(); },
-      [this](caf::connect_atom) {
-        dial_due_ = false;
-        dial();
-      },
-      [this](caf::tick_atom) { tick(); },
-    };
   }
 
   void carry() {
