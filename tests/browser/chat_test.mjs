@@ -5,12 +5,12 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { PHONE } from "./support/person.mjs";
+import { meet, PHONE } from "./support/person.mjs";
 import { LIMIT_MS, with_node } from "./support/with_node.mjs";
 
 with_node("two people in two browsers", world => {
   it("register, find each other and talk", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
+    const [anna, ben] = await meet(world.browser, world.node.url, "anna", "ben");
     await anna.write("Hello Ben");
     await ben.sees("Hello Ben");
     await ben.write("Hello Anna");

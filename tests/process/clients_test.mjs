@@ -2,7 +2,8 @@
 // server is killed. tests/browser has the same for the JavaScript package.
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, before, describe, test } from "node:test";
@@ -15,7 +16,9 @@ const home = fileURLToPath(new URL("../../clients/python/", import.meta.url));
 const guide = readFileSync(
   new URL("../../docs/guides/embed.md", import.meta.url), "utf8");
 const folder = tempDir();
-const python = join(folder, "bin/python");
+const environment = fileURLToPath(
+  new URL("node_modules/.cache/python", import.meta.url));
+const python = join(environment, "bin/python");
 
 /// Runs a program to its end. Returns its whole output.
 function run(program, ...args) {
@@ -26,11 +29,23 @@ function run(program, ...args) {
   return output;
 }
 
+/// Installs the package into a new environment. That takes longer than the tests,
+/// so it is done again only if Python or the package has changed.
+function install() {
+  const sources = readdirSync(join(home, "src"), { recursive: true })
+    .filter((name) => name.endsWith(".py")).map((name) => `src/${name}`);
+  const hash = createHash("sha256").update(run("python3", "-VV"));
+  for (const name of ["pyproject.toml", "README.md", ...sources])
+    hash.update(name).update(readFileSync(join(home, name)));
+  const stamp = join(environment, hash.digest("hex"));
+  if (existsSync(stamp)) return;
+  run("python3", "-m", "venv", "--clear", environment);
+  run(python, "-m", "pip", "install", "--quiet", home);
+  writeFileSync(stamp, "");
+}
+
 describe("the Python package", () => {
-  before(() => {
-    run("python3", "-m", "venv", folder);
-    run(python, "-m", "pip", "install", "--quiet", "--no-compile", home);
-  });
+  before(install);
   after(() => rmSync(folder, { recursive: true, force: true }));
 
   test("passes its own tests", () => {

@@ -257,11 +257,10 @@ export class Person {
   }
 }
 
-/** Two users who both have their direct conversation open. */
-export async function pair(browser, url, first, second, options = {}) {
-  const [a, b] = await Promise.all([
-    Person.arrive(browser, url, first, options),
-    Person.arrive(browser, url, second, options)]);
+/** Two users register and open their direct conversation, all with the page. */
+export async function meet(browser, url, first, second) {
+  const [a, b] = await Promise.all([Person.arrive(browser, url, first),
+                                    Person.arrive(browser, url, second)]);
   await a.register();
   await b.register();
   // Before the first message, each user must create the conversation to see it.

@@ -1,14 +1,24 @@
 // Runs tests with a real node and pages in Chromium. Both are started
 // once for each file, and each test has its own users.
 
+import assert from "node:assert/strict";
 import { after, before, beforeEach, describe } from "node:test";
 
+import { Client } from "../../process/lib/client.mjs";
 import { Caucusd } from "./caucusd.mjs";
-import { launch_browser, pair, Person } from "./person.mjs";
+import { launch_browser, PASSWORD, Person } from "./person.mjs";
 
 const { CAUCUSD } = process.env;
 /** The time limit of one test, for a machine that is busy or stalls. */
 export const LIMIT_MS = 600_000;
+
+/** Runs in the page at each load. Stores the session only at the first one,
+ * because the user may log out. */
+function remember(session) {
+  if (!sessionStorage.has_arrived)
+    localStorage.setItem("caucus.session", JSON.stringify(session));
+  sessionStorage.has_arrived = true;
+}
 
 class World {
   node;
@@ -34,25 +44,58 @@ class World {
     return `${name}${this.#round}`;
   }
 
-  /** Registers these users, each at their own page. */
+  /** New users, each logged in at their own page. */
   async people(...names) {
-    const all = await Promise.all(names.map(
-      name => Person.arrive(this.browser, this.node.url, this.name(name))));
-    for (const person of all)
-      await person.register();
-    return all;
+    const sessions = await this.#register(names);
+    return Promise.all(sessions.map(session => this.#arrive(session)));
   }
 
-  /** Two users who both have their direct conversation open. */
-  pair(first, second, options = {}) {
-    return pair(this.browser, this.node.url, this.name(first),
-                this.name(second), options);
+  /** Two new users who both have their direct conversation open. */
+  async pair(first, second, options = {}) {
+    const sessions = await this.#register([first, second]);
+    return Promise.all(sessions.map(async (session, i) => {
+      // Before the first message, each user must create it to see it.
+      const client = await Client.open(
+        { ws: `ws://127.0.0.1:${this.node.port}/ws` }, session);
+      const { conv } = await client.ask("conv.create",
+        { kind: "direct", members: [sessions[1 - i].user] });
+      await client.close();
+      const person = await this.#arrive(
+        session, `#/c/${encodeURIComponent(conv)}`, options);
+      await person.page.locator("#composer").waitFor();
+      return person;
+    }));
   }
 
   /** Closes the pages of these users. Fails if one of them had an error. */
   async leave(...people) {
     for (const person of people)
       await person.leave();
+  }
+
+  /** Returns a session for each name. The page's forms would take as much CPU as
+   * a short test, and they have tests of their own. */
+  #register(names) {
+    return Promise.all(names.map(async name => {
+      const credentials = { user: this.name(name), password: PASSWORD };
+      await this.#post("register", credentials);
+      return this.#post("login", credentials);
+    }));
+  }
+
+  async #post(path, fields) {
+    const reply = await fetch(`${this.node.url}api/v1/${path}`,
+                              { method: "POST", body: JSON.stringify(fields) });
+    assert.ok(reply.ok, `${path} answered ${reply.status}`);
+    return reply.json();
+  }
+
+  async #arrive(session, hash = "", options = {}) {
+    const person = await Person.arrive(
+      this.browser, this.node.url + hash, session.user,
+      { ...options, before: page => page.addInitScript(remember, session) });
+    await person.connected();
+    return person;
   }
 }
 

@@ -44,6 +44,8 @@ export class Client {
     const socket = new WebSocket(node.ws, protocol ? [protocol] : [], {
       ...node.tls, // undefined without TLS
       perMessageDeflate: false,
+      // Masking is slow in JavaScript. The browser tests send real masks.
+      generateMask: (mask) => mask.fill(0),
       headers,
     });
     client.#socket = socket;

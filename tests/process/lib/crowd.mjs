@@ -2,9 +2,10 @@
 // request, without the password hash that a registration would cost.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
+import { get } from "node:http";
 import { join } from "node:path";
-import { fetch } from "./contract_http.mjs";
 import { tempDir } from "./node.mjs";
 import { claims, sign } from "./token.mjs";
 import { parallel } from "./wait.mjs";
@@ -29,12 +30,14 @@ export class Crowd {
     return { user, token };
   }
 
-  /// Makes the node create these users.
+  /// Makes the node create these users. `fetch` would need several times the CPU.
   async create(node, users) {
     await parallel(users, 50, async (user) => {
-      const reply = await fetch(`${node.http}/api/v1/sync`,
-        { headers: { authorization: `Bearer ${this.account(user).token}` } });
-      assert.equal(reply.status, 200, await reply.text());
+      const headers = { authorization: `Bearer ${this.account(user).token}` };
+      const [reply] = await once(get(`${node.http}/api/v1/sync`, { headers }),
+        "response");
+      await once(reply.resume(), "end");
+      assert.equal(reply.statusCode, 200, user);
     });
   }
 
