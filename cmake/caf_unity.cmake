@@ -26,6 +26,11 @@ set(caf_unused_files actor_companion actor_pool json json_reader json_writer
 function(caf_group_sources target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON
                                              UNITY_BUILD_MODE GROUP)
+  # CAF asks for -fPIC, which forbids inlining of its own functions. We link it
+  # only into programs.
+  set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
+  # GCC collects no garbage in its first 800 MB.
+  target_compile_options(${target} PRIVATE --param=ggc-min-heapsize=800000)
   get_target_property(sources ${target} SOURCES)
   list(FILTER sources INCLUDE REGEX "\\.cpp$")
   foreach(source ${sources})

@@ -17,7 +17,7 @@ install_caf() {
     # pass messages on, and reports races that do not exist.
     flags=(-DCMAKE_BUILD_TYPE=RelWithDebInfo "-DCMAKE_CXX_FLAGS=-fsanitize=thread -g1 -w")
   fi
-  flags+=(-DBUILD_SHARED_LIBS=OFF -DCMAKE_POSITION_INDEPENDENT_CODE=ON
+  flags+=(-DBUILD_SHARED_LIBS=OFF
     -DCMAKE_INSTALL_LIBDIR=lib -DCAF_LOG_LEVEL=QUIET -DCAF_ENABLE_TESTING=OFF
     -DCAF_ENABLE_EXAMPLES=OFF -DCAF_ENABLE_TOOLS=OFF)
   stamp="$name $ID-$VERSION_ID $(dpkg --print-architecture) ${flags[*]}"
