@@ -125,6 +125,11 @@ TEST_CASE("a walk returns every field as its original bytes") {
   CHECK_FALSE(walk.next());
 }
 
+TEST_CASE("a string ends at the first quote that is not escaped") {
+  CHECK(json_root(R"("a\\" )").raw == R"("a\\")");
+  CHECK(json_root(R"("a\\\"" )").raw == R"("a\\\"")");
+}
+
 TEST_CASE("a walk over a scalar returns nothing") {
   CHECK_FALSE(json_walk{json_root("7")}.next());
   CHECK_FALSE(json_walk{json_root("[ ]")}.next());
