@@ -5,12 +5,13 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { meet, PHONE } from "./support/person.mjs";
+import { pair_by_forms, PHONE } from "./support/person.mjs";
 import { LIMIT_MS, with_node } from "./support/with_node.mjs";
 
 with_node("two people in two browsers", world => {
   it("register, find each other and talk", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await meet(world.browser, world.node.url, "anna", "ben");
+    const [anna, ben] = await pair_by_forms(world.browser, world.node.url,
+                                            "anna", "ben");
     await anna.write("Hello Ben");
     await ben.sees("Hello Ben");
     await ben.write("Hello Anna");
@@ -162,6 +163,8 @@ with_node("two people in two browsers", world => {
     await anna.knock("wrong one");
     await anna.page.getByText("Unknown name or wrong password.").waitFor();
     await anna.log_in();
+    await anna.page.reload(); // the page has stored the new session
+    await anna.connected();
     await anna.open(ben.name);
     await anna.sees_exactly(["still here?"]);
     await world.leave(anna, ben);

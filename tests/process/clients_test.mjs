@@ -33,7 +33,7 @@ function run(program, ...args) {
 /// so it is done again only if Python or the package has changed.
 function install() {
   const sources = readdirSync(join(home, "src"), { recursive: true })
-    .filter((name) => name.endsWith(".py")).map((name) => `src/${name}`);
+    .filter((name) => /\.(py|typed)$/.test(name)).map((name) => `src/${name}`);
   const hash = createHash("sha256").update(run("python3", "-VV"));
   for (const name of ["pyproject.toml", "README.md", ...sources])
     hash.update(name).update(readFileSync(join(home, name)));

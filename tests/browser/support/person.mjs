@@ -257,8 +257,8 @@ export class Person {
   }
 }
 
-/** Two users register and open their direct conversation, all with the page. */
-export async function meet(browser, url, first, second) {
+/** Two users register and open their direct conversation, using the forms. */
+export async function pair_by_forms(browser, url, first, second) {
   const [a, b] = await Promise.all([Person.arrive(browser, url, first),
                                     Person.arrive(browser, url, second)]);
   await a.register();

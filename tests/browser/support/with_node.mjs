@@ -6,17 +6,18 @@ import { after, before, beforeEach, describe } from "node:test";
 
 import { Client } from "../../process/lib/client.mjs";
 import { Caucusd } from "./caucusd.mjs";
-import { launch_browser, PASSWORD, Person } from "./person.mjs";
+import { DESK, launch_browser, PASSWORD, Person } from "./person.mjs";
 
 const { CAUCUSD } = process.env;
 /** The time limit of one test, for a machine that is busy or stalls. */
 export const LIMIT_MS = 600_000;
 
-/** Runs in the page at each load. Stores the session only at the first one,
+/** Runs in the page at each load. Stores the session only on the first load,
  * because the user may log out. */
-function remember(session) {
-  if (!sessionStorage.has_arrived)
-    localStorage.setItem("caucus.session", JSON.stringify(session));
+function store_session_once(session) {
+  if (location.href === "about:blank" || sessionStorage.has_arrived)
+    return;
+  localStorage.setItem("caucus.session", JSON.stringify(session));
   sessionStorage.has_arrived = true;
 }
 
@@ -51,17 +52,17 @@ class World {
   }
 
   /** Two new users who both have their direct conversation open. */
-  async pair(first, second, options = {}) {
+  async pair(first, second, { viewport } = {}) {
     const sessions = await this.#register([first, second]);
     return Promise.all(sessions.map(async (session, i) => {
-      // Before the first message, each user must create it to see it.
+      // Before the first message, a user must create the conversation to see it.
       const client = await Client.open(
         { ws: `ws://127.0.0.1:${this.node.port}/ws` }, session);
       const { conv } = await client.ask("conv.create",
         { kind: "direct", members: [sessions[1 - i].user] });
       await client.close();
       const person = await this.#arrive(
-        session, `#/c/${encodeURIComponent(conv)}`, options);
+        session, `#/c/${encodeURIComponent(conv)}`, viewport);
       await person.page.locator("#composer").waitFor();
       return person;
     }));
@@ -90,10 +91,10 @@ class World {
     return reply.json();
   }
 
-  async #arrive(session, hash = "", options = {}) {
+  async #arrive(session, hash = "", viewport = DESK) {
+    const before = page => page.addInitScript(store_session_once, session);
     const person = await Person.arrive(
-      this.browser, this.node.url + hash, session.user,
-      { ...options, before: page => page.addInitScript(remember, session) });
+      this.browser, this.node.url + hash, session.user, { viewport, before });
     await person.connected();
     return person;
   }

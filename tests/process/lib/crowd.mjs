@@ -30,7 +30,8 @@ export class Crowd {
     return { user, token };
   }
 
-  /// Makes the node create these users. `fetch` would need several times the CPU.
+  /// Makes the node create these users. Does not use `fetch`, which checks each
+  /// answer against the contract and needs several times the CPU.
   async create(node, users) {
     await parallel(users, 50, async (user) => {
       const headers = { authorization: `Bearer ${this.account(user).token}` };
