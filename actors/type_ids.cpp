@@ -43,7 +43,7 @@ constexpr bool crosses_links
   = (handles<T, link_actor>) || (handles<T, link_peer_actor>)
     || (handles<T, gate_actor>) || (std::is_same_v<T, link_relay>);
 
-/// Gives CAF a message as one string, whose bytes model/codec.hpp writes.
+/// Encodes a message with model/codec.hpp, and passes it to CAF as one string.
 template <class T>
 struct message_access {
   static bool apply(caf::binary_serializer& sink,

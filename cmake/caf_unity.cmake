@@ -26,7 +26,7 @@ set(caf_unused_files actor_companion actor_pool json json_reader json_writer
 function(caf_group_sources target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON
                                              UNITY_BUILD_MODE GROUP)
-  # CAF asks for -fPIC, which forbids inlining of its own functions. We link it
+  # CAF asks for -fPIC, which forbids inlining of its own functions. We link CAF
   # only into programs.
   set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
   # GCC collects no garbage in its first 800 MB.

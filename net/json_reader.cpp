@@ -13,7 +13,7 @@ namespace caucus::net {
 
 namespace {
 
-// Loops with such tests are faster than `find_first_of`, which calls `memchr`
+// A loop over `is_space` is faster than `find_first_of`, which calls `memchr`
 // for each character.
 constexpr bool is_space(char next) noexcept {
   return next == ' ' || next == '\n' || next == '\r' || next == '\t';
@@ -207,7 +207,7 @@ std::size_t string_size(std::string_view text) noexcept {
 }
 
 /// The size of the number, `true`, `false` or `null` at the start of `text`.
-std::size_t word_size(std::string_view text) noexcept {
+std::size_t literal_size(std::string_view text) noexcept {
   const auto end = std::ranges::find_if(text, [](char next) {
     return next == ',' || next == ']' || next == '}' || is_space(next);
   });
@@ -239,7 +239,7 @@ json_value first_value(std::string_view text) noexcept {
     case '"': return {json_kind::string, text.substr(0, string_size(text))};
     default: break;
   }
-  auto raw = text.substr(0, word_size(text));
+  auto raw = text.substr(0, literal_size(text));
   if (raw == "true" || raw == "false")
     return {json_kind::boolean, raw};
   if (raw == "null")

@@ -63,8 +63,9 @@ using link_peer_actor = caf::typed_actor<
   // The peer has ended the link.
   caf::result<void>(link_bye)>;
 
-/// The messages that a link acts on itself: from the peer's link, and from the
-/// actors that connect the two. The same actor is also a `link_actor`.
+/// The messages that a link handles instead of carrying them. They come from
+/// the peer's link and from the actors that connect the two. The same actor is
+/// also a `link_actor`.
 using link_core_actor = caf::typed_actor<
   // From the other node's link.
   caf::result<void>(link_batch), caf::result<void>(link_ack),

@@ -26,8 +26,8 @@ namespace {
 
 /// Whether one of the signatures of a typed actor takes `message`.
 template <class... Results, class... Messages>
-bool is_one_of(const caf::message& message,
-               caf::detail::type_list<Results(Messages)...>) noexcept {
+bool matches_signature(const caf::message& message,
+                       caf::detail::type_list<Results(Messages)...>) noexcept {
   return message.size() == 1
          && ((message.type_at(0) == caf::type_id_v<Messages>) || ...);
 }
@@ -48,7 +48,7 @@ public:
     self_->set_default_handler(
       [this](caf::scheduled_actor* self,
              caf::message& message) -> caf::skippable_result {
-        if (!is_one_of(message, link_actor::signatures{}))
+        if (!matches_signature(message, link_actor::signatures{}))
           return caf::print_and_drop(self, message);
         carry();
         return caf::delegated<caf::message>{};

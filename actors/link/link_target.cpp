@@ -1,4 +1,4 @@
-// Finds the local actor for an item. Has a case for each handler of link_actor.
+// Finds the local actor for an item. Has a case for each message of link_actor.
 #include "actors/link/link_target.hpp"
 
 #include "actors/type_ids.hpp"
