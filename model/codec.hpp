@@ -346,6 +346,7 @@ private:
 template <class T>
 [[nodiscard]] std::string to_bytes(const T& x) {
   std::string bytes;
+  bytes.reserve(256); // enough for the command of a short message
   encoder{bytes}.put(x);
   return bytes;
 }

@@ -24,10 +24,7 @@ std::optional<T> read(std::string_view bytes) {
 } // namespace
 
 std::string encode_command(const command& command) {
-  std::string bytes;
-  bytes.reserve(256); // enough for a short message
-  encoder{bytes}.put(command);
-  return bytes;
+  return to_bytes(command);
 }
 
 std::optional<command> decode_command(std::string_view bytes) {
