@@ -36,11 +36,9 @@ run_file() {
   fi
   # `node --test` would start a second process, and extra certificates would
   # double the time that each needs to start.
-  # Few tests run long enough for V8's optimising compiler to pay off. So it
-  # compiles only the hottest JavaScript, and not the WebAssembly of `fetch`.
+  # Few tests run long enough to gain from optimised WebAssembly (in `fetch`).
   report=$({ time timeout --foreground -k 10 1000 env -u NODE_EXTRA_CA_CERTS \
-    "${wrap[@]}" node --liftoff-only --interrupt-budget=4000000 \
-    --test-reporter=spec "$1"; } 2>&1) || code=1
+    "${wrap[@]}" node --liftoff-only --test-reporter=spec "$1"; } 2>&1) || code=1
   {
     flock 9
     printf '%s\n%s\n' "${report##*$'\n'}" "${report%$'\n'*}"
