@@ -1,8 +1,8 @@
 // Runs the commands with which a product's back end manages users and groups.
 //
-// Each function answers `rid` exactly once, possibly after several calls. None
-// checks the client's role: list each new command in `is_for_back_ends`
-// (`privileges.hpp`), or every member can run it.
+// Each function answers `rid` exactly once, possibly after several calls. Only
+// services and admins may send a command that has a function here: the
+// connection refuses it for everybody else (`privileges.hpp`).
 #pragma once
 
 #include "actors/client/client_calls.hpp"

@@ -1,14 +1,12 @@
-// The actor of one client's connection: checks who the client is and what it
-// may do, and finds the owner of each command.
-// long: one actor, whose parts all use the state of the session.
+// The actor of one client's connection: checks what the client may do, and
+// finds the owner of each command.
 #include "actors/client/connection.hpp"
 
 #include "actors/client/back_end_commands.hpp"
-#include "actors/client/client_calls.hpp"
+#include "actors/client/client_session.hpp"
 #include "actors/client/command_cost.hpp"
 #include "actors/client/privileges.hpp"
 #include "actors/event_frames.hpp"
-#include "actors/messaging.hpp"
 #include "actors/type_ids.hpp"
 #include "model/limits.hpp"
 #include "net/frame_codec.hpp"
@@ -16,7 +14,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <limits>
 #include <unordered_set>
 
 namespace caucus {
@@ -29,14 +26,14 @@ namespace {
 ///
 /// Answers each command that has a `rid` exactly once while the socket is open.
 /// Commands to one conversation arrive there in the order of the frames.
-class connection_state : private client_calls {
+class connection_state : private client_session {
 public:
   static inline const char* name = "connection";
 
   connection_state(connection_actor::pointer self,
                    std::shared_ptr<const connection_world> world,
                    std::shared_ptr<net::outbox> out)
-    : client_calls(self, std::move(world), std::move(out)) {}
+    : client_session(self, std::move(world), std::move(out)) {}
 
   ~connection_state() override {
     // The actor ended before its socket did: the client must not wait.
@@ -53,24 +50,12 @@ public:
       [this](const go_away& request) { on_go_away(request); },
       [this](caf::tick_atom) { wake(); },
       [this](const revoke_sessions& revocation) { on_revoke(revocation); },
-      [this](const announce_sessions&) { on_new_leader(); },
+      [this](const announce_sessions&) { recheck_token(); },
       [this](const socket_closed&) { on_socket_closed(); },
     };
   }
 
 private:
-  struct greeting {
-    rid_type rid;
-    user_id user;
-    unix_ms expires_ms = 0;
-    bool quiet = false;
-    bool made = false;          // we have created the missing user
-    bool stores_status = false; // `status` is being written to disk
-    std::optional<frame::since_list> since;
-    std::optional<presence_status> status; // set it before the session begins
-    std::vector<frame::command> behind{};  // came during the check
-  };
-
   /// The users for whom a service acts.
   struct deputy {
     std::unordered_set<user_id> known;  // these exist: users are never deleted
@@ -126,18 +111,11 @@ private:
       close(net::close_code::abusive);
   }
 
-  void close(net::close_code code) {
-    closing_ = true;
-    if (out_)
-      out_->close(code);
-  }
-
   // -- commands ---------------------------------------------------------------
 
-  void run(frame::command command) {
-    if (greeting_ && !std::holds_alternative<frame::hello>(command.op))
-      return hold_back(std::move(command), greeting_->behind,
-                       limits::commands_behind_hello_max);
+  void run(frame::command command) override {
+    if (hold_behind_hello(command))
+      return;
     if (deputy_ && deputy_->is_asking)
       return hold_back(std::move(command), deputy_->behind,
                        limits::in_flight_max);
@@ -151,21 +129,6 @@ private:
       dispatch(command, own_user());
     else
       act_for(std::move(command));
-  }
-
-  /// Keeps a command until a check has ended. Then `run_all` runs the queue.
-  void hold_back(frame::command command, std::vector<frame::command>& queue,
-                 std::size_t size_max) {
-    if (queue.size() < size_max)
-      queue.push_back(std::move(command));
-    else
-      fail(command.rid, {errc::too_many_in_flight, {}});
-  }
-
-  void run_all(std::vector<frame::command>& commands) {
-    for (auto& command : commands)
-      if (!closing_)
-        run(std::move(command));
   }
 
   void dispatch(frame::command& command, const person& by) {
@@ -186,6 +149,14 @@ private:
     } else {
       call_user(rid, by.user, std::move(request));
     }
+  }
+
+  void on(rid_type rid, const person&, frame::hello& hello) {
+    on_hello(rid, hello);
+  }
+
+  void on(rid_type rid, const person&, frame::token_renew& request) {
+    on_renew(rid, request);
   }
 
   void on(rid_type rid, const person& by, frame::presence_set& request) {
@@ -239,245 +210,6 @@ private:
       answer(done.rid, *reply);
     else
       pass_error(done.rid, why);
-  }
-
-  // -- who the client is ------------------------------------------------------
-  // This node checks the token's signature, and the user's shard checks whether
-  // the token was revoked. Commands that arrive in the meantime wait.
-
-  void on(rid_type rid, const person&, frame::hello& hello) {
-    if (greeting_)
-      return fail(rid, {errc::already_hello, {}});
-    auth::claims claims;
-    const auto code
-      = world_->tokens->verify(hello.token, world_->services->now(), claims);
-    if (code != errc::none)
-      return turn_away(rid, code);
-    set_expiry(claims.expires_ms); // ends limits::hello_timeout
-    token_ = claims.token;
-    role_ = claims.role;
-    has_key_ = claims.role != user_role::member;
-    greeting_
-      = std::make_unique<greeting>(greeting{.rid = rid,
-                                            .user = std::move(claims.user),
-                                            .expires_ms = claims.expires_ms,
-                                            .quiet = hello.quiet,
-                                            .since = hello.since,
-                                            .status = hello.status});
-    if (has_key_) // this node knows all keys
-      return begin_session();
-    check_greeting(check_token{greeting_->user, token_});
-  }
-
-  /// Asks the user's shard something that decides whether the session begins.
-  template <class Question>
-  void check_greeting(Question question) {
-    auto then = [this](const frame::reply* reply, const caf::error& why) {
-      if (reply == nullptr)
-        return refuse_hello(to_errc(why));
-      learn_user_row(*reply);
-      begin_session();
-    };
-    begin({}, {caf::make_message(std::move(question)), {}, false, then});
-  }
-
-  /// The answer to `check_token` is the user's row.
-  void learn_user_row(const frame::reply& reply) {
-    if (const auto* own = std::get_if<frame::user_reply>(&reply)) {
-      status_ = own->row.chosen;
-      role_ = own->row.role;
-    }
-  }
-
-  /// Counts this connection for its user. False: the user has too many.
-  bool admit_user() {
-    if (is_program())
-      return true;
-    auto admitted = world_->users->enter(
-      greeting_->user, self_->clock().now().time_since_epoch());
-    quota_ = std::move(admitted.held);
-    if (admitted.wait_ms == 0)
-      return true;
-    fail(greeting_->rid,
-         {errc::rate_limited, "too many connections of this user",
-          admitted.wait_ms});
-    close(net::close_code::crowded);
-    return false;
-  }
-
-  /// Stores the status that `hello` asks for, before anybody hears of the
-  /// session. True: the caller must wait until it is on disk.
-  bool store_first_status() {
-    const auto status = greeting_->status;
-    if (!status || *status == status_ || is_program())
-      return false;
-    if (std::exchange(greeting_->stores_status, true)) { // it is on disk now
-      status_ = *status;
-      return false;
-    }
-    check_greeting(
-      user_call{greeting_->user, {}, frame::presence_set{*status}});
-    return true;
-  }
-
-  /// Call this when the token is valid.
-  void begin_session() {
-    if (!closing_ && store_first_status())
-      return;
-    const bool stays = !closing_ && admit_user();
-    const auto hello = std::exchange(greeting_, nullptr);
-    if (!stays)
-      return;
-    user_ = hello->user;
-    session_ = world_->new_session();
-    // The relay runs on this thread. So it knows the session before anything is
-    // sent to the user after this reply.
-    self_->send(world_->relay,
-                session_up{user_, session_, world_->services->node, false,
-                           hello->quiet || is_program()},
-                connection_actor{self_});
-    constexpr auto ping_s = in_ms(limits::ping_interval) / 1000;
-    answer(hello->rid, frame::hello_ok{user_, session_, world_->services->node,
-                                       static_cast<std::uint32_t>(ping_s),
-                                       hello->since.has_value(),
-                                       set_expiry(hello->expires_ms),
-                                       world_->limits, status_});
-    if (hello->since)
-      resume(*hello->since);
-    run_all(hello->behind);
-  }
-
-  /// Call this when the check of `hello` has failed.
-  void refuse_hello(errc why) {
-    if (why == errc::user_not_found && token_.issuer != 0 && !greeting_->made)
-      return make_user();
-    if (why == errc::overloaded && greeting_->stores_status) {
-      // The disk is full. The user may read, but others do not see the session.
-      greeting_->status.reset();
-      greeting_->quiet = true;
-      begin_session();
-      status_ = presence_status::invisible; // nobody sees the user type either
-      return;
-    }
-    const auto hello = std::exchange(greeting_, nullptr);
-    // No such user: the token is from another cluster with the same secret.
-    if (world_->tokens->refuse(why) == errc::bad_token)
-      return turn_away(hello->rid, errc::bad_token);
-    fail(hello->rid, {why, {}}); // the client may say hello again
-    run_all(hello->behind);
-  }
-
-  /// Creates a user of an external issuer, who needs no registration and gets
-  /// no password. If the name exists by now, the shard decides whose it is.
-  void make_user() {
-    greeting_->made = true;
-    const auto& user = greeting_->user;
-    const create_user row{
-      user, user.value(), {}, world_->services->now(), token_.issuer};
-    propose_command(self_, *world_->services, shard_of(user), row,
-                    [this](const apply_result& made) {
-                      if (made.error == errc::none
-                          || made.error == errc::user_exists)
-                        check_greeting(check_token{greeting_->user, token_});
-                      else
-                        refuse_hello(made.error);
-                    });
-  }
-
-  void turn_away(rid_type rid, errc why) {
-    fail(rid, {why, {}});
-    close(net::close_code::unauthorized);
-  }
-
-  /// Sends the client what it missed, without a further command. If that fails,
-  /// tells it to sync itself.
-  void resume(const frame::since_list& since) {
-    frame::op op = frame::sync{since, {}};
-    const auto now = self_->clock().now().time_since_epoch();
-    quota_.owe(now, cost_of(op));
-    bucket_.owe(rate::per_second(world_->limits.commands_per_second), now, 1);
-    call_user({}, user_, std::move(op),
-              [this](const frame::reply* reply, const caf::error&) {
-                const auto* page = std::get_if<frame::sync_page>(reply);
-                if (page != nullptr)
-                  push(net::encode_event(frame::sync_event{*page}));
-                else
-                  push(net::encode_event(frame::resync_event{
-                    static_cast<std::uint32_t>(in_ms(limits::resync_spread))}));
-              });
-  }
-
-  // -- how long the session may last ------------------------------------------
-  // It ends when its token is revoked, or when the token expires and the client
-  // has not sent a newer one.
-
-  /// Ends the session at `expires_ms`. Answers the seconds until then.
-  std::uint32_t set_expiry(unix_ms expires_ms) {
-    const auto left
-      = std::max<unix_ms>(expires_ms - world_->services->now(), 1);
-    if (out_)
-      out_->identified(std::chrono::milliseconds{left});
-    return static_cast<std::uint32_t>(std::min<unix_ms>(
-      left / 1000, std::numeric_limits<std::uint32_t>::max()));
-  }
-
-  void on(rid_type rid, const person&, frame::token_renew& request) {
-    auth::claims claims;
-    auto code = renewal_ ? errc::too_many_in_flight
-                         : world_->tokens->verify(
-                           request.token, world_->services->now(), claims);
-    const bool is_key = claims.role != user_role::member;
-    if (code == errc::none && (claims.user != user_ || is_key != has_key_))
-      code = errc::forbidden;
-    if (code != errc::none)
-      return fail(rid, {code, {}});
-    if (is_key) {
-      token_ = claims.token;
-      role_ = claims.role;
-      return answer(rid, frame::token_renewed{set_expiry(claims.expires_ms)});
-    }
-    renewal_ = std::make_unique<token_facts>(claims.token);
-    auto then = [this, rid, expires_ms = claims.expires_ms](
-                  const frame::reply* reply, const caf::error& why) {
-      const auto token = std::exchange(renewal_, nullptr);
-      if (reply == nullptr)
-        return fail(rid, {world_->tokens->refuse(to_errc(why)), text_of(why)});
-      if (closing_)
-        return;
-      token_ = *token;
-      answer(rid, frame::token_renewed{set_expiry(expires_ms)});
-    };
-    begin({}, {caf::make_message(check_token{user_, claims.token}), rid, false,
-               then});
-  }
-
-  /// Checks a newer token, too: the shard may have accepted it just before.
-  void on_revoke(const revoke_sessions& revocation) {
-    const bool stays = revocation.rule.may_allow(token_)
-                       && (!renewal_ || revocation.rule.may_allow(*renewal_));
-    if (!closing_ && !stays)
-      close(net::close_code::unauthorized);
-    else if (role_ != user_role::member)
-      on_new_leader(); // the user may have lost the role
-  }
-
-  /// This node may have missed that the old leader revoked the token. It learns
-  /// of removed keys from the cluster map.
-  void on_new_leader() {
-    if (closing_ || has_key_)
-      return;
-    call check{caf::make_message(check_token{user_, token_}), {}};
-    check.counts = false; // the client did not ask
-    check.then = [this](const frame::reply* reply, const caf::error& why) {
-      const auto code = to_errc(why);
-      if (reply != nullptr) {
-        learn_user_row(*reply);
-      } else if (code == errc::bad_token || code == errc::forbidden) {
-        (void)world_->tokens->refuse(code);
-        close(net::close_code::unauthorized);
-      } // other errors: the next leader is asked again
-    };
-    begin({}, std::move(check));
   }
 
   // -- the user's quota -------------------------------------------------------
@@ -583,12 +315,6 @@ private:
 
   // -- services and admins ----------------------------------------------------
 
-  /// Only the limit of commands in flight applies to a program. Its sessions
-  /// make nobody appear online.
-  [[nodiscard]] bool is_program() const noexcept {
-    return has_key_ || role_ == user_role::service;
-  }
-
   /// Logs the change with the program's name. If there are many in a short
   /// time, the log shows their number and the last one.
   void log_change(const frame::command& command) const {
@@ -639,16 +365,9 @@ private:
     dispatch(command, {command.as, hidden});
   }
 
-  rate_bucket bucket_; // commands of this connection
-  token_facts token_;
-  std::unique_ptr<greeting> greeting_;   // set: a hello is being checked
-  std::unique_ptr<token_facts> renewal_; // a newer token that is being checked
-  user_quotas::pass quota_;              // empty before hello
   std::shared_ptr<const std::vector<user_id>> watched_; // sorted; null: nobody
   std::unique_ptr<deputy> deputy_; // null: has not acted for others
   std::uint32_t bad_frames_ = 0;
-  presence_status status_ = presence_status::online; // the user's, as chosen
-  bool has_key_ = false; // its token is a service_key
 };
 
 /// Passes the events of one socket to its connection actor.

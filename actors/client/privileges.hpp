@@ -1,6 +1,7 @@
 // Which commands only services and admins may send, and which ones are logged.
 #pragma once
 
+#include "actors/client/back_end_commands.hpp"
 #include "model/frame.hpp"
 
 #include <string>
@@ -13,10 +14,15 @@ bool is_any_of(const frame::op& op) noexcept {
   return (std::holds_alternative<Ops>(op) || ...);
 }
 
-[[nodiscard]] inline bool is_for_back_ends(const frame::op& op) noexcept {
-  return is_any_of<frame::user_put, frame::user_info, frame::user_list,
-                   frame::user_token, frame::conv_put, frame::conv_delete,
-                   frame::event_list, frame::msg_import>(op);
+/// True for each command that has a `run_for_back_end`, and for `msg.import`,
+/// which goes straight to its conversation.
+[[nodiscard]] inline bool is_for_back_ends(const frame::op& op) {
+  return std::visit(
+    []<class Request>(const Request&) {
+      return has_back_end_handler<
+               Request> || std::is_same_v<Request, frame::msg_import>;
+    },
+    op);
 }
 
 /// Whether the command is not worth a log line: it only reads, or is transient.

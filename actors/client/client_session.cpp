@@ -1,0 +1,295 @@
+// Begins, renews and ends the session of one client.
+#include "actors/client/client_session.hpp"
+
+#include "actors/client/command_cost.hpp"
+#include "actors/messaging.hpp"
+#include "model/limits.hpp"
+#include "net/frame_codec.hpp"
+
+#include <algorithm>
+#include <limits>
+
+namespace caucus {
+
+/// A `hello` that is being checked.
+struct client_session::greeting {
+  rid_type rid;
+  user_id user;
+  unix_ms expires_ms = 0;
+  bool quiet = false;
+  bool made = false;          // we have created the missing user
+  bool stores_status = false; // `status` is being written to disk
+  std::optional<frame::since_list> since;
+  std::optional<presence_status> status; // set it before the session begins
+  std::vector<frame::command> behind{};  // came during the check
+};
+
+client_session::client_session(connection_actor::pointer self,
+                               std::shared_ptr<const connection_world> world,
+                               std::shared_ptr<net::outbox> out)
+  : client_calls(self, std::move(world), std::move(out)) {}
+
+client_session::~client_session() = default;
+
+void client_session::close(net::close_code code) {
+  closing_ = true;
+  if (out_)
+    out_->close(code);
+}
+
+// -- commands that wait -------------------------------------------------------
+
+bool client_session::hold_behind_hello(frame::command& command) {
+  if (!greeting_ || std::holds_alternative<frame::hello>(command.op))
+    return false;
+  hold_back(std::move(command), greeting_->behind,
+            limits::commands_behind_hello_max);
+  return true;
+}
+
+void client_session::hold_back(frame::command command,
+                               std::vector<frame::command>& queue,
+                               std::size_t size_max) {
+  if (queue.size() < size_max)
+    queue.push_back(std::move(command));
+  else
+    fail(command.rid, {errc::too_many_in_flight, {}});
+}
+
+void client_session::run_all(std::vector<frame::command>& commands) {
+  for (auto& command : commands)
+    if (!closing_)
+      run(std::move(command));
+}
+
+// -- who the client is --------------------------------------------------------
+
+void client_session::on_hello(rid_type rid, const frame::hello& hello) {
+  if (greeting_)
+    return fail(rid, {errc::already_hello, {}});
+  auth::claims claims;
+  const auto code
+    = world_->tokens->verify(hello.token, world_->services->now(), claims);
+  if (code != errc::none)
+    return turn_away(rid, code);
+  set_expiry(claims.expires_ms); // ends limits::hello_timeout
+  token_ = claims.token;
+  role_ = claims.role;
+  has_key_ = claims.role != user_role::member;
+  greeting_
+    = std::make_unique<greeting>(greeting{.rid = rid,
+                                          .user = std::move(claims.user),
+                                          .expires_ms = claims.expires_ms,
+                                          .quiet = hello.quiet,
+                                          .since = hello.since,
+                                          .status = hello.status});
+  if (has_key_) // this node knows all keys
+    return begin_session();
+  check_greeting(caf::make_message(check_token{greeting_->user, token_}));
+}
+
+/// Asks the user's shard something that decides whether the session begins.
+void client_session::check_greeting(caf::message question) {
+  auto then = [this](const frame::reply* reply, const caf::error& why) {
+    if (reply == nullptr)
+      return refuse_hello(to_errc(why));
+    learn_user_row(*reply);
+    begin_session();
+  };
+  begin({}, {std::move(question), {}, false, then});
+}
+
+/// The answer to `check_token` is the user's row.
+void client_session::learn_user_row(const frame::reply& reply) {
+  if (const auto* own = std::get_if<frame::user_reply>(&reply)) {
+    status_ = own->row.chosen;
+    role_ = own->row.role;
+  }
+}
+
+/// Counts this connection for its user. False: the user has too many.
+bool client_session::admit_user() {
+  if (is_program())
+    return true;
+  auto admitted = world_->users->enter(greeting_->user,
+                                       self_->clock().now().time_since_epoch());
+  quota_ = std::move(admitted.held);
+  if (admitted.wait_ms == 0)
+    return true;
+  fail(greeting_->rid, {errc::rate_limited, "too many connections of this user",
+                        admitted.wait_ms});
+  close(net::close_code::crowded);
+  return false;
+}
+
+/// Stores the status that `hello` asks for, before anybody hears of the
+/// session. True: the caller must wait until it is on disk.
+bool client_session::store_first_status() {
+  const auto status = greeting_->status;
+  if (!status || *status == status_ || is_program())
+    return false;
+  if (std::exchange(greeting_->stores_status, true)) { // it is on disk now
+    status_ = *status;
+    return false;
+  }
+  check_greeting(caf::make_message(
+    user_call{greeting_->user, {}, frame::presence_set{*status}}));
+  return true;
+}
+
+/// Call this when the token is valid.
+void client_session::begin_session() {
+  if (!closing_ && store_first_status())
+    return;
+  const bool stays = !closing_ && admit_user();
+  const auto hello = std::exchange(greeting_, nullptr);
+  if (!stays)
+    return;
+  user_ = hello->user;
+  session_ = world_->new_session();
+  // The relay runs on this thread. So it knows the session before anything is
+  // sent to the user after this reply.
+  self_->send(world_->relay,
+              session_up{user_, session_, world_->services->node, false,
+                         hello->quiet || is_program()},
+              connection_actor{self_});
+  constexpr auto ping_s = in_ms(limits::ping_interval) / 1000;
+  answer(hello->rid, frame::hello_ok{user_, session_, world_->services->node,
+                                     static_cast<std::uint32_t>(ping_s),
+                                     hello->since.has_value(),
+                                     set_expiry(hello->expires_ms),
+                                     world_->limits, status_});
+  if (hello->since)
+    resume(*hello->since);
+  run_all(hello->behind);
+}
+
+/// Call this when the check of `hello` has failed.
+void client_session::refuse_hello(errc why) {
+  if (why == errc::user_not_found && token_.issuer != 0 && !greeting_->made)
+    return make_user();
+  if (why == errc::overloaded && greeting_->stores_status) {
+    // The disk is full. The user may read, but others do not see the session.
+    greeting_->status.reset();
+    greeting_->quiet = true;
+    begin_session();
+    status_ = presence_status::invisible; // nobody sees the user type either
+    return;
+  }
+  const auto hello = std::exchange(greeting_, nullptr);
+  // No such user: the token is from another cluster with the same secret.
+  if (world_->tokens->refuse(why) == errc::bad_token)
+    return turn_away(hello->rid, errc::bad_token);
+  fail(hello->rid, {why, {}}); // the client may say hello again
+  run_all(hello->behind);
+}
+
+/// Creates a user of an external issuer, who needs no registration and gets
+/// no password. If the name exists by now, the shard decides whose it is.
+void client_session::make_user() {
+  greeting_->made = true;
+  const auto& user = greeting_->user;
+  const create_user row{
+    user, user.value(), {}, world_->services->now(), token_.issuer};
+  propose_command(
+    self_, *world_->services, shard_of(user), row,
+    [this](const apply_result& made) {
+      if (made.error == errc::none || made.error == errc::user_exists)
+        check_greeting(caf::make_message(check_token{greeting_->user, token_}));
+      else
+        refuse_hello(made.error);
+    });
+}
+
+void client_session::turn_away(rid_type rid, errc why) {
+  fail(rid, {why, {}});
+  close(net::close_code::unauthorized);
+}
+
+/// Sends the client what it missed, without a further command. If that fails,
+/// tells it to sync itself.
+void client_session::resume(const frame::since_list& since) {
+  frame::op op = frame::sync{since, {}};
+  const auto now = self_->clock().now().time_since_epoch();
+  quota_.owe(now, cost_of(op));
+  bucket_.owe(rate::per_second(world_->limits.commands_per_second), now, 1);
+  call_user({}, user_, std::move(op),
+            [this](const frame::reply* reply, const caf::error&) {
+              const auto* page = std::get_if<frame::sync_page>(reply);
+              if (page != nullptr)
+                push(net::encode_event(frame::sync_event{*page}));
+              else
+                push(net::encode_event(frame::resync_event{
+                  static_cast<std::uint32_t>(in_ms(limits::resync_spread))}));
+            });
+}
+
+// -- how long the session may last --------------------------------------------
+
+/// Ends the session at `expires_ms`. Answers the seconds until then.
+std::uint32_t client_session::set_expiry(unix_ms expires_ms) {
+  const auto left = std::max<unix_ms>(expires_ms - world_->services->now(), 1);
+  if (out_)
+    out_->identified(std::chrono::milliseconds{left});
+  return static_cast<std::uint32_t>(
+    std::min<unix_ms>(left / 1000, std::numeric_limits<std::uint32_t>::max()));
+}
+
+void client_session::on_renew(rid_type rid, const frame::token_renew& request) {
+  auth::claims claims;
+  auto code = renewal_ ? errc::too_many_in_flight
+                       : world_->tokens->verify(
+                         request.token, world_->services->now(), claims);
+  const bool is_key = claims.role != user_role::member;
+  if (code == errc::none && (claims.user != user_ || is_key != has_key_))
+    code = errc::forbidden;
+  if (code != errc::none)
+    return fail(rid, {code, {}});
+  if (is_key) {
+    token_ = claims.token;
+    role_ = claims.role;
+    return answer(rid, frame::token_renewed{set_expiry(claims.expires_ms)});
+  }
+  renewal_ = std::make_unique<token_facts>(claims.token);
+  auto then = [this, rid, expires_ms = claims.expires_ms](
+                const frame::reply* reply, const caf::error& why) {
+    const auto token = std::exchange(renewal_, nullptr);
+    if (reply == nullptr)
+      return fail(rid, {world_->tokens->refuse(to_errc(why)), text_of(why)});
+    if (closing_)
+      return;
+    token_ = *token;
+    answer(rid, frame::token_renewed{set_expiry(expires_ms)});
+  };
+  begin({}, {caf::make_message(check_token{user_, claims.token}), rid, false,
+             then});
+}
+
+/// Checks a newer token, too: the shard may have accepted it just before.
+void client_session::on_revoke(const revoke_sessions& revocation) {
+  const bool stays = revocation.rule.may_allow(token_)
+                     && (!renewal_ || revocation.rule.may_allow(*renewal_));
+  if (!closing_ && !stays)
+    close(net::close_code::unauthorized);
+  else if (role_ != user_role::member)
+    recheck_token(); // the user may have lost the role
+}
+
+void client_session::recheck_token() {
+  if (closing_ || has_key_) // the cluster map reports removed keys
+    return;
+  call check{caf::make_message(check_token{user_, token_}), {}};
+  check.counts = false; // the client did not ask
+  check.then = [this](const frame::reply* reply, const caf::error& why) {
+    const auto code = to_errc(why);
+    if (reply != nullptr) {
+      learn_user_row(*reply);
+    } else if (code == errc::bad_token || code == errc::forbidden) {
+      (void)world_->tokens->refuse(code);
+      close(net::close_code::unauthorized);
+    } // other errors: the next leader is asked again
+  };
+  begin({}, std::move(check));
+}
+
+} // namespace caucus

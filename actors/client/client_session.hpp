@@ -1,0 +1,81 @@
+// Finds out who a client is, and ends its session when its token is no longer
+// valid.
+#pragma once
+
+#include "actors/client/client_calls.hpp"
+
+namespace caucus {
+
+/// The part of a connection that begins, renews and ends the session.
+///
+/// This node checks the token's signature, and the user's shard checks whether
+/// the token was revoked. Commands that arrive in the meantime wait. The
+/// session ends when its token is revoked, or when the token expires and the
+/// client has not sent a newer one.
+class client_session : public client_calls {
+protected:
+  client_session(connection_actor::pointer self,
+                 std::shared_ptr<const connection_world> world,
+                 std::shared_ptr<net::outbox> out);
+
+  ~client_session() override;
+
+  /// Runs one command of the client, or refuses it.
+  virtual void run(frame::command command) = 0;
+
+  /// Checks the token, and begins the session if it is valid.
+  void on_hello(rid_type rid, const frame::hello& hello);
+
+  /// Replaces the session's token by a newer one of the same user.
+  void on_renew(rid_type rid, const frame::token_renew& request);
+
+  /// Closes the connection if its token was revoked.
+  void on_revoke(const revoke_sessions& revocation);
+
+  /// Asks the user's shard again whether the token is valid. This node may have
+  /// missed that the old leader revoked it.
+  void recheck_token();
+
+  /// Keeps a command while `hello` is being checked. False: no check is under
+  /// way, and `command` is unchanged.
+  bool hold_behind_hello(frame::command& command);
+
+  /// Keeps a command until a check has ended, or refuses it if the queue is
+  /// full. After the check, call `run_all` with the queue.
+  void hold_back(frame::command command, std::vector<frame::command>& queue,
+                 std::size_t size_max);
+  void run_all(std::vector<frame::command>& commands);
+
+  void close(net::close_code code);
+
+  /// Only the limit of commands in flight applies to a program. Its sessions
+  /// make nobody appear online.
+  [[nodiscard]] bool is_program() const noexcept {
+    return has_key_ || role_ == user_role::service;
+  }
+
+  rate_bucket bucket_;      // commands of this connection
+  user_quotas::pass quota_; // empty before hello
+  presence_status status_ = presence_status::online; // the user's, as chosen
+
+private:
+  struct greeting;
+
+  void check_greeting(caf::message question);
+  void learn_user_row(const frame::reply& reply);
+  bool admit_user();
+  bool store_first_status();
+  void begin_session();
+  void refuse_hello(errc why);
+  void make_user();
+  void turn_away(rid_type rid, errc why);
+  void resume(const frame::since_list& since);
+  std::uint32_t set_expiry(unix_ms expires_ms);
+
+  bool has_key_ = false; // its token is a service_key
+  token_facts token_;
+  std::unique_ptr<greeting> greeting_;   // set: a hello is being checked
+  std::unique_ptr<token_facts> renewal_; // a newer token that is being checked
+};
+
+} // namespace caucus
