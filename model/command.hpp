@@ -395,6 +395,8 @@ struct apply_result {
   bool created = false;         // put_user: the user is new
   std::uint32_t added = 0;      // import_messages: how many were new
   bool untold = false; // the event feed has an event that no client hears of
+  /// Explains `error` to the client. Empty: the standard text of `error` does.
+  std::string reason{};
 
   bool operator==(const apply_result&) const = default;
 };

@@ -31,7 +31,7 @@ constexpr std::array<entry, errc_max + 1> entries{{
   {"conv_not_found", false,
    "There is no such conversation, or you are not in it."},
   {"not_member", false, "Somebody who is named is not in this group."},
-  {"conflict", false, "This cid was used before for something else."},
+  {"conflict", false, "That does not fit the current state."},
   {"too_large", false, "That is larger than the limit."},
   {"rate_limited", true, "Too many commands; wait a moment."},
   {"too_many_in_flight", true, "Too many commands wait for an answer."},

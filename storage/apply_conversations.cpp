@@ -163,7 +163,7 @@ struct conversation_commands : state_machine {
   /// the version.
   apply_result on(const delete_conversation& command) {
     if (!command.privileged)
-      return {.error = errc::forbidden};
+      return refused(errc::forbidden, "only services and admins may do that");
     auto* conv = view_.conversation(keys_, command.conv);
     if (conv == nullptr)
       return {.error = errc::conv_not_found};
@@ -201,10 +201,10 @@ struct conversation_commands : state_machine {
     auto at = find_place(command.conv, command.from, command.privileged);
     if (at.conv == nullptr)
       return {.error = at.error};
-    const auto why
-      = command.add ? may_add(command, at) : may_remove(command, at);
-    if (why != errc::none)
-      return {.error = why};
+    if (auto verdict
+        = command.add ? check_add(command, at) : check_remove(command, at);
+        verdict.error != errc::none)
+      return verdict;
     auto users
       = command.add ? add_people(command, at) : remove_people(command, at);
     if (users.empty())
@@ -229,32 +229,34 @@ struct conversation_commands : state_machine {
     return result;
   }
 
-  errc may_add(const change_people& command, const place& at) {
+  apply_result check_add(const change_people& command, const place& at) {
     const bool joins
       = command.users.size() == 1 && command.users.front() == command.from;
     if (!at.is_group())
-      return at.error == errc::none ? errc::forbidden : errc::conv_not_found;
+      return at.error == errc::none ? not_a_group()
+                                    : apply_result{errc::conv_not_found};
     if (at.error != errc::none && !(joins && at.conv->row.open))
-      return errc::conv_not_found;
+      return {.error = errc::conv_not_found};
     if (at.error == errc::none && !at.is_admin() && !at.conv->row.open)
-      return errc::forbidden;
+      return refused(errc::forbidden,
+                     "only owners and admins may add people to a closed group");
     const auto fresh
       = std::ranges::count_if(command.users, [&](const user_id& user) {
           return view_.member(keys_, command.conv, user) == nullptr;
         });
-    return at.conv->row.member_count + static_cast<std::size_t>(fresh)
-               > limits::members_max
-             ? errc::too_many_members
-             : errc::none;
+    if (at.conv->row.member_count + static_cast<std::size_t>(fresh)
+        > limits::members_max)
+      return {.error = errc::too_many_members};
+    return {};
   }
 
   /// A group with members keeps an owner, unless a back end removes the last
   /// one.
-  errc may_remove(const change_people& command, const place& at) {
+  apply_result check_remove(const change_people& command, const place& at) {
     if (at.error != errc::none)
-      return at.error;
+      return {.error = at.error};
     if (!at.is_group())
-      return errc::forbidden;
+      return not_a_group();
     std::uint32_t going = 0;
     std::uint32_t owners = 0;
     for (const auto& user : command.users) {
@@ -262,18 +264,30 @@ struct conversation_commands : state_machine {
       if (member == nullptr)
         continue;
       const auto role = member->row.role;
-      if (user != command.from
-          && !(role == member_role::member ? at.is_admin() : at.is_owner()))
-        return errc::forbidden;
+      if (user != command.from && !at.is_admin())
+        return refused(errc::forbidden,
+                       "only owners and admins may remove other people");
+      if (user != command.from && role != member_role::member && !at.is_owner())
+        return refused(errc::forbidden,
+                       "only owners may remove admins and owners");
       ++going;
       owners += role == member_role::owner ? 1 : 0;
     }
     const auto& row = at.conv->row;
     const bool leaves = command.users == std::vector{command.from};
-    return (leaves || !at.privileged) && owners > 0 && owners == row.owner_count
-               && going < row.member_count
-             ? errc::conflict
-             : errc::none;
+    if ((leaves || !at.privileged) && owners > 0 && owners == row.owner_count
+        && going < row.member_count)
+      return no_owner_left();
+    return {};
+  }
+
+  static apply_result not_a_group() {
+    return refused(errc::forbidden, "that works only in a group");
+  }
+
+  static apply_result no_owner_left() {
+    return refused(errc::conflict,
+                   "the last owner must first make another member an owner");
   }
 
   /// New members have nothing unread, and can read all earlier messages.
@@ -333,8 +347,10 @@ struct conversation_commands : state_machine {
     auto at = find_place(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    if (!at.is_group() || !at.is_owner())
-      return {.error = errc::forbidden};
+    if (!at.is_group())
+      return not_a_group();
+    if (!at.is_owner())
+      return refused(errc::forbidden, "only owners may change roles");
     std::vector<apply_view::member_entry*> others;
     std::uint32_t owners = 0;
     for (const auto& user : command.users) {
@@ -350,7 +366,7 @@ struct conversation_commands : state_machine {
     if (others.empty())
       return {};
     if (owners > 0 && owners == row.owner_count)
-      return {.error = errc::conflict};
+      return no_owner_left();
     row.owner_count -= owners;
     if (command.role == member_role::owner)
       row.owner_count += static_cast<std::uint32_t>(others.size());
@@ -372,8 +388,11 @@ struct conversation_commands : state_machine {
     auto at = find_place(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    if (!at.is_group() || !at.is_admin())
-      return {.error = errc::forbidden};
+    if (!at.is_group())
+      return not_a_group();
+    if (!at.is_admin())
+      return refused(errc::forbidden,
+                     "only owners and admins may change the group");
     auto& row = at.conv->row;
     const auto title = command.title.value_or(row.title);
     const bool open = command.open.value_or(row.open);

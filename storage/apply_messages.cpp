@@ -37,9 +37,10 @@ apply_result put_on(stored_message& target, const react_message& command) {
   auto i = std::ranges::find(all, command.text, &reaction_row::text);
   if (i != all.end() && std::ranges::binary_search(i->users, command.from))
     return {};
-  if ((i == all.end() && all.size() >= limits::reactions_max)
-      || users_of(all) >= limits::reaction_users_max)
-    return {.error = errc::too_large};
+  if (i == all.end() && all.size() >= limits::reactions_max)
+    return too_many(limits::reactions_max, "different reactions to a message");
+  if (users_of(all) >= limits::reaction_users_max)
+    return too_many(limits::reaction_users_max, "reactions to a message");
   if (i == all.end())
     i = all.insert(i, {command.text, {}});
   i->users.insert(std::ranges::upper_bound(i->users, command.from),
@@ -104,7 +105,7 @@ struct message_commands : state_machine {
   /// counted, and there is no news to push.
   apply_result on(const import_messages& command) {
     if (!command.privileged)
-      return {.error = errc::forbidden};
+      return refused(errc::forbidden, "only services and admins may do that");
     auto* conv = view_.conversation(keys_, command.conv);
     if (conv == nullptr)
       return {.error = errc::conv_not_found};
@@ -182,7 +183,8 @@ struct message_commands : state_machine {
     if (!view_.read(dedupe_key, before) || too_old(before, now))
       return std::nullopt;
     if (before.body_hash != hash)
-      return apply_result{.error = errc::conflict};
+      return refused(errc::conflict,
+                     "this cid was used before for something else");
     return apply_result{.seq = before.seq, .id = before.id, .ts = before.ts};
   }
 
@@ -257,7 +259,10 @@ struct message_commands : state_machine {
       return {.error = errc::message_not_found};
     const bool erases = command.body.empty();
     if (target.from != command.from && !(erases && at.is_admin()))
-      return {.error = errc::forbidden};
+      return refused(errc::forbidden,
+                     erases ? "only the author, or a group's owners and "
+                              "admins, may delete a message"
+                            : "only the author may edit a message");
     if (target.body == command.body)
       return {};
     if (target.body.empty())
@@ -331,7 +336,9 @@ struct message_commands : state_machine {
     if (at.error != errc::none)
       return {.error = at.error};
     if (at.is_group() && !at.is_admin() && !at.conv->row.open)
-      return {.error = errc::forbidden};
+      return refused(
+        errc::forbidden,
+        "only owners and admins may change the pins of a closed group");
     stored_message target;
     if (!find_target(command.conv, command.target, target)
         || target.body.empty())
@@ -345,7 +352,7 @@ struct message_commands : state_machine {
     else if (pins.size() < limits::pins_max)
       pins.push_back(command.target);
     else
-      return {.error = errc::too_large};
+      return too_many(limits::pins_max, "pins in a conversation");
     return put_entry(at, {.id = command.id,
                           .from = command.from,
                           .kind = message_kind::pinned,

@@ -65,9 +65,9 @@ struct user_commands : state_machine {
       row = {.name = command.user.value(), .created_ms = command.now_ms};
     credentials_row login;
     view_.read(keys_.credentials(command.user), login);
-    if (const auto why = refusal_of(command, row, created, login);
-        why != errc::none)
-      return {.error = why};
+    if (auto verdict = check_put(command, row, created, login);
+        verdict.error != errc::none)
+      return verdict;
     const auto before = row;
     row.name = command.name.value_or(row.name);
     row.data = command.data.value_or(row.data);
@@ -94,21 +94,30 @@ struct user_commands : state_machine {
             .untold = true};
   }
 
-  static errc refusal_of(const put_user& command, const user_row& row,
-                         bool created, const credentials_row& login) {
+  static apply_result check_put(const put_user& command, const user_row& row,
+                                bool created, const credentials_row& login) {
     const auto role = command.role.value_or(row.role);
     const bool is_service = role == user_role::service;
     // The name of a program's key must not become the name of a person.
     if (!created && is_service != (row.role == user_role::service))
-      return errc::conflict;
-    // An issuer has the passwords of its users, and programs have none.
+      return refused(
+        errc::conflict,
+        "a person cannot become a service, nor a service a person");
     if (command.password_hash && (login.tokens.issuer != 0 || is_service))
-      return errc::forbidden;
+      return no_password_here();
     // Only the key decides what its user may do. To stop it, remove the key.
     const bool other_rights
       = command.disabled.value_or(false) || role != row.role;
-    return other_rights && login.tokens.issuer == key_issuer() ? errc::forbidden
-                                                               : errc::none;
+    if (other_rights && login.tokens.issuer == key_issuer())
+      return refused(errc::forbidden,
+                     "the service key decides what this user may do");
+    return {};
+  }
+
+  static apply_result no_password_here() {
+    return refused(
+      errc::forbidden,
+      "services and users of an external issuer have no password here");
   }
 
   /// Removes all devices, because an intruder may have registered one. Returns
@@ -150,9 +159,11 @@ struct user_commands : state_machine {
     if (!view_.read(key, row))
       return {.error = errc::user_not_found};
     if (row.tokens.issuer != 0)
-      return {.error = errc::forbidden};
+      return no_password_here();
     if (row.tokens.epoch != command.epoch)
-      return {.error = errc::conflict};
+      return refused(
+        errc::conflict,
+        "the user's tokens were revoked in the meantime; log in again");
     row.password_hash = command.password_hash;
     begin_epoch(row.tokens, command.now_ms);
     view_.put(key, row);
@@ -251,7 +262,7 @@ struct user_commands : state_machine {
     if (view_.exists(key) == command.on)
       return {};
     if (command.on && row.contacts >= limits::contacts_max)
-      return {.error = errc::too_large};
+      return too_many(limits::contacts_max, "contacts of a user");
     if (command.on) {
       view_.put(key, contact_row{});
       ++row.contacts;
@@ -299,7 +310,7 @@ struct user_commands : state_machine {
     });
     if (command.on) {
       if (row.all.size() >= limits::push_devices_max)
-        return {.error = errc::too_large};
+        return too_many(limits::push_devices_max, "push devices of a user");
       row.all.push_back(command.device);
     }
     if (row == before)

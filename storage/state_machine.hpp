@@ -13,6 +13,19 @@
 
 namespace caucus::storage {
 
+/// The result of a command that changed nothing, because it broke a rule.
+[[nodiscard]] inline apply_result refused(errc error, std::string reason) {
+  return {.error = error, .reason = std::move(reason)};
+}
+
+/// The result of a command that would exceed a limit. Its reason reads "the
+/// limit is 50 pins in a conversation".
+[[nodiscard]] inline apply_result too_many(std::size_t limit,
+                                           const char* things) {
+  return refused(errc::too_large,
+                 "the limit is " + std::to_string(limit) + ' ' + things);
+}
+
 /// Applies the commands of one shard. Cheap to create: one for each run of
 /// entries. If the proposer should have refused a command (an invalid name,
 /// another shard's conversation), returns an error and changes nothing.

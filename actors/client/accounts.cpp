@@ -311,12 +311,8 @@ private:
       [close_sessions, done, f](const apply_result& result) {
         if (result.error == errc::none)
           close_sessions(f);
-        else if (result.error == errc::conflict)
-          done(account_refusal(
-            result.error,
-            "the user's tokens were revoked in the meantime; log in again"));
         else
-          done(account_refusal(result.error));
+          done(account_refusal(result.error, result.reason));
       },
       [this, user, close_sessions, done](errc why) {
         done(account_refusal(why));

@@ -284,7 +284,7 @@ private:
     if (result.error == errc::timeout)
       abandon_state();
     else if (result.error != errc::none)
-      refuse(promise, result.error);
+      refuse(promise, result.error, result.reason);
     return result.error == errc::none;
   }
 
@@ -516,12 +516,6 @@ private:
 
   /// Answers the caller and tells the members, after the commit.
   void finish_draft(draft& made, const apply_result& result) {
-    const auto kind = made.entry.kind;
-    if (result.error == errc::conflict
-        && (kind == message_kind::members_removed
-            || kind == message_kind::roles))
-      return refuse(made.promise, result.error,
-                    "the last owner must first make another member an owner");
     if (!is_committed(result, made.promise))
       return;
     if (std::holds_alternative<import_messages>(made.command))

@@ -76,7 +76,7 @@ void user_commands::commit(const user_id& user, const command& command,
   propose_command(self_, *world_, shard_of(user), command,
                   [to, then](const apply_result& result) mutable {
                     if (result.error != errc::none)
-                      to.deliver(caf::make_error(result.error));
+                      to.deliver(caf::make_error(result.error, result.reason));
                     else
                       then();
                   });
@@ -209,13 +209,9 @@ void user_commands::tell_sessions(const user_id& user,
 void user_commands::answer_change(const user_id& user,
                                   const apply_result& result, answer to) {
   if (result.error == errc::none)
-    return answer_row(user, result.created, to);
-  std::string text{describe(result.error)};
-  if (result.error == errc::conflict)
-    text = "a person cannot become a service, nor a service a person";
-  else if (result.error == errc::forbidden)
-    text = "a service key or a token issuer decides that for this user";
-  to.deliver(caf::make_error(result.error, std::move(text)));
+    answer_row(user, result.created, to);
+  else
+    to.deliver(caf::make_error(result.error, result.reason));
 }
 
 void user_commands::answer_row(const user_id& user, bool created, answer to) {

@@ -110,7 +110,8 @@ describe("on one node", () => {
         .map(({ body }) => body.text);
     assert.deepEqual(await texts(bob, { seen: seq }), ["one", "three"]);
     assert.deepEqual(await texts(bob, { before: 1 }), ["three"]);
-    assert.equal(await bob.refusal("msg.pin", { conv, seq: 2 }), "forbidden");
+    await assert.rejects(bob.ask("msg.pin", { conv, seq: 2 }),
+      /forbidden: only owners and admins may change the pins/);
     await ann.ask("conv.update", { conv, open: true });
     await bob.ask("msg.pin", { conv, seq: 2 });
     await ann.ask("msg.pin", { conv, seq: 3, on: false });

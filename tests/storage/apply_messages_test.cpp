@@ -87,8 +87,9 @@ TEST_CASE_FIXTURE(chat, "a duplicate in the same batch is detected, too") {
 
 TEST_CASE_FIXTURE(chat, "the same cid with another body is a conflict") {
   run(said(ann, "c1", R"({"a":1})"));
-  CHECK(run(said(ann, "c1", R"({"a":2})"))
-        == apply_result{.error = errc::conflict});
+  CHECK(
+    run(said(ann, "c1", R"({"a":2})"))
+    == refused(errc::conflict, "this cid was used before for something else"));
   auto mentions = said(ann, "c1", R"({"a":1})");
   mentions.mentions = {bob};
   CHECK(run(mentions).error == errc::conflict);
