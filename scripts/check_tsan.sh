@@ -20,6 +20,6 @@ install_test_packages "$root/tests/process"
 TSAN_OPTIONS="ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_error=1"
 CAUCUSD="$root/build/tsan/caucusd"
 export TSAN_OPTIONS CAUCUSD
-(cd "$root/tests/process" && "${fixed[@]}" node --test --test-reporter=spec \
-  --test-timeout=240000 cluster_test.mjs) || fail "a test failed or the thread sanitizer found a race; see above"
+(cd "$root/tests/process" && timeout --foreground 600 "${fixed[@]}" node \
+  --test-reporter=spec cluster_test.mjs) || fail "a test failed or the thread sanitizer found a race; see above"
 say "all tests passed and the thread sanitizer found no race"

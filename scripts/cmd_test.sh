@@ -28,7 +28,7 @@ run_unit() {
   add_counts "unit tests" "$code" ctest "$log"
 }
 
-# Usage: run_node_tests KIND...
+# Usage: run_node_tests KIND[/NAME]...
 run_node_tests() {
   local code=0 log="$root/build/$preset/node_tests.log"
   say "$* tests"
@@ -41,20 +41,27 @@ preset=quick
 [ "${1:-}" != --sanitize ] || { preset=dev && shift; }
 [ $# -gt 0 ] || set -- unit process browser
 with_unit=
-node_kinds=()
+node_tests=()
 words=()
-for kind in "$@"; do
-  case "$kind" in
+for choice in "$@"; do
+  # tests/process/talk_test.mjs becomes process/talk.
+  if [[ -f "$choice" && "$choice" == *_test.mjs ]]; then
+    choice="$(realpath --relative-to="$root/tests" "$choice")"
+    choice="${choice%_test.mjs}"
+  elif [[ "$choice" == */* ]]; then
+    fail "$choice is not a file of process or browser tests; their names end in _test.mjs"
+  fi
+  case "${choice%%/*}" in
     unit) with_unit=1 ;;
-    process) node_kinds+=(process) words+=(node redis) ;;
-    browser) node_kinds+=(browser) words+=(node browser redis) ;;
-    *) fail "unknown kind of test '$kind'; use unit, process or browser, and put --sanitize first" ;;
+    process) node_tests+=("$choice") words+=(node redis) ;;
+    browser) node_tests+=("$choice") words+=(node browser redis) ;;
+    *) fail "unknown kind of test '$choice'; use unit, process, browser or a file, and put --sanitize first" ;;
   esac
 done
 # shellcheck disable=SC2034 # build_preset reads it
 [ -n "$with_unit" ] || targets=(caucusd caucus caucus-redis)
 build_preset "$preset" "${words[@]}"
 [ -z "$with_unit" ] || run_unit
-[ ${#node_kinds[@]} = 0 ] || run_node_tests "${node_kinds[@]}"
+[ ${#node_tests[@]} = 0 ] || run_node_tests "${node_tests[@]}"
 echo "$passed passed, $failed failed"
 [ "$passed" -gt 0 ] && [ "$failed" = 0 ]

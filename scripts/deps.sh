@@ -8,8 +8,8 @@ set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 . "$here/lib.sh"
 . "$here/apt_private.sh"
-. "$here/deps_packages.sh"
 . "$here/deps_node.sh"
+. "$here/deps_packages.sh"
 . "$here/deps_caf.sh"
 . "$here/deps_craft.sh"
 
@@ -51,9 +51,6 @@ main() {
     install_craft </dev/null
     cat
   }
-  case " $* " in
-    *" node "*) install_node ;;
-  esac
 }
 
 main "$@"

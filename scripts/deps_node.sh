@@ -1,40 +1,18 @@
 # shellcheck shell=bash
-# Installs node for the process and browser tests. Debian 12 has version 18,
-# whose test runner lacks hooks for a whole file and --test-timeout. Newer
-# versions come as packages from the npm registry. Source lib.sh first.
+# Prepares Node.js for the process and browser tests. Source lib.sh first.
 
-node_version=20.20.2
-node_home="$caucus_cache/node-$node_version"
-
-node_runs_our_tests() {
+# Succeeds if node is installed and has at least this version.
+# Usage: has_node MAJOR.MINOR
+has_node() {
   local version
   version=$(node --version 2>/dev/null) || return 1
-  version="${version#v}"
-  [ "${version%%.*}" -ge 20 ]
+  printf '%s\n' "$1" "${version#v}" | sort --version-sort --check=quiet
 }
 
-# Puts the node of the cache first on PATH if the system's node is too old.
+# Fails if node cannot run the tests. Debian 12's Node 18 can, with two additions.
 use_node() {
-  node_runs_our_tests || PATH="$node_home/bin:$PATH"
-}
-
-# Needs npm. Usage: install_node
-install_node() {
-  node_runs_our_tests && return
-  [ ! -x "$node_home/bin/node" ] || return 0
-  local cpu work
-  case "$(uname -m)" in
-    x86_64) cpu=x64 ;;
-    aarch64) cpu=arm64 ;;
-    *) fail "the tests need node 20 or newer, and this script cannot install it on $(uname -m); install it yourself" ;;
-  esac
-  say "installing node $node_version for the tests"
-  work="$(mktemp -d "$caucus_cache/tmp/node-XXXXXX")"
-  (cd "$work" && npm install --no-save --ignore-scripts --no-audit --no-fund \
-    --loglevel=error "node-linux-$cpu@$node_version") \
-    || fail "npm cannot install node $node_version; its error is above"
-  mv "$work/node_modules/node-linux-$cpu" "$node_home"
-  rm -rf "$work"
+  has_node 18.20 || fail "the tests need Node.js 18.20 or newer as the first node on the PATH; to install it, run: scripts/deps.sh node"
+  has_node 20.0 || export NODE_OPTIONS="--require \"$root/tests/process/lib/node18.cjs\" ${NODE_OPTIONS:-}"
 }
 
 # Installs the packages of package-lock.json; a second run needs no network.

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Lists the Debian packages that Caucus needs, and installs them. Source lib.sh
-# first.
+# and deps_node.sh first.
 
 # Prints the packages of GROUP; leaves out tools that are already there.
 packages_of() {
@@ -25,7 +25,7 @@ packages_of() {
       [ "$VERSION_ID" != 12 ] || echo clang-format-14
       ;;
     node)
-      node_is_new_enough || echo nodejs
+      has_node 18.20 || echo nodejs
       command -v npm >/dev/null || echo npm
       # Some tests cut nodes off from each other with network namespaces.
       command -v ip >/dev/null || echo iproute2
@@ -42,13 +42,6 @@ packages_of() {
       ;;
     *) fail "unknown package group '$1'; use compiler, build, format, node, browser or redis" ;;
   esac
-}
-
-node_is_new_enough() {
-  local version
-  version=$(node --version 2>/dev/null) || return 1
-  version="${version#v}"
-  [ "${version%%.*}" -ge 18 ]
 }
 
 # Prints those of the given packages that are not installed.

@@ -2,7 +2,8 @@
 # Runs the tests that need a real caucusd: tests/process, and tests/browser with
 # Chromium. The last line has the numbers of passed and failed tests.
 #
-# Usage: process_tests.sh [CAUCUSD] [process|browser]...
+# Usage: process_tests.sh [CAUCUSD] [KIND[/NAME]]...
+# KIND is process or browser. process/talk is the file talk_test.mjs alone.
 # CAUCUSD is the path of the program; it can also be an environment variable.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
@@ -14,12 +15,14 @@ first=(browser/{chat,groups,changes} process/{partition,replace,grow,copy}
   process/{failover,hand_over,backup,stuck_readers,feed_cluster,presence}
   process/reconnect browser/{page_written,own_account,page,friends})
 
-# Prints the test files of these kinds, in the order in which they start.
+# Prints the chosen test files, in the order in which they start.
+# Usage: test_files KIND[/NAME]...
 test_files() {
-  local kind name
-  for name in "${first[@]}" {process,browser}/'*'; do
-    for kind in "$@"; do
-      [[ "$name" != "$kind"/* ]] || compgen -G "$root/tests/${name}_test.mjs" | sort
+  local choice name
+  for name in "${first[@]}" {process,browser}/'*' "$@"; do
+    for choice in "$@"; do
+      [[ "$name" == "$choice"/* || ("$name" == "$choice" && "$name" == */*) ]] || continue
+      compgen -G "$root/tests/${name}_test.mjs" | sort
     done
   done | awk '!seen[$0]++'
 }
@@ -61,11 +64,11 @@ fi
 CAUCUSD="$(realpath "$CAUCUSD")"
 export CAUCUSD
 use_node
-node_runs_our_tests || fail "node 20 is missing; run: scripts/deps.sh node"
 [ $# -gt 0 ] || set -- process browser
-for kind in "$@"; do
-  [[ "$kind" =~ ^(process|browser)$ ]] || fail "unknown kind of test '$kind'; use process or browser"
-  install_test_packages "$root/tests/$kind"
+for choice in "$@"; do
+  [[ "$choice" =~ ^(process|browser)(/|$) && -n "$(test_files "$choice")" ]] \
+    || fail "there are no tests '$choice'; use process, browser, or one file such as process/talk"
+  install_test_packages "$root/tests/${choice%%/*}"
 done
 install_test_packages "$root/tests/process" # browser tests use its lib/, too
 
