@@ -49,7 +49,7 @@ for choice in "$@"; do
     choice="$(realpath --relative-to="$root/tests" "$choice")"
     choice="${choice%_test.mjs}"
   elif [[ "$choice" == */* ]]; then
-    fail "$choice is not a file of process or browser tests; their names end in _test.mjs"
+    fail "there is no test file '$choice'; name one such as tests/process/talk_test.mjs"
   fi
   case "${choice%%/*}" in
     unit) with_unit=1 ;;

@@ -1,12 +1,7 @@
 // A fake node in memory. A test can make it lose answers, drop events,
 // refuse commands or disconnect at any point.
 
-import { webcrypto } from "node:crypto";
-
 import { FakeConversation } from "./fake_conversation.mjs";
-
-// Node 18 has webcrypto, but not as a global.
-globalThis.crypto ??= webcrypto;
 
 const SYNC_ENTRIES = 20;
 const SYNC_ROWS = 40;
