@@ -395,7 +395,8 @@ struct apply_result {
   bool created = false;         // put_user: the user is new
   std::uint32_t added = 0;      // import_messages: how many were new
   bool untold = false; // the event feed has an event that no client hears of
-  /// Explains `error` to the client. Empty: the standard text of `error` does.
+  /// Explains `error` to the client. If empty, the client gets the standard
+  /// text of `error`.
   std::string reason{};
 
   bool operator==(const apply_result&) const = default;

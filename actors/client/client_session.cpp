@@ -12,12 +12,12 @@
 namespace caucus {
 
 /// A `hello` that is being checked.
-struct client_session::greeting {
+struct client_session::pending_hello {
   rid_type rid;
   user_id user;
   unix_ms expires_ms = 0;
   bool quiet = false;
-  bool made = false;          // we have created the missing user
+  bool has_created_user = false;
   bool stores_status = false; // `status` is being written to disk
   std::optional<frame::since_list> since;
   std::optional<presence_status> status; // set it before the session begins
@@ -40,9 +40,9 @@ void client_session::close(net::close_code code) {
 // -- commands that wait -------------------------------------------------------
 
 bool client_session::hold_behind_hello(frame::command& command) {
-  if (!greeting_ || std::holds_alternative<frame::hello>(command.op))
+  if (!hello_ || std::holds_alternative<frame::hello>(command.op))
     return false;
-  hold_back(std::move(command), greeting_->behind,
+  hold_back(std::move(command), hello_->behind,
             limits::commands_behind_hello_max);
   return true;
 }
@@ -65,7 +65,7 @@ void client_session::run_all(std::vector<frame::command>& commands) {
 // -- who the client is --------------------------------------------------------
 
 void client_session::on_hello(rid_type rid, const frame::hello& hello) {
-  if (greeting_)
+  if (hello_)
     return fail(rid, {errc::already_hello, {}});
   auth::claims claims;
   const auto code
@@ -76,23 +76,23 @@ void client_session::on_hello(rid_type rid, const frame::hello& hello) {
   token_ = claims.token;
   role_ = claims.role;
   has_key_ = claims.role != user_role::member;
-  greeting_
-    = std::make_unique<greeting>(greeting{.rid = rid,
-                                          .user = std::move(claims.user),
-                                          .expires_ms = claims.expires_ms,
-                                          .quiet = hello.quiet,
-                                          .since = hello.since,
-                                          .status = hello.status});
+  hello_ = std::make_unique<pending_hello>(
+    pending_hello{.rid = rid,
+                  .user = std::move(claims.user),
+                  .expires_ms = claims.expires_ms,
+                  .quiet = hello.quiet,
+                  .since = hello.since,
+                  .status = hello.status});
   if (has_key_) // this node knows all keys
     return begin_session();
-  check_greeting(caf::make_message(check_token{greeting_->user, token_}));
+  check_hello(caf::make_message(check_token{hello_->user, token_}));
 }
 
 /// Asks the user's shard something that decides whether the session begins.
-void client_session::check_greeting(caf::message question) {
+void client_session::check_hello(caf::message question) {
   auto then = [this](const frame::reply* reply, const caf::error& why) {
     if (reply == nullptr)
-      return refuse_hello(to_errc(why));
+      return on_hello_check_failed(to_errc(why));
     learn_user_row(*reply);
     begin_session();
   };
@@ -111,13 +111,13 @@ void client_session::learn_user_row(const frame::reply& reply) {
 bool client_session::admit_user() {
   if (is_program())
     return true;
-  auto admitted = world_->users->enter(greeting_->user,
+  auto admitted = world_->users->enter(hello_->user,
                                        self_->clock().now().time_since_epoch());
   quota_ = std::move(admitted.held);
   if (admitted.wait_ms == 0)
     return true;
-  fail(greeting_->rid, {errc::rate_limited, "too many connections of this user",
-                        admitted.wait_ms});
+  fail(hello_->rid, {errc::rate_limited, "too many connections of this user",
+                     admitted.wait_ms});
   close(net::close_code::crowded);
   return false;
 }
@@ -125,15 +125,15 @@ bool client_session::admit_user() {
 /// Stores the status that `hello` asks for, before anybody hears of the
 /// session. True: the caller must wait until it is on disk.
 bool client_session::store_first_status() {
-  const auto status = greeting_->status;
+  const auto status = hello_->status;
   if (!status || *status == status_ || is_program())
     return false;
-  if (std::exchange(greeting_->stores_status, true)) { // it is on disk now
+  if (std::exchange(hello_->stores_status, true)) { // it is on disk now
     status_ = *status;
     return false;
   }
-  check_greeting(caf::make_message(
-    user_call{greeting_->user, {}, frame::presence_set{*status}}));
+  check_hello(caf::make_message(
+    user_call{hello_->user, {}, frame::presence_set{*status}}));
   return true;
 }
 
@@ -142,7 +142,7 @@ void client_session::begin_session() {
   if (!closing_ && store_first_status())
     return;
   const bool stays = !closing_ && admit_user();
-  const auto hello = std::exchange(greeting_, nullptr);
+  const auto hello = std::exchange(hello_, nullptr);
   if (!stays)
     return;
   user_ = hello->user;
@@ -164,19 +164,21 @@ void client_session::begin_session() {
   run_all(hello->behind);
 }
 
-/// Call this when the check of `hello` has failed.
-void client_session::refuse_hello(errc why) {
-  if (why == errc::user_not_found && token_.issuer != 0 && !greeting_->made)
-    return make_user();
-  if (why == errc::overloaded && greeting_->stores_status) {
+/// Refuses the `hello`, unless the cause is a new user of an external issuer or
+/// a full disk.
+void client_session::on_hello_check_failed(errc why) {
+  if (why == errc::user_not_found && token_.issuer != 0
+      && !hello_->has_created_user)
+    return create_external_user();
+  if (why == errc::overloaded && hello_->stores_status) {
     // The disk is full. The user may read, but others do not see the session.
-    greeting_->status.reset();
-    greeting_->quiet = true;
+    hello_->status.reset();
+    hello_->quiet = true;
     begin_session();
-    status_ = presence_status::invisible; // nobody sees the user type either
+    status_ = presence_status::invisible; // also hides that the user types
     return;
   }
-  const auto hello = std::exchange(greeting_, nullptr);
+  const auto hello = std::exchange(hello_, nullptr);
   // No such user: the token is from another cluster with the same secret.
   if (world_->tokens->refuse(why) == errc::bad_token)
     return turn_away(hello->rid, errc::bad_token);
@@ -186,18 +188,18 @@ void client_session::refuse_hello(errc why) {
 
 /// Creates a user of an external issuer, who needs no registration and gets
 /// no password. If the name exists by now, the shard decides whose it is.
-void client_session::make_user() {
-  greeting_->made = true;
-  const auto& user = greeting_->user;
+void client_session::create_external_user() {
+  hello_->has_created_user = true;
+  const auto& user = hello_->user;
   const create_user row{
     user, user.value(), {}, world_->services->now(), token_.issuer};
   propose_command(
     self_, *world_->services, shard_of(user), row,
     [this](const apply_result& made) {
       if (made.error == errc::none || made.error == errc::user_exists)
-        check_greeting(caf::make_message(check_token{greeting_->user, token_}));
+        check_hello(caf::make_message(check_token{hello_->user, token_}));
       else
-        refuse_hello(made.error);
+        on_hello_check_failed(made.error);
     });
 }
 
@@ -226,7 +228,7 @@ void client_session::resume(const frame::since_list& since) {
 
 // -- how long the session may last --------------------------------------------
 
-/// Ends the session at `expires_ms`. Answers the seconds until then.
+/// Ends the session at `expires_ms`. Returns the seconds until then.
 std::uint32_t client_session::set_expiry(unix_ms expires_ms) {
   const auto left = std::max<unix_ms>(expires_ms - world_->services->now(), 1);
   if (out_)
@@ -265,7 +267,8 @@ void client_session::on_renew(rid_type rid, const frame::token_renew& request) {
              then});
 }
 
-/// Checks a newer token, too: the shard may have accepted it just before.
+/// Also checks the token of a pending `token.renew`: the shard may have
+/// accepted it just before the revocation.
 void client_session::on_revoke(const revoke_sessions& revocation) {
   const bool stays = revocation.rule.may_allow(token_)
                      && (!renewal_ || revocation.rule.may_allow(*renewal_));
@@ -276,7 +279,8 @@ void client_session::on_revoke(const revoke_sessions& revocation) {
 }
 
 void client_session::recheck_token() {
-  if (closing_ || has_key_) // the cluster map reports removed keys
+  // A key needs no check: the cluster map reports its removal.
+  if (closing_ || has_key_)
     return;
   call check{caf::make_message(check_token{user_, token_}), {}};
   check.counts = false; // the client did not ask
@@ -287,7 +291,7 @@ void client_session::recheck_token() {
     } else if (code == errc::bad_token || code == errc::forbidden) {
       (void)world_->tokens->refuse(code);
       close(net::close_code::unauthorized);
-    } // other errors: the next leader is asked again
+    } // after any other error, the next change of leader repeats the check
   };
   begin({}, std::move(check));
 }

@@ -29,15 +29,17 @@ protected:
   /// Replaces the session's token by a newer one of the same user.
   void on_renew(rid_type rid, const frame::token_renew& request);
 
-  /// Closes the connection if its token was revoked.
+  /// Closes the connection if its token was revoked. Otherwise checks that an
+  /// admin or a service still has its role.
   void on_revoke(const revoke_sessions& revocation);
 
-  /// Asks the user's shard again whether the token is valid. This node may have
-  /// missed that the old leader revoked it.
+  /// Asks the user's shard again for the token's validity and the user's role.
+  /// Call it when the shard has a new leader: this node may have missed a
+  /// revocation.
   void recheck_token();
 
-  /// Keeps a command while `hello` is being checked. False: no check is under
-  /// way, and `command` is unchanged.
+  /// While a `hello` is being checked, queues any other command, or refuses it
+  /// if the queue is full. Returns false if the caller must run `command`.
   bool hold_behind_hello(frame::command& command);
 
   /// Keeps a command until a check has ended, or refuses it if the queue is
@@ -48,8 +50,9 @@ protected:
 
   void close(net::close_code code);
 
-  /// Only the limit of commands in flight applies to a program. Its sessions
-  /// make nobody appear online.
+  /// A program is a service, or any client with a service key. It has no rate
+  /// limits, only the limit of commands in flight. Its sessions make nobody
+  /// appear online.
   [[nodiscard]] bool is_program() const noexcept {
     return has_key_ || role_ == user_role::service;
   }
@@ -59,22 +62,22 @@ protected:
   presence_status status_ = presence_status::online; // the user's, as chosen
 
 private:
-  struct greeting;
+  struct pending_hello;
 
-  void check_greeting(caf::message question);
+  void check_hello(caf::message question);
   void learn_user_row(const frame::reply& reply);
   bool admit_user();
   bool store_first_status();
   void begin_session();
-  void refuse_hello(errc why);
-  void make_user();
+  void on_hello_check_failed(errc why);
+  void create_external_user();
   void turn_away(rid_type rid, errc why);
   void resume(const frame::since_list& since);
   std::uint32_t set_expiry(unix_ms expires_ms);
 
   bool has_key_ = false; // its token is a service_key
   token_facts token_;
-  std::unique_ptr<greeting> greeting_;   // set: a hello is being checked
+  std::unique_ptr<pending_hello> hello_; // set: a hello is being checked
   std::unique_ptr<token_facts> renewal_; // a newer token that is being checked
 };
 

@@ -19,8 +19,8 @@ bool is_any_of(const frame::op& op) noexcept {
 [[nodiscard]] inline bool is_for_back_ends(const frame::op& op) {
   return std::visit(
     []<class Request>(const Request&) {
-      return has_back_end_handler<
-               Request> || std::is_same_v<Request, frame::msg_import>;
+      return (has_back_end_handler<Request>)
+             || std::is_same_v<Request, frame::msg_import>;
     },
     op);
 }
