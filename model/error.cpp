@@ -45,7 +45,7 @@ constexpr std::array<entry, errc_max + 1> entries{{
   {"node_taken", false, "That number belongs to another node."},
   {"node_not_found", false, "There is no such node in the cluster."},
   {"node_removed", false, "This node was removed from its cluster."},
-  {"message_not_found", false, "There is no such message, or no more."},
+  {"message_not_found", false, "That is not a message, or it was deleted."},
   {"quota_exceeded", false, "You have written as much today as you may."},
   {overloaded, true, "Too much is asked just now; nothing was done."},
   {"cursor_expired", false,

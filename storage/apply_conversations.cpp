@@ -238,8 +238,9 @@ struct conversation_commands : state_machine {
     if (at.error != errc::none && !(joins && at.conv->row.open))
       return {.error = errc::conv_not_found};
     if (at.error == errc::none && !at.is_admin() && !at.conv->row.open)
-      return refused(errc::forbidden,
-                     "only owners and admins may add people to a closed group");
+      return refused(
+        errc::forbidden,
+        "only owners and admins may add people, unless the group is open");
     const auto fresh
       = std::ranges::count_if(command.users, [&](const user_id& user) {
           return view_.member(keys_, command.conv, user) == nullptr;
@@ -356,7 +357,8 @@ struct conversation_commands : state_machine {
     for (const auto& user : command.users) {
       auto* member = view_.member(keys_, command.conv, user);
       if (member == nullptr)
-        return {.error = errc::not_member};
+        return refused(errc::not_member,
+                       user.value() + " is not in this group");
       if (member->row.role == command.role)
         continue;
       owners += member->row.role == member_role::owner ? 1 : 0;

@@ -338,7 +338,7 @@ struct message_commands : state_machine {
     if (at.is_group() && !at.is_admin() && !at.conv->row.open)
       return refused(
         errc::forbidden,
-        "only owners and admins may change the pins of a closed group");
+        "only owners and admins may change the pins, unless the group is open");
     stored_message target;
     if (!find_target(command.conv, command.target, target)
         || target.body.empty())

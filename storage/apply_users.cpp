@@ -115,9 +115,9 @@ struct user_commands : state_machine {
   }
 
   static apply_result no_password_here() {
-    return refused(
-      errc::forbidden,
-      "services and users of an external issuer have no password here");
+    return refused(errc::forbidden,
+                   "this user logs in with a key or through an external "
+                   "issuer, and cannot have a password");
   }
 
   /// Removes all devices, because an intruder may have registered one. Returns

@@ -256,7 +256,8 @@ public:
       problems.emplace_back("! some input was not processed");
     if (const auto count = presenter_.refused_messages();
         screen_ == nullptr && count > 0)
-      problems.push_back("! refused messages: " + std::to_string(count));
+      problems.push_back("! refused messages and unknown commands: "
+                         + std::to_string(count));
     if (!failure_.empty())
       problems.push_back("caucus chat: " + safe_text(failure_));
     return problems;

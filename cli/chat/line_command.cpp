@@ -166,7 +166,7 @@ line_command read_line(std::string_view line) {
             .text = "there is no command /" + name + "; /help shows them"};
   line_command made{.action = known->action};
   if (!read_arguments(known->usage, line, made))
-    return {.action = verb::wrong, .text = "it is " + usage_of(*known)};
+    return {.action = verb::wrong, .text = "usage: " + usage_of(*known)};
   return made;
 }
 

@@ -137,7 +137,7 @@ describe("a script", () => {
     chat.write("/dm fay\n/open nothing\na secret\n");
     chat.endInput();
     assert.equal(await chat.ends(), 1);
-    assert.match(chat.errors, /^! refused messages: 1$/m);
+    assert.match(chat.errors, /^! refused messages and unknown commands: 1$/m);
     assert.doesNotMatch(chat.text, /a secret/);
   });
 
@@ -146,7 +146,7 @@ describe("a script", () => {
     chat.write("/dm fay\n/var/log is full\n");
     chat.endInput();
     assert.equal(await chat.ends(), 1);
-    assert.match(chat.errors, /^! refused messages: 1$/m);
+    assert.match(chat.errors, /^! refused messages and unknown commands: 1$/m);
   });
 
   test("does not run the end of an overlong line", async () => {

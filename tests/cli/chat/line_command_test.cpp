@@ -75,7 +75,7 @@ TEST_CASE("an invalid command shows its usage") {
     CHECK_MESSAGE(!read.text.empty(), line);
   }
   CHECK(read_line("/role ann king").text
-        == "it is /role USER owner|admin|member");
+        == "usage: /role USER owner|admin|member");
 }
 
 TEST_CASE("help lists every command") {
