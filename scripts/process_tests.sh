@@ -18,13 +18,10 @@ first=(browser/{chat,groups,changes} process/{partition,replace,grow,copy}
 # Prints the chosen test files, in the order in which they start.
 # Usage: test_files KIND[/NAME]...
 test_files() {
-  local choice name
-  for name in "${first[@]}" {process,browser}/'*' "$@"; do
-    for choice in "$@"; do
-      [[ "$name" == "$choice"/* || ("$name" == "$choice" && "$name" == */*) ]] || continue
-      compgen -G "$root/tests/${name}_test.mjs" | sort
-    done
-  done | awk '!seen[$0]++'
+  local name IFS='|'
+  for name in "${first[@]}" {process,browser}/'*'; do
+    compgen -G "$root/tests/${name}_test.mjs" | sort
+  done | awk '!seen[$0]++' | grep -E "/tests/($*)(/[^/]*)?_test\.mjs\$"
 }
 
 # Runs one file, and prints its times and its report in one piece. The time limit

@@ -163,7 +163,7 @@ struct conversation_commands : state_machine {
   /// the version.
   apply_result on(const delete_conversation& command) {
     if (!command.privileged)
-      return refused(errc::forbidden, "only services and admins may do that");
+      return {.error = errc::forbidden};
     auto* conv = view_.conversation(keys_, command.conv);
     if (conv == nullptr)
       return {.error = errc::conv_not_found};

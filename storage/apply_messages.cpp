@@ -105,7 +105,7 @@ struct message_commands : state_machine {
   /// counted, and there is no news to push.
   apply_result on(const import_messages& command) {
     if (!command.privileged)
-      return refused(errc::forbidden, "only services and admins may do that");
+      return {.error = errc::forbidden};
     auto* conv = view_.conversation(keys_, command.conv);
     if (conv == nullptr)
       return {.error = errc::conv_not_found};
