@@ -41,12 +41,13 @@ struct conv_call {
 /// A client's command about its own user. Routed by `user`. Ops: presence_set,
 /// presence_watch for users (answers their presence), contact_set,
 /// contact_list, push_set, conv_list, sync. From a back end, about the user who
-/// is meant: user_put, user_info (both answer user_reply).
+/// is meant: user_put, user_info (both answer user_reply), user_token.
 struct user_call {
   user_id user;
   session_id session;
   frame::op op;
   asker by{};
+  key_list makers{}; // the keys behind the sender
 };
 
 /// A session of `user` on `node` began or ended. Routed by `user`.
@@ -67,7 +68,8 @@ struct session_down {
 };
 
 /// Does the user's shard still accept this token? Answers the user's row, with
-/// status and role (user_reply), or bad_token, forbidden or user_not_found.
+/// status and role (user_reply), or bad_token, forbidden or user_not_found. The
+/// last also means that the token's issuer may claim the account.
 struct check_token {
   user_id user;
   token_facts token;

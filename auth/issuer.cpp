@@ -41,7 +41,7 @@ std::optional<signature_kind> kind_named(const char* algorithm) {
 
 using json_of_token = char* (*)(jwt_t*, const char*);
 
-/// Returns null if the token has no such field.
+/// Returns null if the token has no such field. Without `name`: all fields.
 nlohmann::json json_in(json_of_token read, const jwt_ptr& token,
                        const char* name) {
   const std::unique_ptr<char, decltype(&std::free)> text{
@@ -272,6 +272,24 @@ std::string read_keys(const issuer_options& options, const std::string& file,
 
 // -- tokens -------------------------------------------------------------------
 
+/// The types are those of RFC 7519, section 4.1, and RFC 7515, section 4.1.
+std::string find_mistyped(const jwt_ptr& token) {
+  const auto is_text = [](const nlohmann::json& x) { return x.is_string(); };
+  const auto claims = json_in(&jwt_get_grants_json, token, nullptr);
+  for (const auto* name : {"exp", "nbf", "iat"})
+    if (claims.contains(name) && !claims[name].is_number())
+      return name;
+  for (const auto* name : {"iss", "sub", "jti"})
+    if (claims.contains(name) && !is_text(claims[name]))
+      return name;
+  if (const auto aud = claims.find("aud");
+      aud != claims.end() && !is_text(*aud)
+      && !(aud->is_array() && std::all_of(aud->begin(), aud->end(), is_text)))
+    return "aud";
+  const auto header = json_in(&jwt_get_headers_json, token, nullptr);
+  return header.contains("kid") && !is_text(header["kid"]) ? "kid" : "";
+}
+
 errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
                      unix_ms now, claims& out, token_refusal& refusal) {
   const auto refuse = [&refusal](token_fault fault, std::string why) {
@@ -282,6 +300,9 @@ errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
   const auto unchecked = decode_jwt(token, {});
   if (!unchecked)
     return refuse(token_fault::malformed, "it is no JWT");
+  if (const auto claim = find_mistyped(unchecked); !claim.empty())
+    return refuse(token_fault::malformed,
+                  "its `" + claim + "` has a wrong type");
   const auto name = text_in(unchecked, "iss");
   if (name == own_issuer)
     return refuse(token_fault::signature,

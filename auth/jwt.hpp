@@ -22,6 +22,10 @@ using jwt_ptr = std::unique_ptr<jwt, free_jwt>;
 /// The text of a claim. Empty if it is absent or not a string.
 [[nodiscard]] std::string text_in(const jwt_ptr& token, const char* name);
 
+/// The name of a standard claim or header that has a wrong type. Empty: none.
+/// Such a claim must not count as absent: that would turn its check off.
+[[nodiscard]] std::string find_mistyped(const jwt_ptr& token);
+
 /// Hashes a token without its signature: some of the signature's bits have no
 /// meaning, so one token can be written in several ways. Never 0.
 [[nodiscard]] std::uint64_t hash_of(std::string_view token) noexcept;

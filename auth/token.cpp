@@ -154,19 +154,22 @@ errc token_authority::verify_key(std::string_view text, unix_ms now,
   out
     = {user_id{key.name},
        key.expires_ms != 0 ? key.expires_ms : now + in_ms(limits::key_life_max),
-       facts_of(key), key.role};
+       facts_of(key), key.role, std::move(key.makers)};
+  out.keys.push_back({key.name, key.created_ms});
   return errc::none;
 }
 
 errc token_authority::verify_invitation(std::string_view invitation,
-                                        const user_id& user,
-                                        unix_ms now) const {
+                                        const user_id& user, unix_ms now,
+                                        unix_ms* issued_ms) const {
   grants found;
   if (const auto code = open(invitation, now, found); code != errc::none)
     return code;
-  return found.role == invitation_role && found.user == user.value()
-           ? errc::none
-           : errc::bad_token;
+  if (found.role != invitation_role || found.user != user.value())
+    return errc::bad_token;
+  if (issued_ms != nullptr)
+    *issued_ms = found.issued_ms;
+  return errc::none;
 }
 
 errc token_authority::verify_admin(std::string_view token, unix_ms now) const {
@@ -227,6 +230,9 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
   }
   if (!grants.role.empty())
     jwt_add_grant(raw, "role", grants.role.c_str());
+  // Seconds cannot tell whether it was made before a reset or after it.
+  if (grants.role == invitation_role)
+    jwt_add_grant_int(raw, "iat_ms", static_cast<long>(now % 1000));
   jwt_add_grant_int(raw, "iat", static_cast<long>(now / 1000));
   jwt_add_grant_int(raw, "exp", static_cast<long>(grants.expires_ms / 1000));
   if (jwt_set_alg(raw, JWT_ALG_HS256,
@@ -247,7 +253,7 @@ errc token_authority::open(std::string_view token, unix_ms now,
   const auto found = decode_jwt(token, secret_);
   // Accept only our algorithm, whatever the header names (RFC 8725, 3.1).
   if (!found || jwt_get_alg(found.get()) != JWT_ALG_HS256
-      || text_in(found, "iss") != own_issuer)
+      || text_in(found, "iss") != own_issuer || !find_mistyped(found).empty())
     return errc::bad_token;
   // libjwt returns -1 for an absent claim, which becomes 0: old tokens without
   // an epoch belong to epoch 0. The upper bound (the year 33658) keeps times
@@ -259,7 +265,7 @@ errc token_authority::open(std::string_view token, unix_ms now,
   out = {text_in(found, "sub"), text_in(found, "role"),
          unix_ms{number("exp")} * 1000,
          static_cast<std::uint64_t>(number("epoch")),
-         unix_ms{number("iat")} * 1000};
+         unix_ms{number("iat")} * 1000 + number("iat_ms")};
   return out.expires_ms <= now ? errc::token_expired : errc::none;
 }
 

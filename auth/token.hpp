@@ -47,6 +47,8 @@ struct claims {
   token_facts token{};
   /// A service key brings its own role. All other tokens have `member` here.
   user_role role = user_role::member;
+  /// A service key, and the keys that made it. Empty for all other tokens.
+  key_list keys{};
 };
 
 /// Signs and checks tokens, and checks service keys. Thread safe. A call takes
@@ -77,13 +79,15 @@ public:
   [[nodiscard]] std::string issue_admin(unix_ms expires_ms, unix_ms now) const;
 
   /// Creates an invitation to register as `user`. It expires at `expires_ms`,
-  /// allows nothing else, and creates at most one account.
+  /// allows nothing else, and creates or claims at most one account.
   [[nodiscard]] std::string
   issue_invitation(const user_id& user, unix_ms expires_ms, unix_ms now) const;
 
   /// Returns errc::none if it invites `user`, else bad_token or token_expired.
+  /// `issued_ms`, unless null, receives when the invitation was made.
   [[nodiscard]] errc verify_invitation(std::string_view invitation,
-                                       const user_id& user, unix_ms now) const;
+                                       const user_id& user, unix_ms now,
+                                       unix_ms* issued_ms = nullptr) const;
 
   /// Records why the user's shard refused a token with a valid signature:
   /// bad_token, forbidden (the account has another issuer) or user_not_found.

@@ -18,7 +18,8 @@
 
 namespace caucus {
 
-/// Creates an account in the user's shard. `user_exists`: there is one.
+/// Creates an account in the user's shard. `user_exists`: there is one, and the
+/// command cannot claim it.
 struct create_user {
   user_id user{};
   std::string name{};
@@ -26,13 +27,19 @@ struct create_user {
   unix_ms now_ms = 0;
   std::uint64_t issuer = 0; // who makes the user's tokens, as in token_rule
   user_role role = user_role::member;
+  /// An identity provider or an invitation vouches for the user, who may then
+  /// have an unclaimed account.
+  bool claims = false;
+  unix_ms invited_ms = 0; // when the invitation was made; 0: there is none
+  key_list makers{};
 };
 
 /// Creates a user, or changes the fields that are set, in the user's shard.
 /// `fresh` is false if nothing changes. A user who becomes `disabled`, or gets
 /// another password or none, loses all tokens and devices. `conflict`: a person
-/// cannot become a `service`, nor a service a person. `forbidden`: the user
-/// belongs to a key, or has a token issuer and so no password.
+/// cannot become a `service`, nor a service a person; or the user has another
+/// `origin`. `forbidden`: the user belongs to a key, or has a token issuer and
+/// so no password.
 struct put_user {
   user_id user{};
   std::optional<std::string> name{};
@@ -41,6 +48,9 @@ struct put_user {
   std::optional<bool> disabled{};
   unix_ms now_ms = 0;
   std::optional<std::string> password_hash{}; // empty: no password
+  /// With an origin, only a new user or an unclaimed member gets the password.
+  std::string origin{};
+  key_list makers{};
 };
 
 /// Moves `last_seen_ms` forward, in the user's shard, or back by more than a
@@ -257,6 +267,32 @@ struct set_password {
   unix_ms now_ms = 0;
 };
 
+/// Lets a back end make tokens for the user, in the user's shard, and claims
+/// the account. The result has their `epoch`. `forbidden`: the user logs in in
+/// another way, or is disabled.
+struct grant_tokens {
+  user_id user{};
+  key_list makers{};
+  unix_ms now_ms = 0;
+};
+
+// -- after the theft of a key -------------------------------------------------
+
+/// From now on, the shard refuses a command (`forbidden`) if its `makers` have
+/// a key with this name that was created up to `until_ms`.
+struct fence_key {
+  std::string key{};
+  unix_ms until_ms = 0;
+};
+
+/// Takes back what keys with this name have made in the account, in the user's
+/// shard. `fresh` is false if there is nothing.
+struct revoke_grants {
+  user_id user{};
+  std::string key{};
+  unix_ms now_ms = 0;
+};
+
 // -- push notifications: which users have devices, and which messages they have
 // not received yet
 
@@ -268,6 +304,8 @@ struct set_device {
   user_id user{};
   push_device device{};
   bool on = true;
+  key_list makers{};
+  unix_ms now_ms = 0;
 };
 
 /// Records in the conversation's shard whether a member has a device. From the
@@ -376,7 +414,7 @@ using command = large_variant<std::variant<
   change_people, set_roles, update_conversation, set_contact, note_watcher,
   end_tokens, set_password, set_device, note_reach, note_news, finish_news,
   count_bytes, choose_status, pin_message, put_user, delete_conversation,
-  trim_feed, import_messages>>;
+  trim_feed, import_messages, grant_tokens, fence_key, revoke_grants>>;
 
 /// The result of applying one command. It is the same on every replica.
 struct apply_result {
@@ -398,6 +436,7 @@ struct apply_result {
   /// Explains `error` to the client. If empty, the client gets the standard
   /// text of `error`.
   std::string reason{};
+  std::uint64_t epoch = 0; // grant_tokens
 
   bool operator==(const apply_result&) const = default;
 };

@@ -135,6 +135,8 @@ struct token_made {
   user_id user;
   std::string token;
   unix_ms expires_ms = 0;
+  /// INTERNAL: the user's shard answers only this, and the connection signs.
+  std::uint64_t epoch = 0;
 };
 
 /// A row of the event feed.

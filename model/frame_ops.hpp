@@ -274,6 +274,8 @@ struct user_put {
   std::optional<bool> disabled{};
   /// Ends all tokens of the user. Empty: the user has no password any more.
   std::optional<std::string> password_hash{};
+  /// Only creates the user, or changes one that has this origin. Empty: any.
+  std::string origin{};
 };
 
 struct user_info {

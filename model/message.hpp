@@ -4,6 +4,7 @@
 #pragma once
 
 #include "model/ids.hpp"
+#include "model/key_grant.hpp"
 #include "model/time.hpp"
 
 #include <memory>
@@ -246,6 +247,12 @@ struct user_row {
   user_role role = user_role::member;
   /// The user cannot log in. The same as in the user's token_rule.
   bool disabled = false;
+  /// A back end created the account, and nobody has had a way to log in yet.
+  bool unclaimed = false;
+  /// Who created the account, in the creator's own words. Empty: not said.
+  std::string origin{};
+  /// What service keys have made here. Clients never see it.
+  key_grants grants{};
 
   bool operator==(const user_row&) const = default;
 };

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "model/ids.hpp"
+#include "model/key_grant.hpp"
 #include "model/time.hpp"
 
 #include <string>
@@ -16,6 +17,7 @@ struct webhook {
   std::vector<std::string> types{};     // names of events; empty: all
   std::vector<conv_id> conversations{}; // empty: all, and events of users
   std::string secret{};                 // signs the requests: `whsec_...`
+  key_list makers{};                    // they created it, or changed its `url`
 
   bool operator==(const webhook&) const = default;
 };

@@ -110,6 +110,8 @@ frame::op read_user(field_reader& in) {
   if (in.has("password_hash"))
     result.password_hash
       = in.text("password_hash", limits::hash_bytes_max, optional);
+  if (in.has("origin"))
+    result.origin = in.text("origin", limits::origin_bytes_max);
   return result;
 }
 

@@ -284,6 +284,9 @@ void write_user(json_fields& put, const user_row& row) {
   put("name", row.name);
   put("role", to_string(row.role));
   put("disabled", row.disabled);
+  put("claimed", !row.unclaimed);
+  if (!row.origin.empty())
+    put("origin", row.origin);
   put("created", row.created_ms);
   put("last_seen", row.last_seen_ms);
   write_data(put, row.data);

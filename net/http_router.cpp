@@ -57,7 +57,10 @@ credentials read_credentials(field_reader& in, bool fresh) {
   const bool is_long = size > limits::password_typed_bytes_max;
   if (!fresh && (!valid_user_id(who.user) || is_long))
     in.fail(errc::bad_credentials, {});
-  if (fresh && !valid_own_name(who.user))
+  // An invitation may be for any id. The accounts check it.
+  const bool may_be_invited
+    = !who.invitation.empty() && valid_user_id(who.user);
+  if (fresh && !may_be_invited && !valid_own_name(who.user))
     in.fail(errc::bad_request,
             "`user` must be 1 to 64 of a-z, 0-9, _ . - and start with "
             "a letter or digit");
@@ -104,6 +107,8 @@ constexpr operation operations[] = {
   {http_method::get, "keys", admin_action::keys},
   {http_method::post, "keys", admin_action::add_key},
   {http_method::del, "keys/{key}", admin_action::remove_key},
+  {http_method::get, "keys/{key}/trace", admin_action::trace_key},
+  {http_method::post, "keys/{key}/revoke", admin_action::revoke_key},
   {http_method::post, "nodes/{node}/drain", admin_action::drain},
   {http_method::post, "nodes/{node}/undrain", admin_action::undrain},
   {http_method::post, "nodes/{node}/remove", admin_action::remove},
@@ -343,6 +348,14 @@ void http_router::administrate(std::string_view path,
     if (!in.ok())
       return done(refusal_of(in));
   }
+  auto after = path_decoded(query_field(request.target, "after"));
+  if (!after || (!after->empty() && !valid_user_id(*after)))
+    return done(http_error(errc::bad_request, "`after` must name a user"));
+  asked.after = std::move(*after);
+  auto makers = admin_.keys_behind(bearer_token(request.authorization));
+  if (!makers)
+    return done(http_error(errc::bad_token, {}));
+  asked.makers = std::move(*makers);
   admin_.administrate(std::move(asked), answer_api(std::move(done)));
 }
 
@@ -359,8 +372,12 @@ void http_router::manage_webhooks(std::string_view path,
   auto asked = read_webhook_call(path, request);
   if (auto* refused = std::get_if<http_response>(&asked))
     return done(std::move(*refused));
-  admin_.manage_webhooks(std::move(std::get<webhook_call>(asked)),
-                         answer_api(std::move(done)));
+  auto makers = admin_.keys_behind(bearer_token(request.authorization));
+  if (!makers)
+    return done(http_error(errc::bad_token, {}));
+  auto& call = std::get<webhook_call>(asked);
+  call.hook.makers = std::move(*makers);
+  admin_.manage_webhooks(std::move(call), answer_api(std::move(done)));
 }
 
 void http_router::find_route(const http_request& request,

@@ -108,17 +108,22 @@ enum class admin_action : std::uint8_t {
   /// List, add and remove service keys.
   keys,
   add_key,
-  remove_key
+  remove_key,
+  /// One page of what a key has made: list it, or revoke it.
+  trace_key,
+  revoke_key
 };
 
 struct admin_request {
   admin_action action = admin_action::list;
   node_id node{};    // only for drain, undrain, remove and replace
   std::string dir;   // only for backup: an absolute path
-  std::string key{}; // only for add_key and remove_key: its name
+  std::string key{}; // only for requests about one key: its name
   // only for add_key
   user_role role = user_role::service;
   std::chrono::seconds life{0}; // 0: the key never expires
+  key_list makers{};            // the keys behind the request
+  std::string after{};          // only for trace_key and revoke_key
 };
 
 /// The body of an HTTP answer, already JSON, or an error.
@@ -146,6 +151,13 @@ public:
 
   /// Returns errc::none for an operator's token and for a service key.
   [[nodiscard]] virtual errc check_back_end(std::string_view token) const = 0;
+
+  /// The keys behind a token that was accepted: none for an operator's. No
+  /// value: the key was removed in the meantime.
+  [[nodiscard]] virtual std::optional<key_list>
+  keys_behind(std::string_view /*token*/) const {
+    return key_list{};
+  }
 
   /// Call `check_back_end` first. Answers with the webhooks afterwards.
   virtual void manage_webhooks(webhook_call call, on_answer done) = 0;

@@ -4,6 +4,7 @@
 
 #include "actors/client/user_placement.hpp"
 #include "actors/control/backup.hpp"
+#include "actors/control/key_trace.hpp"
 #include "actors/type_ids.hpp"
 #include "auth/key_book.hpp"
 #include "cluster/best_copies.hpp"
@@ -100,6 +101,38 @@ std::string keys_json(const admin_answer& answer) {
   return to_text({{"keys", std::move(keys)}});
 }
 
+json account_json(const traced_account& account) {
+  auto made = json::array();
+  auto devices = json::array();
+  for (const auto& grant : account.grants) {
+    const bool is_device = grant.kind == grant_kind::device;
+    auto& list = is_device ? devices : made;
+    const auto word
+      = is_device ? grant.device : std::string{to_string(grant.kind)};
+    // Keys of one name that followed each other have a grant each.
+    if (std::find(list.begin(), list.end(), word) == list.end())
+      list.push_back(word);
+  }
+  return {{"user", account.user.value()},
+          {"made", std::move(made)},
+          {"devices", std::move(devices)}};
+}
+
+net::api_answer trace_answer(const key_trace& trace) {
+  if (trace.error != errc::none)
+    return {trace.error, trace.text, {}};
+  json page{{"keys", trace.keys},
+            {"webhooks", json::array()},
+            {"accounts", json::array()}};
+  for (const auto& hook : trace.webhooks)
+    page["webhooks"].push_back({{"name", hook.name}, {"url", hook.url}});
+  for (const auto& account : trace.accounts)
+    page["accounts"].push_back(account_json(account));
+  if (!trace.next.empty())
+    page["next"] = trace.next;
+  return {errc::none, {}, to_text(page)};
+}
+
 std::string pushes_json(const push_stats& stats) {
   auto rows = json::array();
   for (const auto& one : stats.dead())
@@ -156,6 +189,8 @@ admin_op op_of(net::admin_action action) noexcept {
     case net::admin_action::list:
     case net::admin_action::pushes:
     case net::admin_action::keys:
+    case net::admin_action::trace_key:
+    case net::admin_action::revoke_key:
     case net::admin_action::backup: break;
     case net::admin_action::drain: return admin_op::drain;
     case net::admin_action::undrain: return admin_op::undrain;
@@ -175,6 +210,7 @@ make_key(const net::admin_request& request, unix_ms now, service_key& key) {
   key.role = request.role;
   key.hash = auth::hash_of_key(text);
   key.created_ms = now;
+  key.makers = request.makers;
   if (request.life.count() != 0)
     key.expires_ms = now + in_ms(request.life);
   return [text, key](const admin_answer&) {
@@ -296,6 +332,12 @@ void http_frontend::administrate(net::admin_request request, on_answer done) {
     return ask<backup_report>(now->backup, backup_patience,
                               back_up{std::move(request.dir)}, backup_json,
                               std::move(done));
+  if (const bool revokes = request.action == net::admin_action::revoke_key;
+      revokes || request.action == net::admin_action::trace_key)
+    return trace_key(
+      now->world, now->controller, now->router,
+      {std::move(request.key), std::move(request.after), revokes},
+      [done](const key_trace& trace) { done(trace_answer(trace)); });
   admin_call call;
   call.op = op_of(request.action);
   call.node = request.node;
@@ -319,6 +361,17 @@ errc http_frontend::check_back_end(std::string_view token) const {
   return token.starts_with(auth::key_prefix)
            ? now->tokens->verify(token, time, who)
            : now->tokens->verify_admin(token, time);
+}
+
+std::optional<key_list>
+http_frontend::keys_behind(std::string_view token) const {
+  const auto now = parts();
+  auth::claims who;
+  if (token.starts_with(auth::key_prefix)
+      && (!now
+          || now->tokens->verify(token, now->world->now(), who) != errc::none))
+    return std::nullopt;
+  return std::move(who.keys);
 }
 
 void http_frontend::manage_webhooks(webhook_call call, on_answer done) {

@@ -47,6 +47,8 @@ public:
   [[nodiscard]] errc check_admin(std::string_view token) const override;
   void administrate(net::admin_request request, on_answer done) override;
   [[nodiscard]] errc check_back_end(std::string_view token) const override;
+  [[nodiscard]] std::optional<key_list>
+  keys_behind(std::string_view token) const override;
   void manage_webhooks(webhook_call call, on_answer done) override;
   void find_route(user_id user, on_answer done) override;
 

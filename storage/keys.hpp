@@ -66,6 +66,8 @@ enum class data_table : std::uint8_t {
   // In every shard: the event feed.
   feed = 24,
   feed_bounds = 26,
+  // In every shard: service keys that were revoked.
+  fence = 30,
 };
 
 /// Tables of the column family `node`. On disk: never renumber.
@@ -107,6 +109,9 @@ public:
     return key(data_table::feed, {}, place);
   }
   std::string feed_bounds() const { return begin_of(data_table::feed_bounds); }
+  std::string fence(std::string_view service_key) const {
+    return key(data_table::fence, {service_key});
+  }
   std::string conversation(const conv_id& conv) const {
     return key(data_table::conversation, {conv.value()});
   }

@@ -85,6 +85,11 @@ struct online_row {};
 /// Empty, because the key already says who is whose contact.
 struct contact_row {};
 
+/// Service keys with this name are revoked if they were created up to then.
+struct fence_row {
+  unix_ms until_ms = 0;
+};
+
 /// How many bytes a user wrote on one day.
 struct written_row {
   std::uint32_t day = 0; // days since 1970-01-01, UTC

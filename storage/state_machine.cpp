@@ -20,6 +20,8 @@ apply_result state_machine::apply(const command& command, log_index index) {
     result = apply_to_conversation(command);
   if (!result)
     result = apply_to_user(command);
+  if (!result)
+    result = apply_to_account(command);
   return std::move(result).value_or(unknown);
 }
 

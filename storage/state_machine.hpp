@@ -80,6 +80,11 @@ protected:
 
   /// Numbers the rows and stores them. Returns how many there are.
   std::uint32_t put_outbox(std::vector<outbox_row> rows);
+  /// Tells `conv`, or all of the user's conversations, whether pushes reach the
+  /// user.
+  std::uint32_t put_reach(const user_id& user, const conv_id& conv, bool on) {
+    return put_outbox({{.user = user, .reach = push_reach{conv, on}}});
+  }
   /// Stores one row of news for the conversation, however many messages wait.
   /// Returns 1 if the row is new. Otherwise returns 0: the pusher notices by
   /// itself that the row has changed.
@@ -98,6 +103,7 @@ private:
   maybe_result apply_to_messages(const command& command);
   maybe_result apply_to_conversation(const command& command);
   maybe_result apply_to_user(const command& command);
+  maybe_result apply_to_account(const command& command);
 };
 
 /// Calls the function `on` of `commands` for this command, if there is one.

@@ -42,6 +42,11 @@ struct credentials_row {
   /// Empty: no password is accepted.
   std::string password_hash{};
   token_rule tokens{};
+  /// When the user lost the way to log in. A later invitation can set a new
+  /// password. 0: the user has a way, or never had one.
+  unix_ms reset_ms = 0;
+  /// When the last invitation that was used was made.
+  unix_ms invited_ms = 0;
 };
 
 /// A conversation with a new message that its members' shards may not know yet.

@@ -33,8 +33,10 @@ namespace caucus {
 namespace {
 
 /// Why these credentials are invalid, as a text for people. Empty: valid.
-std::string_view credentials_fault(const net::credentials& who) {
-  if (!valid_own_name(who.user))
+/// An operator may invite any id, such as that of an imported user.
+std::string_view credentials_fault(const net::credentials& who,
+                                   bool is_invited) {
+  if (!(is_invited ? valid_user_id(who.user) : valid_own_name(who.user)))
     return "user: 1 to 64 of a-z 0-9 _ . -, the first a letter or a digit";
   if (who.name.size() > limits::name_bytes_max)
     return "name: at most 128 bytes";
@@ -172,39 +174,43 @@ private:
     if (mode_ == registration::closed)
       return done(account_refusal(errc::forbidden,
                                   "Registration is closed on this server."));
-    if (auto text = credentials_fault(who); !text.empty())
+    create_user row{user, who.name.empty() ? who.user : who.name};
+    row.claims = tokens_->verify_invitation(who.invitation, user, world_->now(),
+                                            &row.invited_ms)
+                 == errc::none;
+    if (auto text = credentials_fault(who, row.claims); !text.empty())
       return done(account_refusal(errc::bad_request, text));
-    if (mode_ == registration::invite
-        && tokens_->verify_invitation(who.invitation, user, world_->now())
-             != errc::none)
+    if (mode_ == registration::invite && !row.claims)
       return done(account_refusal(
         errc::forbidden, who.invitation.empty()
                            ? "Registration here needs an invitation."
                            : "This invitation has expired, or it is for "
                              "another user name."));
+    const auto hash_and_create = [this, who, row, done] {
+      make_password({done, who.from, who.user}, who.password,
+                    [this, row, done](std::string hash) {
+                      create(row, std::move(hash), done);
+                    });
+    };
     // Looks for a taken name before the slow hash. Apply makes the final check.
     read(
       user,
-      [done](const storage::credentials_row&) {
-        done(account_refusal(errc::user_exists));
+      [=](const storage::credentials_row& found) {
+        if (row.claims && found.password_hash.empty())
+          hash_and_create();
+        else
+          done(account_refusal(errc::user_exists));
       },
-      [this, who, done](errc why) {
-        if (why != errc::user_not_found) {
-          done(account_refusal(why));
-          return;
-        }
-        make_password({done, who.from, who.user}, who.password,
-                      [this, who, done](std::string hash) {
-                        create(who, std::move(hash), done);
-                      });
+      [=](errc why) {
+        why == errc::user_not_found ? hash_and_create()
+                                    : done(account_refusal(why));
       });
   }
 
-  void create(const net::credentials& who, std::string hash,
-              account_callback done) {
-    const user_id user{who.user};
-    const create_user row{user, who.name.empty() ? who.user : who.name, hash,
-                          world_->now()};
+  void create(create_user row, std::string hash, account_callback done) {
+    const auto user = row.user;
+    row.password_hash = hash;
+    row.now_ms = world_->now();
     propose_with_retries(
       user, row, retry_kind::idempotent,
       [this, user, hash, done](const apply_result& result) {

@@ -11,27 +11,15 @@ namespace caucus {
 namespace {
 
 void issue_token(client_calls& client, rid_type rid,
-                 const frame::user_token& request,
-                 const storage::credentials_row& login) {
-  // Somebody may have taken the name before the back end did.
-  if (!login.password_hash.empty())
-    return client.fail(rid,
-                       {errc::forbidden, "this user logs in with a password"});
-  const auto& rule = login.tokens;
-  if (rule.disabled)
-    return client.fail(rid, {errc::forbidden, "this user is disabled"});
-  if (rule.issuer != 0)
-    return client.fail(
-      rid,
-      {errc::forbidden, "the tokens of this user come from another issuer"});
+                 const frame::user_token& request, std::uint64_t epoch) {
   constexpr auto longest = in_ms(limits::token_lifetime);
   const auto now = client.world().services->now();
   auto expires = now + longest;
   if (request.ttl_s != 0)
     expires = now + std::min(longest, unix_ms{request.ttl_s} * 1000);
   expires -= expires % 1000; // a token stores whole seconds
-  const auto token = client.world().tokens->issue(
-    {request.user, expires, {0, rule.epoch}}, now);
+  const auto token
+    = client.world().tokens->issue({request.user, expires, {0, epoch}}, now);
   if (token.empty())
     return client.fail(rid, {errc::internal, {}});
   client.answer(rid, frame::token_made{request.user, token, expires});
@@ -119,19 +107,12 @@ void run_for_back_end(client_calls& client, rid_type rid, const person&,
 void run_for_back_end(client_calls& client, rid_type rid, const person&,
                       frame::user_token request) {
   client.call_user(
-    rid, request.user, frame::user_info{request.user},
+    rid, request.user, request,
     [&client, rid, request](const frame::reply* reply, const caf::error& why) {
-      if (reply == nullptr)
-        return client.pass_error(rid, why);
-      const auto* found = std::get_if<frame::user_reply>(reply);
-      if (found != nullptr && found->row.role == user_role::service)
-        return client.fail(
-          rid, {errc::forbidden, "this user is a service, which needs a key"});
-      client.read_login(
-        rid, request.user,
-        [&client, rid, request](const storage::credentials_row& row) {
-          issue_token(client, rid, request, row);
-        });
+      if (const auto* allowed = std::get_if<frame::token_made>(reply))
+        issue_token(client, rid, request, allowed->epoch);
+      else
+        client.pass_error(rid, why);
     });
 }
 

@@ -37,6 +37,7 @@ void client_calls::call_user(rid_type rid, const user_id& user, frame::op op,
   const bool is_page = asks_for_page(op);
   const bool sets_status = std::holds_alternative<frame::presence_set>(op);
   user_call call{user, session_, std::move(op)};
+  call.makers = makers_;
   if (is_page)
     call.by = as_asker();
   // One key for all changes of status, so that retries keep their order.
@@ -51,23 +52,6 @@ asker client_calls::as_asker() {
   if (!asker_)
     asker_ = asker::of_client();
   return asker_;
-}
-
-void client_calls::read_login(
-  rid_type rid, const user_id& user,
-  std::function<void(const storage::credentials_row&)> then) {
-  ++in_flight_;
-  self_
-    ->request(world_->services->router, caf::infinite, read_credentials{user})
-    .then(
-      [this, then](const storage::credentials_row& row) {
-        --in_flight_;
-        then(row);
-      },
-      [this, rid](const caf::error& why) {
-        --in_flight_;
-        pass_error(rid, why);
-      });
 }
 
 void client_calls::begin(std::string key, call call) {

@@ -63,11 +63,6 @@ public:
   void fail(rid_type rid, frame::failure why);
   void pass_error(rid_type rid, const caf::error& why);
 
-  /// Reads how `user` logs in, as a part of the command `rid`. Fails the
-  /// command if there is no answer.
-  void read_login(rid_type rid, const user_id& user,
-                  std::function<void(const storage::credentials_row&)> then);
-
   [[nodiscard]] const connection_world& world() const noexcept {
     return *world_;
   }
@@ -107,6 +102,8 @@ protected:
   user_id user_;                     // empty before hello
   session_id session_;
   asker asker_; // created for the first page
+  /// The keys behind the rights of a service or an admin. Empty for members.
+  key_list makers_;
   user_role role_ = user_role::member;
   std::uint16_t in_flight_ = 0; // the client's commands without an answer
   bool closing_ = false;        // nothing more is done for this client

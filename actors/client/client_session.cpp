@@ -75,6 +75,7 @@ void client_session::on_hello(rid_type rid, const frame::hello& hello) {
   set_expiry(claims.expires_ms); // ends limits::hello_timeout
   token_ = claims.token;
   role_ = claims.role;
+  makers_ = std::move(claims.keys);
   has_key_ = claims.role != user_role::member;
   hello_ = std::make_unique<pending_hello>(
     pending_hello{.rid = rid,
@@ -104,6 +105,8 @@ void client_session::learn_user_row(const frame::reply& reply) {
   if (const auto* own = std::get_if<frame::user_reply>(&reply)) {
     status_ = own->row.chosen;
     role_ = own->row.role;
+    makers_ = role_ == user_role::member ? key_list{}
+                                         : keys_behind_rights(own->row.grants);
   }
 }
 
@@ -187,12 +190,15 @@ void client_session::on_hello_check_failed(errc why) {
 }
 
 /// Creates a user of an external issuer, who needs no registration and gets
-/// no password. If the name exists by now, the shard decides whose it is.
+/// no password, or claims the account. The shard decides who came first.
 void client_session::create_external_user() {
   hello_->has_created_user = true;
   const auto& user = hello_->user;
-  const create_user row{
-    user, user.value(), {}, world_->services->now(), token_.issuer};
+  const create_user row{.user = user,
+                        .name = user.value(),
+                        .now_ms = world_->services->now(),
+                        .issuer = token_.issuer,
+                        .claims = true};
   propose_command(
     self_, *world_->services, shard_of(user), row,
     [this](const apply_result& made) {
@@ -250,6 +256,7 @@ void client_session::on_renew(rid_type rid, const frame::token_renew& request) {
   if (is_key) {
     token_ = claims.token;
     role_ = claims.role;
+    makers_ = std::move(claims.keys);
     return answer(rid, frame::token_renewed{set_expiry(claims.expires_ms)});
   }
   renewal_ = std::make_unique<token_facts>(claims.token);
@@ -261,6 +268,10 @@ void client_session::on_renew(rid_type rid, const frame::token_renew& request) {
     if (closing_)
       return;
     token_ = *token;
+    // Another key may have made the new token.
+    if (const auto* own = std::get_if<frame::user_reply>(reply);
+        own != nullptr && role_ != user_role::member)
+      merge_keys(makers_, keys_behind_rights(own->row.grants));
     answer(rid, frame::token_renewed{set_expiry(expires_ms)});
   };
   begin({}, {caf::make_message(check_token{user_, claims.token}), rid, false,

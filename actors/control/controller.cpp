@@ -637,9 +637,12 @@ private:
   /// earlier key may have created it already.
   void make_key_user(const service_key& key, std::function<void(errc)> then) {
     const user_id user{key.name};
-    const auto issuer = key_issuer();
-    const create_user row{user,   key.name, {}, deps_.world->now(),
-                          issuer, key.role};
+    const create_user row{.user = user,
+                          .name = key.name,
+                          .now_ms = deps_.world->now(),
+                          .issuer = key_issuer(),
+                          .role = key.role,
+                          .makers = key.makers};
     propose_command(
       self_, *deps_.world, shard_of(user), row,
       [this, user, then = std::move(then)](const apply_result& made) {

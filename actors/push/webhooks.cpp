@@ -168,9 +168,11 @@ private:
       change.progress = {"@" + std::to_string(call.to_ms), call.to_ms};
     } else if (exists) {
       change.progress = jobs_.at(change.name)->job.progress();
-      const auto secret = found->secret;
-      *found = call.hook;
-      found->secret = secret;
+      const auto old = std::exchange(*found, call.hook);
+      found->secret = old.secret;
+      found->makers = old.makers;
+      if (found->url != old.url)
+        merge_keys(found->makers, call.hook.makers);
     } else {
       change.is_new = true;
       change.all.push_back(call.hook);

@@ -49,6 +49,9 @@ private:
     return command
            && (std::holds_alternative<end_tokens>(*command)
                || std::holds_alternative<set_password>(*command)
+               || std::holds_alternative<grant_tokens>(*command)
+               || std::holds_alternative<fence_key>(*command)
+               || std::holds_alternative<revoke_grants>(*command)
                || std::holds_alternative<choose_status>(*command)
                || std::holds_alternative<set_last_seen>(*command));
   }

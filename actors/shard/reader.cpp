@@ -42,11 +42,13 @@ caf::result<frame::reply> judge_token(storage::state_store& store,
   const auto row = store.credentials(request.user);
   if (!row)
     return caf::make_error(errc::user_not_found);
-  if (request.token.issuer != row->tokens.issuer)
-    return caf::make_error(errc::forbidden);
+  auto user = store.user(request.user).value_or(user_row{.user = request.user});
+  if (request.token.issuer != row->tokens.issuer) {
+    const bool may_claim = user.unclaimed && !user.disabled;
+    return caf::make_error(may_claim ? errc::user_not_found : errc::forbidden);
+  }
   if (!row->tokens.allows(request.token))
     return caf::make_error(errc::bad_token);
-  auto user = store.user(request.user).value_or(user_row{.user = request.user});
   user.data.clear(); // not for the user
   return frame::reply{frame::user_reply{std::move(user)}};
 }

@@ -67,8 +67,8 @@ frame::user_page make_user_page(std::vector<std::vector<user_row>> parts,
   for (std::size_t bytes = 0; fit < std::min(users.size(), limit); ++fit) {
     constexpr std::size_t around = 200; // roughly the names of fields, numbers
     const auto& row = users[fit];
-    bytes
-      += around + row.user.value().size() + row.name.size() + row.data.size();
+    bytes += around + row.user.value().size() + row.name.size()
+             + row.data.size() + row.origin.size();
     if (fit > 0 && bytes > limits::page_bytes_max)
       break;
   }

@@ -23,11 +23,13 @@ caf::result<frame::reply> user_commands::handle(const user_call& call) {
   if (const auto* op = std::get_if<frame::contact_list>(&call.op))
     return list_contacts(call.user, *op);
   if (const auto* op = std::get_if<frame::push_set>(&call.op))
-    return set_device(call.user, *op);
+    return set_device(call, *op);
   if (std::holds_alternative<frame::user_info>(call.op))
     return find_user(call.user);
   if (const auto* op = std::get_if<frame::user_put>(&call.op))
-    return change_user(call.user, *op);
+    return change_user(call, *op);
+  if (std::holds_alternative<frame::user_token>(call.op))
+    return allow_token(call);
   return caf::make_error(errc::bad_request); // a conversation's command
 }
 
@@ -98,7 +100,8 @@ void user_commands::propose_contact(const user_id& user,
 
 /// The user's conversations learn of the first device through the outbox.
 caf::result<frame::reply>
-user_commands::set_device(const user_id& user, const frame::push_set& request) {
+user_commands::set_device(const user_call& call,
+                          const frame::push_set& request) {
   const auto kind = request.device.kind;
   if (request.on && std::ranges::count(world_->unreachable, kind) > 0)
     return caf::make_error(
@@ -110,7 +113,9 @@ user_commands::set_device(const user_id& user, const frame::push_set& request) {
         !fault.empty())
       return caf::make_error(errc::bad_request, "`url` " + fault);
   auto to = self_->make_response_promise<frame::reply>();
-  commit(user, caucus::set_device{user, request.device, request.on}, to,
+  const caucus::set_device change{call.user, request.device, request.on,
+                                  call.makers, world_->now()};
+  commit(call.user, change, to,
          [to]() mutable { to.deliver(frame::reply{frame::done{}}); });
   return to;
 }
@@ -163,8 +168,9 @@ caf::result<frame::reply> user_commands::find_user(const user_id& user) {
 /// Answers after the commit. If the command disables the user, ends the
 /// user's sessions on all nodes.
 caf::result<frame::reply>
-user_commands::change_user(const user_id& user,
+user_commands::change_user(const user_call& call,
                            const frame::user_put& request) {
+  const auto& user = call.user;
   auto to = self_->make_response_promise<frame::reply>();
   deadlines_.add(to, mono_now(self_));
   put_user command{.user = user,
@@ -173,7 +179,9 @@ user_commands::change_user(const user_id& user,
                    .role = request.role,
                    .disabled = request.disabled,
                    .now_ms = world_->now(),
-                   .password_hash = request.password_hash};
+                   .password_hash = request.password_hash,
+                   .origin = request.origin,
+                   .makers = call.makers};
   if (command.name && command.name->empty())
     command.name = user.value(); // as for those who register themselves
   // Relays keep the last rule for sessions that begin later, so they must
@@ -192,6 +200,47 @@ user_commands::change_user(const user_id& user,
                       answer_change(user, result, to);
                   });
   return to;
+}
+
+/// Answers the epoch for a new token. Reads the epoch before the grants: a new
+/// epoch erases the grant, so a token can never outlive its record.
+caf::result<frame::reply> user_commands::allow_token(const user_call& call) {
+  auto to = self_->make_response_promise<frame::reply>();
+  self_->request(world_->reader(), caf::infinite, read_credentials{call.user})
+    .then(
+      [this, to, grant = grant_tokens{call.user, call.makers, world_->now()}](
+        const storage::credentials_row& login) {
+        check_grant(grant, login.tokens.epoch, to);
+      },
+      pass_error_to(to));
+  return to;
+}
+
+/// Most tokens need no log entry. Whatever forbids them also erases the grant.
+void user_commands::check_grant(const grant_tokens& grant, std::uint64_t epoch,
+                                answer to) {
+  self_->request(world_->reader(), caf::infinite, read_users{{grant.user}})
+    .then(
+      [this, grant, epoch, to](const std::vector<user_row>& found) mutable {
+        if (!found.empty()
+            && covers_token(found.front().grants, grant.makers, grant.now_ms))
+          to.deliver(frame::reply{frame::token_made{grant.user, {}, 0, epoch}});
+        else
+          propose_grant(grant, to);
+      },
+      pass_error_to(to));
+}
+
+void user_commands::propose_grant(const grant_tokens& grant, answer to) {
+  deadlines_.add(to, mono_now(self_));
+  propose_command(
+    self_, *world_, shard_of(grant.user), grant,
+    [to, user = grant.user](const apply_result& result) mutable {
+      if (result.error != errc::none)
+        to.deliver(caf::make_error(result.error, result.reason));
+      else
+        to.deliver(frame::reply{frame::token_made{user, {}, 0, result.epoch}});
+    });
 }
 
 /// Tells the user's sessions what has changed, then answers.

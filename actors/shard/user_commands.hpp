@@ -31,14 +31,17 @@ private:
               std::function<void()> then);
   void propose_contact(const user_id& user, const frame::contact_set& request,
                        answer to);
-  caf::result<frame::reply> set_device(const user_id& user,
+  caf::result<frame::reply> set_device(const user_call& call,
                                        const frame::push_set& request);
   caf::result<frame::reply> list_contacts(const user_id& user,
                                           const frame::contact_list& request);
   caf::result<frame::reply> show_presence(const frame::presence_watch& request);
   caf::result<frame::reply> find_user(const user_id& user);
-  caf::result<frame::reply> change_user(const user_id& user,
+  caf::result<frame::reply> change_user(const user_call& call,
                                         const frame::user_put& request);
+  caf::result<frame::reply> allow_token(const user_call& call);
+  void check_grant(const grant_tokens& grant, std::uint64_t epoch, answer to);
+  void propose_grant(const grant_tokens& grant, answer to);
   void tell_sessions(const user_id& user, const apply_result& result,
                      answer to);
   void answer_change(const user_id& user, const apply_result& result,

@@ -63,9 +63,9 @@ int print_token(const admin_options& options) {
 
 int invite(const admin_options& options) {
   const auto authority = authority_of(options.data);
-  if (!valid_own_name(options.user))
-    throw wrong_options{"a user name consists of 1 to 64 of a-z 0-9 _ . - and "
-                        "begins with a letter or a digit"};
+  if (!valid_user_id(options.user))
+    throw wrong_options{
+      "a user name consists of 1 to 64 letters, digits and ._@|+=~-"};
   auto page = options.url;
   if (!page.empty() && !parse_url(page))
     throw wrong_options{"--url must be http://HOST or https://HOST"};
@@ -248,6 +248,42 @@ int remove_key(const admin_options& options) {
   return 0;
 }
 
+/// Prints all pages of `trace` or `revoke`. Returns whether they had anything.
+bool print_trace(const admin_options& options, std::string_view method,
+                 const std::string& verb) {
+  check_name(options.name);
+  const auto path = std::string{keys_path} + '/' + options.name + '/' + verb;
+  bool has_found = false;
+  std::string after;
+  do {
+    const auto answer = ask(options, method, path + "?after=" + after);
+    const auto page = json::parse(answer);
+    print(options, answer, lines_of_trace);
+    has_found = has_found || !lines_of_trace(page).empty();
+    after = page.value("next", "");
+  } while (!after.empty());
+  return has_found;
+}
+
+int trace_key(const admin_options& options) {
+  if (!print_trace(options, "GET", "trace"))
+    std::cerr << "  nothing is left that key " << options.name << " has made\n";
+  return 0;
+}
+
+/// Ends only after a pass that finds nothing, because a node may accept the key
+/// for a moment after its removal.
+int revoke_key(const admin_options& options) {
+  constexpr int passes_max = 10;
+  for (int pass = 1; print_trace(options, "POST", "revoke"); ++pass)
+    if (pass == passes_max)
+      throw std::runtime_error{"the key still makes new things: does every "
+                               "node reach the others? (caucus admin status)"};
+  std::cerr << "  key " << options.name
+            << " is removed, and everything that it has made is revoked\n";
+  return 0;
+}
+
 // -- webhooks -----------------------------------------------------------------
 
 constexpr const char* webhooks_path = "/api/v1/webhooks";
@@ -382,8 +418,8 @@ void add_tokens(CLI::App& admin, admin_options& into) {
   auto& invitation
     = add_verb(admin, into, "invite", invite,
                "Prints an invitation, with which one user can register once, "
-               "for `caucusd --registration invite`");
-  invitation.add_option("user", into.user, "Name of the new user")->required();
+               "or claim an imported account");
+  invitation.add_option("user", into.user, "Name of the user")->required();
   add_data(invitation, into);
   invitation.add_option("--days", into.days, "How long it is valid")
     ->capture_default_str()
@@ -441,7 +477,13 @@ void add_keys(CLI::App& admin, admin_options& into) {
             "Lists the keys, and the day when each was last used");
   auto& old = add_request(keys, into, "remove", remove_key,
                           "Removes a key. Its sessions end at once");
-  for (auto* each : {&fresh, &old})
+  auto& traced = add_query(keys, into, "trace", trace_key,
+                           "Lists what a key has made: tokens, passwords, "
+                           "roles, push devices, webhooks and other keys");
+  auto& stolen = add_query(keys, into, "revoke", revoke_key,
+                           "Removes a key, and revokes everything that "
+                           "`trace` lists");
+  for (auto* each : {&fresh, &old, &traced, &stolen})
     each
       ->add_option("name", into.name,
                    "Name of the key, and of the user as whom the program acts")

@@ -85,6 +85,27 @@ std::string table_of_keys(const json& answer) {
   return aligned(rows);
 }
 
+std::string lines_of_trace(const json& page) {
+  std::string out;
+  for (const auto& key : page.at("keys"))
+    out += "key " + key.get<std::string>() + '\n';
+  // A thief chose these texts. Quoted and in ASCII, they cannot fake a line.
+  const auto quoted = [](const json& text) { return text.dump(-1, ' ', true); };
+  for (const auto& hook : page.at("webhooks"))
+    out += "webhook " + field_text(hook, "name") + ": " + quoted(hook.at("url"))
+           + '\n';
+  for (const auto& account : page.at("accounts")) {
+    std::string made;
+    for (const auto& kind : account.at("made"))
+      made += ", " + kind.get<std::string>();
+    for (const auto& device : account.at("devices"))
+      made += ", device " + quoted(device);
+    out
+      += "user " + field_text(account, "user") + ':' + made.erase(0, 1) + '\n';
+  }
+  return out;
+}
+
 std::string lines_of_webhooks(const json& answer, unix_ms now) {
   std::string out;
   for (const auto& hook : answer.at("webhooks")) {

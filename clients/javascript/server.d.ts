@@ -22,6 +22,8 @@ export interface User {
   name: string;
   role: UserRole;
   disabled: boolean;
+  claimed: boolean;
+  origin?: string;
   created: number;
   last_seen: number;
   data?: Data;
@@ -44,7 +46,7 @@ export class CaucusServer {
 
   put_user(user: string, fields?: { name?: string; data?: Data; role?: UserRole;
                                     disabled?: boolean;
-                                    password_hash?: string }):
+                                    password_hash?: string; origin?: string }):
     Promise<User & { is_new?: true }>;
   user(user: string): Promise<User>;
   users(options?: { after?: string; limit?: number }):

@@ -1468,15 +1468,22 @@ components:
         user: { $ref: "#/components/schemas/User" }
         status: { $ref: "#/components/schemas/Status" }
         last_seen: { $ref: "#/components/schemas/LastSeen" }
+    Origin:
+      description: "Who created the account, in 1 to 64 bytes. With it, `user.put` changes no account of another origin or none: `conflict`."
+      type: string
+      minLength: 1
+      maxLength: 64
     UserInfo:
       description: A user, as services and admins see it.
       type: object
-      required: [user, name, role, disabled, created, last_seen]
+      required: [user, name, role, disabled, claimed, created, last_seen]
       properties:
         user: { $ref: "#/components/schemas/User" }
         name: { $ref: "#/components/schemas/Name" }
         role: { $ref: "#/components/schemas/UserRole" }
         disabled: { type: boolean, description: The user cannot log in. }
+        claimed: { type: boolean, description: The account has been given a way to log in. }
+        origin: { $ref: "#/components/schemas/Origin" }
         created: { $ref: "#/components/schemas/Time" }
         last_seen: { $ref: "#/components/schemas/LastSeen" }
         data: { $ref: "#/components/schemas/Data" }
@@ -1934,6 +1941,7 @@ components:
         role: { $ref: "#/components/schemas/UserRole" }
         disabled: { type: boolean, description: The user cannot log in. }
         password_hash: { $ref: "#/components/schemas/PasswordHash" }
+        origin: { $ref: "#/components/schemas/Origin" }
     UserInfoCommand:
       description: "Returns one user"
       type: object
@@ -2670,7 +2678,7 @@ components:
     UserChangedEvent:
       description: A user is new or has changed
       type: object
-      required: [ev, user, name, role, disabled, created, last_seen]
+      required: [ev, user, name, role, disabled, claimed, created, last_seen]
       properties:
         ev: { const: user.changed }
         cursor: { $ref: "#/components/schemas/Cursor" }
@@ -2678,6 +2686,8 @@ components:
         name: { $ref: "#/components/schemas/Name" }
         role: { $ref: "#/components/schemas/UserRole" }
         disabled: { type: boolean }
+        claimed: { type: boolean, description: The account has been given a way to log in. }
+        origin: { $ref: "#/components/schemas/Origin" }
         created: { $ref: "#/components/schemas/Time" }
         last_seen: { $ref: "#/components/schemas/LastSeen" }
         data: { $ref: "#/components/schemas/Data" }

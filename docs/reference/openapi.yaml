@@ -56,7 +56,11 @@ paths:
               type: object
               required: [user, password]
               properties:
-                user: { $ref: "#/components/schemas/OwnName" }
+                user:
+                  description: "An `OwnName`. With an invitation, any id."
+                  anyOf:
+                    - $ref: "#/components/schemas/OwnName"
+                    - $ref: "asyncapi.yaml#/components/schemas/User"
                 password:
                   description: 8 to 256 bytes.
                   type: string
@@ -67,7 +71,7 @@ paths:
                   type: string
                   maxLength: 128
                 invitation:
-                  description: "An operator's invitation for this user name, if registration needs one."
+                  description: "An operator's invitation for this user name. It also claims an unclaimed account."
                   type: string
       responses:
         "201":
@@ -326,6 +330,7 @@ paths:
                 role: { $ref: "asyncapi.yaml#/components/schemas/UserRole" }
                 disabled: { type: boolean }
                 password_hash: { $ref: "asyncapi.yaml#/components/schemas/PasswordHash" }
+                origin: { $ref: "asyncapi.yaml#/components/schemas/Origin" }
       responses:
         "200":
           description: "The same as the command's answer."
@@ -767,6 +772,66 @@ paths:
       summary: "Removes a service key, and ends its sessions on all nodes. Returns the other keys"
       security: [{ operator: [] }]
       responses: *keys_answers
+  /api/v1/admin/keys/{name}/trace:
+    parameters: &trace_parameters
+      - name: name
+        in: path
+        required: true
+        schema: { type: string }
+      - name: after
+        in: query
+        description: "The `next` of the page before."
+        schema: { type: string }
+    get:
+      operationId: traceKey
+      tags: [operators]
+      summary: "Lists what keys with this name have made, also after their removal"
+      security: [{ operator: [] }]
+      responses: &trace_answers
+        "200":
+          description: "One page. Only the first has keys and webhooks."
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [keys, webhooks, accounts]
+                properties:
+                  keys: { type: array, items: { type: string } }
+                  webhooks:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, url]
+                      properties:
+                        name: { type: string }
+                        url: { type: string }
+                  accounts:
+                    type: array
+                    items:
+                      type: object
+                      required: [user, made, devices]
+                      properties:
+                        user: { $ref: "asyncapi.yaml#/components/schemas/User" }
+                        made:
+                          type: array
+                          items: { type: string, enum: [claim, tokens, password, role, enabled] }
+                        devices: { type: array, items: { type: string } }
+                  next: { type: string }
+        "400": { $ref: "#/components/responses/Problem" }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "404": { $ref: "#/components/responses/Problem" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
+  /api/v1/admin/keys/{name}/revoke:
+    parameters: *trace_parameters
+    post:
+      operationId: revokeKey
+      tags: [operators]
+      summary: "Removes the key, and revokes one page of what it has made"
+      security: [{ operator: [] }]
+      responses: *trace_answers
   /api/v1/admin/nodes/{n}/drain:
     parameters: [{ $ref: "#/components/parameters/Node" }]
     post:

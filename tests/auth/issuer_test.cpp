@@ -57,6 +57,25 @@ TEST_CASE("an algorithm without a key is refused") {
     CHECK(judge(issuer, none) == errc::bad_token);
 }
 
+TEST_CASE("a claim with a wrong type is refused, not ignored") {
+  const auto who = with({{"", signature_kind::hs256, shared}});
+  const auto judge_with = [&who](const std::string& claims) {
+    token_text token;
+    token.claims = R"({"iss":"idp","sub":"ann",)" + claims + '}';
+    return judge(who, token);
+  };
+  const std::string good = R"("aud":"chat","exp":1800000060)";
+  CHECK(judge_with(good) == errc::none);
+  for (const auto* claim :
+       {R"("nbf":"1900000000")", R"("nbf":null)", R"("nbf":[1])",
+        R"("nbf":true)", R"("iat":"now")", R"("jti":5)"}) {
+    CAPTURE(claim);
+    CHECK(judge_with(good + ',' + claim) == errc::bad_token);
+  }
+  CHECK(judge_with(R"("aud":"chat","exp":"1800000060")") == errc::bad_token);
+  CHECK(judge_with(R"("aud":["chat",5],"exp":1800000060)") == errc::bad_token);
+}
+
 TEST_CASE("issuer, audience, user and times are checked") {
   const auto who = with({{"", signature_kind::hs256, shared}});
   const std::pair<const char*, errc> rows[]{

@@ -59,6 +59,9 @@ std::vector<command> one_of_each() {
     delete_conversation{conv, ann, true, 5},
     trim_feed{~0ULL, true},
     import_messages{conv, {{.id = message_id{2}, .from = ann, .ts = 3}}, true},
+    grant_tokens{ann, {{"shop", 4}}, 5},
+    fence_key{"shop", 5},
+    revoke_grants{ann, "shop", 5},
   };
 }
 

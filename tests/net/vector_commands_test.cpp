@@ -212,6 +212,7 @@ struct meaning {
     put_set(result, "data", request.data);
     put_set(result, "disabled", request.disabled);
     put_set(result, "password_hash", request.password_hash);
+    put(result, "origin", request.origin);
     if (request.role)
       result["role"] = to_string(*request.role);
     return result;

@@ -173,6 +173,8 @@ user_row user_of(const json& from) {
   result.role = named(
     from, "role", {user_role::member, user_role::admin, user_role::service});
   result.disabled = from.at("disabled");
+  result.unclaimed = from.at("claimed") == false;
+  result.origin = from.value("origin", "");
   return result;
 }
 

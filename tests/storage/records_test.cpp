@@ -95,6 +95,12 @@ std::vector<sample> samples() {
     {encode(feed_row{0, feed_kind::conv_added, "g:1", message_seq{7}, 8}),
      readable<feed_row>},
     {encode(feed_bounds{7, true}), readable<feed_bounds>},
+    {encode(fence_row{7}), readable<fence_row>},
+    {encode(
+       user_row{.unclaimed = true,
+                .origin = "slack",
+                .grants = {{{"shop", 7}, grant_kind::device, "phone", 8}}}),
+     readable<user_row>},
     {encode(contact_row{}), readable<contact_row>},
     {encode(former_row{message_seq{7}, message_id{8}}), readable<former_row>},
     {encode(watcher_row{{}, 7, true}), readable<watcher_row>},

@@ -263,10 +263,11 @@ namespace {
 
 struct with_tokens : fixture {
   with_tokens() {
-    script.on_credentials = [this](const read_credentials& query)
-      -> caf::result<storage::credentials_row> {
-      return storage::credentials_row{
-        .user = query.user, .password_hash = hash, .tokens = rule};
+    script.on_user
+      = [this](const user_call& call) -> caf::result<frame::reply> {
+      if (user_error != errc::none)
+        return caf::make_error(user_error);
+      return frame::reply{frame::token_made{call.user, {}, 0, 3}};
     };
   }
 
@@ -286,9 +287,6 @@ struct with_tokens : fixture {
             == errc::none);
     return who;
   }
-
-  token_rule rule{.epoch = 3};
-  std::string hash;
 };
 
 } // namespace
@@ -302,16 +300,9 @@ TEST_CASE_FIXTURE(with_tokens, "a back end gets a token for a user") {
   CHECK(read(ask_token(R"(,"ttl_s":4000000000)")).expires_ms == who.expires_ms);
 }
 
-TEST_CASE_FIXTURE(with_tokens, "some users get no token from a back end") {
-  rule.disabled = true;
-  CHECK(has(ask_token(), "this user is disabled"));
-  rule = {.issuer = 7};
-  CHECK(has(ask_token(), "another issuer"));
-  rule = {};
-  hash = "$argon2id$";
-  CHECK(has(ask_token(), "logs in with a password"));
-  other.role = user_role::service;
-  CHECK(has(ask_token(), "needs a key"));
+TEST_CASE_FIXTURE(with_tokens, "no token is made if the user's shard refuses") {
+  user_error = errc::forbidden;
+  CHECK(has(ask_token(), "forbidden"));
   user_error = errc::user_not_found;
   CHECK(has(ask_token(), "user_not_found"));
 }

@@ -50,6 +50,26 @@ TEST_CASE_FIXTURE(with_relay, "the answer has the user's row, and whether the "
   CHECK(revoked().empty());
 }
 
+TEST_CASE_FIXTURE(with_relay, "a token needs a log entry only if no recent "
+                              "grant of its key covers it") {
+  const key_ref shop{"shop", 1};
+  const auto entries_after_token = [this](const key_list& makers) {
+    const user_call call{
+      ann, session_id{1}, frame::user_token{ann}, {}, makers};
+    (void)ask<frame::reply>(world->router, call);
+    return disk->logged<grant_tokens>().size();
+  };
+  put({.user = ann});
+  CHECK(entries_after_token({shop}) == 1);
+  auto& grants = disk->users[ann].grants;
+  grants = {{shop, grant_kind::tokens, {}, start_ms}};
+  CHECK(entries_after_token({shop}) == 1);
+  CHECK(entries_after_token({shop, {"other", 1}}) == 2);
+  CHECK(entries_after_token({{"shop", 2}}) == 3);
+  grants.front().at_ms -= in_ms(limits::token_grant_time);
+  CHECK(entries_after_token({shop}) == 4);
+}
+
 TEST_CASE_FIXTURE(with_relay, "a user can be read") {
   CHECK(error_of(ask_user(ann.value(), frame::user_info{ann}))
         == errc::user_not_found);

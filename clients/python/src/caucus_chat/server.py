@@ -91,12 +91,13 @@ class CaucusServer:
                        data: dict[str, Any] | None = None,
                        role: str | None = None,
                        disabled: bool | None = None,
-                       password_hash: str | None = None) -> User:
+                       password_hash: str | None = None,
+                       origin: str | None = None) -> User:
         """Creates a user, or changes the fields that are given."""
         return cast(User, await self._ask(
             "PUT", _path("users", user),
             _given(name=name, data=data, role=role, disabled=disabled,
-                   password_hash=password_hash)))
+                   password_hash=password_hash, origin=origin)))
 
     async def user(self, user: str) -> User:
         """Returns a user."""

@@ -77,6 +77,8 @@ class User(TypedDict):
     name: str
     role: str
     disabled: bool
+    claimed: bool
+    origin: NotRequired[str]
     created: int
     last_seen: int
     data: NotRequired[dict[str, Any]]

@@ -1,0 +1,34 @@
+// HTTP requests of a back end, and the keys that it needs for them.
+import assert from "node:assert/strict";
+import { fetch } from "./contract_http.mjs";
+import { adminToken } from "./token.mjs";
+import { until } from "./wait.mjs";
+
+/// The hash of the password "password".
+export const password_hash = "$argon2id$v=19$m=256,t=2,p=2$c29tZXNhbHQ$"
+  + "bQk8UB/VmZZF4Oo79iDXuL5/0ttZwg2f/5U52iv1cDc";
+
+/// Sends a request to /api/v1/`path`. Returns { status, body }.
+export async function call(node, token, method, path, body) {
+  const reply = await fetch(`${node.http}/api/v1/${path}`, {
+    method,
+    headers: { authorization: `Bearer ${token}` },
+    ...(body !== undefined && { body: JSON.stringify(body) }),
+  });
+  return { status: reply.status, body: await reply.json() };
+}
+
+/// Returns `ask(method, path, body?)`, which answers the body of a success.
+export const backEnd = (node, token) => async (method, path, body) => {
+  const reply = await call(node, token, method, path, body);
+  assert.equal(reply.status, 200, `${path}: ${JSON.stringify(reply.body)}`);
+  return reply.body;
+};
+
+/// Creates a key with the token `by`, and waits until the node accepts it.
+export async function addKey(node, name, role = "service", by = adminToken(node)) {
+  const { key } = await backEnd(node, by)("POST", "admin/keys", { name, role });
+  await until(`the key ${name} to arrive`, async () =>
+    (await call(node, key, "GET", `users/${name}`)).status === 200);
+  return key;
+}
