@@ -30,7 +30,8 @@ async function ask(request, fields, words = {}) {
   try {
     return await request(BASE, fields);
   } catch (error) {
-    throw new Error(words[error.code] ?? text_of(error));
+    throw Object.assign(new Error(words[error.code] ?? text_of(error)),
+                        { code: error.code });
   }
 }
 

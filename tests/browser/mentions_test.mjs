@@ -33,6 +33,9 @@ describe("a mention", () => {
   });
 
   it("can name users whose ids a product has made", () => {
+    assert.deepEqual(
+      mentions_in("@Bob, @_x", name => ["bob", "Bob", "_x"].includes(name)),
+      ["Bob", "_x"]);
     const ids = ["ann@example.org", "kJ8sF", "auth0|5f", "ben"];
     for (const [text, ...users] of [
       ["see @ann@example.org.", "ann@example.org"], ["@kJ8sF!", "kJ8sF"],

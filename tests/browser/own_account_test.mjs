@@ -4,6 +4,7 @@
 
 import { it } from "node:test";
 
+import { caucus } from "../process/lib/caucus.mjs";
 import { PASSWORD, Person } from "./support/person.mjs";
 import { LIMIT_MS, with_node } from "./support/with_node.mjs";
 
@@ -48,6 +49,29 @@ with_node("the user's own account", world => {
     await phone.log_in(NEW_PASSWORD);
     await tab.close();
     await world.leave(anna, ben, phone);
+  });
+
+  it("may have any id that the API accepts", { timeout: LIMIT_MS }, async () => {
+    const arrive = (name, hash = "") =>
+      Person.arrive(world.browser, world.node.url + hash, name);
+    const ids = ["Bob", "bob", "dora@shop.example", "_a|b+c=d~"];
+    for (const id of ids) {
+      const { text } = await caucus("admin", "invite", id, "--data", world.node.folder);
+      const invited = await arrive(id, `#invitation=${text.trim()}`);
+      await invited.log_in(`the password of ${id}`);
+      await invited.leave();
+    }
+    const [bob, dora] = [await arrive("Bob"), await arrive(ids[2])];
+    await bob.log_in("the password of Bob");
+    await dora.log_in(`the password of ${ids[2]}`);
+    await dora.start_conversation(["Bob"]);
+    await dora.write("For the capital one");
+    await bob.open(ids[2]);
+    await bob.sees("For the capital one");
+    const phone = await arrive("Bob"); // its keyboard has made the capital
+    await phone.log_in("the password of bob");
+    await phone.start_conversation(["Dora@shop.example"]);
+    await world.leave(bob, dora, phone);
   });
 
   it("can be logged out everywhere, after a question",

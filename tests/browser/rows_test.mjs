@@ -5,7 +5,8 @@ import { describe, it } from "node:test";
 
 import { beginning_of, hue_of, initials_of, link_parts, list_names,
          presence_text, text_of, typing_text } from "../../web/ui/format.js";
-import { conv_of, link_of, names_in, user_in } from "../../web/ui/names.js";
+import { conv_of, link_of, names_in, user_in, with_names }
+  from "../../web/ui/names.js";
 import { notice_text } from "../../web/ui/notices.js";
 import { rows_of, tick_of } from "../../web/ui/rows.js";
 
@@ -194,9 +195,22 @@ describe("texts", () => {
     assert.equal(list_names(["a", "b", "c", "d"]), "a, b and 2 others");
   });
 
+  it("drop a capital only from a name that the node does not know", async () => {
+    const find = async names => {
+      const unknown = names.find(name => !["Bob", "bob", "ann"].includes(name));
+      if (unknown)
+        throw Object.assign(new Error(`no such user: ${unknown}`),
+                            { code: "user_not_found" });
+      return names;
+    };
+    assert.deepEqual(await with_names(["Bob", "Ann"], find), ["Bob", "ann"]);
+    await assert.rejects(with_names(["Bob", "Eve"], find), /user: eve/);
+    await assert.rejects(with_names(["BOB"], find), /user: BOB/);
+  });
+
   it("recognise names and links of groups", () => {
     assert.deepEqual(names_in(" Ben, clara;d.e  Ünal _x"),
-                     { good: ["ben", "clara", "d.e", "_x"], bad: ["ünal"] });
+                     { good: ["Ben", "clara", "d.e", "_x"], bad: ["Ünal"] });
     assert.deepEqual(names_in("ann+1@example.org kJ8sF, .. a/b"),
                      { good: ["ann+1@example.org", "kJ8sF"], bad: ["..", "a/b"] });
     const conv = "g:7/a b";

@@ -7,7 +7,7 @@ const NAME_MAX = 64;
 
 /** An @ inside a word does not count: mail and web addresses mention nobody. */
 const BEGIN = "(?<![\\p{L}\\p{N}_.@/|+=~-])@";
-const NAMED = new RegExp(`${BEGIN}([a-z0-9][a-z0-9_.@|+=~-]*)`, "giu");
+const NAMED = new RegExp(`${BEGIN}([a-z0-9_.@|+=~-]+)`, "giu");
 const BEGUN = new RegExp(`${BEGIN}([a-z0-9_.@|+=~-]*)$`, "iu");
 /** What may follow a name: the end of the sentence, or a sign such as the + of
  * "@ann+1", which could also be part of a name. */
@@ -21,7 +21,7 @@ function user_of(text, is_user) {
     if (!BEHIND.test(text))
       continue;
     const typed = text.slice(0, end);
-    const name = [typed.toLowerCase(), typed].find(is_user);
+    const name = [typed, typed.toLowerCase()].find(is_user);
     if (name !== undefined)
       return name;
   }

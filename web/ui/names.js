@@ -6,18 +6,30 @@ const USER = /^(?!\.{1,2}$)[a-z0-9._@|+=~-]{1,64}$/i;
 export const NAME_RULES
   = "Names can only have letters, digits and these characters: . _ - + = ~ @ |";
 
-/** A phone's keyboard begins a word with a capital, which no registered name
- * has. But a product can give its users ids with capitals. */
-function without_capital(word) {
-  return /^\p{Lu}\P{Lu}*$/u.test(word) ? word.toLowerCase() : word;
+const is_user_id = text => USER.test(text);
+
+/** Runs `action(names)` with the names as they were typed, because `Bob` and
+ * `bob` can be two people. But a phone begins a word with a capital. So if the
+ * node knows no `Bob`, this tries again with `bob`. */
+export async function with_names(names, action) {
+  try {
+    return await action(names);
+  } catch (error) {
+    const unknown = error.code === "user_not_found" && names.find(
+      name => names.length === 1 || error.message.endsWith(`: ${name}`));
+    if (!unknown || !/^[A-Z][^A-Z]*$/.test(unknown))
+      throw error;
+    const next = names.map(name => name === unknown ? name.toLowerCase() : name);
+    return with_names([...new Set(next)], action);
+  }
 }
 
 /** Splits a text at commas, semicolons and blanks. Returns {good: [name], bad:
  * [text]}. */
 export function names_in(text) {
-  const words = text.split(/[\s,;]+/).filter(Boolean).map(without_capital);
-  return { good: words.filter(word => USER.test(word)),
-           bad: words.filter(word => !USER.test(word)) };
+  const words = text.split(/[\s,;]+/).filter(Boolean);
+  return { good: words.filter(is_user_id),
+           bad: words.filter(word => !is_user_id(word)) };
 }
 
 /** `base`: the address of the page, without a slash at the end. */

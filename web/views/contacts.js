@@ -4,7 +4,7 @@
 import { avatar } from "../ui/avatar.js";
 import { h, icon_button, reconcile } from "../ui/dom.js";
 import { presence_text } from "../ui/format.js";
-import { NAME_RULES, names_in } from "../ui/names.js";
+import { NAME_RULES, names_in, with_names } from "../ui/names.js";
 
 const SUGGESTIONS_MAX = 6;
 
@@ -80,7 +80,8 @@ export class ContactsDialog {
   }
 
   #add(user) {
-    return this.#attempt(() => this.#store.contacts.add(user), user);
+    return this.#attempt(
+      () => with_names([user], ([id]) => this.#store.contacts.add(id)), user);
   }
 
   async #add_typed() {
@@ -129,7 +130,7 @@ export class ContactsDialog {
         + "told about it.";
     const wanted = this.input.value.trim().toLowerCase();
     const others = this.#store.known_people().filter(
-      user => !contacts.has(user) && user.includes(wanted));
+      user => !contacts.has(user) && user.toLowerCase().includes(wanted));
     reconcile(this.suggestions, others.slice(0, SUGGESTIONS_MAX).map(
       user => ({ key: user, version: "", build: () => h("button", {
         type: "button", class: "suggestion",

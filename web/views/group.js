@@ -5,7 +5,7 @@ import { BASE } from "../place.js";
 import { ask } from "../ui/ask.js";
 import { h, icon, icon_button } from "../ui/dom.js";
 import { name_of } from "../ui/format.js";
-import { link_of, NAME_RULES, names_in } from "../ui/names.js";
+import { link_of, NAME_RULES, names_in, with_names } from "../ui/names.js";
 import { group_members } from "./group_members.js";
 
 /** Whether a link can open the group. Groups of older versions, and those that
@@ -167,7 +167,7 @@ export class GroupDialog {
       return;
     }
     if (good.length > 0 && await this.#attempt(
-      () => this.#store.client.add(this.#conv, good)))
+      () => with_names(good, names => this.#store.client.add(this.#conv, names))))
       this.people.value = "";
   }
 

@@ -2,7 +2,7 @@
 
 import { login, register, registration_mode } from "../api.js";
 import { h, icon } from "../ui/dom.js";
-import { user_in } from "../ui/names.js";
+import { NAME_RULES, user_in } from "../ui/names.js";
 
 const WORDS = {
   login: {
@@ -30,12 +30,33 @@ export function invitation_of(text) {
   return token ?? "";
 }
 
-/** Converts to small letters, and the wide letters of Japanese keyboards,
- * "ａｎｎａ", to plain ones. */
-function tidy_name(input) {
-  const tidy = input.value.normalize("NFKC").toLowerCase().trim();
+/** Which names the form takes. People choose a new name from fewer characters,
+ * so that nobody can look like someone else. */
+const ANY_ID = { pattern: "[A-Za-z0-9._@\\|+=~\\-]+", title: NAME_RULES };
+const NEW_NAME = {
+  pattern: "[a-z0-9][a-z0-9_.\\-]*",
+  title: "Small letters, digits, dots, dashes and underscores",
+};
+
+/** Converts the wide letters of Japanese keyboards, "ａｎｎａ", to plain ones. A
+ * new name also gets small letters. */
+function tidy_name(input, is_new) {
+  const plain = input.value.normalize("NFKC").trim();
+  const tidy = is_new ? plain.toLowerCase() : plain;
   if (tidy !== input.value)
     input.value = tidy;
+}
+
+/** `Bob` and `bob` can be two people, so the name counts as it was typed. If
+ * that fails, the capitals may have come from the keyboard. */
+async function log_in_as(name, password) {
+  try {
+    return await login(name, password);
+  } catch (error) {
+    if (error.code !== "bad_credentials" || name === name.toLowerCase())
+      throw error;
+    return login(name.toLowerCase(), password);
+  }
 }
 
 function field(label, input, hint) {
@@ -69,15 +90,17 @@ export function login_view({ on_session, notice = "", user: known = "",
   const user = h("input", {
     id: "user", name: "user", autocomplete: "username", required: true,
     maxlength: 64, spellcheck: "false", autocapitalize: "none",
-    pattern: "[a-z0-9][a-z0-9_.\\-]*",
-    title: "Small letters, digits, dots, dashes and underscores",
-    on_input: event => event.isComposing || tidy_name(user),
-    on_change: () => tidy_name(user),
+    on_input: event => event.isComposing || tidy_name(user, is_new_name()),
+    on_change: () => tidy_name(user, is_new_name()),
     ".value": user_in(invitation) || known,
   });
   const invited = h("input", {
     id: "invitation", autocomplete: "off", spellcheck: "false",
     autocapitalize: "none", ".value": invitation,
+    on_input: () => {
+      user.value = user_in(invitation_of(invited.value)) || user.value;
+      set_name_rule();
+    },
   });
   const invitation_row = field("Invitation", invited);
   const password = h("input", {
@@ -101,8 +124,19 @@ export function login_view({ on_session, notice = "", user: known = "",
     on_click: () => set_mode(name),
   }, name === "login" ? "Log in" : "Register"));
 
+  /** An invitation may be for any id, and brings its own. */
+  function is_new_name() {
+    return mode === "register" && !invitation_of(invited.value);
+  }
+
+  function set_name_rule() {
+    Object.assign(user, is_new_name() ? NEW_NAME : ANY_ID);
+    tidy_name(user, is_new_name());
+  }
+
   function set_mode(next) {
     mode = next;
+    set_name_rule();
     const words = WORDS[mode];
     const registers = mode === "register";
     const is_closed = registers && registration === "closed";
@@ -130,7 +164,7 @@ export function login_view({ on_session, notice = "", user: known = "",
                        invitation_of(invited.value));
         set_mode("login"); // from here on, only the login can fail
       }
-      on_session(await login(user.value, password.value));
+      on_session(await log_in_as(user.value, password.value));
     } catch (error) {
       problem.textContent = error.message;
     } finally {

@@ -4,7 +4,7 @@
 import { avatar } from "../ui/avatar.js";
 import { h, icon, icon_button } from "../ui/dom.js";
 import { is_composing } from "../ui/keys.js";
-import { conv_of, NAME_RULES, names_in } from "../ui/names.js";
+import { conv_of, NAME_RULES, names_in, with_names } from "../ui/names.js";
 
 const SUGGESTIONS_MAX = 6;
 
@@ -154,7 +154,8 @@ export class NewConversation {
   #draw_suggestions() {
     const wanted = this.input.value.trim().toLowerCase();
     const people = this.#store.known_people()
-      .filter(name => !this.#people.includes(name) && name.includes(wanted))
+      .filter(name => !this.#people.includes(name)
+        && name.toLowerCase().includes(wanted))
       .slice(0, SUGGESTIONS_MAX);
     this.suggestions.replaceChildren(...people.map(name => h("button", {
       type: "button", class: "suggestion", on_click: () => {
@@ -178,13 +179,14 @@ export class NewConversation {
       this.problem.textContent = "Add at least one other person.";
       return;
     }
+    const { client } = this.#store;
     this.submit.disabled = true;
     try {
-      const one = await this.#store.client.create({
+      const one = await with_names(this.#people, members => client.create({
         kind: this.#is_group ? "group" : "direct",
-        members: this.#people, title: this.title.value.trim(),
+        members, title: this.title.value.trim(),
         open: this.#is_group && this.open_box.checked,
-      });
+      }));
       this.element.close();
       this.#on_created(one);
     } catch (error) {
