@@ -6,6 +6,7 @@
 #include "model/command.hpp"
 #include "model/limits.hpp"
 #include "model/time.hpp"
+#include "model/webhook.hpp"
 
 #include <caf/error.hpp>
 
@@ -46,6 +47,12 @@ private:
   /// disk too: people must be able to revoke a token or to become invisible.
   static bool takes_no_room(std::string_view encoded) {
     const auto command = decode_command(encoded);
+    // A controller repeats the cluster's id before it can remove a key. A new
+    // webhook fails earlier, when its progress is stored.
+    if (const auto* setting
+        = command ? std::get_if<set_setting>(&*command) : nullptr)
+      return setting->value.empty() || setting->name == setting_cluster_id
+             || setting->name == setting_webhooks;
     return command
            && (std::holds_alternative<end_tokens>(*command)
                || std::holds_alternative<set_password>(*command)

@@ -137,10 +137,11 @@ describe("on one node", () => {
   });
 
   test("revoking works on a nearly full disk", async () => {
-    const thief = backEnd(node, await addKey(node, "late"));
+    const key = await addKey(node, "late");
+    const thief = backEnd(node, key);
     await thief("PUT", "users/kim", { role: "admin" });
     const { token } = await thief("POST", "users/kim/token", {});
-    await listed(node, "remove", "late");
+    await thief("PUT", "webhooks/spy", { url });
     await node.stop();
     const { bavail, bsize } = statfsSync(node.data);
     node.args = ["--min-free", `${Math.ceil(1.3 * bavail * bsize / 2 ** 20)}M`];
@@ -148,7 +149,7 @@ describe("on one node", () => {
     await until("writes to be refused", async () =>
       /refused/.test(await (await fetch(`${node.http}/readyz`)).text()));
     assert.deepEqual(await listed(node, "revoke", "late"),
-      ["user kim: role, claim, tokens"]);
-    assert.equal(await statusOf(node, token), 401);
+      [`webhook spy: "${url}"`, "user kim: role, claim, tokens"]);
+    for (const lost of [key, token]) assert.equal(await statusOf(node, lost), 401);
   });
 });

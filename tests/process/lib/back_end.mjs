@@ -27,7 +27,11 @@ export const backEnd = (node, token) => async (method, path, body) => {
 
 /// Creates a key with the token `by`, and waits until the node accepts it.
 export async function addKey(node, name, role = "service", by = adminToken(node)) {
-  const { key } = await backEnd(node, by)("POST", "admin/keys", { name, role });
+  const { body: { key } } = await until("a leader of the control group", async () => {
+    const reply = await call(node, by, "POST", "admin/keys", { name, role });
+    return reply.status !== 503 && reply;
+  }, { pause: 100 });
+  assert(key, `no key ${name}`);
   await until(`the key ${name} to arrive`, async () =>
     (await call(node, key, "GET", `users/${name}`)).status === 200);
   return key;
