@@ -60,8 +60,9 @@ TEST_CASE("an algorithm without a key is refused") {
 TEST_CASE("a claim with a wrong type is refused, not ignored") {
   const auto who = with({{"", signature_kind::hs256, shared}});
   const auto judge_with = [&who](const std::string& claims) {
+    const auto text = R"({"iss":"idp","sub":"ann",)" + claims + '}';
     token_text token;
-    token.claims = R"({"iss":"idp","sub":"ann",)" + claims + '}';
+    token.claims = text.c_str();
     return judge(who, token);
   };
   const std::string good = R"("aud":"chat","exp":1800000060)";
