@@ -134,6 +134,15 @@ void run_for_back_end(client_calls& client, rid_type rid, const person& by,
 /// so a retry after a lost answer is safe.
 void run_for_back_end(client_calls& client, rid_type rid, const person& by,
                       frame::conv_put request) {
+  if (auto people = people_in(request.conv);
+      !people.empty()
+      && std::ranges::all_of(people, valid_user_id, &user_id::value)
+      && client.role() == user_role::service && request.members.empty()
+      && !request.title && !request.open && !request.data)
+    return client.call_conversation(
+      rid, by, request.conv,
+      frame::conv_create{
+        .kind = conv_kind::direct, .members = std::move(people), .title = {}});
   frame::conv_update update{request.conv, request.title, request.open,
                             request.data};
   if (!is_named(request.conv)) // only a back end's own ids can be new

@@ -618,18 +618,25 @@ private:
     if (named && !call.privileged)
       return refuse(promise, errc::forbidden);
     start_deadline(promise);
+    // If a service creates the direct conversation of others, it is the first
+    // person's until it has a message.
+    auto creator = call.user;
+    if (const auto people = people_in(conv_);
+        call.privileged && !people.empty()
+        && peer_in(conv_, call.user).value().empty())
+      creator = people.front();
     auto members = request.members;
     if (!named)
-      members.push_back(call.user);
+      members.push_back(creator);
     members = sorted_unique(std::move(members));
     // The first message of a direct conversation adds the other person.
     const bool direct = request.kind == conv_kind::direct;
     const create_conversation command{.conv = conv_,
                                       .kind = request.kind,
-                                      .creator = call.user,
+                                      .creator = creator,
                                       .title = request.title,
-                                      .members = direct ? std::vector{call.user}
-                                                        : members,
+                                      .members
+                                      = direct ? std::vector{creator} : members,
                                       .now_ms = world_->now(),
                                       .open = request.open,
                                       .data = request.data,
@@ -638,7 +645,7 @@ private:
       return refuse(promise, errc::bad_request);
     if (members.size() > limits::members_max)
       return refuse(promise, errc::too_many_members);
-    if (cached_ && (named || cached_->member(call.user) != nullptr))
+    if (cached_ && (named || cached_->member(creator) != nullptr))
       return finish_create(command, false, promise);
     check_users(
       std::move(members), call.user, promise, [this, command, promise] {

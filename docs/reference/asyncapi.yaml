@@ -1979,7 +1979,7 @@ components:
         op: { const: conv.put }
         rid: { $ref: "#/components/schemas/Rid" }
         as: { $ref: "#/components/schemas/As" }
-        conv: { $ref: "#/components/schemas/Conv", description: "A new one begins with `a:`, such as `a:order-1234`." }
+        conv: { $ref: "#/components/schemas/Conv", description: "A new one begins with `a:`, such as `a:order-1234`. Without other fields, a service can also create a direct conversation such as `d:ann:bob`." }
         title: { $ref: "#/components/schemas/Title" }
         members: { type: array, maxItems: 5000, items: { $ref: "#/components/schemas/User" } }
         open: { type: boolean }
