@@ -31,6 +31,7 @@ caucus_library(auth PUBLIC caucus_model
 caucus_library(net PUBLIC caucus_model
                PRIVATE Boost::headers OpenSSL::SSL Threads::Threads
                        nlohmann_json::nlohmann_json unistring)
+caucus_add_emoji_codes(caucus_net)
 caucus_library(push PUBLIC caucus_model
                PRIVATE PkgConfig::libcurl OpenSSL::Crypto Threads::Threads
                        nlohmann_json::nlohmann_json)

@@ -57,6 +57,11 @@ add_library(unistring INTERFACE)
 target_include_directories(unistring SYSTEM INTERFACE "${unistring_INCLUDE_DIR}")
 target_link_libraries(unistring INTERFACE "${unistring_LIBRARY}")
 
+# Only data: the emoji codes of Slack (docs/internals/decisions/0038).
+find_file(emoji_CODEMAP emoji_codemap.go REQUIRED
+          PATHS /usr/share/gocode/src/github.com/kyokomi/emoji
+          PATH_SUFFIXES v2)
+
 # Optional, for `caucus probe sockets --by uring`; a program built without it
 # prints an error there. Static, so that the program needs no library at run
 # time.

@@ -82,3 +82,20 @@ function(caucus_web_library)
   add_library(caucus_web STATIC "${table}")
   target_include_directories(caucus_web PUBLIC "${PROJECT_SOURCE_DIR}")
 endfunction()
+
+# Makes the table that net/emoji_codes.cpp includes.
+function(caucus_add_emoji_codes target)
+  find_package(Python3 REQUIRED COMPONENTS Interpreter)
+  set(script "${PROJECT_SOURCE_DIR}/cmake/emoji_codes.py")
+  set(table "${PROJECT_BINARY_DIR}/emoji/emoji_codes.inc")
+  file(MAKE_DIRECTORY "${PROJECT_BINARY_DIR}/emoji")
+  add_custom_command(
+    OUTPUT "${table}"
+    COMMAND Python3::Interpreter "${script}" "${emoji_CODEMAP}" "${table}"
+    DEPENDS "${emoji_CODEMAP}" "${script}"
+    COMMENT "Reading emoji codes")
+  target_sources(${target} PRIVATE "${table}")
+  set_source_files_properties(
+    "${PROJECT_SOURCE_DIR}/net/emoji_codes.cpp" PROPERTIES
+    INCLUDE_DIRECTORIES "${PROJECT_BINARY_DIR}/emoji")
+endfunction()

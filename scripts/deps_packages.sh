@@ -13,6 +13,8 @@ packages_of() {
       echo librocksdb-dev nlohmann-json3-dev doctest-dev libbenchmark-dev
       echo libsodium-dev libssl-dev libjwt-dev libcli11-dev libspdlog-dev libfmt-dev libncurses-dev liburing-dev
       echo libcurl4-openssl-dev libunistring-dev libzip-dev libhiredis-dev
+      # Only its table of emoji codes is used; it needs no Go.
+      echo golang-github-kyokomi-emoji-dev
       # Debian 12's default is Boost 1.74, whose Beast is too old for Caucus.
       if [ "$VERSION_ID" = 12 ]; then
         echo libboost1.81-dev

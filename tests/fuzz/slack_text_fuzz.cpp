@@ -1,0 +1,17 @@
+// Treats any bytes as a message in Slack's format. The text must be UTF-8.
+#include "net/slack_text.hpp"
+#include "net/utf8.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+
+using namespace caucus::net;
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
+                                      std::size_t size) {
+  const std::string_view json{reinterpret_cast<const char*>(data), size};
+  if (!valid_utf8(read_slack_message(json_view::parse(json)).text))
+    std::abort();
+  return 0;
+}
