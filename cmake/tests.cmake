@@ -81,6 +81,7 @@ function(caucus_fuzz_programs)
     add_dependencies(fuzz_programs ${name})
   endforeach()
   target_link_libraries(import_fuzz PRIVATE caucus_cli)
+  target_link_libraries(zip_fuzz PRIVATE caucus_cli)
 endfunction()
 
 if(EXISTS "${PROJECT_SOURCE_DIR}/tests/main.cpp")
@@ -110,6 +111,9 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/tests/main.cpp")
   caucus_tests(web caucus_test_main)
   caucus_tests(cli caucus_test_main nlohmann_json::nlohmann_json
                OpenSSL::Crypto)
+  set_source_files_properties(
+    "${PROJECT_SOURCE_DIR}/tests/cli/import/cases_test.cpp" PROPERTIES
+    COMPILE_DEFINITIONS CAUCUS_EXPORTS="${PROJECT_SOURCE_DIR}/tests/exports")
   caucus_tests(actors caucus_test_main_caf OpenSSL::SSL)
   caucus_tests(redis caucus_test_main)
   caucus_tests(node caucus_test_main_caf nlohmann_json::nlohmann_json)

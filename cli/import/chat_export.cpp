@@ -1,32 +1,43 @@
-// Chooses ids and cuts texts, for all kinds of exports.
+// What the readers of all kinds of exports share.
 #include "cli/import/chat_export.hpp"
 
-#include "model/ids.hpp"
-
-#include <algorithm>
+#include "model/import_limits.hpp"
+#include "net/utf8.hpp"
 
 namespace caucus::cli {
 
-std::string choose_user_id(id_source wanted, const std::string& name,
-                           const std::string& email, const std::string& id) {
-  if (wanted == id_source::email && valid_user_id(email))
-    return email;
-  return wanted != id_source::id && valid_user_id(name) ? name : id;
+void line_list::add(std::string line) {
+  if (++count <= limits::summary_lines_max)
+    lines.push_back(std::move(line));
 }
 
-std::string cut_text(std::string text, std::size_t max) {
-  if (text.size() <= max)
-    return text;
-  while (max > 0 && (static_cast<unsigned char>(text[max]) & 0xC0) == 0x80)
-    --max;
-  text.resize(max);
-  return text;
+std::string make_label(std::string_view text, std::size_t max) {
+  std::string label;
+  while (!text.empty()) {
+    const auto piece = net::first_piece(text);
+    const bool is_control
+      = piece.point < U' ' || (piece.point >= 0x7F && piece.point < 0xA0);
+    const auto size = label.size();
+    net::append_utf8(label, is_control ? U' ' : piece.point);
+    if (label.size() > max) {
+      label.resize(size);
+      break;
+    }
+    text.remove_prefix(piece.size);
+  }
+  return net::shows_something(label) ? label : "";
 }
 
-std::string first_words(const std::string& text) {
+std::string first_words(std::string_view text) {
   constexpr std::size_t bytes_max = 80;
   const auto line = text.substr(0, text.find('\n'));
-  return line.size() <= bytes_max ? line : cut_text(line, bytes_max) + "...";
+  const auto words = make_label(line, bytes_max);
+  return words.empty() || line.size() > bytes_max ? words + "..." : words;
+}
+
+void chat_export::assign_ids(const id_options& ids) {
+  for (auto& line : people.assign_ids(ids.renames))
+    changed_ids.add(std::move(line));
 }
 
 } // namespace caucus::cli

@@ -1,87 +1,127 @@
 // The data that `caucus import` takes from other chat systems, and its readers.
 // All ids derive from the export's ids, so a second import creates no
 // duplicates.
+//
+// A reader decides nothing about accounts or members, and counts no messages.
+// It names people by their keys, and passes on one `old_record` for each
+// message.
 #pragma once
+
+#include "cli/import/people_directory.hpp"
 
 #include <cstdint>
 #include <functional>
 #include <iosfwd>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
+#include <variant>
 #include <vector>
 
 namespace caucus::cli {
 
-struct old_person {
-  std::string user; // the id in Caucus
-  std::string name{};
-  bool disabled = false;
-  std::string password_hash{}; // Argon2id, as auth/password.cpp makes it
+enum class room_kind {
+  direct, // one or two members
+  chat,   // several people; only the source can name an owner
+  private_channel,
+  public_channel,
+  unlisted, // the source has messages, but does not say whose they are
 };
 
 struct old_room {
-  std::string conv; // the id in Caucus
-  std::string title{};
-  std::vector<std::string> members{};
-  bool open = false;
-  std::string owner{}; // one of `members`, or empty
+  room_kind kind = room_kind::chat;
+  std::string name{};  // a group's id in Caucus is `a:` and this name
+  std::string title{}; // empty: none
+  bool is_titled_by_members = false;
+  std::string team{}; // if there are several, the titles name them
+  // Keys of people:
+  std::set<std::string> members{};
+  std::set<std::string> authors{};
+  std::set<std::string> owners{};
 };
 
 struct old_post {
-  std::string from{};
-  std::int64_t ts = 0; // ms since 1970
+  std::string author{};  // a person's key,
+  std::string program{}; // or else the name of a program
+  std::uint64_t ts = 0;  // ms since 1970
   std::string cid{};
-  std::string text{};
-  std::vector<std::string> mentions{};
+  std::string text{};                  // valid UTF-8
+  std::vector<std::string> mentions{}; // keys of people
   // -- replies only
   std::string parent_cid{};
   std::string parent_text{}; // its first words
   // -- only if the message has more than a text
-  std::string body{}; // JSON
+  std::string body{}; // a JSON object
 };
 
-/// Which field of a person becomes the user's id.
-enum class id_source { name, email, id };
+/// A message that Caucus does not take. The summary shows the reason.
+struct left_out {
+  std::string reason;
+};
 
-/// Returns the wanted field if it is a valid user id. Otherwise falls back to
-/// `name`, then to `id`, which is valid unless the export is broken.
-[[nodiscard]] std::string choose_user_id(id_source wanted,
-                                         const std::string& name,
-                                         const std::string& email,
-                                         const std::string& id);
+using old_record = std::variant<old_post, left_out>;
 
-/// Cuts the text to at most `max` bytes, between two characters.
-[[nodiscard]] std::string cut_text(std::string text, std::size_t max);
+/// How often each reason occurs.
+using reason_counts = std::map<std::string, std::uint64_t>;
+
+/// Reasons that several readers have.
+namespace reasons {
+inline constexpr const char* notice = "notices, such as who joined";
+inline constexpr const char* too_large = "messages of more than 1 MiB";
+inline constexpr const char* reactions = "reactions";
+inline constexpr const char* files = "files (messages have their names)";
+inline constexpr const char* topics = "topics and purposes of channels";
+} // namespace reasons
+
+/// Lines for the summary. Keeps `limits::summary_lines_max`, and counts all.
+struct line_list {
+  void add(std::string line);
+
+  std::vector<std::string> lines{};
+  std::uint64_t count = 0;
+};
+
+/// Valid UTF-8 of at most `max` bytes, with blanks for control characters.
+/// Empty if nothing of it is visible.
+[[nodiscard]] std::string make_label(std::string_view text, std::size_t max);
 
 /// The beginning of a message, to quote it in replies.
-[[nodiscard]] std::string first_words(const std::string& text);
+[[nodiscard]] std::string first_words(std::string_view text);
 
 /// An export of another chat system, or the system itself.
 class chat_export {
 public:
-  using sink = std::function<void(old_post)>;
+  using sink = std::function<void(old_record)>;
 
   chat_export() = default;
   virtual ~chat_export() = default;
   chat_export(const chat_export&) = delete;
   chat_export& operator=(const chat_export&) = delete;
 
-  /// Reads all messages of `rooms[room]`, oldest first.
+  /// Calls `take` once for each message of `rooms[room]`. Posts come oldest
+  /// first.
   virtual void read(std::size_t room, const sink& take) = 0;
 
-  std::vector<old_person> people{};
+  people_directory people{};
   std::vector<old_room> rooms{};
-  /// What Caucus does not take, and how often it occurs.
-  std::map<std::string, std::uint64_t> left_out{};
-  /// Whether people still write in the old system. If so, an import takes only
-  /// the messages that are newer than those of the last import.
-  bool is_live = false;
+  /// Entries of the source's list of people that are not in `people`.
+  reason_counts people_left_out{};
+  /// What Caucus does not take, apart from people, rooms and messages.
+  reason_counts extras_left_out{};
+  /// Files and lines that cannot be read, each with the reason.
+  line_list unreadable{};
+  /// People who do not get the id that they wanted.
+  line_list changed_ids{};
 
   // How much of the messages was read, in `unit`.
   std::string unit{};
   std::uint64_t done = 0;
   std::uint64_t total = 0;
+
+protected:
+  /// Call it when all people are known.
+  void assign_ids(const id_options& ids);
 };
 
 // The functions below throw std::runtime_error with a text for the user.
@@ -91,19 +131,22 @@ public:
 /// The files of a zip archive, or those of a test.
 struct file_source {
   std::vector<std::string> names{};
-  std::function<std::string(const std::string& name)> read{};
+  /// Returns the content of `names[file]`, or throws the reason.
+  std::function<std::string(std::size_t file)> read{};
 };
 
+/// Throws if the files are much larger than the archive.
 [[nodiscard]] file_source open_zip(const std::string& path);
 
-/// Throws if this is not an export of Slack.
+/// Throws if this is not an export of Slack, or if a list of people or
+/// conversations cannot be read.
 [[nodiscard]] std::unique_ptr<chat_export> open_slack(file_source files,
-                                                      id_source ids);
+                                                      const id_options& ids);
 
 /// Throws if this is not an export of Mattermost. `file` must outlive the
 /// result.
-[[nodiscard]] std::unique_ptr<chat_export> open_mattermost(std::istream& file,
-                                                           id_source ids);
+[[nodiscard]] std::unique_ptr<chat_export>
+open_mattermost(std::istream& file, const id_options& ids);
 
 // -- Redis --------------------------------------------------------------------
 
@@ -128,7 +171,7 @@ struct redis_layout {
 [[nodiscard]] redis_runner connect_redis(const std::string& url);
 
 /// Throws if no key matches.
-[[nodiscard]] std::unique_ptr<chat_export> open_redis(redis_runner run,
-                                                      redis_layout layout);
+[[nodiscard]] std::unique_ptr<chat_export>
+open_redis(redis_runner run, redis_layout layout, const id_options& ids);
 
 } // namespace caucus::cli

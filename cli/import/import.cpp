@@ -3,10 +3,9 @@
 #include "cli/commands.hpp"
 #include "cli/http_client.hpp"
 #include "cli/import/importer.hpp"
-#include "cli/import/json_parts.hpp"
 #include "cli/load/progress.hpp"
-
-#include <nlohmann/json.hpp>
+#include "model/ids.hpp"
+#include "net/json_view.hpp"
 
 #include <fstream>
 #include <iostream>
@@ -34,6 +33,9 @@ struct import_options {
   std::string key{};
   std::string ca_file{};
   id_source ids = id_source::name;
+  std::vector<std::string> existing_users{};
+  std::string existing_users_file{};
+  std::vector<std::string> renames{}; // OLD=NEW
   bool allow_remote = false;
 };
 
@@ -44,8 +46,8 @@ struct refused : std::logic_error {
 
 /// Whether one of the answers says that a later try may succeed.
 bool wants_retry(const std::string& answers) {
-  for (const auto& one : parse_json(answers))
-    if (flag_in(part_of(one, "err"), "retry"))
+  for (const auto answer : net::json_view::parse(answers))
+    if (answer["err"]["retry"].is_true())
       return true;
   return false;
 }
@@ -54,7 +56,7 @@ std::string refusal_text(const http_reply& reply) {
   if (reply.status == 401)
     return "the node does not know this key. Make one with `caucus admin key "
            "add NAME`";
-  const auto detail = text_in(parse_json(reply.body), "detail");
+  const auto detail = net::json_view::parse(reply.body)["detail"].text();
   return detail.empty()
            ? "the node answers with status " + std::to_string(reply.status)
            : detail;
@@ -90,28 +92,38 @@ std::string run_commands(const import_options& options, const target& where,
   }
 }
 
+id_options read_id_options(const import_options& options) {
+  id_options ids{.source = options.ids};
+  for (const auto& rename : options.renames) {
+    const auto sign = rename.rfind('=');
+    if (sign == std::string::npos || !valid_user_id(rename.substr(sign + 1)))
+      throw wrong_options{
+        "--rename-user must be NAME=OTHER, with two user ids"};
+    ids.renames[rename.substr(0, sign)] = rename.substr(sign + 1);
+  }
+  return ids;
+}
+
+std::set<std::string> read_existing_users(const import_options& options) {
+  std::set<std::string> users{options.existing_users.begin(),
+                              options.existing_users.end()};
+  std::ifstream file{options.existing_users_file};
+  for (std::string user; file >> user;)
+    users.insert(user);
+  return users;
+}
+
 std::unique_ptr<chat_export> open_export(const import_options& options,
                                          std::ifstream& file) {
+  const auto ids = read_id_options(options);
   if (options.source == "redis")
-    return open_redis(connect_redis(options.redis_url), options.redis);
+    return open_redis(connect_redis(options.redis_url), options.redis, ids);
   if (options.source == "slack")
-    return open_slack(open_zip(options.file), options.ids);
+    return open_slack(open_zip(options.file), ids);
   file.open(options.file, std::ios::binary);
   if (!file)
     throw std::runtime_error{"cannot open " + options.file};
-  return open_mattermost(file, options.ids);
-}
-
-void print_counts(const char* title,
-                  const std::map<std::string, std::uint64_t>& counts) {
-  bool is_first = true;
-  for (const auto& [name, count] : counts) {
-    if (count == 0)
-      continue;
-    if (std::exchange(is_first, false))
-      std::cout << title << ":\n";
-    std::cout << "  " << count << "  " << name << '\n';
-  }
+  return open_mattermost(file, ids);
 }
 
 int import_chats(const import_options& options) {
@@ -127,19 +139,14 @@ int import_chats(const import_options& options) {
   std::ifstream file;
   const auto from = open_export(options, file);
   progress meter{from->unit};
-  const auto result = import_history(
-    *from,
+  const auto summary = import_history(
+    *from, read_existing_users(options),
     [&](const std::string& commands) {
       return run_commands(options, *where, commands);
     },
     [&] { meter.show(from->done, from->total); });
-  std::cout << "new: " << result.people << " users and " << result.messages
-            << " messages, in " << result.rooms << " conversations\n";
-  if (result.known > 0)
-    std::cout << "there already: " << result.known << " messages\n";
-  print_counts("not taken", from->left_out);
-  print_counts("refused by the node", result.refused);
-  return result.refused.empty() ? 0 : 1;
+  std::cout << summary.to_text();
+  return summary.is_complete() ? 0 : 1;
 }
 
 void add_file_options(CLI::App& source, import_options& into) {
@@ -149,6 +156,24 @@ void add_file_options(CLI::App& source, import_options& into) {
               {"email", id_source::email},
               {"id", id_source::id}},
              "What becomes a person's user id");
+}
+
+void add_account_options(CLI::App& source, import_options& into) {
+  source
+    .add_option("--existing-user", into.existing_users,
+                "An account in Caucus that belongs to the person with this id "
+                "in the source. Repeat it for each")
+    ->type_name("NAME")
+    ->allow_extra_args(false);
+  source
+    .add_option("--existing-users", into.existing_users_file,
+                "A file with such a name on each line")
+    ->check(CLI::ExistingFile);
+  source
+    .add_option("--rename-user", into.renames,
+                "Gives a person of the source another id. Repeat it for each")
+    ->type_name("NAME=OTHER")
+    ->allow_extra_args(false);
 }
 
 void add_redis_options(CLI::App& source, import_options& into) {
@@ -188,6 +213,7 @@ runner add_import(CLI::App& app) {
   add_redis_options(redis, into);
   for (auto* each : {&slack, &mattermost, &redis}) {
     each->callback([&into, each] { into.source = each->get_name(); });
+    add_account_options(*each, into);
     each->add_option("--url", into.url, "http://HOST:PORT or https://HOST:PORT")
       ->capture_default_str();
     each

@@ -1,272 +1,486 @@
-// Sends the people, conversations and messages of an export to a node.
+// Sends the people, conversations and messages of an export to a node, and
+// counts what becomes of each.
 #include "cli/import/importer.hpp"
 
-#include "cli/import/json_parts.hpp"
+#include "cli/import/message_bodies.hpp"
+#include "cli/import/room_plan.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
-
-#include <nlohmann/json.hpp>
+#include "net/json_view.hpp"
+#include "net/json_writer.hpp"
 
 #include <algorithm>
-#include <set>
+#include <span>
 #include <stdexcept>
+#include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 namespace caucus::cli {
 
 namespace {
 
-using nlohmann::json;
+using net::json_fields;
+using net::json_view;
 
 /// Leaves room for the command around the messages.
 constexpr std::size_t batch_bytes_limit = limits::http_body_bytes_max - 1024;
 /// Members in one `conv.put`: their names must fit into a request.
 constexpr std::size_t members_at_once = 500;
 
-std::string dump(const json& value) {
-  return value.dump(-1, ' ', false, json::error_handler_t::replace);
+constexpr const char* refused_reason = "refused by the node";
+
+/// A JSON object with the fields that `write(put)` adds.
+template <class Write>
+std::string write_object(Write write) {
+  std::string object{'{'};
+  json_fields put{object};
+  write(put);
+  return object + '}';
 }
 
-/// A name or a title, which Caucus keeps on one line.
-std::string label_of(std::string text, std::size_t max) {
-  std::ranges::replace_if(
-    text,
-    [](char c) { return static_cast<unsigned char>(c) < ' ' || c == 127; },
-    ' ');
-  return text.find_first_not_of(' ') == std::string::npos
-           ? ""
-           : cut_text(std::move(text), max);
-}
+/// The answer to one command.
+struct node_answer {
+  std::string json;
 
-json body_of(const old_post& post, const std::string& text) {
-  if (post.parent_cid.empty())
-    return {{"text", text}};
-  return {{"text", "> " + post.parent_text + '\n' + text},
-          {"reply_to", post.parent_cid}};
+  [[nodiscard]] json_view ok() const { return json_view::parse(json)["ok"]; }
+  [[nodiscard]] std::string error(std::string_view field) const {
+    return json_view::parse(json)["err"][field].text();
+  }
+};
+
+/// Sends commands, and notes those that the node refuses.
+class node_commands {
+public:
+  node_commands(const command_runner& run, line_list& refused)
+    : run_(run), refused_(refused) {}
+
+  /// Returns one answer for each command.
+  std::vector<node_answer> ask_all(std::span<const std::string> commands) {
+    std::vector<node_answer> answers;
+    while (answers.size() < commands.size()) {
+      const auto rest = commands.subspan(answers.size());
+      const auto some
+        = rest.first(std::min(rest.size(), limits::frame_commands_max));
+      std::string request;
+      net::append_list(request, some, [&](const auto& one) { request += one; });
+      const auto reply = run_(request);
+      const auto list = json_view::parse(reply);
+      if (list.count() != some.size())
+        throw std::runtime_error{"the node has sent no answer to a command"};
+      for (const auto answer : list)
+        answers.push_back({std::string{answer.raw()}});
+    }
+    return answers;
+  }
+
+  template <class Write>
+  node_answer ask(Write write) {
+    const auto command = write_object(write);
+    return ask_all({&command, 1}).front();
+  }
+
+  /// Whether the command was carried out. If not, the import fails at its end.
+  bool is_done(const node_answer& answer, const std::string& subject) {
+    const bool is_refused = answer.ok().is_null();
+    if (is_refused)
+      refused_.add(subject + ": " + answer.error("text"));
+    return !is_refused;
+  }
+
+private:
+  const command_runner& run_;
+  line_list& refused_;
+};
+
+// -- accounts -----------------------------------------------------------------
+
+/// Makes sure that each person's id means that person and nobody else.
+class account_import {
+public:
+  account_import(node_commands& node, const std::set<std::string>& existing,
+                 record_counts& counts)
+    : node_(node), existing_(existing), counts_(counts) {}
+
+  void run(const std::vector<old_person>& people) {
+    std::vector<std::string> commands;
+    for (const auto& person : people)
+      commands.push_back(write_object([&](json_fields& put) {
+        put("op", "user.info");
+        put("user", person.user);
+      }));
+    const auto accounts = node_.ask_all(commands);
+    std::vector<const old_person*> changed;
+    commands.clear();
+    for (std::size_t i = 0; i < people.size(); ++i)
+      if (needs_put(people[i], accounts[i])) {
+        changed.push_back(&people[i]);
+        commands.push_back(write_put(people[i]));
+      }
+    stop_for_foreign_accounts();
+    const auto answers = node_.ask_all(commands);
+    for (std::size_t i = 0; i < changed.size(); ++i) {
+      const auto& user = changed[i]->user;
+      if (answers[i].error("code") == "conflict") // registered just now
+        foreign_.push_back(user);
+      else
+        ++(require(answers[i], user)["is_new"].is_true() ? counts_.added
+                                                         : counts_.known);
+    }
+    stop_for_foreign_accounts();
+  }
+
+private:
+  /// Without its account, anybody could register a person's id.
+  static json_view require(const node_answer& answer, const std::string& user) {
+    if (answer.ok().is_null())
+      throw std::runtime_error{"the node has refused the user " + user + ": "
+                               + answer.error("text")};
+    return answer.ok();
+  }
+
+  /// A member who has never connected gets the current password of the old
+  /// system. Other accounts stay unchanged.
+  bool needs_put(const old_person& person, const node_answer& answer) {
+    if (answer.error("code") == "user_not_found")
+      return true;
+    const auto account = require(answer, person.user);
+    const bool is_own = account["origin"].text() == person.origin;
+    if (is_own && !person.password_hash.empty()
+        && account["last_seen"].number() == 0U
+        && account["role"].text() == "member")
+      return true;
+    if (is_own || existing_.contains(person.user))
+      ++counts_.known;
+    else
+      foreign_.push_back(person.user);
+    return false;
+  }
+
+  static std::string write_put(const old_person& person) {
+    return write_object([&](json_fields& put) {
+      put("op", "user.put");
+      put("user", person.user);
+      put("origin", person.origin);
+      if (const auto name = make_label(person.name, limits::name_bytes_max);
+          !name.empty())
+        put("name", name);
+      if (person.state != person_state::active)
+        put("disabled", true);
+      if (!person.password_hash.empty())
+        put("password_hash", person.password_hash);
+    });
+  }
+
+  void stop_for_foreign_accounts() const {
+    if (foreign_.empty())
+      return;
+    std::string text = "no conversation was imported, because these accounts "
+                       "exist and this import has not created them:\n";
+    for (const auto& user : foreign_)
+      text += "  " + user + '\n';
+    throw std::runtime_error{
+      text
+      + "Their owners would read the messages of the people with these ids.\n"
+        "If it is the same person, add --existing-user NAME. If not, add "
+        "--rename-user NAME=OTHER."};
+  }
+
+  node_commands& node_;
+  const std::set<std::string>& existing_;
+  record_counts& counts_;
+  std::vector<std::string> foreign_;
+};
+
+// -- messages -----------------------------------------------------------------
+
+/// Imports the messages of one conversation, and gives each its outcome.
+class message_import {
+public:
+  message_import(node_commands& node, const people_directory& people,
+                 import_summary& summary, std::string conv)
+    : node_(node), people_(people), summary_(summary), conv_(std::move(conv)) {}
+
+  /// All messages that are not sent yet are left out, with this reason.
+  void give_up(std::string reason) { failure_ = std::move(reason); }
+
+  /// Reads what earlier imports have brought. The node would also skip those
+  /// messages, but only for a week.
+  void read_history() {
+    std::optional<std::uint64_t> before;
+    do {
+      const auto answer = node_.ask([&](json_fields& put) {
+        put("op", "msg.history");
+        put("conv", conv_);
+        put("limit", limits::history_page_max);
+        if (before)
+          put("before", *before);
+        else
+          put("linearizable", true);
+      });
+      if (!node_.is_done(answer, "the history of " + conv_))
+        return give_up(refused_reason);
+      const auto page = answer.ok();
+      before.reset();
+      for (const auto entry : page["messages"]) {
+        known_.insert(key_of(entry["from"].text(), entry["cid"].text()));
+        if (!before)
+          before = entry["seq"].number();
+      }
+      if (!page["more"].is_true())
+        return;
+    } while (before);
+  }
+
+  void add(old_record record) {
+    ++summary_.messages.found;
+    const auto reason
+      = std::visit([this](auto& content) { return queue(content); }, record);
+    if (!reason.empty())
+      ++summary_.messages.left_out[reason];
+  }
+
+  /// After a refusal nothing more is sent, so that the next run keeps the
+  /// order.
+  void flush() {
+    if (!batch_.empty() && failure_.empty()) {
+      const auto answer = node_.ask([&](json_fields& put) {
+        put("op", "msg.import");
+        put("conv", conv_);
+        std::string list;
+        net::append_list(list, batch_, [&](const auto& one) { list += one; });
+        put("messages", net::raw_json{list});
+      });
+      if (!node_.is_done(answer, "messages of " + conv_))
+        give_up(refused_reason);
+    }
+    auto& counts = summary_.messages;
+    if (queued_ > 0)
+      (failure_.empty() ? counts.added : counts.left_out[failure_]) += queued_;
+    batch_.clear();
+    batch_bytes_ = queued_ = 0;
+  }
+
+private:
+  static std::uint64_t key_of(const std::string& from, const std::string& cid) {
+    return stable_hash(from + ' ' + cid);
+  }
+
+  /// A valid `cid` that differs for each `variant`.
+  static std::string derive_cid(const std::string& cid, std::uint64_t variant) {
+    return "import-"
+           + std::to_string(stable_hash(cid + ' ' + std::to_string(variant)));
+  }
+
+  // Both functions return why the message is left out, or an empty text.
+
+  static std::string queue(const left_out& record) { return record.reason; }
+
+  std::string queue(old_post& post) {
+    if (!failure_.empty())
+      return failure_;
+    if (post.ts == 0 || post.ts > limits::import_time_max)
+      return "messages without a time";
+    if (post.author.empty() && post.program.empty())
+      return "messages without an author";
+    const auto* author = people_.find(post.author);
+    if (author == nullptr && post.program.empty())
+      return "messages of people who came during the import (run it again)";
+    const bool keeps_body = fits_as_body(post.body);
+    if (!keeps_body && post.text.empty())
+      return "messages without a text";
+    if (!keeps_body && !post.body.empty())
+      ++summary_.extras_left_out["bodies that do not fit (their texts arrive)"];
+    const auto from
+      = author != nullptr ? author->user : program_id(post.program);
+    const auto bodies = keeps_body ? std::vector{post.body} : make_bodies(post);
+    if (!make_cid_unique(from, post))
+      return "copies of another message";
+    bool is_new = false;
+    for (std::size_t part = 0; part < bodies.size(); ++part)
+      is_new |= queue_part(from, post, part, bodies[part]);
+    ++(is_new ? queued_ : summary_.messages.known);
+    return {};
+  }
+
+  /// The node would take two messages with the same author and `cid` for one.
+  /// Returns false if they have the same time and content, too.
+  bool make_cid_unique(const std::string& from, old_post& post) {
+    const auto content = stable_hash(post.text + post.body) + post.ts;
+    if (post.cid.empty()
+        || make_label(post.cid, limits::cid_bytes_max) != post.cid)
+      post.cid = derive_cid(post.cid, 0);
+    for (;; post.cid = derive_cid(post.cid, content)) {
+      const auto [seen, is_new]
+        = seen_.emplace(key_of(from, post.cid), content);
+      if (is_new || seen->second == content)
+        return is_new;
+    }
+  }
+
+  /// Returns false if the conversation has this part already.
+  bool queue_part(const std::string& from, const old_post& post,
+                  std::size_t part, const std::string& body) {
+    const auto cid = part == 0 ? post.cid : derive_cid(post.cid, part);
+    if (known_.contains(key_of(from, cid)))
+      return false;
+    std::vector<std::string> mentions;
+    for (const auto& key : post.mentions)
+      if (const auto* person = people_.find(key);
+          person && part == 0 && mentions.size() < limits::mentions_max)
+        mentions.push_back(person->user);
+    auto message = write_object([&](json_fields& put) {
+      put("from", from);
+      put("ts", post.ts);
+      put("cid", cid);
+      put("body", net::raw_json{body});
+      if (!mentions.empty())
+        put("mentions", mentions);
+    });
+    if (batch_.size() == limits::import_messages_max
+        || batch_bytes_ + message.size() >= batch_bytes_limit)
+      flush();
+    batch_bytes_ += message.size();
+    batch_.push_back(std::move(message));
+    return true;
+  }
+
+  node_commands& node_;
+  const people_directory& people_;
+  import_summary& summary_;
+  std::string conv_;
+  std::string failure_;
+  std::unordered_set<std::uint64_t> known_; // `key_of` each message in Caucus
+  /// A hash of the content for the `key_of` each message of the source so far.
+  std::unordered_map<std::uint64_t, std::uint64_t> seen_;
+  std::vector<std::string> batch_; // not sent yet
+  std::size_t batch_bytes_ = 0;
+  std::uint64_t queued_ = 0; // messages whose last part is in `batch_`
+};
+
+// -- conversations ------------------------------------------------------------
+
+bool has_several_teams(const std::vector<old_room>& rooms) {
+  std::set<std::string> teams;
+  for (const auto& room : rooms)
+    teams.insert(room.team);
+  teams.erase("");
+  return teams.size() > 1;
 }
 
 class import_run {
 public:
   import_run(chat_export& from, const command_runner& run,
              const std::function<void()>& show)
-    : from_(from), run_(run), show_(show) {}
+    : from_(from), show_(show), node_(run, summary_.refused),
+      names_teams_(has_several_teams(from.rooms)) {}
 
-  import_result work() {
-    for (std::size_t i = 0; i < from_.people.size();
-         i += limits::frame_commands_max)
-      add_people(i);
-    for (std::size_t i = 0; i < from_.rooms.size(); ++i) {
-      const auto& room = from_.rooms[i];
-      if (!add_room(room) || (from_.is_live && !find_newest(room.conv)))
-        continue;
-      ++result_.rooms;
-      from_.read(i, [&](old_post post) { add_post(room.conv, post); });
-      flush(room.conv);
-      put_owner(room);
-      show_();
-    }
-    return std::move(result_);
+  import_summary work(const std::set<std::string>& existing_users) {
+    auto& users = summary_.users;
+    users.left_out = from_.people_left_out;
+    users.found = from_.people.all().size() + users.count_left_out();
+    account_import{node_, existing_users, users}.run(from_.people.all());
+    summary_.rooms.found = from_.rooms.size();
+    for (std::size_t room = 0; room < from_.rooms.size(); ++room)
+      import_room(room);
+    add_extras(from_.extras_left_out);
+    summary_.unreadable = from_.unreadable;
+    summary_.changed_ids = from_.changed_ids;
+    return summary_;
   }
 
 private:
-  /// Returns one answer for each command.
-  json ask(const json& commands) {
-    return ask(dump(commands), commands.size());
-  }
-
-  json ask_one(const json& command) {
-    return ask(json::array({command})).front();
-  }
-
-  json ask(const std::string& commands, std::size_t count) {
-    auto answers = parse_json(run_(commands));
-    if (!answers.is_array() || answers.size() != count)
-      throw std::runtime_error{"the node has sent no answer to a command"};
-    return answers;
-  }
-
-  /// Whether the command was carried out. If not, counts the reason.
-  bool is_done(const json& answer, const std::string& name) {
-    const auto& error = part_of(answer, "err");
-    if (!error.is_null())
-      ++result_.refused[name + ": " + text_in(error, "text")];
-    return error.is_null();
-  }
-
-  /// Creates missing users. A user who has not logged in yet gets the current
-  /// password from the old system. Other users stay unchanged.
-  void add_people(std::size_t first) {
-    const auto last
-      = std::min(first + limits::frame_commands_max, from_.people.size());
-    auto questions = json::array();
-    for (auto i = first; i < last; ++i)
-      questions.push_back(
-        {{"op", "user.info"}, {"user", from_.people[i].user}});
-    const auto found = ask(questions);
-    auto commands = json::array();
-    for (auto i = first; i < last; ++i) {
-      const auto& answer = found[i - first];
-      const auto& person = from_.people[i];
-      if (text_in(part_of(answer, "err"), "code") == "user_not_found"
-          || (!person.password_hash.empty()
-              && part_of(part_of(answer, "ok"), "last_seen") == 0))
-        commands.push_back(new_user(person));
-      else if (is_done(answer, "a user"))
-        users_.insert(from_.people[i].user);
+  /// Reads all messages, even if they cannot be imported, to count them.
+  void import_room(std::size_t place) {
+    const auto& room = from_.rooms[place];
+    const auto plan = plan_room(room, from_.people, names_teams_);
+    message_import messages{node_, from_.people, summary_, plan.conv};
+    const bool exists
+      = room.kind != room_kind::unlisted && create_conversation(plan, messages);
+    if (!exists) {
+      const auto* reason = room.kind == room_kind::unlisted
+                             ? "the source does not say who may read them"
+                             : refused_reason;
+      ++summary_.rooms.left_out[reason];
+      messages.give_up(reason);
     }
-    if (commands.empty())
-      return;
-    const auto made = ask(commands);
-    for (std::size_t i = 0; i < made.size(); ++i)
-      if (is_done(made[i], "a user")) {
-        users_.insert(text_in(commands[i], "user"));
-        if (flag_in(part_of(made[i], "ok"), "is_new"))
-          ++result_.people;
-      }
+    const auto found_before = summary_.messages.found;
+    from_.read(place, [&](old_record record) {
+      messages.add(std::move(record));
+      show_();
+    });
+    messages.flush();
+    if (exists && !plan.is_direct)
+      finish_group(plan, summary_.messages.found > found_before);
+    show_();
   }
 
-  static json new_user(const old_person& person) {
-    json command{{"op", "user.put"}, {"user", person.user}};
-    if (const auto name = label_of(person.name, limits::name_bytes_max);
-        !name.empty())
-      command["name"] = name;
-    if (person.disabled)
-      command["disabled"] = true;
-    if (!person.password_hash.empty())
-      command["password_hash"] = person.password_hash;
-    return command;
-  }
-
-  bool add_room(const old_room& room) {
-    const auto people = people_in(conv_id{room.conv});
-    if (!people.empty()) {
-      const json command{{"op", "conv.create"},
-                         {"as", people.front().value()},
-                         {"kind", "direct"},
-                         {"members", json::array({people.back().value()})}};
-      return is_done(ask_one(command), "a direct conversation");
-    }
-    json command{{"op", "conv.put"}, {"conv", room.conv}, {"open", room.open}};
-    if (const auto title = label_of(room.title, limits::title_bytes_max);
-        !title.empty())
-      command["title"] = title;
-    auto next = room.members.begin();
-    do {
-      auto some = json::array();
-      for (; next != room.members.end() && some.size() < members_at_once;
-           ++next)
-        if (users_.contains(*next)) // one unknown name would stop all
-          some.push_back(*next);
-      command["members"] = std::move(some);
-      if (!is_done(ask_one(command), room.conv))
-        return false;
-    } while (next != room.members.end());
+  /// Returns whether the conversation exists, even if it lacks some members.
+  bool create_conversation(const room_plan& plan, message_import& messages) {
+    const auto answer = put_conversation(plan, 0);
+    if (!node_.is_done(answer, plan.conv))
+      return false;
+    // The other person may have started a direct conversation.
+    const bool is_new = answer.ok()["created"].is_true();
+    ++(is_new ? summary_.rooms.added : summary_.rooms.known);
+    if (!is_new || plan.is_direct)
+      messages.read_history();
+    for (auto first = members_at_once; first < plan.members.size();
+         first += members_at_once)
+      node_.is_done(put_conversation(plan, first), "members of " + plan.conv);
     return true;
+  }
+
+  node_answer put_conversation(const room_plan& plan, std::size_t first) {
+    return node_.ask([&](json_fields& put) {
+      put("op", "conv.put");
+      put("conv", plan.conv);
+      if (plan.is_direct)
+        return;
+      const auto rest = std::span{plan.members}.subspan(first);
+      put("members", rest.first(std::min(rest.size(), members_at_once)));
+      put("open", plan.is_open);
+      if (!plan.title.empty())
+        put("title", plan.title);
+    });
   }
 
   /// Call it after the messages are imported, so that they get the same
   /// positions as in the old system.
-  void put_owner(const old_room& room) {
-    if (!users_.contains(room.owner))
+  void finish_group(const room_plan& plan, bool has_messages) {
+    add_extras(plan.members_left_out);
+    if (plan.members.empty() && has_messages)
+      summary_.without_members.add(plan.conv + ' ' + plan.title);
+    if (plan.owners.empty())
       return;
-    const json command{{"op", "conv.update"},
-                       {"conv", room.conv},
-                       {"members", json::array({room.owner})},
-                       {"role", "owner"}};
-    (void)is_done(ask_one(command), "the owner of " + room.conv);
+    const auto answer = node_.ask([&](json_fields& put) {
+      put("op", "conv.update");
+      put("conv", plan.conv);
+      put("members", plan.owners);
+      put("role", "owner");
+    });
+    node_.is_done(answer, "the owners of " + plan.conv);
   }
 
-  /// Finds the messages of the last import. The node would also skip
-  /// duplicates, but only for a week, and more slowly.
-  bool find_newest(const std::string& conv) {
-    newest_.clear();
-    known_until_ = -1;
-    const json command{{"op", "msg.history"},
-                       {"conv", conv},
-                       {"limit", limits::history_page_max},
-                       {"linearizable", true}};
-    const auto answer = ask_one(command);
-    const auto& page = part_of(answer, "ok");
-    std::int64_t first = 0;
-    std::int64_t last = 0;
-    for (const auto& one : list_in(page, "messages")) {
-      if (!flag_in(one, "imported"))
-        continue;
-      newest_.insert(text_in(one, "from") + ' ' + text_in(one, "cid"));
-      last = part_of(one, "ts").get<std::int64_t>();
-      first = first == 0 ? last : first;
-    }
-    // If the whole page has one timestamp, others with it may be missing.
-    if (flag_in(page, "more") && first > 0)
-      known_until_ = first < last ? first : first - 1;
-    return is_done(answer, "the history of " + conv);
-  }
-
-  void add_post(const std::string& conv, old_post& post) {
-    if (post.ts <= known_until_
-        || newest_.contains(post.from + ' ' + post.cid)) {
-      ++result_.known;
-      return show_();
-    }
-    // A body that is JSON keeps its bytes.
-    auto body = post.body.empty() ? dump(body_of(post, post.text)) : post.body;
-    if (body.size() > limits::body_bytes_max) {
-      ++from_.left_out["ends of very long messages"];
-      for (auto max = limits::body_bytes_max;
-           body.size() > limits::body_bytes_max; max = max * 3 / 4)
-        body = dump(body_of(post, cut_text(post.text, max) + "..."));
-    }
-    json fields{{"from", post.from}, {"ts", post.ts}, {"cid", post.cid}};
-    if (post.mentions.size() > limits::mentions_max)
-      post.mentions.resize(limits::mentions_max);
-    if (!post.mentions.empty())
-      fields["mentions"] = post.mentions;
-    auto message = dump(fields);
-    message.pop_back();
-    message += R"(,"body":)" + body + '}';
-    if (count_ == limits::import_messages_max
-        || messages_.size() + message.size() >= batch_bytes_limit)
-      flush(conv);
-    messages_ += (count_++ == 0 ? "" : ",") + message;
-  }
-
-  void flush(const std::string& conv) {
-    if (count_ == 0)
-      return;
-    const auto count = std::exchange(count_, 0);
-    const auto answer
-      = ask(R"([{"op":"msg.import","conv":)" + dump(conv) + R"(,"messages":[)"
-              + std::exchange(messages_, {}) + "]}]",
-            1)
-          .front();
-    if (is_done(answer, "messages of " + conv)) {
-      const auto& added = part_of(part_of(answer, "ok"), "added");
-      const auto fresh
-        = added.is_number_unsigned() ? added.get<std::uint64_t>() : 0;
-      result_.messages += fresh;
-      result_.known += count - std::min<std::uint64_t>(count, fresh);
-    }
-    show_();
+  void add_extras(const reason_counts& counts) {
+    for (const auto& [reason, count] : counts)
+      summary_.extras_left_out[reason] += count;
   }
 
   chat_export& from_;
-  const command_runner& run_;
   const std::function<void()>& show_;
-  std::string messages_;        // not sent yet, with commas between them
-  std::size_t count_ = 0;       // of these
-  std::set<std::string> users_; // all who exist in Caucus
-  // Caucus has all messages of this room until `known_until_` (ms). `newest_`
-  // has the author and cid of its newer messages.
-  std::int64_t known_until_ = -1;
-  std::set<std::string> newest_;
-  import_result result_;
+  import_summary summary_;
+  node_commands node_;
+  bool names_teams_;
 };
 
 } // namespace
 
-import_result import_history(chat_export& from, const command_runner& run,
-                             const std::function<void()>& show) {
-  return import_run{from, run, show}.work();
+import_summary import_history(chat_export& from,
+                              const std::set<std::string>& existing_users,
+                              const command_runner& run,
+                              const std::function<void()>& show) {
+  return import_run{from, run, show}.work(existing_users);
 }
 
 } // namespace caucus::cli

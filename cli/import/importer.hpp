@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/import/chat_export.hpp"
+#include "cli/import/import_summary.hpp"
 
 namespace caucus::cli {
 
@@ -9,19 +10,14 @@ namespace caucus::cli {
 /// same order. Throws std::runtime_error with a text for the user.
 using command_runner = std::function<std::string(const std::string& commands)>;
 
-struct import_result {
-  std::uint64_t people = 0;   // new ones
-  std::uint64_t rooms = 0;    // all, new or not
-  std::uint64_t messages = 0; // new ones
-  std::uint64_t known = 0;    // messages that an earlier import has brought
-  /// What the node has refused, and how often.
-  std::map<std::string, std::uint64_t> refused{};
-};
-
 /// Each step changes nothing the second time. So an import that was interrupted
 /// can simply run again. Calls `show` after each step, to report progress.
-[[nodiscard]] import_result import_history(chat_export& from,
-                                           const command_runner& run,
-                                           const std::function<void()>& show);
+///
+/// Throws std::runtime_error, before it writes any conversation, if a person's
+/// id is that of an account which no import has created for this person.
+/// `existing_users` names such accounts that may be used. They stay unchanged.
+[[nodiscard]] import_summary
+import_history(chat_export& from, const std::set<std::string>& existing_users,
+               const command_runner& run, const std::function<void()>& show);
 
 } // namespace caucus::cli

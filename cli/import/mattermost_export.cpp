@@ -1,233 +1,311 @@
 // Reads a bulk export of Mattermost: a file with a JSON object on each line.
 #include "cli/import/chat_export.hpp"
-#include "cli/import/json_parts.hpp"
 #include "model/ids.hpp"
-
-#include <nlohmann/json.hpp>
+#include "model/import_limits.hpp"
+#include "net/emoji_codes.hpp"
+#include "net/slack_text.hpp"
 
 #include <algorithm>
 #include <istream>
 #include <stdexcept>
-#include <unordered_map>
 
 namespace caucus::cli {
 
 namespace {
 
-using nlohmann::json;
+using net::json_view;
 
-/// The export has no ids of messages. An author rarely writes the same text
-/// twice within a millisecond.
-std::string cid_of(std::int64_t ts, const std::string& text) {
-  return "mm-" + std::to_string(ts) + '-' + std::to_string(stable_hash(text));
+/// Returns false at the end of the file. Of a line that is too long, it keeps
+/// only enough to tell so.
+bool read_bounded_line(std::istream& file, std::string& line) {
+  line.clear();
+  for (auto next = file.rdbuf()->sbumpc(); next != '\n';
+       next = file.rdbuf()->sbumpc()) {
+    if (next == std::istream::traits_type::eof())
+      return !line.empty();
+    if (line.size() <= limits::export_file_bytes_max)
+      line += static_cast<char>(next);
+  }
+  return true;
 }
 
 /// Older exports list names, newer ones objects.
-std::vector<std::string> names_in(const json& members) {
-  std::vector<std::string> names;
-  for (const auto& one : members)
-    names.push_back(one.is_string() ? text_of(one) : text_in(one, "username"));
-  std::ranges::sort(names);
+std::set<std::string> names_in(json_view members) {
+  std::set<std::string> names;
+  for (const auto member : members)
+    names.insert(net::first_text({member, member["username"]}));
+  names.erase("");
   return names;
 }
 
-const json& members_in(const json& channel) {
-  const auto& names = list_in(channel, "members");
-  return names.empty() ? list_in(channel, "participants") : names;
+bool has_role(json_view entry, std::string_view role) {
+  return entry["roles"].text().find(role) != std::string::npos;
+}
+
+/// A post that has only its `author` or its `program`. The `user` of a
+/// webhook's post is whoever set up the webhook.
+old_post read_mattermost_author(json_view post) {
+  const auto props = post["props"];
+  const auto marker = props["from_webhook"];
+  if (marker.text() != "true" && !marker.is_true())
+    return {.author = post["user"].text()};
+  const auto name = net::first_text(
+    {props["override_username"], props["webhook_display_name"]});
+  return {.program = name.empty() ? "webhook" : name};
 }
 
 /// Reads the file twice: first its structure, and then the messages of each
 /// conversation, because the export does not sort them by time.
 class mattermost_export : public chat_export {
 public:
-  mattermost_export(std::istream& file, id_source ids) : file_(file) {
+  mattermost_export(std::istream& file, const id_options& ids)
+    : file_(file), id_source_(ids.source) {
     unit = "threads";
-    std::streamoff at = 0;
-    for (std::string text; std::getline(file_, text);) {
-      const auto line = parse_json(text);
-      if (at == 0 && text_in(line, "type") != "version")
-        throw std::runtime_error{"this is not a bulk export of Mattermost: its "
-                                 "first line has no version"};
-      add_line(line, at, ids);
-      at += static_cast<std::streamoff>(text.size()) + 1;
-    }
-    if (at == 0)
+    std::string text;
+    if (!read_bounded_line(file_, text))
       throw std::runtime_error{"this file is empty"};
+    if (json_view::parse(text)["type"].text() != "version")
+      throw std::runtime_error{"this is not a bulk export of Mattermost: its "
+                               "first line has no version"};
+    for (std::uint64_t number = 2;; ++number) {
+      const std::streamoff offset = file_.tellg();
+      if (offset < 0)
+        throw std::runtime_error{"the export must be a file, not a pipe"};
+      if (!read_bounded_line(file_, text))
+        break;
+      if (const auto fault = add_line(text, offset); !fault.empty())
+        unreadable.add("line " + std::to_string(number)
+                       + " cannot be read: " + std::string{fault});
+    }
+    for (auto& room : rooms)
+      finish_room(room);
+    assign_ids(ids);
   }
 
   void read(std::size_t room, const sink& take) override {
-    std::vector<old_post> all;
-    const auto add = [&all](old_post post) {
-      if (!post.text.empty())
-        all.push_back(std::move(post));
+    std::vector<old_post> posts;
+    const auto add = [&](old_record record) {
+      if (auto* post = std::get_if<old_post>(&record))
+        posts.push_back(std::move(*post));
+      else
+        take(std::move(record));
     };
-    for (const auto at : posts_.at(room)) {
-      file_.clear(); // the end was reached before
-      file_.seekg(at);
-      std::string text;
-      std::getline(file_, text);
-      const auto line = parse_json(text);
-      const auto& from = part_of(line, text_in(line, "type").c_str());
-      const auto thread = read_post(from);
-      add(thread);
-      for (const auto& one : list_in(from, "replies")) {
-        auto reply = read_post(one);
-        reply.parent_cid = thread.cid;
-        reply.parent_text = first_words(thread.text);
-        add(std::move(reply));
-      }
+    std::string text;
+    for (const auto offset : threads_.at(room)) {
+      file_.seekg(offset);
+      read_bounded_line(file_, text);
+      const auto line = json_view::parse(text);
+      if (line.is_null())
+        throw std::runtime_error{"the export has changed during the import"};
+      read_thread(line[line["type"].text()], add);
       ++done;
     }
-    std::ranges::stable_sort(all, {}, &old_post::ts);
-    for (auto& post : all)
+    std::ranges::stable_sort(posts, {}, &old_post::ts);
+    for (auto& post : posts)
       take(std::move(post));
   }
 
 private:
-  void add_line(const json& line, std::streamoff at, id_source ids) {
-    const auto type = text_in(line, "type");
-    const auto& value = part_of(line, type.c_str());
-    if (type == "user" || type == "bot") {
-      add_person(value, ids);
-    } else if (type == "channel") {
-      const auto name = text_in(value, "name");
-      const auto place = find_channel(text_in(value, "team"), name);
-      const auto title = text_in(value, "display_name");
-      rooms[place].title = title.empty() ? name : title;
-      rooms[place].open = text_in(value, "type") == "O";
-    } else if (type == "post") {
-      add_post(find_channel(text_in(value, "team"), text_in(value, "channel")),
-               at);
-    } else if (type == "direct_channel") {
-      find_direct(members_in(value));
-    } else if (type == "direct_post") {
-      add_post(find_direct(list_in(value, "channel_members")), at);
-    } else if (type != "version" && type != "team") {
-      ++left_out[type.empty() ? "lines that cannot be read"
-                              : "lines of the type " + cut_text(type, 32)];
+  // -- the structure ----------------------------------------------------------
+
+  /// Returns why the line cannot be read, or an empty text.
+  std::string_view add_line(const std::string& text, std::streamoff offset) {
+    if (text.size() > limits::export_file_bytes_max)
+      return "longer than 256 MiB";
+    if (text.find_first_not_of(" \t\r") == std::string::npos)
+      return {};
+    std::string_view fault;
+    const auto line = json_view::parse(text, &fault);
+    const auto type = line["type"].text();
+    const auto entry = line[type];
+    if (entry.is_null())
+      return fault.empty() ? "not a record of an export" : fault;
+    if (type == "user" || type == "bot")
+      add_person(entry);
+    else if (type == "team")
+      teams_[entry["name"].text()] = entry["display_name"].text();
+    else if (type == "channel")
+      add_channel(entry);
+    else if (type == "post")
+      add_thread(find_channel(entry["team"], entry["channel"]), entry, offset);
+    else if (type == "direct_channel")
+      find_direct(
+        entry[entry["members"].count() > 0 ? "members" : "participants"]);
+    else if (type == "direct_post")
+      add_thread(find_direct(entry["channel_members"]), entry, offset);
+    else
+      ++extras_left_out[type == "emoji" ? "own emoji"
+                                        : "other records, such as roles"];
+    return {};
+  }
+
+  /// The export has no ids of people, so the address tells two of the same name
+  /// apart, such as those of two servers.
+  void add_person(json_view entry) {
+    const auto name = entry["username"].text();
+    if (name.empty()) {
+      ++people_left_out["users without a name"];
+      return;
+    }
+    const auto email = entry["email"].text();
+    const auto first = entry["first_name"].text();
+    const auto last = entry["last_name"].text();
+    const auto full = first + (first.empty() || last.empty() ? "" : " ") + last;
+    people.add({.key = name,
+                .user = choose_user_id(id_source_, name, email, name),
+                .name = full.empty() ? entry["display_name"].text() : full,
+                .state = entry["delete_at"].number().value_or(0) > 0
+                           ? person_state::deactivated
+                           : person_state::active,
+                .origin = make_origin("mattermost", name + ' ' + email),
+                .is_admin = has_role(entry, "system_admin")});
+    for (const auto team : entry["teams"]) {
+      const auto team_name = team["name"];
+      for (const auto channel : team["channels"]) {
+        auto& room = rooms[find_channel(team_name, channel["name"])];
+        room.members.insert(name);
+        if (has_role(channel, "channel_admin"))
+          room.owners.insert(name);
+      }
     }
   }
 
-  void add_person(const json& from, id_source ids) {
-    const auto name = text_in(from, "username");
-    if (!valid_user_id(name)) {
-      ++left_out["users without a valid name"];
-      return;
-    }
-    const auto user = choose_user_id(ids, name, text_in(from, "email"), name);
-    if (!users_.emplace(name, user).second)
-      return;
-    auto full = text_in(from, "first_name") + ' ' + text_in(from, "last_name");
-    if (full == " ")
-      full = text_in(from, "display_name");
-    const auto& deleted = part_of(from, "delete_at");
-    people.push_back(
-      {user, std::move(full), deleted.is_number() && deleted != 0});
-    for (const auto& team : list_in(from, "teams"))
-      for (const auto& channel : list_in(team, "channels"))
-        rooms[find_channel(text_in(team, "name"), text_in(channel, "name"))]
-          .members.push_back(user);
+  void add_channel(json_view entry) {
+    auto& room = rooms[find_channel(entry["team"], entry["name"])];
+    room.title = net::first_text({entry["display_name"], entry["name"]});
+    if (entry["type"].text() == "O")
+      room.kind = room_kind::public_channel;
+    for (const auto* field : {"header", "purpose"})
+      if (!entry[field].text().empty())
+        ++extras_left_out[reasons::topics];
   }
 
-  void add_post(std::size_t room, std::streamoff at) {
-    posts_[room].push_back(at);
+  void add_thread(std::size_t room, json_view thread, std::streamoff offset) {
+    const auto add_author = [&](json_view post) {
+      if (auto name = read_mattermost_author(post).author; !name.empty())
+        rooms[room].authors.insert(std::move(name));
+    };
+    add_author(thread);
+    for (const auto reply : thread["replies"])
+      add_author(reply);
+    threads_[room].push_back(offset);
     ++total;
   }
 
   /// The conversation's place in `rooms`. Adds it if it is new.
-  std::size_t find_room(const std::string& conv) {
-    const auto [place, is_new] = places_.emplace(conv, rooms.size());
+  std::size_t find_room(old_room room) {
+    const auto [place, is_new] = places_.emplace(room.name, rooms.size());
     if (is_new) {
-      rooms.push_back({.conv = conv});
-      posts_.emplace_back();
+      rooms.push_back(std::move(room));
+      threads_.emplace_back();
     }
     return place->second;
   }
 
-  std::size_t find_channel(const std::string& team, const std::string& name) {
-    return find_room("a:mm-" + team + ':' + name);
+  std::size_t find_channel(json_view team, json_view name) {
+    return find_room({.kind = room_kind::private_channel,
+                      .name = "mm-" + team.text() + ':' + name.text(),
+                      .title = name.text(),
+                      .team = team.text()});
   }
 
-  /// Two people have a direct conversation. More have a group, whose id derives
-  /// from their names.
-  std::size_t find_direct(const json& members) {
-    const auto names = names_in(members);
-    if (names.empty() || names.size() > 2) {
-      std::string all;
-      for (const auto& name : names)
-        all += name + ' ';
-      const auto place
-        = find_room("a:mm-group-" + std::to_string(stable_hash(all)));
-      if (rooms[place].members.empty())
-        for (const auto& name : names)
-          rooms[place].members.push_back(user_of(name));
-      return place;
-    }
-    const user_id first{user_of(names.front())};
-    const user_id second{user_of(names.back())};
-    const auto place = find_room(direct_conv_id(first, second).value());
-    rooms[place].members = {first.value(), second.value()};
-    return place;
+  /// The export knows such a conversation only by its members.
+  std::size_t find_direct(json_view members) {
+    auto names = names_in(members);
+    std::string all;
+    for (const auto& name : names)
+      all += name + ' ';
+    return find_room(
+      {.kind = names.empty() ? room_kind::unlisted : room_kind::direct,
+       .name = "mm-group-" + std::to_string(stable_hash(all)),
+       .is_titled_by_members = true,
+       .members = std::move(names)});
   }
 
-  std::string user_of(const std::string& name) const {
-    const auto user = users_.find(name);
-    return user == users_.end() ? name : user->second;
+  void finish_room(old_room& room) {
+    if (const auto team = teams_.find(room.team);
+        team != teams_.end() && !team->second.empty())
+      room.team = team->second;
+    for (const auto* names : {&room.members, &room.authors})
+      for (const auto& name : *names)
+        people.add({.key = name,
+                    .user = name,
+                    .state = person_state::outsider,
+                    .origin = make_origin("mattermost", name)});
   }
 
-  /// A message, with an empty text if there is nothing to take.
-  old_post read_post(const json& from) {
-    if (text_in(from, "type").starts_with("system_")) {
-      ++left_out["notices, such as who joined"];
-      return {};
+  // -- messages ---------------------------------------------------------------
+
+  void read_thread(json_view thread, const sink& take) {
+    const auto first = read_post(thread);
+    const auto* parent = std::get_if<old_post>(&first);
+    const auto quote = parent != nullptr ? first_words(parent->text) : "";
+    take(first);
+    for (const auto entry : thread["replies"]) {
+      auto record = read_post(entry);
+      if (auto* reply = std::get_if<old_post>(&record); reply && parent) {
+        reply->parent_cid = parent->cid;
+        reply->parent_text = quote;
+      }
+      take(std::move(record));
     }
-    const auto& ts = part_of(from, "create_at");
-    old_post post{.from = user_of(text_in(from, "user")),
-                  .ts = ts.is_number_integer() ? ts.get<std::int64_t>() : 0,
-                  .text = text_in(from, "message")};
-    if (post.ts <= 0 || !valid_user_id(post.from)) {
-      ++left_out["messages without a time or an author"];
-      return {};
-    }
-    post.cid = cid_of(post.ts, post.text);
+  }
+
+  old_record read_post(json_view entry) {
+    if (entry["type"].text().starts_with("system_"))
+      return left_out{reasons::notice};
+    const auto message = entry["message"];
+    const auto attachments = entry["props"]["attachments"];
+    if (message.raw().size() + attachments.raw().size()
+        > limits::export_message_bytes_max)
+      return left_out{reasons::too_large};
+    auto post = read_mattermost_author(entry);
+    post.ts = entry["create_at"].number().value_or(0);
+    post.text = net::replace_emoji_codes(message.text());
     post.mentions = find_mentions(post.text);
-    for (const auto& file : list_in(from, "attachments")) {
-      ++left_out["files (messages have their names)"];
-      const auto path = text_in(file, "path");
-      post.text += (post.text.empty() ? "[" : "\n[")
-                   + path.substr(path.rfind('/') + 1) + ']';
+    // The export has no ids of messages.
+    post.cid = "mm-" + std::to_string(post.ts) + '-'
+               + std::to_string(stable_hash(message.text()));
+    const auto add_line = [&post](const std::string& line) {
+      post.text += (post.text.empty() || line.empty() ? "" : "\n") + line;
+    };
+    add_line(net::read_slack_attachments(attachments).text);
+    for (const auto file : entry["attachments"]) {
+      ++extras_left_out[reasons::files];
+      const auto path = file["path"].text();
+      const auto name = path.substr(path.rfind('/') + 1);
+      add_line('[' + (name.empty() ? "a file" : name) + ']');
     }
-    if (post.text.empty())
-      ++left_out["messages without a text"];
-    left_out["reactions"] += list_in(from, "reactions").size();
+    extras_left_out[reasons::reactions] += entry["reactions"].count();
     return post;
   }
 
   std::vector<std::string> find_mentions(const std::string& text) const {
     constexpr auto name_chars = "abcdefghijklmnopqrstuvwxyz0123456789._-";
-    std::vector<std::string> found;
+    std::set<std::string> found;
     for (auto at = text.find('@'); at != std::string::npos;
          at = text.find('@', at + 1)) {
       auto name = text.substr(at + 1, text.find_first_not_of(name_chars, at + 1)
                                         - at - 1);
       while (name.ends_with('.')) // the end of a sentence
         name.pop_back();
-      if (const auto user = users_.find(name); user != users_.end())
-        found.push_back(user->second);
+      if (people.find(name) != nullptr)
+        found.insert(std::move(name));
     }
-    return found;
+    return {found.begin(), found.end()};
   }
 
   std::istream& file_;
-  std::unordered_map<std::string, std::string> users_;  // by Mattermost's name
-  std::unordered_map<std::string, std::size_t> places_; // of `rooms`, by id
-  std::vector<std::vector<std::streamoff>> posts_;      // lines of each room
+  id_source id_source_;
+  std::map<std::string, std::string> teams_;         // their titles, by name
+  std::map<std::string, std::size_t> places_;        // in `rooms`, by name
+  std::vector<std::vector<std::streamoff>> threads_; // lines of each room
 };
 
 } // namespace
 
 std::unique_ptr<chat_export> open_mattermost(std::istream& file,
-                                             id_source ids) {
+                                             const id_options& ids) {
   return std::make_unique<mattermost_export>(file, ids);
 }
 

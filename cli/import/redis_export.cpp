@@ -2,16 +2,14 @@
 // for each room. `caucus-redis` keeps it, and so do many other programs.
 #include "auth/password.hpp"
 #include "cli/import/chat_export.hpp"
-#include "cli/import/json_parts.hpp"
 #include "model/ids.hpp"
-#include "net/field_reader.hpp"
-
-#include <nlohmann/json.hpp>
+#include "model/import_limits.hpp"
+#include "model/text.hpp"
+#include "net/json_view.hpp"
 
 #include <algorithm>
 #include <charconv>
 #include <cmath>
-#include <set>
 #include <stdexcept>
 
 namespace caucus::cli {
@@ -20,47 +18,16 @@ namespace {
 
 constexpr std::string_view room_prefix = "chat:room:";
 constexpr std::string_view account_prefix = "user:";
-constexpr std::string_view our_hash = "$argon2id$";
 constexpr std::size_t members_in_page = 1000;
 
-/// Derives an id from a name that is not a valid id. A `~` marks such ids. Use
-/// it also for names with a `~`, so that nobody can take another user's id.
-std::string derive_id(const std::string& name) {
-  constexpr std::size_t readable_bytes = 40;
-  auto id = name.substr(0, readable_bytes);
-  std::ranges::replace_if(
-    id,
-    [](char c) {
-      return !valid_user_id({&c, 1});
-    },
-    '_');
-  return id + '~' + std::to_string(stable_hash(name));
-}
-
-std::string user_named(const std::string& name) {
-  return valid_user_id(name) && name.find('~') == std::string::npos
-           ? name
-           : derive_id(name);
-}
-
-/// Conversations of `caucus-redis` keep the ids that its clients know.
-std::string conv_named(const std::string& room) {
-  const auto people = people_in(conv_id{room});
-  if (!people.empty()
-      && direct_conv_id(people.front(), people.back()).value() == room
-      && std::ranges::all_of(people, [](const user_id& user) {
-           return user_named(user.value()) == user.value();
-         }))
-    return room;
-  const auto conv = "a:" + room;
-  return valid_conv_id(conv) && room.find('~') == std::string::npos
-           ? conv
-           : "a:" + derive_id(room);
+/// The key without this suffix, or an empty text if it ends otherwise.
+std::string key_before(const std::string& key, std::string_view suffix) {
+  return key.ends_with(suffix) ? key.substr(0, key.size() - suffix.size()) : "";
 }
 
 /// Scores are Unix times in seconds, or in milli-, micro- or nanoseconds.
 /// Returns ms, or 0 if the score cannot be a time.
-std::int64_t read_score(const std::string& text) {
+std::uint64_t read_score(const std::string& text) {
   constexpr double seconds_max = 1e11; // in ms, this was 1973
   double score = 0;
   std::from_chars(text.data(), text.data() + text.size(), score);
@@ -68,51 +35,36 @@ std::int64_t read_score(const std::string& text) {
     score /= 1000;
   const auto ms = score * 1000;
   return ms >= 1 && ms <= static_cast<double>(limits::import_time_max)
-           ? std::llround(ms)
+           ? static_cast<std::uint64_t>(std::llround(ms))
            : 0;
-}
-
-/// Many programs use numbers as user ids.
-std::string name_in(const nlohmann::json& from, const std::string& field) {
-  const auto& found = part_of(from, field.c_str());
-  return found.is_number_integer() ? found.dump() : text_of(found);
 }
 
 class redis_export : public chat_export {
 public:
-  redis_export(redis_runner run, redis_layout layout)
+  redis_export(redis_runner run, redis_layout layout, const id_options& ids)
     : run_(std::move(run)), layout_(std::move(layout)) {
     unit = "messages";
-    is_live = true;
-    auto keys = scan({"SCAN", "0", "MATCH", layout_.match, "TYPE", "zset"}, 1);
-    std::erase_if(keys, [](const auto& key) { // not messages
-      return key.ends_with(":members") || key.ends_with(":read");
-    });
-    // Redis keeps no empty set: a room without messages has only its details.
-    constexpr std::string_view info = ":info";
-    for (const auto& key :
-         scan({"SCAN", "0", "MATCH", layout_.match, "TYPE", "hash"}, 1))
-      if (key.ends_with(info))
-        keys.insert(key.substr(0, key.size() - info.size()));
-    for (const auto& key : keys)
-      add_room(key);
-    if (rooms.empty())
+    const auto keys = find_rooms();
+    if (keys.empty())
       throw std::runtime_error{"Redis has no sorted set with a key like "
                                + layout_.match};
-    // People who are in no room yet
-    for (const auto& key :
-         scan({"SCAN", "0", "MATCH", "user:*", "TYPE", "hash"}, 1))
-      if (run_({"HGET", key, "password"}).text.starts_with(our_hash))
-        add_person(key.substr(account_prefix.size()));
+    add_accounts();
+    find_memberships();
+    for (const auto& key : keys)
+      add_room(key);
+    for (const auto* type : {"list", "stream"})
+      extras_left_out["lists and streams with a key like " + layout_.match]
+        += find_keys(layout_.match, type).size();
+    assign_ids(ids);
   }
 
   void read(std::size_t room, const sink& take) override {
-    const auto& [key, is_ours] = sources_.at(room);
-    read_members(key, [&](const std::string& member, const std::string& score) {
-      ++done;
-      if (auto post = read_post(member, score, is_ours); !post.from.empty())
-        take(std::move(post));
-    });
+    const auto& origin = sources_.at(room);
+    read_members(origin.key,
+                 [&](const std::string& member, const std::string& score) {
+                   ++done;
+                   take(read_post(member, score, origin.is_ours));
+                 });
   }
 
 private:
@@ -139,55 +91,132 @@ private:
     return found;
   }
 
-  void add_room(const std::string& key) {
-    const auto name
-      = key.starts_with(room_prefix) ? key.substr(room_prefix.size()) : key;
-    const auto kind = run_({"HGET", key + ":info", "kind"}).text;
-    const bool is_ours = !kind.empty();
-    old_room room{.conv = conv_named(name),
-                  .title = is_ours ? run_({"HGET", key + ":info", "title"}).text
-                                   : name};
-    auto members = scan({"SSCAN", key + ":members", "0"}, 2);
-    for (const auto& user : people_in(conv_id{room.conv}))
-      members.insert(user.value());
-    if (!is_ours) // the set may have only those who are online
-      read_members(key, [&](const std::string& member, const std::string&) {
-        members.insert(name_in(parse_json(member), layout_.user_field));
-      });
-    members.erase("");
-    for (const auto& member : members)
-      room.members.push_back(add_person(member));
-    if (const auto owner = run_({"HGET", key + ":info", "owner"}).text;
-        kind == "group" && members.contains(owner))
-      room.owner = user_named(owner);
-    rooms.push_back(std::move(room));
-    sources_.push_back({key, is_ours});
-    std::uint64_t count = 0;
-    const auto size = run_({"ZCARD", key}).text;
-    std::from_chars(size.data(), size.data() + size.size(), count);
-    total += count;
+  std::set<std::string> find_keys(const std::string& pattern,
+                                  const char* type) const {
+    return scan({"SCAN", "0", "MATCH", pattern, "TYPE", type}, 1);
   }
 
-  /// Returns the person's id in Caucus.
+  // -- people -----------------------------------------------------------------
+
+  /// Adds all who can log in, also those who are in no room yet.
+  void add_accounts() {
+    for (const auto& key : find_keys("user:*", "hash"))
+      if (!run_({"HGET", key, "password"}).text.empty()
+          || !run_({"HGET", key, "username"}).text.empty())
+        add_person(key.substr(account_prefix.size()));
+    // With the hash `user:1`, messages may still name their author `ann`. A
+    // name that is a number could be that of a deleted user.
+    for (const auto& person : people.all())
+      if (people.find(person.user) == nullptr
+          && !parse_number<std::uint64_t>(person.user))
+        keys_by_name_.emplace(person.user, person.key);
+  }
+
+  std::string key_of_person(const std::string& name) const {
+    const auto found = keys_by_name_.find(name);
+    return found == keys_by_name_.end() ? name : found->second;
+  }
+
+  /// Returns the person's key.
   std::string add_person(const std::string& name) {
-    auto user = user_named(name);
-    if (!known_.insert(name).second)
-      return user;
-    const auto key = std::string{account_prefix} + name;
-    old_person person{.user = user, .name = run_({"HGET", key, "name"}).text};
-    if (user != name) {
-      ++left_out["names as user ids (these users have another id, with a ~)"];
-      if (person.name.empty())
-        person.name = name;
-    }
-    if (auto hash = run_({"HGET", key, "password"}).text;
+    auto key = key_of_person(name);
+    if (people.find(key) != nullptr)
+      return key;
+    const auto field = [&](const char* field_name) {
+      return run_({"HGET", std::string{account_prefix} + key, field_name}).text;
+    };
+    old_person person{.key = key,
+                      .user = field("username"),
+                      .name = field("name"),
+                      .origin = make_origin("redis", key)};
+    if (person.user.empty())
+      person.user = key;
+    if (auto hash = field("password");
         auth::is_password_hash(hash)) // else the node would refuse the user
       person.password_hash = std::move(hash);
     else if (!hash.empty())
-      ++left_out["passwords whose hash Caucus does not accept"];
-    people.push_back(std::move(person));
-    return user;
+      ++extras_left_out["passwords whose hash Caucus does not accept"];
+    people.add(std::move(person));
+    return key;
   }
+
+  // -- rooms ------------------------------------------------------------------
+
+  std::set<std::string> find_rooms() const {
+    auto keys = find_keys(layout_.match, "zset");
+    // Redis keeps no empty set: a room without messages has only its details.
+    for (const auto& key : find_keys(layout_.match, "hash"))
+      keys.insert(key_before(key, ":info"));
+    for (const auto& key : find_keys(layout_.match, "string"))
+      keys.insert(key_before(key, ":name"));
+    keys.erase("");
+    for (const auto& key : std::set{keys})
+      for (const auto* suffix : {":members", ":read"}) // not messages
+        keys.erase(key + suffix);
+    return keys;
+  }
+
+  /// The set `user:1:rooms` has a room's key, or what `*` matches of it.
+  void find_memberships() {
+    const auto prefix = layout_.match.substr(0, layout_.match.find('*'));
+    for (const auto& key : find_keys("user:*:rooms", "set")) {
+      const auto name = key_before(key.substr(account_prefix.size()), ":rooms");
+      for (const auto& room : scan({"SSCAN", key, "0"}, 2))
+        memberships_[room.starts_with(prefix) ? room : prefix + room].insert(
+          name);
+    }
+  }
+
+  void add_room(const std::string& key) {
+    const auto kind = run_({"HGET", key + ":info", "kind"}).text;
+    const bool is_ours = !kind.empty();
+    old_room room{.name = key.starts_with(room_prefix)
+                            ? key.substr(room_prefix.size())
+                            : key};
+    auto members = scan({"SSCAN", key + ":members", "0"}, 2);
+    if (!is_ours)
+      members.merge(memberships_[key]);
+    if (const auto pair = people_in(conv_id{room.name});
+        !pair.empty()
+        && std::ranges::all_of(pair, valid_user_id, &user_id::value)) {
+      room.kind = room_kind::direct;
+      members.insert({pair.front().value(), pair.back().value()});
+    }
+    members.erase("");
+    for (const auto& name : members)
+      room.members.insert(add_person(name));
+    read_members(key, [&](const std::string& member, const std::string&) {
+      ++total;
+      if (const auto name = author_of(net::json_view::parse(member));
+          !name.empty())
+        room.authors.insert(add_person(name));
+    });
+    if (!is_ours) // the set may have only those who are online
+      room.members.insert(room.authors.begin(), room.authors.end());
+    if (kind == "group")
+      room.owners = {run_({"HGET", key + ":info", "owner"}).text};
+    find_title(room, key, is_ours);
+    rooms.push_back(std::move(room));
+    sources_.push_back({key, is_ours});
+  }
+
+  void find_title(old_room& room, const std::string& key, bool is_ours) const {
+    room.title = run_({"HGET", key + ":info", "title"}).text;
+    if (room.title.empty() && !is_ours)
+      room.title = run_({"GET", key + ":name"}).text;
+    if (!room.title.empty() || is_ours)
+      return;
+    room.title = room.name;
+    // `room:1:2` is the room of the users 1 and 2.
+    if (room.members.size() == 2) {
+      const auto& first = *room.members.begin();
+      const auto& second = *room.members.rbegin();
+      room.is_titled_by_members = key.ends_with(':' + first + ':' + second)
+                                  || key.ends_with(':' + second + ':' + first);
+    }
+  }
+
+  // -- messages ---------------------------------------------------------------
 
   /// Reads a sorted set by score, a page at a time.
   /// A page begins at a score, because ranks change while people write or the
@@ -210,29 +239,33 @@ private:
     }
   }
 
-  /// A message, with no author if it cannot be taken.
-  old_post read_post(const std::string& member, const std::string& score,
-                     bool is_ours) {
-    const auto json = parse_json(member);
-    const auto user = name_in(json, layout_.user_field);
-    old_post post{.ts = read_score(score),
-                  .text = text_in(json, layout_.text_field.c_str())};
-    if (is_ours && part_of(json, "body").is_object()) // as it was written
-      post.body
-        = net::field_reader::of_body(member).object("body", member.size());
-    if (!json.is_object())
-      ++left_out["messages that are not JSON objects"];
-    else if (user.empty())
-      ++left_out["messages without the field " + layout_.user_field];
-    else if (post.text.empty() && post.body.empty())
-      ++left_out["messages without the field " + layout_.text_field];
-    else if (post.ts == 0)
-      ++left_out["messages whose score is not a time"];
-    else
-      post.from = user_named(user);
+  /// Many programs use numbers as user ids.
+  std::string author_of(net::json_view message) const {
+    return message[layout_.user_field].text_or_number();
+  }
+
+  old_record read_post(const std::string& member, const std::string& score,
+                       bool is_ours) const {
+    if (member.size() > limits::export_message_bytes_max)
+      return left_out{reasons::too_large};
+    const auto message = net::json_view::parse(member);
+    if (!message.is(net::json_kind::object))
+      return left_out{"messages that are not JSON objects, or nested too deep"};
+    old_post post{.author = key_of_person(author_of(message)),
+                  .ts = read_score(score),
+                  .text = message[layout_.text_field].text_or_number()};
+    if (const auto body = message["body"];
+        is_ours && body.is(net::json_kind::object)) // as it was written
+      post.body = net::json_mended(body.raw());
+    if (post.author.empty())
+      return left_out{"messages without the field " + layout_.user_field};
+    if (post.text.empty() && post.body.empty())
+      return left_out{"messages without the field " + layout_.text_field};
+    if (post.ts == 0)
+      return left_out{"messages whose score is not a time"};
     // In other programs' messages, `cid` may mean anything.
-    post.cid = is_ours ? text_in(json, "cid") : std::string{};
-    if (post.cid.empty() || post.cid.size() > limits::cid_bytes_max)
+    post.cid = is_ours ? message["cid"].text() : std::string{};
+    if (post.cid.empty())
       post.cid = "redis-" + std::to_string(post.ts) + '-'
                  + std::to_string(stable_hash(member));
     return post;
@@ -241,13 +274,15 @@ private:
   redis_runner run_;
   redis_layout layout_;
   std::vector<source> sources_; // one for each of `rooms`
-  std::set<std::string> known_; // names of `people`
+  std::map<std::string, std::string> keys_by_name_;
+  std::map<std::string, std::set<std::string>> memberships_; // by room's key
 };
 
 } // namespace
 
-std::unique_ptr<chat_export> open_redis(redis_runner run, redis_layout layout) {
-  return std::make_unique<redis_export>(std::move(run), std::move(layout));
+std::unique_ptr<chat_export> open_redis(redis_runner run, redis_layout layout,
+                                        const id_options& ids) {
+  return std::make_unique<redis_export>(std::move(run), std::move(layout), ids);
 }
 
 } // namespace caucus::cli

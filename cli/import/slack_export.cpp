@@ -1,262 +1,335 @@
-// Reads an export of Slack: a zip file with lists of users and channels, and a
-// folder for each channel with one file for each day.
+// Reads an export of Slack: a zip file with lists of users and conversations,
+// and beside each list a folder for each conversation, with one file for each
+// day. The lists may be in any folder: people pack exports again, and
+// Enterprise Grid has a folder for each workspace.
 #include "cli/import/chat_export.hpp"
-#include "cli/import/json_parts.hpp"
-#include "model/ids.hpp"
-
-#include <nlohmann/json.hpp>
+#include "model/import_limits.hpp"
+#include "model/limits.hpp"
+#include "model/text.hpp"
+#include "net/slack_text.hpp"
 
 #include <algorithm>
-#include <charconv>
-#include <set>
 #include <stdexcept>
-#include <unordered_map>
 
 namespace caucus::cli {
 
 namespace {
 
-using nlohmann::json;
+using net::json_view;
 
-const std::string cid_prefix = "slack-";
+const std::string slack_prefix = "slack-";
 
-/// Reads `1512085950.000216`: seconds, and a number that makes it unique. 0 if
-/// it has another form.
-std::int64_t read_slack_time(const std::string& ts) {
-  constexpr std::size_t seconds_digits_max = 11;
-  const auto dot = ts.find('.');
-  if (dot == std::string::npos || dot > seconds_digits_max
-      || ts.size() != dot + 7
-      || ts.find_first_not_of("0123456789.") != std::string::npos)
-    return 0;
-  std::int64_t seconds = 0;
-  std::int64_t ms = 0;
-  std::from_chars(ts.data(), ts.data() + dot, seconds);
-  std::from_chars(ts.data() + dot + 1, ts.data() + dot + 4, ms);
-  return seconds * 1000 + ms;
+/// Reads `1512085950.000216`. Returns microseconds, or 0 for another form.
+std::uint64_t read_slack_time(std::string_view ts) {
+  constexpr std::size_t fraction_digits = 6;
+  const auto seconds = parse_number<std::uint32_t>(take_part(ts, '.'));
+  std::string fraction{ts};
+  fraction.resize(std::max(fraction_digits, fraction.size()), '0');
+  const auto micros = parse_number<std::uint32_t>(fraction);
+  return seconds && micros && fraction.size() == fraction_digits
+           ? std::uint64_t{*seconds} * 1'000'000 + *micros
+           : 0;
 }
 
-void replace_all(std::string& text, std::string_view old, char fresh) {
-  std::string result;
-  std::size_t from = 0;
-  for (auto at = text.find(old); at != std::string::npos;
-       at = text.find(old, from)) {
-    result.append(text, from, at - from).push_back(fresh);
-    from = at + old.size();
-  }
-  text = result.append(text, from);
+/// Why the message is left out, or null. Slack adds subtypes over time, so an
+/// unknown one counts as a message.
+const char* find_reason_to_skip(json_view message) {
+  static const std::set<std::string> notices{"bot_add",
+                                             "bot_remove",
+                                             "bot_enable",
+                                             "bot_disable",
+                                             "pinned_item",
+                                             "unpinned_item",
+                                             "joiner_notification",
+                                             "app_conversation_join"};
+  if (message.raw().size() > limits::export_message_bytes_max)
+    return reasons::too_large;
+  const auto subtype = message["subtype"].text();
+  if (subtype.starts_with("channel_") || subtype.starts_with("group_")
+      || notices.contains(subtype))
+    return reasons::notice;
+  if (subtype == "message_changed" || subtype == "message_deleted"
+      || subtype == "tombstone")
+    return "deleted messages, and earlier versions of edited ones";
+  return nullptr;
 }
 
-/// Whether somebody wrote the message. The others are notices, such as joins.
-bool is_written(const std::string& subtype) {
-  static const std::set<std::string> written{"", "bot_message", "file_share",
-                                             "me_message", "thread_broadcast"};
-  return written.contains(subtype);
+/// A post that has only its `author` or its `program`.
+old_post read_slack_author(json_view message) {
+  auto user = net::first_text({message["user"], message["comment"]["user"]});
+  const auto username = message["username"];
+  if (user.empty()
+      || (message["subtype"].text() == "bot_message" && !username.is_null()))
+    return {.program = net::first_text(
+              {username, message["bot_profile"]["name"], message["bot_id"]})};
+  return {.author = std::move(user)};
+}
+
+/// `teams/north/` of `teams/north/users.json`.
+std::string folder_of(const std::string& path) {
+  return path.substr(0, path.rfind('/') + 1);
+}
+
+std::string file_name_of(const std::string& path) {
+  return path.substr(path.rfind('/') + 1);
 }
 
 class slack_export : public chat_export {
 public:
-  slack_export(file_source files, id_source ids) : files_(std::move(files)) {
+  slack_export(file_source files, const id_options& ids)
+    : files_(std::move(files)), id_source_(ids.source) {
     unit = "days of conversations";
-    add_people(ids);
-    for (const auto* file :
-         {"channels.json", "groups.json", "mpims.json", "dms.json"})
-      add_rooms(file);
-    find_days();
+    std::vector<std::size_t> others;
+    for (std::size_t file = 0; file < files_.names.size(); ++file)
+      if (!add_list(file))
+        others.push_back(file);
+    if (!has_users_)
+      throw std::runtime_error{
+        "this is not an export of Slack: it has no users.json"};
+    std::ranges::stable_sort(others, {}, [this](std::size_t file) {
+      return file_name_of(files_.names[file]); // the date
+    });
+    for (const auto file : others)
+      add_day(file);
+    add_outsiders();
+    assign_ids(ids);
   }
 
   void read(std::size_t room, const sink& take) override {
     threads_.clear();
-    for (const auto& name : days_[folders_.at(room)]) {
-      std::vector<old_post> posts;
-      for (const auto& one : parse_json(files_.read(name)))
-        if (auto post = read_post(one); !post.text.empty())
-          posts.push_back(std::move(post));
-      std::ranges::stable_sort(posts, {}, &old_post::ts);
-      for (auto& post : posts)
-        take(std::move(post));
+    for (const auto file : days_.at(room)) {
+      std::string content;
+      std::vector<std::pair<std::uint64_t, json_view>> messages;
+      for (const auto message : read_list(file, content)) {
+        if (const auto* reason = find_reason_to_skip(message))
+          take(left_out{reason});
+        else if (const auto time = read_slack_time(message["ts"].text()))
+          messages.emplace_back(time, message);
+        else
+          take(left_out{"messages without a time"});
+      }
+      std::ranges::stable_sort(messages, {},
+                               [](const auto& pair) { return pair.first; });
+      for (const auto& [time, message] : messages)
+        take(read_post(message, time));
       ++done;
     }
   }
 
 private:
-  json read_list(const std::string& name) const {
-    if (std::ranges::find(files_.names, name) == files_.names.end())
-      return json::array();
-    auto list = parse_json(files_.read(name));
-    if (!list.is_array())
-      throw std::runtime_error{name + " in the export has no list"};
-    return list;
-  }
-
-  void add_people(id_source ids) {
-    if (std::ranges::find(files_.names, "users.json") == files_.names.end())
+  /// The result points into `content`. Throws the file's name and the reason.
+  json_view read_list(std::size_t file, std::string& content) const {
+    try {
+      content = files_.read(file);
+      std::string_view fault;
+      const auto list = json_view::parse(content, &fault);
+      if (!list.is(net::json_kind::array))
+        throw std::runtime_error{fault.empty() ? "not a list"
+                                               : std::string{fault}};
+      return list;
+    } catch (const std::runtime_error& reason) {
       throw std::runtime_error{
-        "this is not an export of Slack: it has no users.json"};
-    for (const auto& one : read_list("users.json")) {
-      const auto id = text_in(one, "id");
-      if (!valid_user_id(id))
-        continue;
-      const auto& profile = part_of(one, "profile");
-      const auto user = choose_user_id(ids, text_in(one, "name"),
-                                       text_in(profile, "email"), id);
-      auto name = text_in(profile, "real_name");
-      if (name.empty())
-        name = text_in(one, "real_name");
-      if (users_.emplace(id, user).second)
-        people.push_back({user, std::move(name), flag_in(one, "deleted")});
+        make_label(files_.names[file], limits::title_bytes_max)
+        + " cannot be read: " + reason.what()};
     }
   }
 
-  void add_rooms(const std::string& file) {
-    const bool direct = file == "dms.json";
-    for (const auto& one : read_list(file)) {
-      const auto id = text_in(one, "id");
-      const auto name = text_in(one, "name");
-      old_room room{.conv = "a:" + cid_prefix + id,
-                    .title = name,
-                    .open = file == "channels.json"};
-      for (const auto& member : list_in(one, "members"))
-        if (const auto user = users_.find(text_of(member));
-            user != users_.end())
-          room.members.push_back(user->second);
-      if (direct && room.members.size() != list_in(one, "members").size()) {
-        ++left_out["direct conversations with people of other workspaces"];
-        continue;
-      }
-      if (direct && !room.members.empty())
-        room.conv = direct_conv_id(user_id{room.members.front()},
-                                   user_id{room.members.back()})
-                      .value();
-      if (id.empty() || !valid_conv_id(room.conv)) {
-        ++left_out["conversations without a valid id"];
-        continue;
-      }
-      rooms.push_back(std::move(room));
-      folders_.push_back(direct ? id : name);
+  // -- lists ------------------------------------------------------------------
+
+  /// Returns false if the file is not a list of people or conversations.
+  bool add_list(std::size_t file) {
+    static const std::map<std::string, room_kind> kinds{
+      {"channels.json", room_kind::public_channel},
+      {"groups.json", room_kind::private_channel},
+      {"mpims.json", room_kind::chat},
+      {"dms.json", room_kind::direct}};
+    const auto name = file_name_of(files_.names[file]);
+    const auto kind = kinds.find(name);
+    const bool lists_users = name == "users.json" || name == "org_users.json";
+    if (!lists_users && kind == kinds.end())
+      return false;
+    has_users_ |= lists_users;
+    std::string content;
+    for (const auto entry : read_list(file, content)) {
+      if (lists_users)
+        add_person(entry);
+      else
+        add_room(entry, kind->second, folder_of(files_.names[file]));
     }
+    return true;
   }
 
-  /// Finds files such as `general/2017-12-01.json`.
-  void find_days() {
-    const std::set<std::string> known{folders_.begin(), folders_.end()};
-    for (const auto& name : files_.names) {
-      const auto slash = name.find('/');
-      if (slash == std::string::npos || !name.ends_with(".json")
-          || !known.contains(name.substr(0, slash)))
-        continue;
-      days_[name.substr(0, slash)].push_back(name);
+  void add_person(json_view entry) {
+    const auto id = entry["id"].text();
+    if (id.empty()) {
+      ++people_left_out["users without an id"];
+      return;
+    }
+    const auto profile = entry["profile"];
+    people.add(
+      {.key = id,
+       .user = choose_user_id(id_source_, entry["name"].text(),
+                              profile["email"].text(), id),
+       .name = net::first_text({profile["real_name"], entry["real_name"]}),
+       .state = entry["deleted"].is_true() ? person_state::deactivated
+                                           : person_state::active,
+       .origin = make_origin("slack", id),
+       .is_admin = entry["is_admin"].is_true() || entry["is_owner"].is_true()});
+  }
+
+  void add_room(json_view entry, room_kind kind, std::string base) {
+    const auto name = entry["name"].text();
+    const auto id = net::first_text({entry["id"], entry["name"]});
+    // Workspaces that share a channel all list it.
+    const auto place = find_room(slack_prefix + id);
+    for (const auto& folder : {name, id})
+      if (!folder.empty())
+        folders_[base + folder + '/'].insert(place);
+    if (id.empty())
+      return;
+    auto& room = rooms[place];
+    room.kind = kind;
+    for (const auto member : entry["members"])
+      room.members.insert(member.text());
+    room.members.erase("");
+    room.is_titled_by_members
+      = kind == room_kind::direct || kind == room_kind::chat;
+    if (room.is_titled_by_members)
+      return;
+    room.title = make_label(name, limits::title_bytes_max);
+    if (!base.empty())
+      base.pop_back();
+    room.team = file_name_of(base);
+    room.owners.insert(entry["creator"].text());
+    for (const auto* field : {"topic", "purpose"})
+      if (!entry[field]["value"].text().empty())
+        ++extras_left_out[reasons::topics];
+  }
+
+  /// The conversation's place in `rooms`. Adds it if it is new.
+  std::size_t find_room(const std::string& name) {
+    const auto [place, is_new] = places_.emplace(name, rooms.size());
+    if (is_new) {
+      rooms.push_back({.kind = room_kind::unlisted, .name = name});
+      days_.emplace_back();
+    }
+    return place->second;
+  }
+
+  // -- days -------------------------------------------------------------------
+
+  /// Takes a file such as `general/2017-12-01.json`. Reads it a first time,
+  /// because all authors need their ids and accounts before any message.
+  void add_day(std::size_t file) {
+    const auto& path = files_.names[file];
+    const auto name = file_name_of(path);
+    if (name.empty() || name.starts_with('.')) // a folder, or a file of macOS
+      return;
+    const auto folder = folders_.find(folder_of(path));
+    const bool is_listed = folder != folders_.end();
+    if (!name.ends_with(".json") || name.starts_with("canvas_")
+        || (!is_listed && leading_number(name) == 0)) {
+      ++extras_left_out["other files in the archive"];
+      return;
+    }
+    // If two conversations claim a folder, one of them must not get it.
+    const auto place = is_listed && folder->second.size() == 1
+                         ? *folder->second.begin()
+                         : find_room('/' + folder_of(path));
+    try {
+      std::string content;
+      for (const auto message : read_list(file, content))
+        if (rooms[place].kind != room_kind::unlisted)
+          add_author(rooms[place], message);
+      days_[place].push_back(file);
       ++total;
+    } catch (const std::runtime_error& reason) {
+      unreadable.add(reason.what());
     }
-    for (auto& [folder, names] : days_)
-      std::sort(names.begin(), names.end());
   }
 
-  /// The message, with an empty text if there is nothing to take.
-  old_post read_post(const json& from) {
-    if (!is_written(text_in(from, "subtype"))) {
-      ++left_out["notices, such as who joined"];
-      return {};
-    }
-    const auto ts = text_in(from, "ts");
-    old_post post{.from = author_of(from),
-                  .ts = read_slack_time(ts),
-                  .cid = cid_prefix + ts};
-    if (post.ts == 0 || post.from.empty()) {
-      ++left_out["messages without a time or an author"];
-      return {};
-    }
-    post.text = text_of_post(from, post.mentions);
-    if (post.text.empty())
-      ++left_out["messages without a text"];
-    for (const auto& reaction : list_in(from, "reactions"))
-      left_out["reactions"] += list_in(reaction, "users").size();
-    const auto thread = text_in(from, "thread_ts");
+  void add_author(old_room& room, json_view message) {
+    const auto id = read_slack_author(message).author;
+    if (id.empty() || find_reason_to_skip(message) != nullptr)
+      return;
+    room.authors.insert(id);
+    if (people.find(id) != nullptr)
+      return;
+    const auto profile = message["user_profile"];
+    const auto name
+      = net::first_text({profile["name"], message["bot_profile"]["name"]});
+    if (!name.empty())
+      add_outsider(id, name, profile["real_name"].text());
+  }
+
+  /// Adds those whose name no message has told.
+  void add_outsiders() {
+    for (const auto& room : rooms)
+      for (const auto* ids : {&room.members, &room.authors})
+        for (const auto& id : *ids)
+          add_outsider(id, id == "USLACKBOT" ? "slackbot" : "", "");
+  }
+
+  void add_outsider(const std::string& id, const std::string& name,
+                    std::string real_name) {
+    people.add({.key = id,
+                .user = choose_user_id(id_source_, name, "", id),
+                .name = std::move(real_name),
+                .state = person_state::outsider,
+                .origin = make_origin("slack", id)});
+  }
+
+  old_post read_post(json_view message, std::uint64_t micros) {
+    const auto ts = message["ts"].text();
+    auto content = net::read_slack_message(message, names_);
+    auto post = read_slack_author(message);
+    post.ts = micros / 1000;
+    post.cid = slack_prefix + ts;
+    post.text = std::move(content.text);
+    post.mentions = std::move(content.mentions);
+    extras_left_out[reasons::files] += content.files;
+    for (const auto reaction : message["reactions"])
+      extras_left_out[reasons::reactions] += reaction["users"].count();
+    const auto thread = message["thread_ts"].text();
     if (thread == ts) {
       threads_[ts] = first_words(post.text);
     } else if (!thread.empty()) {
-      post.parent_cid = cid_prefix + thread;
+      post.parent_cid = slack_prefix + thread;
       const auto parent = threads_.find(thread);
       post.parent_text = parent == threads_.end() ? "..." : parent->second;
     }
     return post;
   }
 
-  /// A bot has no user, so its messages keep the bot's id.
-  std::string author_of(const json& from) const {
-    const auto id = text_in(from, "user");
-    if (const auto known = users_.find(id); known != users_.end())
-      return known->second;
-    const auto bot = text_in(from, "bot_id");
-    return valid_user_id(id) ? id : valid_user_id(bot) ? bot : std::string{};
-  }
-
-  std::string text_of_post(const json& from, std::vector<std::string>& named) {
-    auto text = plain_text(text_in(from, "text"), named);
-    if (text.empty()) // many programs write only into attachments
-      for (const auto& one : list_in(from, "attachments"))
-        text += plain_text(text_in(one, "fallback"), named);
-    for (const auto& file : list_in(from, "files")) {
-      ++left_out["files (messages have their names)"];
-      text += (text.empty() ? "[" : "\n[") + text_in(file, "name") + ']';
-    }
-    return text;
-  }
-
-  /// Slack writes `<@U1>`, `<https://caucus.example|our page>` and `&lt;`.
-  std::string plain_text(std::string_view text,
-                         std::vector<std::string>& named) const {
-    std::string result;
-    while (!text.empty()) {
-      const auto begin = text.find('<');
-      const auto end = text.find('>', begin);
-      if (begin == std::string_view::npos || end == std::string_view::npos)
-        break;
-      result += text.substr(0, begin);
-      result += link_text(text.substr(begin + 1, end - begin - 1), named);
-      text.remove_prefix(end + 1);
-    }
-    result += text;
-    replace_all(result, "&lt;", '<');
-    replace_all(result, "&gt;", '>');
-    replace_all(result, "&amp;", '&');
-    return result;
-  }
-
-  std::string link_text(std::string_view link,
-                        std::vector<std::string>& named) const {
-    const auto bar = link.find('|');
-    const std::string target{link.substr(0, bar)};
-    const std::string label{bar == std::string_view::npos
-                              ? std::string_view{}
-                              : link.substr(bar + 1)};
-    if (target.starts_with('@')) {
-      const auto user = users_.find(target.substr(1));
-      if (user == users_.end())
-        return '@' + (label.empty() ? target.substr(1) : label);
-      named.push_back(user->second);
-      return '@' + user->second;
-    }
-    if (target.starts_with('#')) // a channel
-      return '#' + (label.empty() ? target.substr(1) : label);
-    if (target.starts_with('!')) // `!here`, or a group of people
-      return label.empty() ? '@' + target.substr(1) : label;
-    if (label.empty() || target.ends_with(label))
-      return label.empty() ? target : label;
-    return label + " (" + target + ')';
-  }
-
   file_source files_;
-  std::unordered_map<std::string, std::string> users_; // by Slack's id
-  std::vector<std::string> folders_;                   // of each room
-  std::unordered_map<std::string, std::vector<std::string>> days_; // by folder
+  id_source id_source_;
+  bool has_users_ = false;
+  std::map<std::string, std::size_t> places_;            // in `rooms`, by name
+  std::map<std::string, std::set<std::size_t>> folders_; // who claims each
+  std::vector<std::vector<std::size_t>> days_;           // files of each room
   /// The first words of the threads of the room that is read, by `thread_ts`.
-  std::unordered_map<std::string, std::string> threads_;
+  std::map<std::string, std::string> threads_;
+  const net::slack_names names_{
+    .user =
+      [this](const std::string& id) {
+        const auto* person = people.find(id);
+        return person == nullptr ? "" : person->user;
+      },
+    // Slack shows the name of a private channel only to its members.
+    .channel =
+      [this](const std::string& id) {
+        const auto place = places_.find(slack_prefix + id);
+        return place != places_.end()
+                   && rooms[place->second].kind == room_kind::public_channel
+                 ? rooms[place->second].title
+                 : "";
+      }};
 };
 
 } // namespace
 
-std::unique_ptr<chat_export> open_slack(file_source files, id_source ids) {
+std::unique_ptr<chat_export> open_slack(file_source files,
+                                        const id_options& ids) {
   return std::make_unique<slack_export>(std::move(files), ids);
 }
 

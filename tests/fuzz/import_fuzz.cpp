@@ -1,35 +1,63 @@
-// Treats any bytes as an export of Mattermost, and as the files of an export of
-// Slack, with a form feed between them.
-#include "cli/import/chat_export.hpp"
+// Imports any bytes as an export of Mattermost, as the files of an export of
+// Slack with a form feed between them, and as a Redis whose keys all have its
+// lines. The node must accept each command, and the numbers must add up.
+#include "tests/support/fake_import_node.hpp"
 
 #include <cstddef>
 #include <cstdint>
+#include <cstdlib>
 #include <sstream>
-#include <stdexcept>
 
 using namespace caucus::cli;
 
 namespace {
 
-void read_all(chat_export& from) {
-  std::size_t bytes = 0;
-  for (std::size_t i = 0; i < from.rooms.size(); ++i)
-    from.read(i, [&bytes](const old_post& post) { bytes += post.text.size(); });
+template <class Open>
+void import_twice(Open open) {
+  try {
+    caucus::test::fake_import_node node;
+    const auto first = node.run(*open());
+    const auto again = node.run(*open());
+    if (!first.users.adds_up() || !first.rooms.adds_up()
+        || !first.messages.adds_up() || !again.messages.adds_up()
+        || again.messages.added > 0 || first.to_text().empty())
+      std::abort();
+  } catch (const std::runtime_error&) { // no export: the user gets an error
+  }
 }
 
 file_source split_files(const std::string& text) {
-  file_source result;
-  result.names
-    = {"users.json", "channels.json",           "groups.json",
-       "dms.json",   "general/2017-12-01.json", "general/2017-12-02.json"};
   std::map<std::string, std::string> files;
   std::istringstream in{text};
-  for (const auto& name : result.names)
+  for (const auto* name :
+       {"users.json", "channels.json", "groups.json", "dms.json",
+        "general/2017-12-01.json", "general/2017-12-02.json"})
     std::getline(in, files[name], '\f');
-  result.read = [files = std::move(files)](const std::string& name) {
-    return files.at(name);
-  };
-  return result;
+  return caucus::test::files_of(std::move(files));
+}
+
+/// The first line is each field of a hash, the second the only member of each
+/// set, and the others are messages.
+redis_answer answer_as_redis(const std::string& text,
+                             const std::vector<std::string>& command) {
+  constexpr std::size_t messages_max = 100; // less than a page
+  std::istringstream in{text};
+  std::string field, member;
+  std::getline(in, field);
+  std::getline(in, member);
+  const auto& op = command.front();
+  redis_answer answer{field};
+  if (op == "SCAN" || op == "SSCAN") {
+    const auto pattern = op == "SCAN" ? command[3] : "";
+    answer.list = {{"0"}, {}};
+    answer.list[1].list.push_back(
+      {pattern.substr(0, pattern.find('*')) + member});
+  }
+  if (op == "ZRANGEBYSCORE")
+    for (std::string line;
+         answer.list.size() < messages_max && std::getline(in, line);)
+      answer.list.insert(answer.list.end(), {{line}, {"1700000000"}});
+  return answer;
 }
 
 } // namespace
@@ -37,14 +65,18 @@ file_source split_files(const std::string& text) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   const std::string text{reinterpret_cast<const char*>(data), size};
-  try {
-    read_all(*open_slack(split_files(text), id_source::email));
-  } catch (const std::runtime_error&) { // no export: the user gets an error
-  }
-  try {
-    std::istringstream in{text};
-    read_all(*open_mattermost(in, id_source::name));
-  } catch (const std::runtime_error&) {
-  }
+  import_twice([&] {
+    return open_slack(split_files(text), {.source = id_source::email});
+  });
+  std::istringstream file;
+  import_twice([&] {
+    file = std::istringstream{text};
+    return open_mattermost(file, {});
+  });
+  import_twice([&] {
+    return open_redis(
+      [&](const auto& command) { return answer_as_redis(text, command); }, {},
+      {});
+  });
   return 0;
 }

@@ -53,7 +53,7 @@ test("an export of Slack arrives with its authors and times", async () => {
     ["cat", 1512085960000, "See the menu (https://tea.example/menu)"],
     ["bob.jones", 1512172350000,
       "> Who wants tea & cake, @bob.jones?\nMe!"],
-    ["B01", 1512172360000, "It is five o'clock"],
+    ["clock~bot", 1512172360000, "It is five o'clock"],
   ]);
   assert(general.every(({ imported }) => imported));
   assert.deepEqual(general[0].mentions, ["bob.jones"]);

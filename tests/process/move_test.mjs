@@ -111,7 +111,7 @@ test("a chat of another program arrives too", async () => {
   assert.equal(code, 0, text);
   assert.match(text, /1 messages, in 1 conversations/);
   assert.match(text, /1 {2}messages that are not JSON objects/);
-  assert.match(text, /1 {2}names as user ids/);
+  assert.match(text, /Bob Jones is Bob_Jones~\d+/);
 });
 
 test("a wrong address and a wrong pattern are errors that say what to do",

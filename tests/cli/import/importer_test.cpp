@@ -1,247 +1,313 @@
 // Imports a small history into a fake node.
-#include "cli/import/importer.hpp"
-#include "model/limits.hpp"
+#include "fake_import_node.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
-
-#include <set>
-#include <stdexcept>
 
 namespace importer_test {
 
 using namespace caucus;
 using namespace caucus::cli;
-using nlohmann::json;
 
 namespace {
 
+using texts = std::vector<std::string>;
+using names = std::set<std::string>;
+
 struct fake_export : chat_export {
   void read(std::size_t room, const sink& take) override {
-    for (const auto& one : posts.at(room))
-      take(one);
+    for (const auto& record : records[room])
+      take(record);
   }
-  std::vector<std::vector<old_post>> posts;
+  std::map<std::size_t, std::vector<old_record>> records;
 };
 
 old_post post(const std::string& cid, std::string text = "hi") {
-  return {.from = "ann", .ts = 1000, .cid = cid, .text = std::move(text)};
+  return {.author = "ann", .ts = 1000, .cid = cid, .text = std::move(text)};
 }
 
-/// A node that knows users and the cids of messages.
-struct with_node {
+struct with_node : test::fake_import_node {
   with_node() {
-    from.people = {{"ann", "Ann"}, {"bob", "Bob", true}};
-    from.rooms = {{"a:tea", "Tea", {"ann", "bob"}, true}, {"d:ann:bob"}};
-    from.posts.resize(2);
+    add_person("ann");
+    add_person("bob", person_state::deactivated);
+    from.rooms = {{.kind = room_kind::public_channel,
+                   .name = "tea",
+                   .title = "Tea",
+                   .members = {"ann", "bob"}},
+                  {.kind = room_kind::direct, .members = {"ann", "bob"}}};
   }
 
-  import_result run() {
-    sent.clear();
-    return import_history(
-      from, [this](const std::string& commands) { return answer(commands); },
-      [this] { ++steps; });
+  void add_person(const std::string& key,
+                  person_state state = person_state::active) {
+    from.people.add(
+      {.key = key, .user = key, .state = state, .origin = "old:" + key});
   }
 
-  std::string answer(const std::string& commands) {
-    CHECK(commands.size() <= limits::http_body_bytes_max);
-    auto answers = json::array();
-    for (const auto& one : json::parse(commands)) {
-      sent.push_back(one);
-      answers.push_back(answer_one(one));
+  /// The text of the error that stops the import.
+  std::string run_to_error() {
+    try {
+      run(from);
+    } catch (const std::runtime_error& error) {
+      return error.what();
     }
-    return answers.dump();
+    return "no error";
   }
 
-  json answer_one(const json& command) {
-    const auto& op = command["op"];
-    if (op == refuse)
-      return {{"err", {{"code", "forbidden"}, {"text", "no"}}}};
-    if (op == "user.info" && !users.contains(command["user"]))
-      return {{"err", {{"code", "user_not_found"}, {"text", "nobody"}}}};
-    if (op == "user.put")
-      return {{"ok", {{"is_new", users.insert(command["user"]).second}}}};
-    if (op == "user.info")
-      return {{"ok", {{"last_seen", seen.contains(command["user"]) ? 5 : 0}}}};
-    if (op == "msg.history")
-      return history(command["conv"], command["limit"]);
-    int added = 0;
-    if (op == "msg.import")
-      for (auto one : command["messages"])
-        if (cids.insert(one["cid"]).second) {
-          one["imported"] = true;
-          logs[command["conv"]].push_back(std::move(one));
-          ++added;
-        }
-    return {{"ok", {{"added", added}}}};
+  void refuse(const std::string& refused_op, int from_call = 1) {
+    intercept = [=, this](const std::string& op) {
+      return op == refused_op && calls[op] >= from_call ? "forbidden" : "";
+    };
   }
 
-  json history(const std::string& conv, std::size_t limit) {
-    const auto& log = logs[conv];
-    const auto first = log.size() - std::min(log.size(), limit);
-    const std::vector<json> page{log.begin() + static_cast<long>(first),
-                                 log.end()};
-    return {{"ok", {{"messages", page}, {"more", first > 0}}}};
-  }
-
-  std::vector<json> commands(const std::string& op) const {
-    std::vector<json> found;
-    for (const auto& one : sent)
-      if (one["op"] == op)
-        found.push_back(one);
-    return found;
-  }
+  conversation& tea() { return conversations.at("a:tea"); }
 
   fake_export from;
-  std::set<std::string> users;
-  std::set<std::string> seen; // who has logged in
-  std::set<std::string> cids;
-  std::map<std::string, std::vector<json>> logs;
-  std::vector<json> sent;
-  std::string refuse;
-  int steps = 0;
+  std::vector<old_record>& posts = from.records[0];
 };
 
 } // namespace
 
 TEST_CASE_FIXTURE(with_node, "a second import changes nothing") {
-  from.posts[0] = {post("c1"), post("c2")};
-  from.posts[1] = {post("c3")};
-  const auto first = run();
-  CHECK(first.people == 2);
-  CHECK(first.rooms == 2);
-  CHECK(first.messages == 3);
-  CHECK(first.known == 0);
-  CHECK(first.refused.empty());
-  CHECK(commands("user.put")[1]["disabled"] == true);
-  CHECK(commands("conv.put")[0]["members"] == json{"ann", "bob"});
-  CHECK(commands("conv.create")[0]["as"] == "ann");
-  CHECK(commands("conv.create")[0]["members"] == json::array({"bob"}));
-  CHECK(steps > 0);
-  const auto again = run();
-  CHECK(again.people == 0);
-  CHECK(again.messages == 0);
-  CHECK(again.known == 3);
-  CHECK(commands("user.put").empty());
+  posts = {post("c1"), post("c2", std::string(40'000, 'x'))};
+  from.records[1] = {post("c3")};
+  const auto first = run(from);
+  CHECK(first.to_text()
+        == "in the source: 2 users and 3 messages, in 2 conversations\n"
+           "new: 2 users and 3 messages, in 2 conversations\n"
+           "also left out:\n"
+           "  1  memberships of deactivated and outside people\n");
+  CHECK(users.at("bob").disabled);
+  CHECK(history("d:ann:bob") == texts{"ann: hi"});
+  const auto again = run(from);
+  CHECK(again.is_complete());
+  CHECK(again.users.known == 2);
+  CHECK(again.messages.known == 3);
+  CHECK(calls["user.put"] + calls["msg.import"] == 0);
 }
+
+// -- accounts -----------------------------------------------------------------
+
+TEST_CASE_FIXTURE(with_node, "accounts of others stop the import at once") {
+  users["ann"] = {};
+  users["bob"] = {.origin = "old:another-bob"};
+  add_person("cyd");
+  CHECK(run_to_error().find("\n  ann\n  bob\n") != std::string::npos);
+  CHECK(calls.size() == 1); // it has only asked
+}
+
+TEST_CASE_FIXTURE(with_node, "so does an account that appears meanwhile") {
+  intercept = [this](const std::string& op) {
+    if (op == "user.put")
+      users.try_emplace("ann");
+    return "";
+  };
+  CHECK(run_to_error().find("\n  ann\n") != std::string::npos);
+  CHECK(conversations.empty());
+}
+
+TEST_CASE_FIXTURE(with_node, "so does an account that cannot be created") {
+  refuse("user.put");
+  CHECK(run_to_error() == "the node has refused the user ann: no");
+  CHECK(conversations.empty());
+}
+
+TEST_CASE_FIXTURE(with_node, "an account that is named is used, not changed") {
+  from.people.add({.key = "root",
+                   .user = "root",
+                   .origin = "old:root",
+                   .password_hash = "$argon2id$x"});
+  from.rooms[0].members.insert("root");
+  users["root"] = {};
+  CHECK(run(from, {"root"}).is_complete());
+  CHECK(calls["user.put"] == 2);
+  CHECK(tea().members == names{"ann", "root"});
+}
+
+TEST_CASE_FIXTURE(with_node, "a password is replaced until its first use") {
+  from.people.add({.key = "cyd",
+                   .user = "cyd",
+                   .name = "two\nlines",
+                   .origin = "old:cyd",
+                   .password_hash = "$argon2id$new"});
+  auto& cyd = users["cyd"] = {.origin = "old:cyd", .last_seen = 5};
+  run(from);
+  CHECK(cyd.password_hash.empty());
+  cyd = {.origin = "old:cyd", .role = "admin"};
+  run(from);
+  CHECK(cyd.password_hash.empty());
+  cyd.role = "member";
+  run(from);
+  CHECK(cyd.password_hash == "$argon2id$new");
+  CHECK(cyd.name == "two lines");
+}
+
+// -- members ------------------------------------------------------------------
+
+TEST_CASE_FIXTURE(with_node, "a channel of 5001 people gets its messages") {
+  int deactivated = 0;
+  SUBCASE("2001 of them are deactivated") {
+    deactivated = 2001;
+  }
+  SUBCASE("all are active") {}
+  from.rooms[0].members.clear();
+  for (int i = 0; i < 5001; ++i) {
+    const auto key = "u" + std::to_string(i);
+    add_person(key, i < deactivated ? person_state::deactivated
+                                    : person_state::active);
+    from.rooms[0].members.insert(key);
+  }
+  from.rooms[0].owners = {"u999", "u5000"};
+  posts = {post("c1")};
+  auto summary = run(from);
+  CHECK(summary.is_complete());
+  CHECK(history("a:tea") == texts{"ann: hi"});
+  CHECK(tea().members.size() == (deactivated > 0 ? 3000 : 5000));
+  CHECK(tea().members.contains("u999") == (deactivated == 0));
+  CHECK(summary.extras_left_out["members of a:tea, which is full"]
+        == (deactivated > 0 ? 0 : 1));
+  refuse("conv.put", 2);
+  conversations.clear();
+  CHECK_FALSE(run(from).is_complete());
+  CHECK(history("a:tea") == texts{"ann: hi"});
+}
+
+TEST_CASE_FIXTURE(with_node, "a channel whose members are all deactivated") {
+  from.people.add(
+    {.key = "boss", .user = "boss", .origin = "old:boss", .is_admin = true});
+  from.rooms[0].members = {"bob"};
+  posts = {post("c1")};
+  SUBCASE("gets its authors if it is public") {
+    from.rooms[0].authors = {"ann", "bob"};
+    run(from);
+    CHECK(tea().members == names{"ann"});
+  }
+  SUBCASE("or else the admins") {
+    run(from);
+    CHECK(tea().members == names{"boss"});
+    CHECK(tea().owners == texts{"boss"});
+  }
+  SUBCASE("gets nobody who has left if it is private, and is named") {
+    from.rooms[0].kind = room_kind::private_channel;
+    from.rooms[0].authors = {"ann"};
+    CHECK(run(from).without_members.lines == texts{"a:tea Tea"});
+    CHECK(tea().members.empty());
+  }
+}
+
+TEST_CASE_FIXTURE(with_node, "a private channel always gets an owner") {
+  from.rooms[0].kind = room_kind::private_channel;
+  from.rooms[0].owners = {"bob"};
+  run(from);
+  CHECK(tea().owners == texts{"ann"});
+}
+
+// -- messages -----------------------------------------------------------------
 
 TEST_CASE_FIXTURE(with_node, "messages are sent in batches that fit") {
   for (int i = 0; i < 100; ++i)
-    from.posts[0].push_back(post("small-" + std::to_string(i)));
+    posts.emplace_back(post("small-" + std::to_string(i)));
   for (int i = 0; i < 20; ++i)
-    from.posts[1].push_back(
+    from.records[1].emplace_back(
       post("large-" + std::to_string(i), std::string(12'000, 'x')));
-  CHECK(run().messages == 120);
-  for (const auto& one : commands("msg.import"))
-    CHECK(one["messages"].size() <= limits::import_messages_max);
-  CHECK(commands("msg.import").size() == 2 + 4);
+  CHECK(run(from).messages.added == 120);
+  CHECK(calls["msg.import"] == 2 + 4);
 }
 
-TEST_CASE_FIXTURE(with_node, "a very long message is cut between characters") {
+TEST_CASE_FIXTURE(with_node, "the parts of a long message are all of it") {
   std::string text;
-  for (int i = 0; i < 20'000; ++i)
-    text += "\u00e9";
-  from.posts[0] = {post("c1", text)};
-  CHECK(run().messages == 1);
-  const auto body = commands("msg.import")[0]["messages"][0]["body"];
-  CHECK(body.dump().size() <= limits::body_bytes_max);
-  CHECK(body.dump().size() > limits::body_bytes_max / 2);
-  CHECK(from.left_out.size() == 1);
+  for (int i = 0; i < 30'000; ++i)
+    text += "\u00e9\x01\"";
+  posts = {post(std::string(limits::cid_bytes_max, 'c'), text)};
+  CHECK(run(from).messages.added == 1);
+  std::string joined;
+  for (const auto& part : tea().messages)
+    joined += part.text;
+  CHECK(joined == text);
+  tea().messages.resize(3); // as if the import had been interrupted
+  CHECK(run(from).messages.added == 1);
+  CHECK(tea().messages.size() == 19);
 }
 
 TEST_CASE_FIXTURE(with_node, "a reply quotes its thread") {
   auto reply = post("c2", "yes");
   reply.parent_cid = "c1";
   reply.parent_text = "tea?";
-  from.posts[0] = {reply};
-  run();
-  const auto body = commands("msg.import")[0]["messages"][0]["body"];
-  CHECK(body == json{{"text", "> tea?\nyes"}, {"reply_to", "c1"}});
+  posts = {reply};
+  run(from);
+  CHECK(tea().messages[0].body == R"({"text":"> tea?\nyes","reply_to":"c1"})");
 }
 
-TEST_CASE_FIXTURE(with_node, "a user who is refused does not stop a group") {
-  from.people[1].name = "two\nlines";
-  run();
-  CHECK(commands("user.put")[1]["name"] == "two lines");
-  users.clear();
-  refuse = "user.put";
-  const auto result = run();
-  CHECK(result.refused.size() == 1);
-  CHECK(result.rooms == 2);
-  CHECK(commands("conv.put")[0]["members"] == json::array());
-}
-
-TEST_CASE_FIXTURE(with_node, "what the node refuses is reported") {
-  from.posts[0] = {post("c1")};
-  from.posts[1] = {post("c2")};
-  refuse = "conv.create";
-  const auto result = run();
-  CHECK(result.rooms == 1);
-  CHECK(result.messages == 1);
-  CHECK(result.refused.size() == 1);
-}
-
-TEST_CASE_FIXTURE(with_node, "a live system is asked only for what is new") {
-  from.is_live = true;
-  from.rooms.resize(1);
-  from.rooms[0].owner = "bob";
-  from.people[1].password_hash = "$argon2id$x";
-  for (int i = 1; i <= 300; ++i) {
-    from.posts[0].push_back(post("c" + std::to_string(i)));
-    from.posts[0].back().ts = i;
+TEST_CASE_FIXTURE(with_node, "a body keeps its bytes if a node accepts it") {
+  for (const std::size_t depth : {27, 28}) {
+    auto rich = post(std::to_string(depth));
+    rich.body
+      = R"({"x":)" + std::string(depth, '[') + std::string(depth, ']') + '}';
+    posts.emplace_back(rich);
   }
-  CHECK(run().messages == 300);
-  CHECK(commands("user.put")[1]["password_hash"] == "$argon2id$x");
-  CHECK(sent.back()["op"] == "conv.update"); // after the messages
-  CHECK(sent.back()["members"] == json::array({"bob"}));
-  // One is new, and one came late: its time is before that of others.
-  from.posts[0].insert(from.posts[0].end() - 50, post("late"));
-  from.posts[0][250].ts = 250;
-  from.posts[0].push_back(post("new"));
-  from.posts[0].back().ts = 301;
-  const auto again = run();
-  CHECK(again.messages == 2);
-  CHECK(again.known == 300);
-  const auto brought = commands("msg.import");
-  REQUIRE(brought.size() == 1);
-  CHECK(brought[0]["messages"].size() == 2);
+  auto summary = run(from);
+  CHECK(tea().messages[0].body == std::get<old_post>(posts[0]).body);
+  CHECK(tea().messages[1].body == R"({"text":"hi"})");
+  CHECK(summary.extras_left_out["bodies that do not fit (their texts arrive)"]
+        == 1);
 }
 
-TEST_CASE_FIXTURE(with_node, "a password is replaced until its first use") {
-  from.people[0].password_hash = "$argon2id$1";
-  CHECK(run().people == 2);
-  from.people[0].password_hash = "$argon2id$2";
-  CHECK(run().people == 0);
-  REQUIRE(commands("user.put").size() == 1); // `bob` has none
-  CHECK(commands("user.put")[0]["password_hash"] == "$argon2id$2");
-  seen = {"ann"};
-  run();
-  CHECK(commands("user.put").empty());
+TEST_CASE_FIXTURE(with_node, "two messages with one cid both arrive") {
+  posts = {post("c1", "one"), post("c1", "two"), post("c1", "two")};
+  CHECK(run(from).messages.left_out
+        == reason_counts{{"copies of another message", 1}});
+  REQUIRE(history("a:tea") == texts{"ann: one", "ann: two"});
+  CHECK(tea().messages[0].cid != tea().messages[1].cid);
+  CHECK(run(from).messages.known == 2);
 }
 
-TEST_CASE_FIXTURE(with_node, "a message of the last one's time is not lost") {
-  from.is_live = true;
+TEST_CASE_FIXTURE(with_node, "a message that appears late is found") {
+  for (int i = 0; i < 300; ++i)
+    posts.emplace_back(post("c" + std::to_string(i)));
+  run(from);
+  posts.insert(posts.begin(), post("late"));
+  const auto again = run(from);
+  CHECK(again.messages.added == 1);
+  CHECK(again.messages.known == 300);
+}
+
+TEST_CASE_FIXTURE(with_node, "each message that is left out has a reason") {
+  auto timeless = post("c1");
+  timeless.ts = limits::import_time_max + 1;
+  auto anonymous = post("c2");
+  anonymous.author.clear();
+  auto unchecked = post("c3");
+  unchecked.author = "root";
+  posts = {timeless,       anonymous,         unchecked,
+           post("c4", ""), left_out{"notes"}, post("c5")};
+  const auto summary = run(from);
+  CHECK(summary.is_complete());
+  CHECK(summary.messages.found == 6);
+  CHECK(summary.messages.left_out.size() == 5);
+  CHECK(history("a:tea") == texts{"ann: hi"});
+}
+
+TEST_CASE_FIXTURE(with_node, "messages that the node refuses are counted") {
   for (int i = 0; i < 200; ++i)
-    from.posts[0].push_back(post("c" + std::to_string(i)));
-  CHECK(run().messages == 200);
-  from.posts[0].push_back(post("same time"));
-  CHECK(run().messages == 1);
+    posts.emplace_back(post("c" + std::to_string(i)));
+  std::uint64_t added = 0;
+  SUBCASE("with their conversation") {
+    refuse("conv.put");
+  }
+  SUBCASE("with all that follow") {
+    refuse("msg.import", 2);
+    added = limits::import_messages_max;
+  }
+  const auto summary = run(from);
+  CHECK_FALSE(summary.is_complete());
+  CHECK(summary.rooms.adds_up());
+  CHECK(summary.messages.added == added);
+  CHECK(summary.messages.left_out
+        == reason_counts{{"refused by the node", 200 - added}});
 }
 
-TEST_CASE_FIXTURE(with_node, "a message can have more than a text") {
-  from.posts[0] = {post("c1")};
-  from.posts[0][0].body = R"({"text":"hi","x":1})";
-  run();
-  CHECK(commands("msg.import")[0]["messages"][0]["body"]
-        == json{{"text", "hi"}, {"x", 1}});
-}
-
-TEST_CASE("the id of a user is the chosen field, if it can be one") {
-  CHECK(choose_user_id(id_source::name, "ann", "a@x", "U1") == "ann");
-  CHECK(choose_user_id(id_source::email, "ann", "a@x", "U1") == "a@x");
-  CHECK(choose_user_id(id_source::email, "ann", "", "U1") == "ann");
-  CHECK(choose_user_id(id_source::name, "Ann Lee", "a@x", "U1") == "U1");
-  CHECK(choose_user_id(id_source::id, "ann", "a@x", "U1") == "U1");
+TEST_CASE("an import whose numbers do not add up has failed") {
+  const import_summary summary{.messages = {.found = 2, .added = 1}};
+  CHECK_FALSE(summary.is_complete());
+  CHECK(summary.to_text().find("do not add up") != std::string::npos);
 }
 
 } // namespace importer_test

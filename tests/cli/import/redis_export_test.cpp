@@ -1,11 +1,12 @@
-// Reads small chats from a fake Redis.
-#include "cli/import/chat_export.hpp"
+// Imports small chats from a fake Redis into a fake node.
+#include "fake_import_node.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <fnmatch.h>
 #include <stdexcept>
 
 namespace redis_export_test {
@@ -16,6 +17,7 @@ using namespace caucus::cli;
 namespace {
 
 using names = std::vector<std::string>;
+using members = std::set<std::string>;
 
 std::string hash_with(std::string_view memory_kib) {
   return "$argon2id$v=19$m=" + std::string{memory_kib}
@@ -37,22 +39,26 @@ struct fake_redis {
     const auto& op = command[0];
     if (op == "SCAN") {
       names keys;
-      const auto prefix = command[3].substr(0, command[3].size() - 1);
-      for (const auto& [key, value] : sorted_sets)
-        if (command[5] == "zset" && key.starts_with(prefix))
-          keys.push_back(key);
-      for (const auto& [key, value] : hashes)
-        if (command[5] == "hash" && key.starts_with(prefix))
-          keys.push_back(key);
+      const auto add = [&](const char* type, const auto& values) {
+        for (const auto& [key, value] : values)
+          if (command[5] == type
+              && fnmatch(command[3].c_str(), key.c_str(), 0) == 0)
+            keys.push_back(key);
+      };
+      add("zset", sorted_sets);
+      add("hash", hashes);
+      add("set", sets);
+      add("string", strings);
+      add("list", lists);
       return page(keys, command[1]);
     }
+    if (op == "GET")
+      return {strings[command[1]]};
     if (op == "SSCAN")
       return sets.contains(command[1]) ? page(sets[command[1]], command[2])
                                        : page({}, "0");
     if (op == "HGET")
       return {hashes[command[1]][command[2]]};
-    if (op == "ZCARD")
-      return {std::to_string(sorted_sets[command[1]].size())};
     REQUIRE(op == "ZRANGEBYSCORE");
     return range(sorted_sets[command[1]], command[2], std::stoul(command[6]),
                  std::stoul(command[7]));
@@ -86,20 +92,33 @@ struct fake_redis {
 
   std::map<std::string, sorted_set> sorted_sets;
   std::map<std::string, names> sets;
+  std::map<std::string, names> lists;
+  std::map<std::string, std::string> strings;
   std::map<std::string, std::map<std::string, std::string>> hashes;
 };
 
 std::vector<old_post> read_all(chat_export& from, std::size_t room = 0) {
   std::vector<old_post> posts;
-  from.read(room, [&](old_post post) { posts.push_back(std::move(post)); });
+  from.read(room, [&](old_record record) {
+    if (auto* post = std::get_if<old_post>(&record))
+      posts.push_back(std::move(*post));
+  });
   return posts;
 }
 
 std::unique_ptr<chat_export> open_chat(fake_redis& redis,
                                        const redis_layout& layout = {}) {
   return open_redis([&redis](const names& command) { return redis(command); },
-                    layout);
+                    layout, {});
 }
+
+struct imported : test::fake_import_node {
+  explicit imported(fake_redis redis, const redis_layout& layout = {}) {
+    summary = run(*open_chat(redis, layout));
+  }
+
+  import_summary summary;
+};
 
 /// What `caucus-redis` writes.
 fake_redis our_chat() {
@@ -125,31 +144,20 @@ fake_redis our_chat() {
 } // namespace
 
 TEST_CASE("a chat of caucus-redis keeps its ids, accounts and messages") {
-  auto redis = our_chat();
-  auto from = open_chat(redis);
-  REQUIRE(from->rooms.size() == 2);
-  CHECK(from->rooms[0].conv == "d:ann:bob");
-  CHECK(from->rooms[0].owner.empty());
-  CHECK(from->rooms[1].conv == "a:tea");
-  CHECK(from->rooms[1].title == "Tea");
-  CHECK(from->rooms[1].owner == "ann");
-  CHECK(from->rooms[1].members == names{"ann", "bob"});
-  REQUIRE(from->people.size() == 3); // `cat` is in no room
-  CHECK(from->people[0].name == "Ann");
-  CHECK(from->people[0].password_hash == hash_with("65536"));
-  CHECK(from->people[2].user == "cat");
-  CHECK(from->total == 2);
-  const auto posts = read_all(*from);
-  REQUIRE(posts.size() == 2);
-  CHECK(posts[0].from == "ann");
-  CHECK(posts[0].ts == 1678901234500);
-  CHECK(posts[0].cid == "c1");
-  CHECK(posts[0].text == "Hi");
-  CHECK(posts[0].body.empty());
-  CHECK(posts[1].body == R"({"x":1,"text":"Look"})");
-  CHECK(from->done == 2);
-  CHECK(from->left_out.empty());
-  CHECK(from->is_live);
+  const imported node{our_chat()};
+  CHECK(node.summary.to_text()
+        == "in the source: 3 users and 2 messages, in 2 conversations\n"
+           "new: 3 users and 2 messages, in 2 conversations\n");
+  const auto& tea = node.conversations.at("a:tea");
+  CHECK(tea.title == "Tea");
+  CHECK(tea.owners == names{"ann"});
+  CHECK(tea.members == members{"ann", "bob"});
+  CHECK(node.users.at("ann").name == "Ann");
+  CHECK(node.users.at("cat").password_hash == hash_with("65536"));
+  REQUIRE(node.history("d:ann:bob") == names{"ann: Hi", "bob: Look"});
+  const auto& messages = node.conversations.at("d:ann:bob").messages;
+  CHECK(messages[0].cid == "c1");
+  CHECK(messages[1].body == R"({"x":1,"text":"Look"})");
 }
 
 TEST_CASE("other programs' rooms get their authors as members") {
@@ -161,27 +169,32 @@ TEST_CASE("other programs' rooms get their authors as members") {
   redis.sets["chat:room:123:members"] = {"Dan"};
   redis.hashes["user:Alice"] = {{"password", hash_with("262144")}};
   redis.hashes["user:Bob"] = {{"password", "$2b$10$x"}};
-  auto from = open_chat(redis);
-  REQUIRE(from->rooms.size() == 1);
-  CHECK(from->rooms[0].conv == "a:123");
-  CHECK(from->rooms[0].title == "123");
-  CHECK(from->rooms[0].members == names{"7", "Alice", "Bob", "Dan"});
-  for (const auto& person : from->people)
-    CHECK(person.password_hash.empty());
-  CHECK(from->left_out["passwords whose hash Caucus does not accept"] == 2);
-  const auto posts = read_all(*from);
-  REQUIRE(posts.size() == 3);
-  // Their `cid` may be the same in all messages, which would be lost.
-  CHECK(posts[0].cid != posts[1].cid);
-  CHECK(posts[0].cid == read_all(*from)[0].cid);
+  imported node{redis};
+  const auto& room = node.conversations.at("a:123");
+  CHECK(room.title == "123");
+  CHECK(room.members == members{"7", "Alice", "Bob", "Dan"});
+  CHECK(room.messages.size() == 3);
+  for (const auto& [user, account] : node.users)
+    CHECK(account.password_hash.empty());
+  CHECK(
+    node.summary.extras_left_out["passwords whose hash Caucus does not accept"]
+    == 2);
+}
+
+TEST_CASE("a message may name its author by number or by name") {
+  fake_redis redis;
+  redis.hashes["user:1"] = {{"username", "ann"}};
+  redis.sorted_sets["chat:room:0"]
+    = {{1, R"({"user":1,"msg":"a"})"}, {2, R"({"user":"ann","msg":"b"})"}};
+  CHECK(imported{redis}.history("a:0") == names{"ann: a", "ann: b"});
 }
 
 TEST_CASE("fields and keys may have other names") {
   fake_redis redis;
   redis.sorted_sets["app/tea"] = {{1, R"({"from":"ann","text":"Hi"})"}};
-  auto from = open_chat(redis, {"app/*", "from", "text"});
-  CHECK(from->rooms[0].conv.starts_with("a:app_tea~"));
-  CHECK(read_all(*from)[0].text == "Hi");
+  const imported node{redis, {"app/*", "from", "text"}};
+  CHECK(node.history("a:" + derive_id("app/tea", "app/tea"))
+        == names{"ann: Hi"});
   CHECK_THROWS_AS(open_chat(redis, {"other*", "from", "text"}),
                   std::runtime_error);
 }
@@ -199,7 +212,8 @@ TEST_CASE("scores are seconds, or smaller parts of the same time") {
   CHECK(posts[0].ts == 1678901234000);
   CHECK(posts[1].ts == 1678901234567);
   CHECK(posts[2].ts == 1678901234568);
-  CHECK(from->left_out["messages whose score is not a time"] == 3);
+  CHECK(imported{redis}.summary.messages.left_out
+        == reason_counts{{"messages whose score is not a time", 3}});
 }
 
 TEST_CASE("what cannot be taken is counted") {
@@ -210,12 +224,19 @@ TEST_CASE("what cannot be taken is counted") {
                                       {4, R"({"user":"ann"})"},
                                       {5, R"({"user":"ann","msg":{}})"},
                                       {6, R"({"user":"ann","msg":"Hi"})"}};
-  auto from = open_chat(redis);
-  CHECK(read_all(*from).size() == 1);
-  CHECK(from->left_out["messages that are not JSON objects"] == 2);
-  CHECK(from->left_out["messages without the field user"] == 1);
-  CHECK(from->left_out["messages without the field msg"] == 2);
-  CHECK(from->done == from->total);
+  redis.sorted_sets["chat:room:1"].emplace_back(
+    7, R"({"user":"ann","msg":"Hi","x":)" + std::string(200'000, '[')
+         + std::string(200'000, ']') + '}');
+  redis.lists["chat:room:2"] = {"Hi"};
+  auto summary = imported{redis}.summary;
+  CHECK(summary.messages.added == 1);
+  CHECK(summary.messages.left_out
+        == reason_counts{
+          {"messages that are not JSON objects, or nested too deep", 3},
+          {"messages without the field user", 1},
+          {"messages without the field msg", 2}});
+  CHECK(summary.extras_left_out["lists and streams with a key like chat:room:*"]
+        == 1);
 }
 
 TEST_CASE("each name becomes a valid id, and never that of somebody else") {
@@ -225,20 +246,18 @@ TEST_CASE("each name becomes a valid id, and never that of somebody else") {
   redis.sorted_sets["chat:room:1"] = {};
   const auto first = open_chat(redis);
   std::set<std::string> ids;
-  for (const auto& person : first->people) {
+  for (const auto& person : first->people.all()) {
     CHECK(valid_user_id(person.user));
     ids.insert(person.user);
   }
   CHECK(ids.size() == 5);
   CHECK(ids.contains("Bob_Jones"));
   // Somebody takes the id of `Bob Jones` as a name.
-  const auto bob
-    = std::ranges::find(first->people, "Bob Jones", &old_person::name);
-  REQUIRE(bob != first->people.end());
-  redis.sets["chat:room:1:members"] = {"Bob Jones", bob->user};
+  const auto bob = first->people.find("Bob Jones")->user;
+  redis.sets["chat:room:1:members"] = {"Bob Jones", bob};
   const auto second = open_chat(redis);
-  CHECK(second->people[0].user == bob->user);
-  CHECK(second->people[1].user != bob->user);
+  CHECK(second->people.find("Bob Jones")->user == bob);
+  CHECK(second->people.find(bob)->user != bob);
 }
 
 TEST_CASE("a large room is read in pages, although many scores are equal") {

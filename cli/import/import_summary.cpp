@@ -1,0 +1,76 @@
+// Writes the summary of an import.
+#include "cli/import/import_summary.hpp"
+
+namespace caucus::cli {
+
+namespace {
+
+std::string write_counts(const std::string& title,
+                         const reason_counts& counts) {
+  line_list items;
+  for (const auto& [reason, count] : counts)
+    if (count > 0)
+      items.add(std::to_string(count) + "  " + reason);
+  return write_lines(title, items);
+}
+
+std::string write_left_out(const record_counts& counts, const char* records) {
+  auto text = write_counts(
+    "left out: " + std::to_string(counts.count_left_out()) + ' ' + records,
+    counts.left_out);
+  if (!counts.adds_up())
+    text += std::string{"error: the numbers of "} + records
+            + " do not add up. Please report this fault of Caucus\n";
+  return text;
+}
+
+} // namespace
+
+std::uint64_t record_counts::count_left_out() const {
+  std::uint64_t sum = 0;
+  for (const auto& [reason, count] : left_out)
+    sum += count;
+  return sum;
+}
+
+bool import_summary::is_complete() const {
+  return unreadable.count == 0 && refused.count == 0 && users.adds_up()
+         && rooms.adds_up() && messages.adds_up();
+}
+
+std::string import_summary::to_text() const {
+  using std::to_string;
+  auto text = "in the source: " + to_string(users.found) + " users and "
+              + to_string(messages.found) + " messages, in "
+              + to_string(rooms.found)
+              + " conversations\nnew: " + to_string(users.added) + " users and "
+              + to_string(messages.added) + " messages, in "
+              + to_string(rooms.added + rooms.known) + " conversations\n";
+  if (messages.known + users.known > 0)
+    text += "there already: " + to_string(messages.known) + " messages and "
+            + to_string(users.known) + " users\n";
+  return text + write_left_out(users, "users")
+         + write_left_out(rooms, "conversations")
+         + write_left_out(messages, "messages")
+         + write_counts("also left out:", extras_left_out)
+         + write_lines("people with another id:", changed_ids)
+         + write_lines("nobody can read these groups until you add members:",
+                       without_members)
+         + write_lines("error: parts of the source are missing:", unreadable)
+         + write_lines("error: the node has refused:", refused);
+}
+
+std::string write_lines(const std::string& title, const line_list& items) {
+  if (items.count == 0)
+    return {};
+  constexpr std::size_t line_bytes_max = 512;
+  auto text = title + '\n';
+  for (const auto& line : items.lines) // the source must not steer the terminal
+    text += "  " + make_label(line, line_bytes_max) + '\n';
+  if (items.count > items.lines.size())
+    text += "  and " + std::to_string(items.count - items.lines.size())
+            + " more\n";
+  return text;
+}
+
+} // namespace caucus::cli

@@ -1,0 +1,15 @@
+// Makes bodies that a node accepts from a message of any length.
+#pragma once
+
+#include "cli/import/chat_export.hpp"
+
+namespace caucus::cli {
+
+/// Whether a node accepts this JSON object as a body in `msg.import`.
+[[nodiscard]] bool fits_as_body(std::string_view body);
+
+/// One body for each part of the post's text. Together the parts are the whole
+/// text. A reply begins with a quote of its thread.
+[[nodiscard]] std::vector<std::string> make_bodies(const old_post& post);
+
+} // namespace caucus::cli

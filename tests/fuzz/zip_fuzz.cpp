@@ -1,0 +1,32 @@
+// Treats any bytes as a zip archive. Its files must stay within the limit.
+#include "cli/import/chat_export.hpp"
+#include "model/import_limits.hpp"
+
+#include <sys/mman.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <fstream>
+#include <stdexcept>
+
+using namespace caucus;
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
+                                      std::size_t size) {
+  static const auto path
+    = "/proc/self/fd/" + std::to_string(memfd_create("archive", 0));
+  std::ofstream{path, std::ios::binary}.write(
+    reinterpret_cast<const char*>(data), static_cast<std::streamsize>(size));
+  std::uint64_t bytes = 0;
+  try {
+    const auto files = cli::open_zip(path);
+    for (std::size_t file = 0; file < files.names.size(); ++file)
+      bytes += files.read(file).size();
+  } catch (const std::runtime_error&) { // the user gets an error
+  }
+  if (bytes
+      > size * limits::archive_expansion_max + limits::archive_extra_bytes_max)
+    std::abort();
+  return 0;
+}
