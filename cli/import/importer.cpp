@@ -99,8 +99,9 @@ private:
 class account_import {
 public:
   account_import(node_commands& node, const std::set<std::string>& existing,
-                 record_counts& counts)
-    : node_(node), existing_(existing), counts_(counts) {}
+                 import_summary& summary)
+    : node_(node), existing_(existing), counts_(summary.users),
+      extras_left_out_(summary.extras_left_out) {}
 
   void run(const std::vector<old_person>& people) {
     std::vector<std::string> commands;
@@ -139,17 +140,19 @@ private:
     return answer.ok();
   }
 
-  /// A member who has never connected gets the current password of the old
-  /// system. Other accounts stay unchanged.
+  /// An unclaimed member gets the password of the old system. Other accounts
+  /// stay unchanged.
   bool needs_put(const old_person& person, const node_answer& answer) {
     if (answer.error("code") == "user_not_found")
       return true;
     const auto account = require(answer, person.user);
     const bool is_own = account["origin"].text() == person.origin;
-    if (is_own && !person.password_hash.empty()
-        && account["last_seen"].number() == 0U
-        && account["role"].text() == "member")
-      return true;
+    if (!person.password_hash.empty()) {
+      if (is_own && !account["claimed"].is_true()
+          && account["role"].text() == "member")
+        return true;
+      ++extras_left_out_["passwords of users who keep their login in Caucus"];
+    }
     if (is_own || existing_.contains(person.user))
       ++counts_.known;
     else
@@ -189,6 +192,7 @@ private:
   node_commands& node_;
   const std::set<std::string>& existing_;
   record_counts& counts_;
+  reason_counts& extras_left_out_;
   std::vector<std::string> foreign_;
 };
 
@@ -379,7 +383,7 @@ public:
     auto& users = summary_.users;
     users.left_out = from_.people_left_out;
     users.found = from_.people.all().size() + users.count_left_out();
-    account_import{node_, existing_users, users}.run(from_.people.all());
+    account_import{node_, existing_users, summary_}.run(from_.people.all());
     summary_.rooms.found = from_.rooms.size();
     for (std::size_t room = 0; room < from_.rooms.size(); ++room)
       import_room(room);

@@ -24,7 +24,7 @@ public:
     bool disabled = false;
     std::string password_hash{};
     std::string role = "member";
-    std::uint64_t last_seen = 0;
+    bool claimed = false;
   };
 
   struct message {
@@ -120,7 +120,7 @@ private:
     return accept([&](auto& put) {
       put("origin", found->second.origin);
       put("role", found->second.role);
-      put("last_seen", found->second.last_seen);
+      put("claimed", found->second.claimed);
     });
   }
 

@@ -122,14 +122,16 @@ TEST_CASE_FIXTURE(with_node, "an account that is named is used, not changed") {
   CHECK(tea().members == names{"ann", "root"});
 }
 
-TEST_CASE_FIXTURE(with_node, "a password is replaced until its first use") {
+TEST_CASE_FIXTURE(with_node, "only an unclaimed member gets a password") {
   from.people.add({.key = "cyd",
                    .user = "cyd",
                    .name = "two\nlines",
                    .origin = "old:cyd",
                    .password_hash = "$argon2id$new"});
-  auto& cyd = users["cyd"] = {.origin = "old:cyd", .last_seen = 5};
-  run(from);
+  auto& cyd = users["cyd"] = {.origin = "old:cyd", .claimed = true};
+  CHECK(run(from).extras_left_out.at(
+          "passwords of users who keep their login in Caucus")
+        == 1);
   CHECK(cyd.password_hash.empty());
   cyd = {.origin = "old:cyd", .role = "admin"};
   run(from);
