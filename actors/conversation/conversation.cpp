@@ -618,13 +618,7 @@ private:
     if (named && !call.privileged)
       return refuse(promise, errc::forbidden);
     start_deadline(promise);
-    // If a service creates the direct conversation of others, it is the first
-    // person's until it has a message.
-    auto creator = call.user;
-    if (const auto people = people_in(conv_);
-        call.privileged && !people.empty()
-        && peer_in(conv_, call.user).value().empty())
-      creator = people.front();
+    const auto creator = creator_of(call);
     auto members = request.members;
     if (!named)
       members.push_back(creator);
@@ -655,6 +649,15 @@ private:
                             load_created(command, made.fresh, promise);
                         });
       });
+  }
+
+  /// If a service creates the direct conversation of others, it is the first
+  /// person's until it has a message.
+  [[nodiscard]] user_id creator_of(const conv_call& call) const {
+    const auto people = people_in(conv_);
+    const bool is_for_others = call.privileged && !people.empty()
+                               && peer_in(conv_, call.user).value().empty();
+    return is_for_others ? people.front() : call.user;
   }
 
   /// Reads members and roles from disk, whoever created the conversation.
