@@ -11,6 +11,7 @@
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/bind_handler.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/core/string.hpp>
 #include <boost/beast/http/error.hpp>
 #include <boost/beast/http/message.hpp>
 #include <boost/beast/http/parser.hpp>
@@ -89,6 +90,26 @@ private:
   void parse() {
     // Frees the memory of earlier requests, because the client may stay idle.
     buffer_.shrink_to_fit();
+    http::async_read_header(stream_, buffer_, *parser_,
+                            bound(&http_session::on_header));
+  }
+
+  /// With `Expect: 100-continue`, a client such as curl waits for permission
+  /// before it sends the body (RFC 9110, section 10.1.1).
+  void on_header(error_code error, std::size_t) {
+    if (error || over_ || parser_->is_done())
+      return on_request(error, 0);
+    if (parser_->get().version() < 11
+        || !boost::beast::iequals(header(http::field::expect), "100-continue"))
+      return read_body({}, 0);
+    static constexpr std::string_view go_on = "HTTP/1.1 100 Continue\r\n\r\n";
+    asio::async_write(stream_, asio::buffer(go_on),
+                      bound(&http_session::read_body));
+  }
+
+  void read_body(error_code error, std::size_t) {
+    if (error || over_)
+      return on_request(error, 0);
     http::async_read(stream_, buffer_, *parser_,
                      bound(&http_session::on_request));
   }

@@ -60,6 +60,20 @@ TEST_CASE("a connection can be used for several requests") {
   CHECK(rig.gauge.open() == 0);
 }
 
+TEST_CASE("Expect: 100-continue gets its answer before the body is sent") {
+  session_rig rig;
+  const std::string head = "POST /api/v1/login HTTP/1.1\r\nHost: h\r\n"
+                           "Expect: 100-Continue\r\nContent-Length: ";
+  rig.send_raw(head + "36\r\n\r\n");
+  CHECK(rig.received_raw() == "HTTP/1.1 100 Continue\r\n\r\n");
+  rig.send_raw(login.substr(login.find('{')));
+  CHECK(has(rig.received_raw(), "HTTP/1.1 200 OK\r\n"));
+
+  session_rig large;
+  large.send_raw(head + "1000000\r\n\r\n");
+  CHECK(large.received_raw().starts_with("HTTP/1.1 413 "));
+}
+
 TEST_CASE("HEAD returns the length without the body") {
   session_rig rig;
   rig.send_raw("HEAD / HTTP/1.1\r\nHost: h\r\n\r\n");
