@@ -41,6 +41,12 @@ inline constexpr std::size_t webhook_conversations_max = 100;
 inline constexpr std::size_t webhook_calls_max = 64;
 /// Events of one request.
 inline constexpr std::size_t webhook_events_max = 100;
+/// Bytes of one request: below the defaults of common servers, of which Express
+/// has the lowest, 100 kB. Beyond: the events go into the next request, and an
+/// event that is too large by itself is truncated.
+inline constexpr std::size_t webhook_bytes_max = 64 * 1024;
+/// How long requests stay smaller after the answer 413.
+inline constexpr std::chrono::hours webhook_shrink_time{1};
 /// A webhook waits for an event for up to `webhook_wait`, and then pauses for
 /// `webhook_poll`. Its lag is updated after each such wait.
 inline constexpr std::chrono::duration<std::uint32_t> webhook_wait{5};

@@ -6,6 +6,8 @@
 #include "model/feed_limits.hpp"
 #include "model/frame.hpp"
 #include "model/webhook.hpp"
+#include "net/json_reader.hpp"
+#include "net/json_writer.hpp"
 #include "push/sender.hpp"
 #include "push/webhook_signature.hpp"
 
@@ -18,6 +20,9 @@ namespace caucus {
 /// Reads events, sends them, and stores the cursor, one after the other. Events
 /// are sent until the receiver accepts them, and the cursor moves only then. So
 /// each event arrives at least once, and in the order of the feed.
+///
+/// Each attempt reads its events again, because a message may have been edited
+/// or deleted since the last one.
 class webhook_job {
 public:
   enum class step {
@@ -37,7 +42,7 @@ public:
     if (busy_ || now < due_)
       return step::wait;
     busy_ = true;
-    if (!body_.empty())
+    if (is_fresh_)
       return step::send;
     return unsaved_ ? step::save : step::read;
   }
@@ -47,31 +52,30 @@ public:
   // -- read
   [[nodiscard]] frame::event_list question() const {
     return {.after = after_,
-            .limit = limits::webhook_events_max,
+            .limit = limit_,
             .types = hook_.types,
             .wait_s = limits::webhook_wait.count()};
   }
 
-  /// `id`: for the request with these events, if there are any.
+  /// `id`: for the request with these events, unless it repeats the last one.
   void found(frame::event_page page, std::string id, mono_ms now,
              unix_ms wall) {
     busy_ = false;
-    if (error_ != events_lost)
-      error_.clear();
-    after_ = std::move(page.next);
-    for (const auto& event : page.events)
-      if (wants(event.json)) {
-        body_.append(body_.empty() ? "{\"events\":[" : ",").append(event.json);
-        ++events_;
-      }
-    if (!page.more)
+    read_error_.clear();
+    if (now >= shrunk_until_)
+      bytes_max_ = limits::webhook_bytes_max;
+    auto packed = pack(page);
+    if (!page.more && packed.seen == page.events.size())
       read_all_ms_ = wall;
-    if (!body_.empty()) {
-      body_.append("]}");
+    // A receiver may ignore an id that it knows, so other content needs a new
+    // one.
+    if (packed.body != batch_.body)
       id_ = std::move(id);
+    batch_ = std::move(packed);
+    is_fresh_ = batch_.events > 0;
+    if (is_fresh_)
       return;
-    }
-    progress_ = {after_, read_all_ms_};
+    advance();
     if (page.events.empty())
       due_ = now + in_ms(limits::webhook_poll);
     if (!save_at_)
@@ -83,39 +87,51 @@ public:
     busy_ = false;
     due_ = now + in_ms(limits::webhook_poll);
     if (why == errc::cursor_expired) {
-      error_ = events_lost;
+      has_lost_ = true;
       after_ = "@0"; // the feed from its oldest event on
     } else if (!retryable(why)) {
-      error_ = describe(why);
+      read_error_ = describe(why);
     }
   }
 
   // -- send
   [[nodiscard]] push::request request(unix_ms wall) const {
     return {.url = hook_.url,
-            .headers = push::webhook_headers(hook_.secret, id_, wall, body_),
-            .body = body_};
+            .headers
+            = push::webhook_headers(hook_.secret, id_, wall, batch_.body),
+            .body = batch_.body};
   }
 
-  /// Returns how many events the receiver took. 0: the request failed.
-  std::size_t answered(const push::answer& answer, mono_ms now,
-                       std::minstd_rand& rng) {
+  /// What came of a request, for the operator.
+  struct outcome {
+    std::size_t taken = 0;   // events that the receiver took; 0: it failed
+    std::string truncated{}; // names an event that it took without its content
+    std::string error{}; // why the webhook has to wait now; empty: it need not
+  };
+
+  outcome answered(const push::answer& answer, mono_ms now,
+                   std::minstd_rand& rng) {
     busy_ = false;
+    is_fresh_ = false;
     if (answer.status >= 200 && answer.status < 300) {
-      body_.clear();
-      error_.clear();
-      delay_.reset();
-      progress_ = {after_, read_all_ms_};
+      outcome result{batch_.events, batch_.truncated};
+      advance();
+      has_lost_ = false;
       unsaved_ = true;
-      return std::exchange(events_, 0);
+      return result;
     }
-    error_ = answer.status == 0 ? answer.text
-                                : "HTTP " + std::to_string(answer.status);
+    if (answer.status == 413 && shrink(now))
+      return {};
+    // Newer events stay out of the retry, so that it can keep its id.
+    limit_ = static_cast<std::uint32_t>(batch_.seen);
+    send_error_ = (answer.status == 0 ? answer.text
+                                      : "HTTP " + std::to_string(answer.status))
+                  + " (first event: " + name_of(batch_.first) + ')';
     const auto asked
       = std::min(in_ms(std::chrono::seconds{answer.retry_after_s}),
                  in_ms(limits::webhook_retry_max));
     due_ = now + std::max<mono_ms>(delay_.next(rng).count(), asked);
-    return 0;
+    return {.error = send_error_};
   }
 
   // -- save
@@ -135,13 +151,100 @@ public:
   [[nodiscard]] const webhook& hook() const noexcept { return hook_; }
 
   [[nodiscard]] webhook_status status() const {
-    return {hook_, progress_.caught_up_ms, error_};
+    const auto& error = read_error_.empty() ? send_error_ : read_error_;
+    return {hook_, progress_.caught_up_ms,
+            error.empty() && has_lost_ ? events_lost : error};
   }
 
 private:
   /// Shown until the receiver takes the events that are left.
   static constexpr const char* events_lost
     = "events are lost: they were deleted before the receiver took them";
+
+  /// The part of a page that goes into one request.
+  struct batch {
+    std::string body{};
+    std::size_t events = 0;  // in `body`
+    std::size_t seen = 0;    // events of the page, also unwanted ones
+    std::string next{};      // the cursor behind those
+    std::string first{};     // the first event in `body`, truncated
+    std::string truncated{}; // the name of an event that is truncated in `body`
+  };
+
+  /// Takes as many events as fit into a request, and at least one.
+  [[nodiscard]] batch pack(const frame::event_page& page) const {
+    constexpr std::string_view begin = R"({"events":[)", end = "]}";
+    batch out{.body = std::string{begin}, .next = page.next};
+    for (; out.seen < page.events.size(); ++out.seen) {
+      const auto& json = page.events[out.seen].json;
+      if (!wants(json))
+        continue;
+      const auto bytes = out.body.size() + json.size() + end.size();
+      if (out.events > 0
+          && (bytes + 1 > bytes_max_ || !out.truncated.empty())) {
+        out.next = page.events[out.seen - 1].cursor;
+        break;
+      }
+      if (out.events++ > 0) {
+        out.body.append(",").append(json);
+        continue;
+      }
+      out.first = truncate(json);
+      if (bytes > limits::webhook_bytes_max || out.first == too_large_)
+        out.truncated = name_of(out.first);
+      out.body.append(out.truncated.empty() ? json : out.first);
+    }
+    out.body.append(end);
+    return out;
+  }
+
+  /// Call this after the answer 413. Makes the next request smaller. Returns
+  /// false if this one was as small as can be.
+  bool shrink(mono_ms now) {
+    if (batch_.events > 1) {
+      bytes_max_ = batch_.body.size() / 2;
+      shrunk_until_ = now + in_ms(limits::webhook_shrink_time);
+      return true;
+    }
+    // If the receiver refuses even the truncated event, the size is not the
+    // cause. Then it gets the whole event again later.
+    too_large_ = batch_.truncated.empty() ? batch_.first : std::string{};
+    return !too_large_.empty();
+  }
+
+  /// Moves behind the batch: the receiver has it, or wants none of it.
+  void advance() {
+    after_ = std::exchange(batch_, {}).next;
+    progress_ = {after_, read_all_ms_};
+    limit_ = limits::webhook_events_max;
+    too_large_.clear();
+    send_error_.clear();
+    delay_.reset();
+  }
+
+  /// The event without its objects and lists, which can be large.
+  [[nodiscard]] static std::string truncate(std::string_view json) {
+    std::string out = "{";
+    net::json_fields put{out};
+    for (net::json_walk walk{net::json_root(json)}; walk.next();)
+      if (const auto value = walk.value();
+          value.kind != net::json_kind::object
+          && value.kind != net::json_kind::array)
+        put.entry(walk.key(), net::raw_json{value.raw});
+    put("truncated", true);
+    return out + '}';
+  }
+
+  /// For example `message a:order-1 7`. Has nothing that a user wrote.
+  [[nodiscard]] static std::string name_of(std::string_view json) {
+    std::string out;
+    for (net::json_walk walk{net::json_root(json)}; walk.next();)
+      if (const auto key = walk.key();
+          key == "ev" || key == "conv" || key == "seq" || key == "user")
+        out.append(out.empty() ? "" : " ").append(walk.value().raw);
+    std::erase(out, '"');
+    return out;
+  }
 
   /// Whether the event is of one of the webhook's conversations, if it names
   /// any. `conv` is the second field of all events that have it.
@@ -157,12 +260,18 @@ private:
 
   webhook hook_;
   webhook_progress progress_; // of what was sent
-  std::string after_;         // of what was read: ahead while `body_` waits
+  std::string after_;         // where the next read begins
   unix_ms read_all_ms_;       // when nothing was left to read
-  std::string id_;
-  std::string body_;       // of the request that must succeed next; empty: none
-  std::size_t events_ = 0; // in `body_`
-  std::string error_;
+  std::uint32_t limit_ = limits::webhook_events_max; // of the next read
+  batch batch_;                                      // of the last read
+  bool is_fresh_ = false; // `batch_` has events, and was not sent yet
+  std::string id_;        // of `batch_`
+  std::size_t bytes_max_ = limits::webhook_bytes_max;
+  mono_ms shrunk_until_ = 0;
+  std::string too_large_; // an event that was refused by itself, truncated
+  std::string read_error_;
+  std::string send_error_;
+  bool has_lost_ = false;
   bool busy_ = false;
   bool unsaved_ = false;
   mono_ms due_ = 0;

@@ -308,8 +308,11 @@ private:
           run(job);
         },
         [this, job](const caf::error& why) {
-          if (to_errc(why) == errc::cursor_expired)
+          if (to_errc(why) == errc::cursor_expired) {
             ++deps_.world->hooks.expired;
+            warn(job, "webhook_events_lost",
+                 "events were deleted before the receiver took them");
+          }
           job->job.not_found(to_errc(why), mono_now(self_));
           run(job);
         });
@@ -331,11 +334,23 @@ private:
       return;
     const auto job = found->second;
     auto& counts = deps_.world->hooks;
-    const auto taken = job->job.answered(done.answer, mono_now(self_), rng_);
-    counts.events += taken;
-    if (taken == 0)
+    const auto outcome = job->job.answered(done.answer, mono_now(self_), rng_);
+    counts.events += outcome.taken;
+    if (outcome.taken == 0)
       ++(done.answer.status == 0 ? counts.unanswered : counts.refused);
+    if (!outcome.error.empty())
+      warn(job, "webhook_failed", outcome.error);
+    if (!outcome.truncated.empty())
+      warn(job, "webhook_event_truncated",
+           outcome.truncated + " was too large for the receiver");
     run(job);
+  }
+
+  /// The name is part of the event, so that one webhook cannot hide another.
+  void warn(const job_ptr& job, const std::string& event,
+            std::string_view why) {
+    deps_.world->events.add(
+      log_level::warning, event + " webhook=" + job->job.hook().name, {}, why);
   }
 
   void save(const job_ptr& job) {

@@ -1,7 +1,9 @@
 // Back ends and operators manage webhooks. `feed_cluster_test` shows that these
 // lose nothing.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { after, before, test } from "node:test";
+import express from "express";
 import { adminAt } from "./lib/caucus.mjs";
 import { Client } from "./lib/client.mjs";
 import { makeKey } from "./lib/feed.mjs";
@@ -69,6 +71,83 @@ test("operators see, rewind and remove webhooks", async () => {
   assert.equal(removed.code, 0, removed.text);
   assert.deepEqual((await ask("GET")).body.webhooks, []);
   assert.equal((await ask("DELETE", "/crm")).status, 404);
+});
+
+/// Adds a webhook whose receiver is Express. Calls `check` with the events that
+/// it accepts and the statuses of its errors.
+async function withExpress(name, options, check) {
+  const events = [];
+  const errors = [];
+  const server = express().use(express.json(options))
+    .post("/", ({ body }, response) => {
+      events.push(...body.events);
+      response.sendStatus(204);
+    })
+    .use((error, request, response, next) => {
+      errors.push(error.status);
+      response.sendStatus(error.status);
+    }).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  try {
+    await ask("PUT", `/${name}`, { types: ["message"],
+      url: `http://127.0.0.1:${server.address().port}/` });
+    await check(events, errors);
+  } finally {
+    await ask("DELETE", `/${name}`);
+    server.closeAllConnections();
+    server.close();
+  }
+}
+
+const long = (i) => `${i} ${"x".repeat(15000)}`;
+
+test("Express takes all requests with its default limit", () =>
+  withExpress("shop", undefined, async (events, errors) => {
+    const sent = await ann.sendMany(conv, 24, long);
+    await until("all events", () => events.length >= sent.length);
+    assert.deepEqual(events.map(({ body }) => body.text),
+      sent.map((_, i) => long(i)));
+    assert.deepEqual(errors, []);
+  }));
+
+test("requests shrink after 413, and no event blocks the others", () =>
+  withExpress("small", { limit: "10kb" }, async (events, errors) => {
+    const texts = [...Array(12).fill("x".repeat(3000)), long(0), "the end"];
+    const sent = await ann.sendMany(conv, texts.length, (i) => texts[i]);
+    await until("all events", () => events.length >= sent.length);
+    assert.deepEqual(events.map(({ seq, body, truncated }) =>
+      [seq, truncated ?? body.text]),
+    sent.map(({ seq }, i) => [seq, i === 12 || texts[i]]));
+    assert(errors.includes(413));
+    await until("a line in the log", () => node.said.includes(
+      `what=webhook_event_truncated webhook=small why="message ${conv} ${
+        sent[12].seq} `));
+  }));
+
+test("a retry has no text that was deleted or replaced, and the operator sees "
+  + "where it waits", async () => {
+  const made = await ask("PUT", "/late", { url: receiver.url });
+  receiver.secret = made.body.webhooks[0].secret;
+  receiver.events.length = receiver.requests.length = 0;
+  receiver.answer = () => 500;
+  const deleted = await ann.send(conv, "secret one");
+  const edited = await ann.send(conv, "secret two");
+  await ann.ask("msg.edit", { conv, seq: edited.seq, body: { text: "secret 3" } });
+  const place = `HTTP 500 (first event: message ${conv} ${deleted.seq})`;
+  await until("a line in the log", () =>
+    node.said.includes(`what=webhook_failed webhook=late`));
+  assert((await adminAt(node, "webhook", "list")).text.includes(place));
+  await ann.ask("msg.delete", { conv, seq: deleted.seq });
+  await ann.ask("msg.edit", { conv, seq: edited.seq, body: { text: "public" } });
+  const underWay = receiver.requests.length; // it may have been read before
+  receiver.answer = () => (receiver.requests.length > underWay ? 204 : 500);
+  await until("all events", () => receiver.events.length >= 5);
+  assert.deepEqual(receiver.events.map(({ ev, body }) => [ev, body?.text]), [
+    ["message", undefined], ["message", "public"], ["message.edited", "public"],
+    ["message.deleted", undefined], ["message.edited", "public"]]);
+  assert.notEqual(receiver.requests[underWay + 1].id, receiver.requests[0].id);
+  assert.deepEqual(receiver.faults, []);
+  await ask("DELETE", "/late");
 });
 
 test("members cannot manage webhooks", async () => {

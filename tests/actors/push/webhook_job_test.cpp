@@ -21,24 +21,39 @@ struct fixture {
   webhook_job job{hook, {"c0", 5}};
   std::minstd_rand rng{1};
   mono_ms now = 1'000;
+  int reads = 0;
 
   static frame::event_page page(const std::vector<std::string>& events,
                                 std::string next) {
     frame::event_page out{.events = {}, .next = std::move(next)};
     for (const auto& json : events)
-      out.events.push_back({json, "c"});
+      out.events.push_back({json, "e" + std::to_string(out.events.size() + 1)});
     return out;
   }
 
   void find(const std::vector<std::string>& events, std::string next) {
     REQUIRE(job.next(now) == step::read);
     CHECK(job.next(now) == step::wait); // one thing at a time
-    job.found(page(events, std::move(next)), "msg_1", now, wall);
+    job.found(page(events, std::move(next)), "msg_" + std::to_string(++reads),
+              now, wall);
   }
 
-  void answer(int status, std::uint32_t retry_after_s = 0) {
-    job.answered({.status = status, .retry_after_s = retry_after_s, .text = {}},
-                 now, rng);
+  /// Reads these events when it is time. Returns the request with them.
+  push::request attempt(const std::vector<std::string>& events) {
+    now = std::max(now, job.due());
+    find(events, "end");
+    REQUIRE(job.next(now) == step::send);
+    return job.request(wall);
+  }
+
+  static std::string message(int seq, const std::string& text) {
+    return R"({"ev":"message","conv":"g:1","seq":)" + std::to_string(seq)
+           + R"(,"body":{"text":")" + text + R"("}})";
+  }
+
+  webhook_job::outcome answer(int status, std::uint32_t retry_after_s = 0) {
+    return job.answered(
+      {.status = status, .retry_after_s = retry_after_s, .text = {}}, now, rng);
   }
 };
 
@@ -66,11 +81,9 @@ TEST_CASE_FIXTURE(fixture, "the cursor moves when the receiver has accepted") {
 }
 
 TEST_CASE_FIXTURE(fixture, "a refused request is repeated after longer waits") {
-  find({R"({"ev":"message"})"}, "c1");
   mono_ms last = 0;
   for (int i = 0; i < 20; ++i) {
-    REQUIRE(job.next(now) == step::send);
-    CHECK(job.request(wall).headers[1] == "webhook-id: msg_1");
+    CHECK(attempt({message(7, "hi")}).headers[1] == "webhook-id: msg_1");
     answer(i % 2 == 0 ? 500 : 302);
     CHECK(job.next(now) == step::wait);
     last = job.due() - now;
@@ -79,11 +92,72 @@ TEST_CASE_FIXTURE(fixture, "a refused request is repeated after longer waits") {
     now = job.due();
   }
   CHECK(last >= 300'000);
-  CHECK(job.status().error == "HTTP 302");
   CHECK(job.progress().cursor == "c0");
-  REQUIRE(job.next(now) == step::send);
+  attempt({message(7, "hi")});
+  CHECK(job.status().error == "HTTP 302 (first event: message g:1 7)");
   answer(200);
   CHECK(job.status().error.empty());
+}
+
+TEST_CASE_FIXTURE(fixture, "a retry has the text of now, under a new id") {
+  attempt({message(1, "secret"), message(2, "b")});
+  answer(500);
+  CHECK(job.question().after == "c0");
+  CHECK(job.question().limit == 2); // newer events would change the id
+  const auto retry = attempt({message(1, "edited"), message(2, "b")});
+  CHECK(retry.body.find("secret") == std::string::npos);
+  CHECK(retry.headers[1] == "webhook-id: msg_2");
+  answer(200);
+  CHECK(job.question().limit == 100);
+}
+
+TEST_CASE_FIXTURE(fixture, "a retry ends if its conversation was deleted") {
+  attempt({message(1, "secret")});
+  answer(500);
+  now = job.due();
+  find({}, "c1");
+  CHECK(job.next(now) == step::wait);
+  CHECK(job.progress().cursor == "c1");
+  CHECK(job.status().error.empty());
+}
+
+TEST_CASE_FIXTURE(fixture, "a request has a limited size, and 413 halves it") {
+  const std::vector events(12, message(1, std::string(15'000, 'x')));
+  CHECK(attempt(events).body.size() / 15'000 == 4);
+  CHECK(answer(413).error.empty());
+  CHECK(job.next(now) == step::read); // at once
+  job.found(page(events, "end"), "msg_smaller", now, wall);
+  REQUIRE(job.next(now) == step::send);
+  CHECK(job.request(wall).headers[1] == "webhook-id: msg_smaller");
+  const auto taken = answer(200).taken;
+  CHECK(taken <= 2);
+  CHECK(job.progress().cursor == "e" + std::to_string(taken));
+  CHECK(job.status().caught_up_ms == 5);
+  REQUIRE(job.next(now) == step::save);
+  job.saved(true, now);
+  now += in_ms(limits::webhook_shrink_time);
+  CHECK(attempt(events).body.size() / 15'000 == 4);
+}
+
+TEST_CASE_FIXTURE(fixture, "an event that is too large alone is truncated") {
+  const std::string truncated
+    = R"({"events":[{"ev":"message","conv":"g:1","seq":1,"truncated":true}]})";
+  SUBCASE("for the receiver") {
+    const auto whole = attempt({message(1, "long")}).body;
+    answer(413);
+    CHECK(attempt({message(1, "long")}).body == truncated);
+    CHECK_FALSE(answer(413).error.empty()); // so the size was not the cause
+    CHECK(job.due() > now);
+    CHECK(attempt({message(1, "long")}).body == whole);
+    answer(413);
+    CHECK(attempt({message(1, "long"), message(2, "b")}).body == truncated);
+  }
+  SUBCASE("for any request") {
+    const std::string text(limits::webhook_bytes_max, 'x');
+    CHECK(attempt({message(1, text), message(2, "b")}).body == truncated);
+  }
+  CHECK(answer(200).truncated == "message g:1 1");
+  CHECK(job.progress().cursor == "e1");
 }
 
 TEST_CASE_FIXTURE(fixture, "the receiver can ask for a longer wait") {
@@ -91,8 +165,7 @@ TEST_CASE_FIXTURE(fixture, "the receiver can ask for a longer wait") {
   REQUIRE(job.next(now) == step::send);
   answer(429, 60);
   CHECK(job.due() == now + 60'000);
-  now = job.due();
-  REQUIRE(job.next(now) == step::send);
+  attempt({R"({"ev":"message"})"});
   answer(503, 86'400);
   CHECK(job.due() == now + 600'000);
 }
@@ -141,7 +214,7 @@ TEST_CASE_FIXTURE(fixture, "an expired cursor begins at the oldest event") {
   now = job.due();
   find({R"({"ev":"message"})"}, "c4");
   REQUIRE(job.next(now) == step::send);
-  CHECK(job.answered({.status = 204, .text = {}}, now, rng) == 1);
+  CHECK(answer(204).taken == 1);
   CHECK(job.status().error.empty());
 }
 
