@@ -53,7 +53,8 @@ class Server:
             self.start_store()
             self.wait_for(self.redis_port)
             self.run([build / "caucus-redis", *listen, "--redis",
-                      f"127.0.0.1:{self.redis_port}"])
+                      f"127.0.0.1:{self.redis_port}", "--connections-per-user",
+                      "0", "--user-commands-per-second", "0"])
         self.wait_for(self.port)
 
     def run(self, command):

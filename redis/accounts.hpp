@@ -5,12 +5,12 @@
 #include "auth/password.hpp"
 #include "net/http_service.hpp"
 #include "redis/client.hpp"
+#include "redis/password_workers.hpp"
 #include "redis/schema.hpp"
 
 namespace caucus::redis {
 
-/// Thread safe. Each request has an actor of its own on CAF's pool, whose
-/// threads do nothing but hash passwords.
+/// Thread safe.
 class accounts : public net::http_service, public net::admin_service {
 public:
   accounts(caf::actor_system& sys, const world& shared)
@@ -21,20 +21,16 @@ public:
       return done(account_failure(
         errc::bad_request, "user: 1 to 64 of a-z 0-9 _ . -, the first a letter "
                            "or a digit; password: 8 to 256 bytes"));
-    sys_.spawn([=, this](caf::event_based_actor* self) {
+    take_turn(who.from, std::move(done), [this, who] {
       const auto hash = auth::hash_password(who.password);
       if (hash.empty()) // no memory
-        return done(account_failure(errc::unavailable));
-      self
-        ->request(world_.data, caf::infinite,
-                  query{{"HSETNX", "user:" + who.user, "password", hash}})
-        .then([=](const answer& is_new) {
-          auto out = account_failure(is_new.error);
-          if (is_new.error == errc::none && is_new.text != "1")
-            out = account_failure(errc::user_exists);
-          out.user = user_id{who.user};
-          done(out);
-        });
+        return account_failure(errc::unavailable);
+      const auto is_new = ask({"HSETNX", "user:" + who.user, "password", hash});
+      auto out = account_failure(is_new.error);
+      if (is_new.error == errc::none && is_new.text != "1")
+        out = account_failure(errc::user_exists);
+      out.user = user_id{who.user};
+      return out;
     });
   }
 
@@ -42,19 +38,14 @@ public:
     if (!valid_user_id(who.user)
         || who.password.size() > limits::password_typed_bytes_max)
       return done(account_failure(errc::bad_credentials));
-    sys_.spawn([=, this](caf::event_based_actor* self) {
-      self
-        ->request(world_.data, caf::infinite,
-                  query{{"HGET", "user:" + who.user, "password"}})
-        .then([=, this](const answer& hash) {
-          // Takes as long for a user who does not exist.
-          if (hash.error != errc::none)
-            done(account_failure(hash.error));
-          else if (auth::verify_password(hash.text, who.password))
-            done(issue(user_id{who.user}));
-          else
-            done(account_failure(errc::bad_credentials));
-        });
+    take_turn(who.from, std::move(done), [this, who] {
+      const auto hash = ask({"HGET", "user:" + who.user, "password"});
+      if (hash.error != errc::none)
+        return account_failure(hash.error);
+      // Takes as long for a user who does not exist.
+      return auth::verify_password(hash.text, who.password)
+               ? issue(user_id{who.user})
+               : account_failure(errc::bad_credentials);
     });
   }
 
@@ -92,6 +83,26 @@ public:
   }
 
 private:
+  /// Answers with the result of `work`, which runs on a worker's thread.
+  template <class F>
+  void take_turn(const net::caller& from, on_account done, F work) {
+    workers_.push(from, [done = std::move(done), work](bool has_turn) {
+      done(has_turn ? work() : account_failure(errc::unavailable));
+    });
+  }
+
+  /// Blocks until Redis has answered.
+  [[nodiscard]] answer ask(command words) const {
+    answer out{.error = errc::unavailable};
+    caf::scoped_actor self{sys_};
+    self
+      ->request(world_.data, caf::infinite,
+                query{.words = std::move(words), .is_light = true})
+      .receive([&out](const answer& got) { out = got; },
+               [](const caf::error&) {});
+    return out;
+  }
+
   static net::account_answer account_failure(errc why,
                                              std::string_view text = {}) {
     net::account_answer out;
@@ -112,6 +123,9 @@ private:
 
   caf::actor_system& sys_;
   const world& world_;
+  /// Half of the cores stay free for the clients and for Redis.
+  password_workers workers_{
+    std::max(std::thread::hardware_concurrency() / 2, 1U)};
 };
 
 } // namespace caucus::redis

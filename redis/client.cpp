@@ -30,12 +30,20 @@ std::string text_of(std::uint32_t limit, std::size_t otherwise) {
   return std::to_string(limit == 0 ? otherwise : limit);
 }
 
+/// How much a script may cause.
+enum class load {
+  light, // a few rows
+  heavy, // up to thousands
+  page,  // heavy, changes nothing, and has a long answer
+};
+
 /// A frame of the client; or its socket has closed.
 using client_actor = caf::typed_actor<caf::result<void>(std::string),
                                       caf::result<void>(caf::close_atom)>;
 
 /// The client's commands are the overloads of `on`. Whatever has none is
-/// answered `unknown_op`.
+/// answered `unknown_op`. Each is one script, which also checks the membership.
+/// Redis runs them in their order, so each sees the effect of those before it.
 ///
 /// Thread: the I/O thread.
 class client_state {
@@ -47,6 +55,7 @@ public:
     : self_(self), world_(*shared), socket_(std::move(socket)) {}
 
   ~client_state() {
+    client_.leave();
     if (user_ != nullptr)
       world_.here.leave(*user_, socket_.get());
     socket_->close(net::close_code::internal); // unless it has closed
@@ -79,8 +88,17 @@ private:
       fail(command.rid, is_hello ? errc::already_hello : errc::hello_required);
     else if (!command.as.value().empty())
       fail(command.rid, errc::forbidden);
+    else if (!is_hello && !greeted_)
+      hold(command);
     else
       std::visit([&](const auto& op) { on(command.rid, op); }, command.op);
+  }
+
+  /// Keeps a command until `hello` has its answer.
+  void hold(const frame::command& command) {
+    if (held_.size() >= limits::commands_behind_hello_max)
+      return fail(command.rid, errc::too_many_in_flight);
+    held_.push_back(command);
   }
 
   void push(std::string text) {
@@ -91,54 +109,53 @@ private:
   }
 
   void reply(rid_type rid, const frame::reply& reply) {
-    // Many pages for a client that does not read them would fill the memory.
-    constexpr auto most = limits::pages_in_flight_max * limits::page_bytes_max;
-    if (rid && socket_->waiting_bytes() > most)
-      fail(rid, errc::too_many_in_flight);
-    else if (rid)
+    if (rid)
       push(net::encode_reply(*rid, reply));
   }
 
-  void fail(rid_type rid, errc why) {
-    push(net::encode_failure(rid, {why, {}}));
+  void fail(rid_type rid, errc why, std::uint32_t retry_after_ms = 0) {
+    constexpr auto day_ms = in_ms(std::chrono::days{1});
+    if (why == errc::quota_exceeded)
+      retry_after_ms = static_cast<std::uint32_t>(day_ms - now_ms() % day_ms);
+    push(net::encode_failure(rid, {why, {}, retry_after_ms}));
   }
 
-  /// Calls `then` with what Redis answers, or tells the client why not.
+  /// Runs a script. Calls `then` with its result, or tells the client why not.
   template <class F>
-  void ask(rid_type rid, command words, F then) {
+  void ask(rid_type rid, load kind, const std::string& script,
+           command arguments, F then) {
+    const std::size_t pages = kind == load::page ? 1 : 0;
+    if (pages_in_flight_ + pages > limits::pages_in_flight_max)
+      return fail(rid, errc::too_many_in_flight);
     ++in_flight_;
-    self_->request(world_.data, caf::infinite, query{std::move(words)})
+    pages_in_flight_ += pages;
+    self_
+      ->request(world_.data, caf::infinite,
+                query{.words = eval(script, user_->user, std::move(arguments)),
+                      .user = user_->user,
+                      .may_refuse = true,
+                      .is_light = kind == load::light,
+                      .client = kind == load::page ? client_ : asker{}})
       .then([=, this](const answer& got) {
         --in_flight_;
+        pages_in_flight_ -= pages;
         if (got.error == errc::none)
-          return then(got);
-        fail(rid, got.error);
+          return then(got.items);
+        fail(rid, got.error, got.retry_after_ms);
         if (!greeted_) // the client comes back and says hello again
           socket_->close(net::close_code::going_away);
       });
   }
 
-  /// Runs a script whose first argument is the user. Nothing: `missing`.
-  template <class F>
-  void eval(rid_type rid, const std::string& script, command arguments, F then,
-            errc missing = errc::conv_not_found) {
-    arguments.insert(arguments.begin(),
-                     {"EVAL", script, "0", user_->user.value()});
-    ask(rid, std::move(arguments), [=, this](const answer& found) {
-      found.items.empty() ? fail(rid, missing) : then(found.items);
-    });
-  }
-
   /// For commands whose answer is empty.
-  void change(rid_type rid, command words) {
-    ask(rid, std::move(words),
-        [=, this](const answer&) { reply(rid, frame::done{}); });
+  void change(rid_type rid, const std::string& script, command arguments) {
+    ask(rid, load::light, script, std::move(arguments),
+        [=, this](const found&) { reply(rid, frame::done{}); });
   }
 
   // -- stage 1: Bob opens the chat --------------------------------------------
 
-  /// Steps 1 and 2: the WebSocket is open, and the token says who it is. Redis
-  /// answers in order, so further commands need not wait.
+  /// Steps 1 and 2: the WebSocket is open, and the token says who it is.
   void on(rid_type rid, const frame::hello& hello) {
     auth::claims who;
     const auto code = world_.tokens.verify(hello.token, now_ms(), who);
@@ -147,11 +164,15 @@ private:
       return socket_->close(net::close_code::unauthorized);
     }
     user_ = &world_.here.enter(who.user);
+    if (const auto max = world_.limits.connections_per_user;
+        max != 0 && user_->clients > max) {
+      fail(rid, errc::rate_limited,
+           static_cast<std::uint32_t>(in_ms(limits::crowded_wait)));
+      return socket_->close(net::close_code::crowded);
+    }
     const std::chrono::milliseconds left{who.expires_ms - now_ms()};
-    eval(
-      rid, script_hello, {},
-      [=, this](const found& found) { greet(rid, hello, found, left); },
-      errc::bad_token); // Redis has lost the user
+    ask(rid, load::heavy, script_hello, {},
+        [=, this](const found& found) { greet(rid, hello, found, left); });
   }
 
   void greet(rid_type rid, const frame::hello& hello, const found& found,
@@ -161,6 +182,7 @@ private:
     frame::hello_ok ok{user_->user, session_id{std::random_device{}()}, {}};
     ok.ping_s = static_cast<std::uint32_t>(in_ms(limits::ping_interval) / 1000);
     ok.token_s = static_cast<std::uint32_t>(left.count() / 1000);
+    ok.limits = world_.limits;
     ok.resumed = hello.since.has_value();
     const auto chosen = status_of(found[0].text);
     if (hello.status || chosen != presence_status::offline)
@@ -175,34 +197,39 @@ private:
     user_->sockets.push_back(socket_.get());
     if (!hello.quiet) // step 7: Bob is published to those who share a room
       world_.here.show(topic_member_add, *user_, ok.status);
+    for (const auto& command : std::exchange(held_, {}))
+      run(command);
   }
 
   // -- steps 5 and 6: the rooms, who is in them, and what was said ------------
 
   template <class F>
-  void read_rooms(rid_type rid, command range, F then) {
-    eval(rid, script_rooms, std::move(range), [=, this](const found& found) {
-      std::vector<frame::conv_summary> rows;
-      for (const auto& row : found[1].items) {
-        world_.here.add_room(*user_, row.items[0].text);
-        rows.push_back(read_row(user_->user, row));
-      }
-      then(std::move(rows), found[0].text);
-    });
+  void read_rooms(rid_type rid, load kind, command range, F then) {
+    ask(rid, kind, script_rooms, std::move(range),
+        [=, this](const found& found) {
+          std::vector<frame::conv_summary> rows;
+          for (const auto& row : found[1].items) {
+            world_.here.add_room(*user_, row.items[0].text);
+            rows.push_back(read_row(user_->user, row));
+          }
+          then(std::move(rows), found[0].text);
+        });
   }
 
   void on(rid_type rid, const frame::conv_list& wanted) {
-    read_rooms(rid,
-               {wanted.after, text_of(wanted.limit, limits::list_page_max)},
-               [=, this](std::vector<frame::conv_summary> rows,
-                         const std::string& next) {
-                 reply(rid, frame::conv_page{std::move(rows), next});
-               });
+    read_rooms(
+      rid, load::page,
+      {wanted.after, text_of(wanted.limit, limits::list_page_max), "last"},
+      [=, this](std::vector<frame::conv_summary> rows,
+                const std::string& next) {
+        reply(rid, frame::conv_page{std::move(rows), next});
+      });
   }
 
   /// Rows without messages: the client fetches them from the history.
   void on(rid_type rid, const frame::sync& wanted) {
-    read_rooms(rid, {wanted.after, text_of(0, limits::list_page_max)},
+    read_rooms(rid, load::page,
+               {wanted.after, text_of(0, limits::list_page_max)},
                [=, this](std::vector<frame::conv_summary> rows,
                          const std::string& next) {
                  frame::sync_page page{{}, !next.empty(), next};
@@ -216,37 +243,37 @@ private:
   }
 
   void on(rid_type rid, const frame::conv_info& wanted) {
-    read_rooms(rid, {room_of(wanted.conv)},
+    read_rooms(rid, load::light, {room_of(wanted.conv)},
                [=, this](const std::vector<frame::conv_summary>& rows,
                          const std::string&) { reply(rid, rows[0]); });
   }
 
   void on(rid_type rid, const frame::conv_members& wanted) {
-    eval(rid, script_members,
-         {room_of(wanted.conv), wanted.after,
-          text_of(wanted.limit, limits::list_page_max)},
-         [=, this](const found& found) {
-           frame::member_page page{wanted.conv, {}, found[0].text};
-           for (const auto& member : found[1].items) {
-             const user_id user{member.items[0].text};
-             const auto& seen = member.items[2].text;
-             page.members.push_back({{user},
-                                     {user, status_of(member.items[1].text),
-                                      seen.empty() ? 0 : ms_of(seen)}});
-           }
-           reply(rid, page);
-         });
+    ask(rid, load::page, script_members,
+        {room_of(wanted.conv), wanted.after,
+         text_of(wanted.limit, limits::list_page_max)},
+        [=, this](const found& found) {
+          frame::member_page page{wanted.conv, {}, found[0].text};
+          for (const auto& member : found[1].items) {
+            const user_id user{member.items[0].text};
+            const auto& seen = member.items[2].text;
+            page.members.push_back({{user},
+                                    {user, status_of(member.items[1].text),
+                                     seen.empty() ? 0 : ms_of(seen)}});
+          }
+          reply(rid, page);
+        });
   }
 
   void on(rid_type rid, const frame::msg_history& wanted) {
     if (wanted.pinned)
       return fail(rid, errc::unknown_op);
-    eval(rid, script_page,
-         {room_of(wanted.conv), text_of(wanted.after), text_of(wanted.before),
-          text_of(wanted.limit, limits::history_page_default)},
-         [=, this](const found& found) {
-           reply(rid, read_page(wanted.conv, found, wanted.after.has_value()));
-         });
+    ask(rid, load::page, script_page,
+        {room_of(wanted.conv), text_of(wanted.after), text_of(wanted.before),
+         text_of(wanted.limit, limits::history_page_default)},
+        [=, this](const found& found) {
+          reply(rid, read_page(wanted.conv, found, wanted.after.has_value()));
+        });
   }
 
   // -- stage 2: Bob writes to Alice -------------------------------------------
@@ -254,37 +281,33 @@ private:
   /// Steps 1 and 2. Alice gets the message from the topic (hall.cpp).
   void on(rid_type rid, const frame::msg_send& message) {
     const auto room = room_of(message.conv);
-    eval(
-      rid, script_send,
-      {room, write_message(user_->user, message), R"({"room":")" + room + '"'},
-      [=, this, conv = message.conv](const found& place) { // seq and score
-        const auto seq = number_of(place[0]);
-        reply(rid, frame::msg_sent{conv, message_seq{seq}, message_id{seq},
-                                   ms_of(place[1].text)});
-      });
+    ask(rid, load::light, script_send,
+        {room, write_message(user_->user, message), R"({"room":")" + room + '"',
+         std::to_string(world_.limits.user_bytes_per_day)},
+        [=, this, conv = message.conv](const found& place) { // seq and score
+          const auto seq = number_of(place[0]);
+          reply(rid, frame::msg_sent{conv, message_seq{seq}, message_id{seq},
+                                     ms_of(place[1].text)});
+        });
   }
 
   // -- rooms and people -------------------------------------------------------
 
   void on(rid_type rid, const frame::mark_set& mark) {
-    const auto room = room_of(mark.conv);
     if (!mark.read && !rid)
       return; // clients report each message, and expect no answer
-    if (!mark.read || !user_->rooms.contains(room))
-      return fail(rid, mark.read ? errc::conv_not_found : errc::unknown_op);
-    change(rid, {"ZADD", "chat:room:" + room + ":read", "GT", text_of(mark.seq),
-                 user_->user.value()});
+    if (!mark.read)
+      return fail(rid, errc::unknown_op);
+    change(rid, script_mark, {room_of(mark.conv), text_of(mark.seq)});
   }
 
   void on(rid_type rid, const frame::typing_set& typing) {
     const auto room = room_of(typing.conv);
-    if (!user_->rooms.contains(room))
-      return fail(rid, errc::conv_not_found);
-    change(rid, {"PUBLISH", topic_typing, json_of([&](net::json_fields& put) {
-                   put("room", room);
-                   put("user", user_->user);
-                   put("on", typing.on);
-                 })});
+    change(rid, script_typing, {room, json_of([&](net::json_fields& put) {
+                                  put("room", room);
+                                  put("user", user_->user);
+                                  put("on", typing.on);
+                                })});
   }
 
   void on(rid_type rid, const frame::conv_create& wanted) {
@@ -301,21 +324,24 @@ private:
                       ? auth::new_group_id()
                       : auth::group_id_for(world_.secret, own, wanted.cid);
     const auto room = is_direct ? id.value() : id.value().substr(2); // no `g:`
-    command create{room, wanted.title};
+    command create{room, wanted.title,
+                   std::to_string(world_.limits.user_bytes_per_day)};
     for (const auto& user : others)
       create.push_back(user.value());
-    eval(
-      rid, script_create, std::move(create),
-      [=, this](const found& is_new) {
-        world_.here.add_room(*user_, room); // the topic may be slower
-        reply(rid, frame::conv_created{conv_of(room), is_new[0].text == "1"});
-      },
-      errc::user_not_found);
+    ask(rid, load::heavy, script_create, std::move(create),
+        [=, this](const found& is_new) {
+          world_.here.add_room(*user_, room); // the topic may be slower
+          reply(rid, frame::conv_created{conv_of(room), is_new[0].text == "1"});
+        });
   }
 
   void on(rid_type rid, const frame::presence_set& chosen) {
-    user_->status = chosen.status;
-    change(rid, show(topic_presence, user_->user, chosen.status));
+    ask(rid, load::heavy, script_show,
+        {topic_presence, std::string{to_string(chosen.status)}},
+        [=, this](const found&) {
+          user_->status = chosen.status;
+          reply(rid, frame::done{});
+        });
   }
 
   template <class Op>
@@ -328,7 +354,10 @@ private:
   std::shared_ptr<net::outbox> socket_;
   person* user_ = nullptr; // null before `hello`
   bool greeted_ = false;
+  std::vector<frame::command> held_; // until `greeted_`
   std::size_t in_flight_ = 0;
+  std::size_t pages_in_flight_ = 0;
+  asker client_ = asker::of_client();
 };
 
 // -- sockets ------------------------------------------------------------------

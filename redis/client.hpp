@@ -11,6 +11,7 @@ namespace caucus::redis {
 struct world {
   data_actor data;
   std::string secret;
+  client_limits limits;
   auth::token_authority tokens{secret};
   hall here{data}; // only for the I/O thread
 };

@@ -2,11 +2,14 @@
 #include "redis/data_link.hpp"
 
 #include "auth/key_book.hpp"
+#include "redis/query_queue.hpp"
+#include "redis/schema.hpp"
 
 #include <hiredis/hiredis.h>
 #include <spdlog/spdlog.h>
 
 #include <memory>
+#include <poll.h>
 #include <thread>
 
 namespace caucus::redis {
@@ -19,6 +22,18 @@ using namespace std::chrono_literals;
 constexpr timeval patience{5, 0};
 constexpr std::chrono::milliseconds retry_min = 100ms, retry_max = 2s;
 constexpr const char* secret_key = "chat:token_secret";
+
+/// How often the connection for data was opened again. It may lead to another
+/// Redis now, so the connections that listen follow it.
+std::atomic<std::uint64_t> reconnects{0};
+
+/// After a failover, the old primary is a replica and refuses writes. Redis 6
+/// puts the code into the middle of a script's error.
+bool is_from_replica(const answer& got) {
+  return got.error == errc::unavailable
+         && (got.text.find("READONLY") != std::string::npos
+             || got.text.find("MASTERDOWN") != std::string::npos);
+}
 
 answer copy_of(const redisReply& reply) {
   answer out;
@@ -90,8 +105,14 @@ public:
     return copy_of(*static_cast<redisReply*>(reply));
   }
 
-  /// From now on, `read` waits without a limit.
-  void wait_forever() { redisSetTimeout(context_.get(), {}); }
+  /// Waits a moment for something to `read`. False: nothing has come.
+  bool await_input() {
+    pollfd socket{context_->fd, POLLIN, 0};
+    return context_->reader->pos < context_->reader->len
+           || ::poll(&socket, 1, static_cast<int>(retry_min.count())) > 0;
+  }
+
+  void close() { context_.reset(); }
 
   /// Logs a problem once, and its end. Empty: there is none.
   void note(const std::string& problem) {
@@ -114,50 +135,105 @@ class data_state {
 public:
   static inline const char* name = "redis_data";
 
-  data_state(data_actor::pointer self, const address& where, std::string secret)
-    : self_(self), wire_(where), secret_(std::move(secret)) {}
+  data_state(data_actor::pointer self, const address& where, std::string secret,
+             std::uint32_t units_per_second)
+    : self_(self), wire_(where),
+      queue_(units_per_second), store_secret_{"SET", secret_key,
+                                              std::move(secret), "NX"} {}
 
   data_actor::behavior_type make_behavior() {
     connect();
-    return {[this](const query& asked) { return ask(asked.words); },
+    probe();
+    return {[this](query& asked) { return ask(std::move(asked)); },
             [this](caf::tick_atom) { flush(); }};
   }
 
 private:
+  /// The first command is a write, so a replica does not count as connected.
   void connect() {
-    wire_.open({"SET", secret_key, secret_, "NX"});
+    wire_.open(store_secret_);
     redis_is_up = bool{wire_};
     if (!wire_)
       self_->run_delayed(wire_.pause(), [this] { connect(); });
+    else if (std::exchange(was_connected_, true))
+      ++reconnects;
   }
 
-  caf::result<answer> ask(const command& words) {
-    if (!wire_)
-      return answer{{}, {}, errc::unavailable};
-    wire_.append(words);
-    waiting_.push_back(self_->make_response_promise<answer>());
-    auto promise = waiting_.back();
-    if (waiting_.size() == 1) // what is in the mailbox leaves in the same write
-      self_->send(self_, caf::tick_atom_v);
+  /// Notices a failover also while no client writes.
+  void probe() {
+    if (wire_) {
+      wire_.append(store_secret_);
+      reconnect_if(is_from_replica(read()));
+    }
+    self_->run_delayed(limits::redis_probe_interval, [this] { probe(); });
+  }
+
+  void reconnect_if(bool is_replica) {
+    if (is_replica)
+      wire_.close();
+    if (!wire_) {
+      redis_is_up = false;
+      connect();
+    }
+  }
+
+  caf::result<answer> ask(query asked) {
+    auto promise = self_->make_response_promise<answer>();
+    queue_.push({std::move(asked), [promise](answer got) mutable {
+                   promise.deliver(std::move(got));
+                 }});
+    flush_later();
     return promise;
   }
 
+  /// The queries in the mailbox enter the queue first, and so get their turn.
+  void flush_later() {
+    if (!queue_.empty() && !std::exchange(will_flush_, true))
+      self_->send(self_, caf::tick_atom_v);
+  }
+
   void flush() {
-    const bool was_open{wire_};
-    for (auto& promise : std::exchange(waiting_, {})) {
-      auto got = wire_.read();
-      if (got.error == errc::unavailable)
-        wire_.note(got.text);
-      promise.deliver(std::move(got));
+    will_flush_ = false;
+    const auto batch = queue_.take_batch(now());
+    if (wire_)
+      run(batch);
+    else
+      for (const auto& job : batch)
+        job.done({.error = errc::unavailable});
+    flush_later();
+  }
+
+  void run(const std::vector<query_queue::job>& batch) {
+    for (const auto& job : batch)
+      wire_.append(job.asked.words);
+    bool is_replica = false;
+    for (const auto& job : batch) {
+      auto got = read();
+      is_replica |= is_from_replica(got);
+      if (job.asked.words.front() == "EVAL")
+        got = read_script_answer(std::move(got));
+      queue_.finish(job, std::move(got), now());
     }
-    if (was_open && !wire_)
-      connect();
+    reconnect_if(is_replica);
+  }
+
+  answer read() {
+    auto got = wire_.read();
+    if (got.error == errc::unavailable)
+      wire_.note(got.text);
+    return got;
+  }
+
+  [[nodiscard]] query_queue::time now() const {
+    return self_->clock().now().time_since_epoch();
   }
 
   data_actor::pointer self_;
   wire wire_;
-  std::string secret_;
-  std::vector<caf::typed_response_promise<answer>> waiting_;
+  query_queue queue_;
+  command store_secret_;
+  bool was_connected_ = false;
+  bool will_flush_ = false;
 };
 
 } // namespace
@@ -169,9 +245,10 @@ std::string shared_secret(const address& where) {
 }
 
 data_actor spawn_data_link(caf::actor_system& sys, const address& where,
-                           const std::string& secret) {
+                           const std::string& secret,
+                           std::uint32_t units_per_second) {
   return sys.spawn<data_actor::stateful_impl<data_state>, caf::detached>(
-    where, secret);
+    where, secret, units_per_second);
 }
 
 // -- step 4: the connections that listen --------------------------------------
@@ -183,14 +260,15 @@ void spawn_topics_link(caf::actor_system& sys, const address& where,
   subscribe.insert(subscribe.end(), topics.begin(), topics.end());
   sys.spawn([=](caf::blocking_actor*) { // lives as long as the process
     for (wire link{where};; std::this_thread::sleep_for(link.pause())) {
+      const auto known = reconnects.load();
       link.open(subscribe);
-      if (!link)
-        continue;
-      link.wait_forever();
-      caf::anon_send(hall, news{});
-      for (auto got = link.read(); link; got = link.read())
+      if (link)
+        caf::anon_send(hall, news{});
+      while (link && known == reconnects) {
+        const auto got = link.await_input() ? link.read() : answer{};
         if (got.items.size() == 3 && got.items[0].text == "message")
           caf::anon_send(hall, news{got.items[1].text, got.items[2].text});
+      }
     }
   });
 }

@@ -3,7 +3,9 @@
 // because hiredis waits for answers.
 #pragma once
 
+#include "model/asker.hpp"
 #include "model/error.hpp"
+#include "model/ids.hpp"
 
 #include <caf/all.hpp>
 
@@ -18,6 +20,14 @@ using command = std::vector<std::string>;
 
 struct query {
   command words;
+  /// Who waits for a turn and pays. Empty: a login or a registration.
+  user_id user{};
+  /// A client has asked for it, and can try again.
+  bool may_refuse = false;
+  /// It reads and writes only a few rows.
+  bool is_light = false;
+  /// It is skipped if this client has left.
+  asker client{};
 };
 
 /// What Redis answers. Numbers are text, nil is empty.
@@ -27,6 +37,8 @@ struct answer {
   /// `unavailable`: nothing was done. `timeout`: the connection was lost, and
   /// nobody knows.
   errc error = errc::none;
+  std::uint32_t retry_after_ms = 0; // only of an error; 0: unknown
+  std::size_t rows = 0;             // that a script has read or written
 };
 
 /// What was published. No topic: the connection is new, and what was published
@@ -45,7 +57,7 @@ struct address {
 /// Whether the connection for data works. Any thread.
 inline std::atomic<bool> redis_is_up{false};
 
-/// Answers each query exactly once, in the order in which they came.
+/// Answers each query exactly once. Those of one user run in their order.
 using data_actor = caf::typed_actor<caf::result<answer>(query),
                                     caf::result<void>(caf::tick_atom)>;
 /// Hears the topics. `tick`: time for a heartbeat. `close`: send all clients
@@ -58,10 +70,12 @@ using hall_actor
 /// share it. Empty: Redis cannot be reached, and the log says why.
 [[nodiscard]] std::string shared_secret(const address& where);
 
-/// `secret`: stored again if Redis has lost its data.
+/// `secret`: stored again if Redis has lost its data. `units_per_second`: the
+/// work that one user may cause; 0: no limit.
 [[nodiscard]] data_actor spawn_data_link(caf::actor_system& sys,
                                          const address& where,
-                                         const std::string& secret);
+                                         const std::string& secret,
+                                         std::uint32_t units_per_second);
 
 /// Sends `hall` everything that is published on these topics, in that order.
 void spawn_topics_link(caf::actor_system& sys, const address& where,

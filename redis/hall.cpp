@@ -3,6 +3,7 @@
 
 #include "actors/event_frames.hpp"
 #include "net/frame_codec.hpp"
+#include "redis/limits.hpp"
 #include "redis/schema.hpp"
 
 namespace caucus::redis {
@@ -15,8 +16,8 @@ using enum presence_status;
 /// Well below the 300 s after which Redis forgets a presence, so that one lost
 /// heartbeat does no harm.
 constexpr auto heartbeat = std::chrono::seconds{100};
-/// Nobody can be added to more (`script_create`).
-constexpr std::size_t rooms_max = 1000;
+/// A user's own rooms, and those of others.
+constexpr std::size_t rooms_max = 2 * limits::redis_rooms_max;
 
 net::outgoing frame_of(const frame::event& event, net::traffic kind,
                        conv_id conv = {}, message_seq seq = {}) {
@@ -60,14 +61,19 @@ void hall::add_room(person& person, const std::string& room) {
 
 void hall::show(const char* topic, person& person, presence_status status) {
   person.status = status;
-  caf::anon_send(data_, query{redis::show(topic, person.user, status)});
+  caf::anon_send(data_, query{eval(script_show, person.user,
+                                   {topic, std::string{to_string(status)}}),
+                              person.user});
 }
 
 void hall::renew() {
   for (const auto& [user, person] : people_)
     if (person.status != offline)
       caf::anon_send(
-        data_, query{{"EXPIRE", "user:" + user.value() + ":presence", "300"}});
+        data_,
+        query{.words = {"EXPIRE", "user:" + user.value() + ":presence", "300"},
+              .user = user,
+              .is_light = true});
 }
 
 void hall::say_goodbye() {

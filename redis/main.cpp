@@ -52,9 +52,41 @@ net::server_options options_of(const host_port& listen) {
   return out;
 }
 
+/// Returns the signals that stop the process. Call this before the first thread
+/// starts, because threads inherit the settings.
+sigset_t take_signals() {
+  sigset_t signals;
+  sigemptyset(&signals);
+  for (const int one : {SIGINT, SIGTERM, SIGQUIT})
+    sigaddset(&signals, one);
+  pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+  // A closing terminal sends SIGHUP. Tools such as logrotate ask with it, or
+  // with the next two, to open files again, and this program has none.
+  for (const int one : {SIGHUP, SIGUSR1, SIGUSR2, SIGPIPE})
+    std::signal(one, SIG_IGN);
+  return signals;
+}
+
+void add_limits(CLI::App& app, client_limits& into) {
+  app
+    .add_option("--user-commands-per-second", into.user_commands_per_second,
+                "units of work that one user may cause; here and below, 0 "
+                "means no limit")
+    ->capture_default_str();
+  app
+    .add_option("--user-bytes-per-day", into.user_bytes_per_day,
+                "what one user may write in a day (UTC), such as 500M or 2G")
+    ->transform(CLI::AsSizeValue{false})
+    ->default_str("2G");
+  app
+    .add_option("--connections-per-user", into.connections_per_user,
+                "connections of one user to this process")
+    ->capture_default_str();
+}
+
 /// Serves clients until a signal comes.
 [[noreturn]] void run(const host_port& listen, const redis::address& where,
-                      const sigset_t& signals) {
+                      const client_limits& allowed, const sigset_t& signals) {
   using namespace redis;
   const auto secret = shared_secret(where);
   if (secret.empty()) // the log says why
@@ -64,7 +96,9 @@ net::server_options options_of(const host_port& listen) {
   caf::actor_system_config config;
   config.set("caf.scheduler.policy", "sharing");
   caf::actor_system sys{config};
-  world shared{spawn_data_link(sys, where, secret), secret};
+  world shared{
+    spawn_data_link(sys, where, secret, allowed.user_commands_per_second),
+    secret, allowed};
   accounts people{sys, shared};
   net::server server{options_of(listen), people, people, find_page};
   const auto bound = server.bind();
@@ -113,6 +147,8 @@ int main(int argc, char** argv) {
     .add_option("--redis-password", password,
                 "password of Redis; better in the environment")
     ->envname("CAUCUS_REDIS_PASSWORD");
+  client_limits allowed{.commands_per_second = 0};
+  add_limits(app, allowed);
   try {
     app.parse(argc, argv);
   } catch (const CLI::Success& done) {
@@ -124,12 +160,7 @@ int main(int argc, char** argv) {
   const auto store = split_address(redis);
   if (!own || !store)
     end(cannot_start, "--listen and --redis take HOST:PORT (see --help)");
-  sigset_t signals;
-  sigemptyset(&signals);
-  sigaddset(&signals, SIGINT);
-  sigaddset(&signals, SIGTERM);
-  pthread_sigmask(SIG_BLOCK, &signals, nullptr); // before the first thread
-  std::signal(SIGPIPE, SIG_IGN);
+  const auto signals = take_signals();
   rlimit files{};
   ::getrlimit(RLIMIT_NOFILE, &files);
   files.rlim_cur = files.rlim_max; // each client needs one
@@ -141,5 +172,5 @@ int main(int argc, char** argv) {
     end(cannot_start, "the system has no source of random numbers");
   caf::core::init_global_meta_objects();
   caf::init_global_meta_objects<caf::id_block::caucus_redis>();
-  run(*own, {store->host, store->port, password}, signals);
+  run(*own, {store->host, store->port, password}, allowed, signals);
 }

@@ -56,7 +56,7 @@ std::string json_of(F write) {
 [[nodiscard]] stored_message read_message(std::string_view json,
                                           message_seq seq, unix_ms ts);
 
-/// The answer of `script_page`. `messages` ends before the limit for bytes.
+/// Reads the answer of `script_page`.
 [[nodiscard]] frame::history_page
 read_page(const conv_id& conv, const std::vector<answer>& page, bool forward);
 
@@ -66,13 +66,17 @@ read_page(const conv_id& conv, const std::vector<answer>& page, bool forward);
 
 [[nodiscard]] presence_status status_of(std::string_view name) noexcept;
 
-/// Stores how present a user is, and tells those who share a room.
-[[nodiscard]] command show(const char* topic, const user_id& user,
-                           presence_status status);
-
 // -- scripts: each is one atomic step, for `EVAL` -----------------------------
 
+/// The command that runs a script. Its first argument is the user.
+[[nodiscard]] command eval(const std::string& script, const user_id& user,
+                           command arguments);
+
+/// Each script answers with the rows that it has read or written, and its
+/// result. Returns the result, with `rows` and perhaps the script's `error`.
+[[nodiscard]] answer read_script_answer(answer got);
+
 extern const std::string script_send, script_page, script_create, script_rooms,
-  script_members, script_hello;
+  script_members, script_hello, script_mark, script_typing, script_show;
 
 } // namespace caucus::redis

@@ -62,7 +62,8 @@ start_caucus_redis() {
   read -r port redis < <(free_ports 2)
   [ -x "$build/caucus-redis" ] && start_redis "$1" "$redis" "$2" || return 1
   run_peer "$1/chat.log" "$build/caucus-redis" --listen "127.0.0.1:$port" \
-    --redis "127.0.0.1:$redis"
+    --redis "127.0.0.1:$redis" --connections-per-user 0 \
+    --user-commands-per-second 0
   await_ready "$port" "${pids[-1]}" "$1/chat.log"
 }
 start_redis_chat() { start_caucus_redis "$1" no; }

@@ -1,5 +1,7 @@
 // caucus-redis: two processes share one Redis, which is also killed.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { connect, createServer } from "node:net";
 import { after, before, describe, test } from "node:test";
 import WebSocket from "ws";
 import { CaucusClient } from "../../clients/javascript/caucus.js";
@@ -253,6 +255,50 @@ test("Redis is killed, and clients lose nothing that was confirmed", async () =>
   assert.deepEqual(messages.map(({ body }) => body.text), sent);
   sender.client.close();
   reader.client.close();
+});
+
+test("a process follows a failover of Redis", async () => {
+  const [old, next] = await Promise.all([Redis.start(), Redis.start()]);
+  let primary = old;
+  // Like a name in DNS: only new connections lead to the new primary.
+  const name = createServer((near) => {
+    const far = connect(primary.port, "127.0.0.1");
+    near.on("error", () => far.destroy()).pipe(far);
+    far.on("error", () => near.destroy()).pipe(near);
+  }).listen(0, "127.0.0.1");
+  await once(name, "listening");
+  const node = await startSimple(name.address());
+  try {
+    await old.cli("CONFIG", "SET", "repl-diskless-sync-delay", "0");
+    await next.cli("REPLICAOF", "127.0.0.1", old.port);
+    const client = await Client.open(node, ...await node.accounts("ann"));
+    const { conv: notes } = await create(client);
+    await until("the copy", async () =>
+      await next.cli("EXISTS", `chat:room:${notes}:members`) === "1");
+    await next.cli("REPLICAOF", "NO", "ONE");
+    await old.cli("REPLICAOF", "127.0.0.1", "1"); // it hears nothing any more
+    await until("/readyz to fail", async () => !await node.isReady());
+    client.events.length = 0;
+    primary = next;
+    await node.ready();
+    await client.event("resync", ({ ev }) => ev === "resync");
+    // The connection that listens for messages may be the second to follow.
+    await until("a message from the new primary", async () => {
+      await client.send(notes, "after the failover");
+      return client.events.some(({ ev }) => ev === "message");
+    });
+    assert.notEqual(await next.cli("ZCARD", `chat:room:${notes}`), "0");
+  } finally {
+    await node.remove();
+    name.close();
+    await Promise.all([old.remove(), next.remove()]);
+  }
+});
+
+test("SIGHUP does not end a process", async () => {
+  for (const signal of ["SIGHUP", "SIGUSR1", "SIGUSR2"])
+    process.kill(here.pid, signal);
+  assert.equal((await a.ask("conv.info", { conv })).conv, conv);
 });
 
 test("a stop sends clients away, and others see them leave", async () => {

@@ -93,16 +93,15 @@ TEST_CASE("a page says whether there is more in its direction") {
   CHECK_FALSE(read_page(conv, page_of(0, 1, {}), false).more);
 }
 
-TEST_CASE("a page with many bytes keeps the messages next to the question") {
-  const std::string large(limits::body_bytes_max - 100, 'x');
-  const auto page = page_of(40, 1, std::vector<std::string>(40, large));
-  const auto back = read_page(conv_id{"a:1"}, page, false);
-  CHECK(back.messages.size() == 16);
-  CHECK(back.messages.back().seq == message_seq{40});
-  CHECK(back.more);
-  const auto forward = read_page(conv_id{"a:1"}, page, true);
-  CHECK(forward.messages.front().seq == message_seq{1});
-  CHECK(forward.more);
+TEST_CASE("a script's answer has its rows, and its result or its error") {
+  const answer result{{}, {{"7"}, {"1.5"}}};
+  const auto got = read_script_answer({{}, {{"12"}, result}});
+  CHECK(got.rows == 12);
+  CHECK(got.items.size() == 2);
+  CHECK(got.error == errc::none);
+  const auto refused = read_script_answer({{}, {{"3"}, {"too_large"}}});
+  CHECK(refused.rows == 3);
+  CHECK(refused.error == errc::too_large);
 }
 
 TEST_CASE("a row counts what the user has not read") {

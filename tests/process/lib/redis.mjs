@@ -49,8 +49,8 @@ export class Redis {
 }
 
 /// Starts a process of caucus-redis, with all that `Node` offers. The shell
-/// picks its options from those of caucusd.
-export const startSimple = (redis) => Node.start({
-  wrap: ["sh", "-c", 'exec "$0" --listen "$5" --redis "$6"',
+/// drops caucusd and its data folder from the command line.
+export const startSimple = (redis, { args = [], ...options } = {}) => Node.start({
+  wrap: ["sh", "-c", 'shift 3; exec "$0" "$@"',
     join(dirname(binary), "caucus-redis")],
-  args: [`127.0.0.1:${redis.port}`] });
+  args: ["--redis", `127.0.0.1:${redis.port}`, ...args], ...options });
