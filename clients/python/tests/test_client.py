@@ -5,6 +5,7 @@ import contextlib
 import json
 import unittest
 from typing import Any
+from unittest import mock
 
 from websockets.asyncio.server import ServerConnection, serve
 from websockets.exceptions import ConnectionClosedError
@@ -74,8 +75,40 @@ class Client(unittest.IsolatedAsyncioTestCase):
         await client.close()
 
     async def test_a_wrong_address_is_an_error(self) -> None:
-        with self.assertRaises(Exception):
-            await CaucusClient("127.0.0.1", "new").connect()
+        async def refuse(reader: Any, writer: Any) -> None:
+            await reader.read(4096)
+            writer.write(b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n")
+            writer.close()
+
+        server = await self.enterAsyncContext(
+            await asyncio.start_server(refuse, "127.0.0.1", 0))
+        host = f"127.0.0.1:{server.sockets[0].getsockname()[1]}"
+        for url, cause in ((host, "valid URI"), (f"ws://{host}/other", "404"),
+                           (f"wss://{host}/ws", "does not speak TLS")):
+            with self.assertRaisesRegex(CaucusError, f"cannot_connect: .*{cause}"):
+                async with CaucusClient(url, "new"):
+                    pass
+        async with CaucusClient([host, self.url], "new") as client:
+            self.assertEqual(client.user, "ann")
+
+    @mock.patch("caucus_chat.client.backoff", return_value=0)
+    async def test_a_function_for_tokens_may_fail(self, backoff: mock.Mock) -> None:
+        token = mock.AsyncMock(
+            side_effect=["new", KeyError("token"), None, "an error page", "newer"])
+        async with CaucusClient(self.url, token) as client:
+            self.node.good = {"newer"}
+            assert self.node.socket
+            with self.assertLogs("caucus_chat"):
+                await self.node.socket.close(4101)  # the token has expired
+                self.assertEqual((await client.send("g", {}))["seq"], 6)
+        self.assertEqual([call.args[0] for call in backoff.mock_calls], [1, 2, 3, 4])
+
+    @mock.patch("caucus_chat.client.backoff", return_value=0)
+    async def test_ends_if_each_new_token_is_refused(self, _: mock.Mock) -> None:
+        with self.assertRaisesRegex(CaucusError, "bad_token"):
+            async with CaucusClient(self.url, mock.AsyncMock(return_value="old")):
+                pass
+        self.assertEqual(len(self.node.ops("hello")), 3)
 
     async def test_a_function_gives_a_token_for_each_connection(self) -> None:
         tokens = iter(["new", "newer"])

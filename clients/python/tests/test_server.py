@@ -1,5 +1,7 @@
 """The back end's part: repeated requests, the event feed, and webhooks."""
 
+import asyncio
+import inspect
 import json
 import unittest
 from typing import Any
@@ -37,11 +39,11 @@ class Server(unittest.IsolatedAsyncioTestCase):
 
     async def test_names_the_key_the_user_and_the_ids(self) -> None:
         self.answers = [{"seq": 1}, {"user": "a+b@c.d"}]
-        await self.caucus.as_user("ann").send("a:order/1", {"text": "hi"}, cid="c")
+        await self.caucus.as_user("ann").send("a:order|1", {"text": "hi"}, cid="c")
         await self.caucus.put_user("a+b@c.d", name="A")
         send, put = self.asked
         self.assertEqual(send.url.raw_path,
-                         b"/api/v1/conversations/a%3Aorder%2F1/messages")
+                         b"/api/v1/conversations/a%3Aorder%7C1/messages")
         self.assertEqual(send.headers["Authorization"], "Bearer ck_1")
         self.assertEqual(send.headers["Caucus-User"], "ann")
         self.assertEqual(json.loads(send.content),
@@ -76,6 +78,51 @@ class Server(unittest.IsolatedAsyncioTestCase):
         await self.caucus.delete_conversation("a:1")
         with self.assertRaises(CaucusError):
             await self.caucus.delete_conversation("a:1")
+
+    async def test_a_wrong_id_is_an_error_in_each_place(self) -> None:
+        good = {"user": "ann", "conv": "a:1", "body": {}, "messages": []}
+        tried = 0
+        for _, method in inspect.getmembers(self.caucus, inspect.ismethod):
+            names = good.keys() & inspect.signature(method).parameters
+            for name in names & {"user", "conv"}:
+                tried += 1
+                for bad in ("", ".", "..", "a/b", "%2e%2e", "a?b", "ann\n", None, 7):
+                    with self.assertRaises((TypeError, ValueError), msg=method):
+                        await method(**{one: good[one] for one in names} | {name: bad})
+        self.assertGreaterEqual(tried, 14)
+        self.assertEqual(self.asked, [])
+
+    async def test_other_wrong_arguments_are_errors(self) -> None:
+        caucus = self.caucus
+        for call in (caucus.put_conversation("a:1", members="ann"),
+                     caucus.send("a:1", {}, mentions="ann"),
+                     caucus.send("a:1", {"n": float("nan")}),
+                     caucus.send("a:1", {"n": b"bytes"}),
+                     anext(caucus.events(types="message")),
+                     caucus.command("conv.info", op="conv.delete"),
+                     caucus.command("conv.info", **{"as": None}),
+                     caucus.as_user("ann").command("conv.info", **{"as": "bob"})):
+            with self.assertRaises((TypeError, ValueError)):
+                await call
+        self.assertEqual(self.asked, [])
+        for url, key in (("http://node", "ck_1\n"), ("http://node", ""),
+                         ("localhost:8080", "ck_1"), ("http://node/?x", "ck_1")):
+            with self.assertRaises(ValueError):
+                CaucusServer(url, key)
+
+    async def test_tls_to_a_plain_port_is_an_error_at_once(self) -> None:
+        async def refuse(reader: Any, writer: Any) -> None:
+            await reader.read(4096)
+            writer.write(b"HTTP/1.1 400 Bad Request\r\n\r\n")
+            writer.close()
+
+        server = await self.enterAsyncContext(
+            await asyncio.start_server(refuse, "127.0.0.1", 0))
+        port = server.sockets[0].getsockname()[1]
+        async with CaucusServer(f"https://127.0.0.1:{port}", "ck_1") as caucus:
+            with self.assertRaisesRegex(CaucusError, "does not speak TLS") as raised:
+                await caucus.user("ann")
+        self.assertFalse(raised.exception.retry)
 
     async def test_reads_all_pages_of_users(self) -> None:
         self.answers = [{"users": [{"user": "1"}], "next": "1"},
@@ -126,9 +173,16 @@ class Webhook(unittest.TestCase):
         self.assertEqual(self.verify(), {"test": 2432232314})
         self.verify(Signature=f"v1,AAAA {self.HEADERS['Webhook-Signature']}")
 
+    def test_cannot_be_checked_with_an_empty_or_a_short_secret(self) -> None:
+        for secret in ("", "whsec_", "whsec_!!!!", "whsec_AAAA", None):
+            with self.assertRaisesRegex(ValueError, "secret"):
+                verify_webhook(secret, self.HEADERS, self.BODY,  # type: ignore[arg-type]
+                               now=self.AT)
+
     def test_is_refused_if_anything_is_wrong_with_it(self) -> None:
         for wrong in ({"body": "{}"}, {"now": self.AT + 301}, {"now": self.AT - 301},
                       {"Id": "msg_1"}, {"Timestamp": ""}, {"Timestamp": "x"},
+                      {"Timestamp": "9" * 5000},
                       {"Signature": ""}, {"Signature": "v1,é"}):
             with self.subTest(wrong), self.assertRaises(CaucusError):
                 self.verify(**wrong)  # type: ignore[arg-type]

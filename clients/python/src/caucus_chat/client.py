@@ -2,17 +2,19 @@
 
 import asyncio
 import contextlib
+import inspect
 import itertools
+import logging
 import time
 import uuid
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from typing import Any, Self, cast
 
-import httpx
 from websockets.asyncio.client import connect
-from websockets.exceptions import InvalidURI, WebSocketException
+from websockets.exceptions import InvalidStatus, InvalidURI, WebSocketException
 from websockets.typing import Subprotocol
 
+from .checks import checked_fields, checked_id, checked_list
 from .connection import Connection
 from .errors import CaucusError, backoff, retry_wait
 from .inbox import Inbox
@@ -23,15 +25,18 @@ _PATIENCE_S = 30.0
 _STEADY_S = 15.0
 """Only a connection that lasted so long resets the backoff."""
 _FRAME_BYTES_MAX = 16 * 1024 * 1024
+_TOKEN_S = 30.0
+"""After this time, a call of the function `token` counts as failed."""
+_REFUSALS_MAX = 3
+"""If the server refuses so many tokens in a row, the next one will not help."""
+
+_log = logging.getLogger("caucus_chat")
 
 
-def _may_pass(error: Exception) -> bool:
-    """Whether another connection may succeed after this error."""
-    if isinstance(error, CaucusError):
-        return error.retry
-    # `token` may have asked over HTTP.
-    return (isinstance(error, (OSError, WebSocketException, httpx.TransportError))
-            and not isinstance(error, InvalidURI))
+def _error_of(error: OSError | WebSocketException) -> CaucusError:
+    status = error.response.status_code if isinstance(error, InvalidStatus) else 500
+    return CaucusError.from_network(error, lasting=(
+        isinstance(error, InvalidURI) or (status < 500 and status not in (408, 429))))
 
 
 class CaucusClient:
@@ -48,7 +53,11 @@ class CaucusClient:
 
     `token` is a text, or a function that returns one for each new connection. A
     text is valid for a limited time; then the events end with a CaucusError.
-    `url` may be several addresses, which are tried in turn.
+    If the function raises, the client logs that and calls it again later, unless
+    the error is a CaucusError without `retry`.
+
+    `url` may be several addresses, which are tried in turn. If none of them can
+    ever work, `connect` raises a CaucusError `cannot_connect`.
 
     `since` says where to begin: the newest `seq` that you have, by `conv`. Save
     `client.since` when you have handled an event, to continue there after a
@@ -56,11 +65,18 @@ class CaucusClient:
     """
 
     def __init__(self, url: str | Iterable[str],
-                 token: str | Callable[[], Awaitable[str]], *,
+                 token: str | Callable[[], Awaitable[str] | str], *,
                  since: Mapping[str, int] | None = None,
                  device: str = "") -> None:
         self.user = ""  # the user's own id, once connected
-        self._urls = itertools.cycle([url] if isinstance(url, str) else list(url))
+        self._urls = [url] if isinstance(url, str) else list(url)
+        if not self._urls:
+            raise ValueError("the client needs an address")
+        if not (callable(token) or (isinstance(token, str) and token)):
+            raise ValueError("the client needs a token, or a function that gets one")
+        self._useless: set[str] = set()  # addresses that can never work
+        self._refusals = 0  # of tokens, since the last session
+        self._problem = CaucusError.disconnected()  # of the last connection
         self._token = token
         self._device = device
         self._begins_now = since is None
@@ -117,13 +133,15 @@ class CaucusClient:
         one message for each.
         """
         return cast(Ack, await self._ask_for_ever("msg.send", {
-            "conv": conv, "cid": cid or uuid.uuid4().hex, "body": body,
-            "mentions": list(mentions)}))
+            "conv": checked_id(conv, "conv"),
+            "cid": uuid.uuid4().hex if cid is None else cid, "body": body,
+            "mentions": checked_list(mentions, "mentions")}))
 
     async def create(self, members: Iterable[str], *, kind: str = "group",
                      title: str = "", open: bool = False) -> str:
         """Creates a conversation and returns its id. `kind`: direct or group."""
-        fields: dict[str, Any] = {"kind": kind, "members": list(members)}
+        fields: dict[str, Any] = {"kind": kind,
+                                  "members": checked_list(members, "members")}
         if kind == "group":
             fields |= {"title": title, "open": open, "cid": uuid.uuid4().hex}
         return cast(str, (await self.command(
@@ -141,14 +159,14 @@ class CaucusClient:
 
         With `repeat`, sends it again for up to 30 s if its answer is lost.
         """
-        return await self._ask(op, fields, repeat, _PATIENCE_S)
+        return await self._ask(op, checked_fields(fields), repeat, _PATIENCE_S)
 
     async def _ask_for_ever(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
         return await self._ask(op, fields, True, None)
 
     async def _ask(self, op: str, fields: dict[str, Any], repeat: bool,
                    patience: float | None) -> dict[str, Any]:
-        problem = CaucusError.disconnected()
+        problem: CaucusError | None = None
         with contextlib.suppress(TimeoutError):
             async with asyncio.timeout(patience):
                 for tries in itertools.count(1):
@@ -159,7 +177,7 @@ class CaucusClient:
                             raise
                         problem = error
                     await asyncio.sleep(retry_wait(problem, tries))
-        raise problem
+        raise problem or self._problem
 
     # -- the connection --------------------------------------------------------
 
@@ -177,17 +195,33 @@ class CaucusClient:
 
     async def _stay_connected(self) -> None:
         tries = 0
-        while True:
+        for url in itertools.cycle(self._urls):
             begin = time.monotonic()
             try:
-                await self._hold_session(next(self._urls))
+                await self._hold_session(url)
+                self._problem = CaucusError.disconnected()
             except Exception as error:
-                if not _may_pass(error):
+                if isinstance(error, (OSError, WebSocketException)):
+                    error = _error_of(error)
+                if not (isinstance(error, CaucusError) and self._may_pass(error, url)):
                     self._refuse_commands(error)
                     self._inbox.end(error)
                     return
+                self._problem = error
             tries = 0 if time.monotonic() - begin > _STEADY_S else tries + 1
             await asyncio.sleep(backoff(tries))
+
+    def _may_pass(self, error: CaucusError, url: str) -> bool:
+        """Whether another connection may succeed after this error."""
+        if error.code == "cannot_connect":
+            # A client that has worked never gives up: a bad certificate, for
+            # example, may be that of a hotel's login page.
+            self._useless.add(url)
+            return bool(self.user) or not self._useless.issuperset(self._urls)
+        if error.code in ("bad_token", "token_expired") and callable(self._token):
+            self._refusals += error.code == "bad_token"
+            return self._refusals < _REFUSALS_MAX
+        return error.retry
 
     async def _hold_session(self, url: str) -> None:
         """Connects, and returns when the connection has ended."""
@@ -208,15 +242,33 @@ class CaucusClient:
                 await socket.close()  # else a cancelled task looks like an error
 
     async def _greet(self, connection: Connection) -> None:
-        token = self._token if isinstance(self._token, str) else await self._token()
         hello = await connection.request("hello", {
-            "token": token, "device": self._device, "agent": "caucus-python"})
+            "token": await self._next_token(), "device": self._device,
+            "agent": "caucus-python"})
+        self._refusals = 0
         self.user = hello["user"]
         if self._begins_now:
             self._inbox.start_at(await self._heads(connection))
             self._begins_now = False
         else:
             self._inbox.catch_up()
+
+    async def _next_token(self) -> str:
+        if isinstance(self._token, str):
+            return self._token
+        try:
+            async with asyncio.timeout(_TOKEN_S):
+                answer = self._token()
+                token = await answer if inspect.isawaitable(answer) else answer
+            if not (isinstance(token, str) and token):
+                raise TypeError("it must return the token as a str")
+            return token
+        except Exception as error:
+            if isinstance(error, CaucusError) and not error.retry:
+                raise
+            _log.warning("the function for tokens has failed: %r", error)
+            raise CaucusError("no_token", f"the function for tokens has failed: "
+                              f"{error!r}", retry=True) from error
 
     async def _heads(self, connection: Connection) -> dict[str, int]:
         heads: dict[str, int] = {}

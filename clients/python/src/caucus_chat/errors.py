@@ -1,11 +1,13 @@
 """The error of a failed request, and how long to wait before the next try."""
 
 import random
+import ssl
 from typing import Any, Self
 
 _FIRST_S = 0.4
 _LONGEST_S = 15.0
 _SPREAD_S = 0.19
+_NO_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE")
 
 
 class CaucusError(Exception):
@@ -30,6 +32,24 @@ class CaucusError(Exception):
         return cls(error["code"], error.get("text", ""),
                    retry=error.get("retry", False),
                    retry_after=error.get("retry_after_ms", 0) / 1000)
+
+    @classmethod
+    def from_network(cls, error: BaseException, *, lasting: bool = False) -> Self:
+        """Explains why a connection has failed. `lasting`: another attempt would
+        fail in the same way, as after an error of TLS."""
+        text = str(error) or type(error).__name__
+        cause: BaseException | None = error
+        while cause and not isinstance(cause, ssl.SSLError):
+            cause = cause.__cause__ or cause.__context__
+        # The other kinds of SSLError mean that the connection was cut.
+        if type(cause) in (ssl.SSLError, ssl.SSLCertVerificationError):
+            lasting = True
+            if getattr(cause, "reason", "") in _NO_TLS:
+                text = f"this port does not speak TLS: {text}"
+        result = (cls("cannot_connect", text) if lasting else
+                  cls("disconnected", f"the connection has failed: {text}", retry=True))
+        result.__cause__ = error
+        return result
 
     @classmethod
     def disconnected(cls) -> Self:

@@ -2,14 +2,18 @@
 
 All methods may be repeated without harm, so they are: a request whose answer is
 lost, or that Caucus cannot serve now, is sent again for `patience` seconds. After
-that, or if Caucus refuses it, they raise a CaucusError.
+that, or if Caucus refuses it, they raise a CaucusError. A malformed argument is a
+ValueError or a TypeError, and nothing is sent.
 """
 
 import asyncio
 import copy
 import inspect
 import itertools
+import json
 import math
+import re
+import ssl
 import time
 import uuid
 from collections.abc import AsyncIterator, Callable, Iterable
@@ -18,6 +22,7 @@ from urllib.parse import quote
 
 import httpx
 
+from .checks import checked_fields, checked_id, checked_list
 from .errors import CaucusError, retry_wait
 from .types import Ack, Event, ImportedMessage, Page, Token, User
 
@@ -28,7 +33,15 @@ _ANSWER_S = _WAIT_S + 15.0
 
 
 def _path(*parts: str) -> str:
-    return "/".join(quote(part, safe="") for part in parts)
+    return "/".join(quote(checked_id(part), safe="") for part in parts)
+
+
+def _checked_url(url: str) -> str:
+    """Returns the node's address without a slash at its end."""
+    if not re.fullmatch(r"https?://[^\s/?#@]+(/[^\s?#]*)?", url):
+        raise ValueError(
+            "url must be like http://127.0.0.1:8080 or https://host.example/chat")
+    return url.rstrip("/")
 
 
 def _given(**fields: Any) -> dict[str, Any]:
@@ -63,11 +76,14 @@ class CaucusServer:
 
     def __init__(self, url: str, key: str, *, patience: float = 30,
                  transport: httpx.AsyncBaseTransport | None = None) -> None:
+        if not isinstance(key, str) or not re.fullmatch("[!-~]+", key):
+            raise ValueError("the key is empty, or has a space, a newline or "
+                             "another character that it cannot have")
         self._patience = patience
         self._user: str | None = None
         self._http = httpx.AsyncClient(
-            base_url=f"{url}/api/v1/", timeout=_ANSWER_S, transport=transport,
-            headers={"Authorization": f"Bearer {key}"})
+            base_url=f"{_checked_url(url)}/api/v1/", timeout=_ANSWER_S,
+            transport=transport, headers={"Authorization": f"Bearer {key}"})
 
     async def __aenter__(self) -> Self:
         return self
@@ -82,7 +98,8 @@ class CaucusServer:
     def as_user(self, user: str) -> Self:
         """Returns the same server, but everything is done as this user."""
         result = copy.copy(self)
-        result._user = user
+        # A missing user must never mean the service itself, which may do more.
+        result._user = checked_id(user, "the acting user")
         return result
 
     # -- users -----------------------------------------------------------------
@@ -126,7 +143,7 @@ class CaucusServer:
                                data: dict[str, Any] | None = None) -> None:
         """Creates the group with this id, such as "a:order-17", or changes the
         fields that are given. Nobody is removed."""
-        people = None if members is None else list(members)
+        people = None if members is None else checked_list(members, "members")
         await self._ask("PUT", _path("conversations", conv),
                         _given(title=title, members=people, open=open, data=data))
 
@@ -157,8 +174,8 @@ class CaucusServer:
         """
         return cast(Ack, await self._ask(
             "POST", _path("conversations", conv, "messages"),
-            {"cid": cid or uuid.uuid4().hex, "body": body,
-             "mentions": list(mentions)}))
+            {"cid": uuid.uuid4().hex if cid is None else cid, "body": body,
+             "mentions": checked_list(mentions, "mentions")}))
 
     async def messages(self, conv: str, *, before: int | None = None,
                        after: int | None = None, limit: int | None = None) -> Page:
@@ -172,11 +189,15 @@ class CaucusServer:
         """Adds up to 64 messages from another system, oldest first. Returns how
         many were new."""
         answer = await self._ask("POST", "commands", {
-            "op": "msg.import", "conv": conv, "messages": list(messages)})
+            "op": "msg.import", "conv": checked_id(conv),
+            "messages": list(messages)})
         return cast(int, answer["ok"]["added"])
 
     async def command(self, op: str, /, **fields: Any) -> dict[str, Any]:
         """Sends any command of the protocol, once. Returns its `ok`."""
+        if self._user and fields.get("as", self._user) != self._user:
+            raise ValueError("as differs from the user of as_user()")
+        checked_fields(fields)
         answer = await self._try("POST", "commands", {"op": op, "rid": 1, **fields})
         return cast(dict[str, Any], answer["ok"])
 
@@ -199,7 +220,7 @@ class CaucusServer:
             if inspect.isawaitable(saving):
                 await saving
 
-        wanted = ",".join(types) or None
+        wanted = ",".join(checked_list(types, "types")) or None
         while True:
             # The first answer only says where "now" is. Save that at once.
             page = await self._ask("GET", "events", _given(
@@ -236,13 +257,23 @@ class CaucusServer:
     async def _try(self, method: str, path: str,
                    fields: dict[str, Any]) -> dict[str, Any]:
         headers = {"Caucus-User": self._user} if self._user else {}
+        if method == "GET":
+            request = self._http.build_request(
+                method, path, params=fields, headers=headers)
+        else:
+            request = self._http.build_request(
+                method, path, headers=headers | {"Content-Type": "application/json"},
+                content=json.dumps(fields, allow_nan=False, ensure_ascii=False,
+                                   separators=(",", ":")))
         try:
-            response = await (
-                self._http.get(path, params=fields, headers=headers)
-                if method == "GET" else
-                self._http.request(method, path, json=fields, headers=headers))
-        except httpx.TransportError:
-            raise CaucusError.disconnected() from None
-        if response.is_success:
+            response = await self._http.send(request)
+        except (httpx.TransportError, ssl.SSLError) as error:
+            raise CaucusError.from_network(error, lasting=isinstance(
+                error, httpx.LocalProtocolError)) from error
+        if not response.is_success:
+            raise _error_of(response)
+        try:
             return cast(dict[str, Any], response.json())
-        raise _error_of(response)
+        except ValueError:
+            raise CaucusError("cannot_connect", "the answer is not JSON; is this "
+                              "the address of Caucus?") from None

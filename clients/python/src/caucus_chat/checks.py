@@ -1,0 +1,42 @@
+"""Checks the arguments that decide what a request means.
+
+A wrong one is a bug of the caller, so each check raises a TypeError or a
+ValueError.
+"""
+
+import re
+from collections.abc import Iterable
+from typing import Any
+
+_ID = re.compile(r"(?!\.\.?\Z)[A-Za-z0-9_.@|+=~:-]+")
+"""The characters of the ids of users and conversations. In a path, "." and ".."
+would name another resource."""
+
+
+def checked_id(value: object, name: str = "an id") -> str:
+    """Returns the id of a user or a conversation."""
+    if not isinstance(value, str):
+        raise TypeError(f"{name} must be a str, not {value!r}")
+    if not _ID.fullmatch(value):
+        raise ValueError(
+            f"{name} must have only letters, digits and ._@|+=~:-, not {value!r}")
+    return value
+
+
+def checked_list(values: Iterable[str], name: str) -> list[str]:
+    """Returns the names as a list. "ann" must not become "a", "n" and "n"."""
+    if isinstance(values, (str, bytes)):
+        raise TypeError(f"{name} must be a list, such as [{values!r}]")
+    return list(values)
+
+
+def checked_fields(fields: dict[str, Any]) -> dict[str, Any]:
+    """Returns the fields of a command of the protocol."""
+    for name in ("op", "rid"):
+        if name in fields:
+            raise TypeError(f"{name} cannot be a field of a command")
+    # With None in one of these, a command can mean something else.
+    for name in ("as", "conv", "user"):
+        if name in fields:
+            checked_id(fields[name], name)
+    return fields
