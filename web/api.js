@@ -64,11 +64,12 @@ export async function change_password({ token }, password, new_password) {
     { bad_credentials: "This is not your current password." }));
 }
 
-/** The remembered session, or null if there is none or it has expired. */
+/** The remembered session, or null. Only the node knows whether it has expired:
+ * the browser's clock may be wrong. */
 export function remembered_session() {
   try {
     const session = JSON.parse(localStorage.getItem(SESSION_KEY));
-    return session?.token && session.expires_ms > Date.now() ? session : null;
+    return session?.token ? session : null;
   } catch {
     return null;
   }

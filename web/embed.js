@@ -4,7 +4,8 @@
 // The messages between the two:
 //   {caucus: "ready"}          to the page: the frame needs its first token
 //   {caucus: "token_needed"}   to the page: the token is about to expire
-//   {caucus: "token", token}   the answer to both
+//   {caucus: "token", token}   the answer to both. Unasked, it changes the user
+//   {caucus: "logout"}         from the page: nobody is logged in any more
 
 import { CaucusClient } from "./caucus.js";
 import { follow_device } from "./device.js";
@@ -23,7 +24,7 @@ import { Written } from "./written.js";
 const LONGEST_HOLE = 500;
 /** The page may not listen yet, or its back end may have failed: ask again. */
 const ASK_AGAIN_MS = 3000;
-const LONGEST_PAUSE_MS = 60_000;
+const REFUSED_PAUSE_MS = 60_000;
 
 /** Takes the place of `localStorage` where the browser allows none in frames.
  * Lasts as long as the page. */
@@ -61,14 +62,16 @@ class FrameStore extends Store {
       super.mark_seen();
   }
 
-  watch_view(element) {
-    new IntersectionObserver(changes => {
+  watch_view(element, signal) {
+    const observer = new IntersectionObserver(changes => {
       this.#in_view = changes.at(-1).isIntersecting;
       if (this.#in_view)
         this.emit("change");
       else
         this.look_away();
-    }).observe(element);
+    });
+    observer.observe(element);
+    signal.addEventListener("abort", () => observer.disconnect());
   }
 }
 
@@ -84,23 +87,43 @@ function storage_of(user) {
   return new MemoryStorage();
 }
 
-/** Asks the page around this frame for a token until it sends one. The node
- * lets browsers show this page only in pages of allowed origins, so whatever
- * the parent sends comes from one of them. */
-function ask_parent(question) {
-  const ask = () => parent.postMessage({ caucus: question }, "*");
-  const timer = setInterval(ask, ASK_AGAIN_MS);
-  ask();
-  return new Promise(resolve => {
-    addEventListener("message", function listen({ source, data }) {
-      if (source !== parent || data?.caucus !== "token"
-          || typeof data.token !== "string")
-        return;
-      clearInterval(timer);
-      removeEventListener("message", listen);
-      resolve(data.token);
+/** Asks the page around this frame for a token, again and again. */
+class Question {
+  #timer = null;
+  #answer = null;
+  #resolve = null;
+
+  get is_open() {
+    return this.#answer !== null;
+  }
+
+  /** Resolves with the token. */
+  ask(question) {
+    this.#answer ??= new Promise(resolve => {
+      const post = () => parent.postMessage({ caucus: question }, "*");
+      this.#resolve = resolve;
+      this.#timer = setInterval(post, ASK_AGAIN_MS);
+      post();
     });
-  });
+    return this.#answer;
+  }
+
+  /** Without a token, whoever has asked gets no answer. */
+  close(token) {
+    clearInterval(this.#timer);
+    if (token)
+      this.#resolve?.(token);
+    this.#answer = this.#resolve = null;
+  }
+}
+
+const question = new Question();
+/** {user, token, client, written, end()}, while somebody is logged in. */
+let shown = null;
+
+function show_text(text) {
+  document.getElementById("app").replaceChildren(
+    h("p", { class: "loading" }, text));
 }
 
 /** The conversation in the address. "" is none, and shown as missing. */
@@ -113,61 +136,95 @@ function conv_of_address() {
   }
 }
 
-function make_client(token, user, written) {
-  const next_token = async () => {
-    const next = await ask_parent("token_needed");
-    if (user_in(next) === user)
-      return next;
-    location.reload(); // another user has logged in at the page
-    return new Promise(() => {}); // this client must not get the token
-  };
+function make_client(token, written, signal) {
   const client = new CaucusClient({
     url: `${BASE.replace(/^http/, "ws")}/ws`, token, device: "embed",
     outbox_store: written, longest_hole: LONGEST_HOLE,
     // The other nodes refuse this page's origin.
     roams: false,
-    renew_token: async () => ({ token: await next_token() }),
+    renew_token: async () => ({ token: await question.ask("token_needed") }),
   });
-  let pause_ms = 0;
-  client.on("ready", () => { pause_ms = 0; });
-  client.on("unauthorized", async () => {
-    await new Promise(resolve => setTimeout(resolve, pause_ms));
-    pause_ms = Math.min(pause_ms + ASK_AGAIN_MS, LONGEST_PAUSE_MS);
-    client.set_token(await next_token());
-    client.connect();
-  });
+  // The node has refused several tokens in a row.
+  client.on("unauthorized", () => setTimeout(
+    () => signal.aborted || client.connect(), REFUSED_PAUSE_MS));
+  signal.addEventListener("abort", () => client.close());
   return client;
 }
 
 function show_conversation(token) {
   const user = user_in(token);
   const written = new Written(user, storage_of(user));
-  const client = make_client(token, user, written);
+  const ended = new AbortController();
+  const { signal } = ended;
+  const client = make_client(token, written, signal);
   const store = new FrameStore(client);
-  const { signal } = new AbortController(); // the page never logs out
   const group = new GroupDialog(store, { on_left: () => {} });
   const chat = chat_view(store, { written, on_members: () => group.open() });
   const banner = banner_view(store);
   const shell = h("div", { class: "shell in-chat alone" }, chat.element);
   store.on("change", () => {
+    if (signal.aborted)
+      return;
     shell.classList.toggle("offline", store.connection.state !== "online");
     banner.draw();
     chat.draw();
   });
   follow_device(store, client, written, signal);
-  addEventListener("hashchange", () => store.open(conv_of_address()));
+  addEventListener("hashchange", () => store.open(conv_of_address()),
+                   { signal });
   written.follow({
     on_gone: cid => client.outbox.get(cid) && client.discard(cid),
     on_draft: conv => chat.redraw_draft(conv) }, signal);
   document.getElementById("app").replaceChildren(
     banner.element, shell, group.element, toast_view(store), announcer(store));
-  store.watch_view(shell);
+  store.watch_view(shell, signal);
   store.open(conv_of_address());
   client.connect();
+  return { user, token, client, written, end: () => ended.abort() };
 }
 
-if (parent === window)
-  document.querySelector(".loading").textContent
-    = "This page shows a conversation inside another page.";
-else
-  ask_parent("ready").then(show_conversation);
+/** Whether the token is for the user who is shown. If tokens do not say whose
+ * they are, only one that the frame has asked for counts as a renewal. */
+function is_renewal(token) {
+  return shown !== null && user_in(token) === shown.user
+    && (shown.user !== "" || question.is_open || token === shown.token);
+}
+
+function take_token(token) {
+  if (!is_renewal(token)) {
+    question.close(); // the old client must not get this token
+    shown?.end();
+    shown = show_conversation(token);
+    return;
+  }
+  shown.token = token;
+  shown.client.set_token(token);
+  question.close(token);
+  shown.client.connect();
+}
+
+function log_out() {
+  question.close();
+  shown?.end();
+  shown?.written.forget();
+  shown = null;
+  show_text("You are logged out.");
+}
+
+/** The node lets browsers show this page only in pages of allowed origins, so
+ * whatever the parent sends comes from one of them. */
+function take_message({ source, data }) {
+  if (source !== parent)
+    return;
+  if (data?.caucus === "logout")
+    log_out();
+  else if (data?.caucus === "token" && data.token && typeof data.token === "string")
+    take_token(data.token);
+}
+
+if (parent === window) {
+  show_text("This page shows a conversation inside another page.");
+} else {
+  addEventListener("message", take_message);
+  question.ask("ready");
+}

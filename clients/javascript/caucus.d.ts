@@ -1,7 +1,7 @@
 // Types of caucus.js, whose comments say more.
 
-import type { Ack, Body, Change, ConversationRow, Data, MemberRole, Message,
-              Page, Token } from "./types.js";
+import type { Ack, Body, CaucusError, Change, ConversationRow,
+              Data, MemberRole, Message, Page, Token } from "./types.js";
 
 export * from "./types.js";
 
@@ -68,7 +68,7 @@ export interface Conversation {
 
 export interface ClientEvents {
   state: { state: "connecting" | "online" | "waiting" | "stopped";
-           retry_ms?: number };
+           retry_ms?: number; error?: CaucusError };
   ready: { resumed: boolean };
   conversation: Conversation;
   messages: { conversation: Conversation; messages: Message[] };
@@ -103,6 +103,8 @@ export class CaucusClient {
   /** Returns a function that removes the handler. */
   on<Name extends keyof ClientEvents>(
     name: Name, handler: (detail: ClientEvents[Name]) => void): () => void;
+  /** The node's time, now or at a moment of this device's clock. */
+  node_time(local_ms?: number): number;
   connect(): void;
   close(): void;
   wake(): void;

@@ -9,7 +9,8 @@
 //   await client.send(conv, { text: "hello" });  // resolves once on disk
 //
 // Events (`on(name, handler)`):
-//   state         {state, retry_ms}: connecting, online, waiting or stopped
+//   state         {state, retry_ms, error?}: connecting, online, waiting or
+//                 stopped. `error` says why, if that is known
 //   ready         {resumed}: the client is connected and up to date
 //   conversation  a Conversation is new or has changed
 //   messages      {conversation, messages}: new messages, in rising seq
@@ -22,9 +23,11 @@
 //   heads         events were left out: marks and presence may be out of date
 //   goaway        the node is stopping; the client reconnects by itself
 //   refused       {code}: an error for a command that asked for no reply
-//   unauthorized  the token is not valid; the client has stopped
+//   unauthorized  the token is not valid, and `renew_token` has no better one;
+//                 the client has stopped
 //   token         {user, token, expires_ms}: replaces a token that expires soon
 
+import { checked_fields } from "./client/checks.js";
 import { Commands } from "./client/commands.js";
 import { CaucusError } from "./client/errors.js";
 import { Greeting } from "./client/greeting.js";
@@ -64,11 +67,14 @@ export class CaucusClient extends Commands {
    *   them; the conversation starts again behind them
    * - `roams`: false stays with `url`, whatever address a `goaway` names
    * - `renew_token(token)`: returns {token}, the next one, for users who have no
-   *   password: your back end or your issuer makes their tokens
+   *   password: your back end or your issuer makes their tokens. If it throws,
+   *   the client calls it again, unless the error has `retry: false`
    * - `timers`, `random`: for tests
    */
   constructor(options) {
     super();
+    if (!options.renew_token && (!options.token || typeof options.token !== "string"))
+      throw new TypeError("CaucusClient needs a token, as a string");
     this.#options = { device: "", agent: "caucus-js", random: Math.random,
                       roams: true, longest_hole: Infinity, ...options };
     this.#timers = options.timers ?? real_timers;
@@ -78,7 +84,7 @@ export class CaucusClient extends Commands {
                      timers: this.#timers };
     this.#status = new Status({ ...shared, random: this.#options.random });
     this.#keeper = new TokenKeeper(options.token, {
-      ...shared, renew_token: options.renew_token,
+      ...shared, random: this.#options.random, renew_token: options.renew_token,
       on_token: answer => this.emit("token", answer) });
     this.on("state", () => this.#keeper.stop()); // until the next `hello`
     this.#inbox = new Inbox({
@@ -98,6 +104,7 @@ export class CaucusClient extends Commands {
     // A message may leave the outbox while it waits for its next attempt. The
     // one behind it must not wait on.
     this.on("outbox", ({ conv }) => this.#sender.pump(conv));
+    this.on("state", () => this.#link.failure && this.#sender.resume());
   }
 
   #make_link() {
@@ -109,6 +116,8 @@ export class CaucusClient extends Commands {
       on_event: event => this.#on_event(event),
       on_state: state => this.emit("state", state),
       on_fresh: () => { this.#greeting.fresh = true; },
+      prepare: () => this.#keeper.prepare(),
+      can_renew: error => this.#keeper.can_renew(error),
       // If the token was replaced in the meantime, try the new one.
       on_unauthorized: () => this.#keeper.is_new ? this.connect()
         : this.emit("unauthorized"),
@@ -133,6 +142,13 @@ export class CaucusClient extends Commands {
   /** conv -> Conversation */
   get conversations() {
     return this.#inbox.conversations;
+  }
+
+  /** Returns the node's time in milliseconds, now or at the moment `local_ms` of
+   * this device. Compare a `ts` only with this: a device's clock may be wrong by
+   * days. */
+  node_time(local_ms = this.#timers.now()) {
+    return local_ms + this.#keeper.clock_offset_ms;
   }
 
   connect() {
@@ -177,12 +193,13 @@ export class CaucusClient extends Commands {
   // -- commands; the others are in client/commands.js -------------------------
 
   /** Sends any op once. Returns its `ok`, or throws CaucusError. */
-  request(op, fields) {
-    return this.#link.request(op, fields);
+  async request(op, fields) {
+    return this.#link.request(op, checked_fields(fields));
   }
 
   /** Sends an op that is safe to repeat, and retries it for up to 30 s. */
-  persist(op, fields) {
+  async persist(op, fields) {
+    to_json(checked_fields(fields)); // throws now, even without a connection
     const { random } = this.#options;
     return request_persistently(
       { link: this.#link, timers: this.#timers, random }, op, fields);
@@ -201,6 +218,7 @@ export class CaucusClient extends Commands {
    * however often the connection is lost. Rejects if the node refuses the
    * message or fails at it again and again. */
   async send(conv, body, mentions = []) {
+    checked_fields({ conv });
     const cid = random_id();
     // Copies what the node will store, so that later changes to `body` do no
     // harm.
@@ -303,7 +321,8 @@ export class CaucusClient extends Commands {
     }
   }
 
-  #on_hello({ user, status, commands }) {
+  #on_hello({ user, status, commands, token_s }) {
+    this.#keeper.set_clock(token_s);
     this.commands = commands;
     this.#inbox.me = user;
     this.outbox.user = user;

@@ -10,10 +10,14 @@
 //
 // All methods may be repeated without harm, so they are: a request whose answer
 // is lost, or that Caucus cannot serve now, is sent again for `patience_ms`.
-// After that, or if Caucus refuses it, they throw a CaucusError.
+// After that, or if Caucus refuses it, they throw a CaucusError. A malformed
+// id or an unknown option is a TypeError, and nothing is sent.
 
 import { retry_wait_ms } from "./client/backoff.js";
+import { bearer, checked_fields, checked_id, checked_options }
+  from "./client/checks.js";
 import { CaucusError } from "./client/errors.js";
+import { fetch_json } from "./client/http.js";
 import { to_json } from "./client/json.js";
 import { random_id, real_timers } from "./client/timers.js";
 
@@ -27,16 +31,28 @@ const WAIT_S = 30;
 const ANSWER_MS = (WAIT_S + 15) * 1000;
 
 /** An id in a path. */
-const part = encodeURIComponent;
+function part(id) {
+  return encodeURIComponent(checked_id(id));
+}
+
+/** Returns the node's address without a slash at its end. */
+function checked_url(url) {
+  const { protocol, origin, pathname, href } = new URL(url);
+  if (!/^https?:$/.test(protocol) || href !== origin + pathname)
+    throw new TypeError("url must be like http://127.0.0.1:8080 or "
+                        + "https://host.example/chat");
+  return href.replace(/\/+$/, "");
+}
 
 function query(fields) {
   const given = Object.entries(fields)
-    .filter(([, value]) => value !== undefined && value !== "");
+    .filter(([, value]) => (value ?? "") !== "");
   return given.length > 0 ? `?${new URLSearchParams(given)}` : "";
 }
 
 export class CaucusServer {
   #options;
+  #headers;
 
   /**
    * `url`: the node's address. `key`: from `caucus admin key add`. Optional:
@@ -47,8 +63,16 @@ export class CaucusServer {
   constructor(options) {
     if (!options.key)
       throw new TypeError("CaucusServer needs a key: `caucus admin key add NAME`");
-    this.#options = { patience_ms: PATIENCE_MS, fetch: globalThis.fetch,
-                      timers: real_timers, random: Math.random, ...options };
+    const { url, key, patience_ms = PATIENCE_MS, fetch = globalThis.fetch,
+            timers = real_timers, random = Math.random } = options;
+    checked_options({ ...options, patience_ms: 0 }, // which may be Infinity
+                    "url", "key", "user", "patience_ms", "fetch", "timers", "random");
+    this.#options = { url: checked_url(url), key, patience_ms, fetch, timers,
+                      random };
+    this.#headers = { Authorization: bearer(key, "the key") };
+    // A missing user must never mean the service itself, which may do more.
+    if ("user" in options)
+      this.#headers["Caucus-User"] = checked_id(options.user, "the acting user");
   }
 
   /** The same server, but everything is done as this user. */
@@ -60,22 +84,25 @@ export class CaucusServer {
 
   /** Creates a user, or changes the fields that are given: name, data, role,
    * disabled. */
-  put_user(user, fields = {}) {
+  async put_user(user, fields = {}) {
+    checked_options(fields, "name", "data", "role", "disabled", "password_hash");
     return this.#ask("PUT", `users/${part(user)}`, fields);
   }
 
-  user(user) {
+  async user(user) {
     return this.#ask("GET", `users/${part(user)}`);
   }
 
   /** Returns a page: {users, next?}. */
-  users({ after, limit } = {}) {
-    return this.#ask("GET", `users${query({ after, limit })}`);
+  async users(options = {}) {
+    checked_options(options, "after", "limit");
+    return this.#ask("GET", `users${query(options)}`);
   }
 
   /** Makes a token with which the user's front end connects: {user, token,
    * expires_ms}. */
-  token(user, { ttl_s } = {}) {
+  async token(user, options = {}) {
+    const { ttl_s } = checked_options(options, "ttl_s");
     return this.#ask("POST", `users/${part(user)}/token`, { ttl_s });
   }
 
@@ -83,24 +110,25 @@ export class CaucusServer {
 
   /** Creates the group with this id, such as "a:order-17", or changes the fields
    * that are given: title, members, open, data. Nobody is removed. */
-  put_conversation(conv, fields = {}) {
+  async put_conversation(conv, fields = {}) {
+    checked_options(fields, "title", "members", "open", "data");
     return this.#ask("PUT", `conversations/${part(conv)}`, fields);
   }
 
-  conversation(conv) {
+  async conversation(conv) {
     return this.#ask("GET", `conversations/${part(conv)}`);
   }
 
   /** Deletes the conversation with all its messages. */
-  delete_conversation(conv) {
+  async delete_conversation(conv) {
     return this.#ask("DELETE", `conversations/${part(conv)}`);
   }
 
-  add_member(conv, user) {
+  async add_member(conv, user) {
     return this.#ask("PUT", `conversations/${part(conv)}/members/${part(user)}`);
   }
 
-  remove_member(conv, user) {
+  async remove_member(conv, user) {
     return this.#ask("DELETE",
                      `conversations/${part(conv)}/members/${part(user)}`);
   }
@@ -110,13 +138,16 @@ export class CaucusServer {
   /** Sends a message. Returns {conv, seq, id, ts} once it is on disk. If your
    * program may repeat the call after a crash, choose the `cid`: Caucus stores
    * only one message for each. */
-  send(conv, body, { cid = random_id(), mentions } = {}) {
+  async send(conv, body, options = {}) {
+    const { cid = random_id(), mentions }
+      = checked_options(options, "cid", "mentions");
     return this.#ask("POST", `conversations/${part(conv)}/messages`,
                      { cid, body, mentions });
   }
 
   /** Returns a page, {messages, more}. Options: before, after, limit. */
-  messages(conv, options = {}) {
+  async messages(conv, options = {}) {
+    checked_options(options, "before", "after", "limit", "seen", "linearizable");
     return this.#ask("GET",
                      `conversations/${part(conv)}/messages${query(options)}`);
   }
@@ -124,12 +155,16 @@ export class CaucusServer {
   /** Adds up to 64 messages from another system, oldest first: {from, ts, cid,
    * body, mentions?}. Returns how many were new. */
   async import_messages(conv, messages) {
+    checked_id(conv);
     return (await this.#ask("POST", "commands",
                             { op: "msg.import", conv, messages })).ok.added;
   }
 
   /** Sends any command of the protocol, once. Returns its `ok`. */
   async command(op, fields = {}) {
+    const { as } = checked_fields(fields);
+    if (as && as !== (this.#headers["Caucus-User"] ?? as))
+      throw new TypeError("as differs from the user of as_user()");
     return (await this.#try("POST", "commands", { op, rid: 1, ...fields })).ok;
   }
 
@@ -143,7 +178,9 @@ export class CaucusServer {
    *   the cursor, and pass it as `after` when your program starts again.
    * - `types`: the events to get, such as ["message"]
    */
-  async* events({ after = "", save, types } = {}) {
+  async* events(options = {}) {
+    const { after = "", save, types }
+      = checked_options(options, "after", "save", "types");
     for (let cursor = after;;) {
       const page = await this.#ask("GET", `events${query({
         after: cursor, types: types?.join(","),
@@ -179,22 +216,15 @@ export class CaucusServer {
       }
   }
 
-  async #try(method, path, fields) {
-    const { url, key, user, fetch } = this.#options;
-    let response;
-    try {
-      response = await fetch(`${url}/api/v1/${path}`, {
-        method, signal: AbortSignal.timeout(ANSWER_MS),
-        headers: { Authorization: `Bearer ${key}`,
-                   ...(user && { "Caucus-User": user }),
-                   ...(method !== "GET" && { "Content-Type": "application/json" }) },
-        ...(method !== "GET" && { body: to_json(fields ?? {}) }),
-      });
-      if (response.ok)
-        return await response.json();
-    } catch {
-      throw CaucusError.disconnected();
-    }
-    throw await CaucusError.from_response(response);
+  #try(method, path, fields) {
+    const { url, fetch } = this.#options;
+    const has_body = method !== "GET";
+    return fetch_json(fetch, `${url}/api/v1/${path}`, {
+      method, signal: AbortSignal.timeout(ANSWER_MS),
+      redirect: "manual", // after 301, `fetch` would turn a POST into a GET
+      headers: { ...this.#headers,
+                 ...(has_body && { "Content-Type": "application/json" }) },
+      ...(has_body && { body: to_json(fields ?? {}) }),
+    });
   }
 }

@@ -4,6 +4,9 @@ import { CaucusError } from "./client/errors.js";
 
 /** Older or newer requests are refused, so that nobody can repeat them. */
 const AGE_S_MAX = 300;
+/** At least 24 bytes, as the standard says. Anybody could sign with an empty
+ * secret. */
+const SECRET = /^(?:whsec_)?([A-Za-z0-9+/]{32,}={0,2})$/;
 
 function bytes_of(base64) {
   return Uint8Array.from(atob(base64), letter => letter.charCodeAt(0));
@@ -11,8 +14,12 @@ function bytes_of(base64) {
 
 /** The key of a secret such as "whsec_MfKQ9r8G...". */
 function key_of(secret) {
+  const [, base64] = SECRET.exec(String(secret).trim()) ?? [];
+  if (!base64)
+    throw new TypeError("The webhook's secret is empty or malformed. Only the "
+                        + "first `caucus admin webhook add` prints it.");
   return crypto.subtle.importKey(
-    "raw", bytes_of(secret.replace(/^whsec_/, "")),
+    "raw", bytes_of(base64),
     { name: "HMAC", hash: "SHA-256" }, false, ["sign", "verify"]);
 }
 
@@ -32,6 +39,7 @@ export async function sign_webhook(secret, { id, timestamp }, body) {
  * Returns the content of a webhook, or throws a CaucusError `bad_signature` if
  * Caucus has not sent it just now. `headers`: a Headers, or an object with names
  * in lower case. `body`: the bytes or the text as they arrived, not parsed.
+ * Throws a TypeError if the secret is empty or malformed.
  */
 export async function verify_webhook(secret, headers, body,
                                      now_ms = Date.now()) {

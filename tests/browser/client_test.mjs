@@ -44,7 +44,7 @@ describe("a client that starts", () => {
     }));
     const client = new CaucusClient({
       url: "ws://node/ws", WebSocket: one_conversation(2).WebSocket,
-      timers: new FakeTimers() });
+      token: "good", timers: new FakeTimers() });
     let heard = 0;
     client.on("conversation", () => { throw new Error("a bug"); });
     client.on("conversation", () => ++heard);

@@ -224,6 +224,47 @@ describe("pages of other sites", {
     await ann.leave();
   });
 
+  it("the frame follows when the page changes the user, or logs out", async () => {
+    const clients = [await connect(node, "ada"), await connect(node, "bob")];
+    const cleo = await connect(node, "cleo");
+    const { conv } = await cleo.create({ kind: "group", members: ["ada", "bob"] });
+    await publish(conv);
+    let user = "ada";
+    const person = await Person.arrive(browser, friend.origin, user, {
+      before: page => page.exposeFunction("fetch_chat_token",
+                                          () => token_for(user)) });
+    const frame = person.page.frameLocator("#chat");
+    const composer = frame.locator("#composer");
+    const tell = message => person.page.evaluate(
+      data => frames[0].postMessage(data, "*"), message);
+    const log_in = name => tell({ caucus: "token", token: token_for(user = name) });
+    /** Writes a message. Returns its author. */
+    const write = async text => {
+      const heard = hear(cleo, text);
+      await composer.fill(text);
+      await composer.press("Enter");
+      await heard;
+      return cleo.conversations.get(conv).last.from;
+    };
+    assert.equal(await write("one"), "ada");
+    await composer.fill("a draft of Ada");
+    const old = await composer.elementHandle();
+    await log_in("bob");
+    await old.waitForElementState("hidden");
+    assert.equal(await composer.inputValue(), "");
+    assert.equal(await write("two"), "bob");
+    await composer.fill("a draft of Bob");
+    await tell({ caucus: "logout" });
+    await frame.getByText("You are logged out.").waitFor();
+    assert.equal(await frame.locator(".bubble").count(), 0);
+    await log_in("bob");
+    assert.equal(await composer.inputValue(), "");
+    assert.equal(await write("three"), "bob");
+    for (const client of [...clients, cleo])
+      client.close();
+    await person.leave();
+  });
+
   it("the frame takes a token only from the page around it", async () => {
     await publish("a:1");
     const page = await browser.newPage();

@@ -38,10 +38,10 @@ describe("the back end's client", () => {
 
   it("names the key, the user and the ids", async () => {
     const { server, asked } = server_with({ seq: 1 }, { user: "a+b@c.d" });
-    await server.as_user("ann").send("a:order/1", { text: "hi" }, { cid: "c" });
+    await server.as_user("ann").send("a:order|1", { text: "hi" }, { cid: "c" });
     await server.put_user("a+b@c.d", { name: "A" });
     assert.deepEqual(asked, [
-      { method: "POST", url: "http://node/api/v1/conversations/a%3Aorder%2F1/messages",
+      { method: "POST", url: "http://node/api/v1/conversations/a%3Aorder%7C1/messages",
         headers: { Authorization: "Bearer ck_1", "Caucus-User": "ann",
                    "Content-Type": "application/json" },
         body: { cid: "c", body: { text: "hi" } } },
@@ -113,6 +113,66 @@ describe("the back end's client", () => {
   });
 });
 
+describe("a wrong argument of the back end's client", () => {
+  const BAD_IDS = ["", ".", "..", "a/b", "a/../b", "%2e%2e", "a?b", "a#b", "a\\b",
+                   "ann\n", " ", undefined, null, NaN, 7, {}, ["ann"]];
+
+  it("is an error in each place of an id, and nothing is sent", async () => {
+    const { server, asked } = server_with();
+    const calls = {
+      as_user: async id => server.as_user(id),
+      constructor: async id =>
+        new CaucusServer({ url: "http://node", key: "k", user: id }),
+      add_member: id => Promise.any([server.add_member(id, "ann"),
+                                     server.add_member("a:1", id)]),
+      remove_member: id => Promise.any([server.remove_member(id, "ann"),
+                                        server.remove_member("a:1", id)]),
+    };
+    // A new method is tried with the id as its first argument.
+    const names = Object.getOwnPropertyNames(CaucusServer.prototype)
+      .filter(name => !["users", "events", "command"].includes(name));
+    for (const name of names)
+      for (const id of BAD_IDS)
+        await assert.rejects(calls[name]?.(id) ?? server[name](id, {}), error =>
+          (error.errors ?? [error]).every(one => one instanceof TypeError), name);
+    assert.deepEqual(asked, []);
+  });
+
+  it("is an error if it is an unknown option, or no JSON", async () => {
+    const { server, asked } = server_with();
+    const ann = server.as_user("ann");
+    for (const call of [
+      () => ann.messages("a:1", { as: "bob" }),
+      () => ann.command("conv.info", { as: "bob" }),
+      () => server.command("conv.info", { as: undefined }),
+      () => server.command("conv.info", { as: "" }),
+      () => server.put_user("ann", { user: "bob" }),
+      () => server.put_user("ann", { disable: true }),
+      () => server.put_conversation("a:1", { conv: "a:2" }),
+      () => server.command("conv.info", { op: "conv.delete" }),
+      () => server.token("ann", { ttl: 60 }),
+      () => server.token("ann", { ttl_s: NaN }),
+      () => server.token("ann", 60),
+      () => server.users({ limt: 1 }),
+      () => server.events({ cursor: "c" }).next(),
+      () => server.send("a:1", {}, { id: "c" }),
+      () => server.send("a:1", { order: 1n }),
+    ])
+      await assert.rejects(call, TypeError, String(call));
+    assert.deepEqual(asked, []);
+  });
+
+  it("is an error in the constructor, which never shows the key", () => {
+    for (const wrong of [{ key: "ck_secret\n" }, { key: "ck_secret\u00e9" },
+                         { url: undefined }, { url: "localhost:8080" },
+                         { url: "ws://node" }, { url: "http://node/?x" },
+                         { url: "http://u:p@node" }, { usr: "ann" }])
+      assert.throws(
+        () => new CaucusServer({ url: "http://node", key: "ck_1", ...wrong }),
+        error => error instanceof TypeError && !error.message.includes("secret"));
+  });
+});
+
 describe("the event feed", () => {
   const asked_after = asked => asked.map(({ url }) =>
     new URL(url).searchParams.get("after"));
@@ -174,6 +234,13 @@ describe("a webhook", () => {
 
   it("may have signatures of several keys and kinds", async () => {
     await verify({ "webhook-signature": `v1,AAAA v1a,x ${SIGNATURE}` });
+  });
+
+  it("cannot be checked with an empty or a short secret", async () => {
+    for (const secret of ["", "whsec_", "whsec_!!!!", "whsec_AAAA", undefined, null])
+      for (const call of [verify_webhook(secret, headers, BODY, AT_S * 1000),
+                          sign_webhook(secret, { id: "1", timestamp: 1 }, BODY)])
+        await assert.rejects(call, /secret is empty or malformed/);
   });
 
   it("is refused if anything is wrong with it", async () => {

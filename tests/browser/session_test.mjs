@@ -16,7 +16,7 @@ globalThis.localStorage = {
 const revoked = [];
 globalThis.fetch = async (url, { headers }) => {
   revoked.push(headers.Authorization.replace("Bearer ", ""));
-  return { ok: true, json: async () => ({}) };
+  return Response.json({});
 };
 
 const { remember, remembered_session } = await import("../../web/api.js");
@@ -44,13 +44,13 @@ describe("a logout", () => {
 
   it("ends the session of all tabs, also if each has its own token", () => {
     const [one, two] = [open_tab(), open_tab()];
-    one.renew("of one");
-    two.renew("of two");
+    one.renew("of-one");
+    two.renew("of-two");
     one.session.log_out();
     assert.equal(remembered_session(), null);
     two.session.follow_out(); // the browser tells the other tab
     assert.deepEqual([one.ended, two.ended], [[false], [false]]);
-    assert.deepEqual(revoked, ["of one", "of two"]);
+    assert.deepEqual(revoked, ["of-one", "of-two"]);
   });
 
   it("also ends a token that arrives a moment later", () => {
@@ -63,7 +63,7 @@ describe("a logout", () => {
 
   it("keeps the session of another user", () => {
     const { session } = open_tab();
-    remember(session_of("ben", "of ben"));
+    remember(session_of("ben", "of-ben"));
     session.log_out();
     assert.equal(remembered_session().user, "ben");
   });

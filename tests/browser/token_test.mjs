@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { CaucusError } from "../../clients/javascript/caucus.js";
-import { connected, one_conversation } from "./support/client.mjs";
+import { connected, LONG_MS, one_conversation } from "./support/client.mjs";
 import { settled } from "./support/fake_timers.mjs";
 
 const DAY_MS = 24 * 3600 * 1000;
@@ -73,6 +73,53 @@ describe("a token that expires", () => {
     assert.equal(asked, 3);
     assert.deepEqual(renewals, []);
     client.close();
+  });
+
+  it("is requested again within a second after one failure", async () => {
+    for (const fail of [() => { throw new Error("500"); }, async () => ({}),
+                        () => Promise.reject(undefined)]) {
+      const { node, renewals } = node_with_tokens(1);
+      const answers = [fail, async () => ({ token: "next" })];
+      const { client, timers } = await connected(node, {
+        renew_token: () => answers.shift()() });
+      await timers.advance(1000);
+      assert.deepEqual(renewals, ["next"]);
+      client.close();
+    }
+  });
+
+  it("is requested again with backoff after it has ended", async () => {
+    const node = one_conversation(1);
+    let asked = 0;
+    let renew = () => new Promise(() => {}); // the first call hangs
+    const { client, timers } = await connected(node, {
+      renew_token: () => (++asked, renew()) });
+    client.on("unauthorized", () => assert.fail("it has given up"));
+    node.drop(4101);
+    const sent = client.send("c", { text: "waits" });
+    await timers.advance(1000);
+    renew = () => Promise.reject(new Error("500"));
+    await timers.advance(10 * LONG_MS);
+    assert.ok(asked > 10 && asked < 100, `${asked} calls`);
+    renew = async () => ({ token: "next" });
+    await timers.advance(LONG_MS);
+    assert.equal((await sent).seq, 2);
+    assert.deepEqual(node.heard.filter(({ op }) => op === "hello")
+      .map(({ token }) => token), ["good", "next"]);
+    client.close();
+  });
+
+  it("ends the client if the node refuses each new one", async () => {
+    const node = one_conversation();
+    node.intercept = ({ rid }, socket) =>
+      (socket.say({ re: rid, err: { code: "bad_token" } }), true);
+    let made = 0;
+    const { client, timers } = await connected(node, {
+      renew_token: async () => ({ token: `${++made}` }) });
+    let told = 0;
+    client.on("unauthorized", () => ++told);
+    await timers.advance(10 * LONG_MS);
+    assert.deepEqual([told, node.count("hello"), client.state], [1, 3, "stopped"]);
   });
 
   it("is not renewed by a closed client", async () => {

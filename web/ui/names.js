@@ -1,6 +1,8 @@
 // Reads names of people and links to groups, as people type and paste
 // them, and the name in a token. Plain functions.
 
+import { claims_of } from "../client/claims.js";
+
 const USER = /^(?!\.{1,2}$)[a-z0-9._@|+=~-]{1,64}$/i;
 
 export const NAME_RULES
@@ -53,11 +55,5 @@ export function conv_of(text) {
 /** The user whom a token or an invitation is for; "" if it does not say. Only
  * the node checks whether the token is valid. */
 export function user_in(token) {
-  try {
-    const [, claims] = token.split(".");
-    const base64 = claims.replaceAll("-", "+").replaceAll("_", "/");
-    return JSON.parse(atob(base64)).sub ?? "";
-  } catch {
-    return "";
-  }
+  return claims_of(token).sub ?? "";
 }

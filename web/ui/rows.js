@@ -14,12 +14,14 @@ const GROUP_MS = 5 * 60_000;
  * `lines`: messages and notices. `pending`: entries of the outbox. `first` and
  * `last`: the message's place in its group of bubbles. `read_up_to`: the line
  * for new messages stands above the first later one; null for no line.
+ * `node_time(at)`: the node's time for a time of this device.
  */
-export function rows_of({ lines, pending, me, read_up_to, base }) {
+export function rows_of({ lines, pending, me, read_up_to, base,
+                          node_time = at => at }) {
   const items = [
     ...lines,
     ...pending.map(entry => (
-      { from: me, ts: entry.at, body: entry.body, cid: entry.cid,
+      { from: me, ts: node_time(entry.at), body: entry.body, cid: entry.cid,
         mentions: entry.mentions, entry })),
   ];
   const rows = [];

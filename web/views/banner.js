@@ -19,7 +19,7 @@ export function banner_view(store) {
   let timer = null;
 
   function count_down() {
-    const seconds = Math.ceil((retry_at - Date.now()) / 1000);
+    const seconds = Math.ceil((retry_at - performance.now()) / 1000);
     text.textContent = seconds > 1 ? `No connection. Next try in ${seconds} s.`
       : "No connection. Trying again…";
   }
@@ -40,7 +40,7 @@ export function banner_view(store) {
       text.textContent = "The server has closed the connection.";
     if (state !== "waiting")
       return;
-    retry_at = Date.now() + retry_ms;
+    retry_at = performance.now() + retry_ms;
     count_down();
     timer = setInterval(count_down, 500);
   }

@@ -14,7 +14,8 @@ function subtitle_of(one, store) {
   if (typing)
     return { text: `${typing}…`, live: true };
   if (one.kind === "direct")
-    return { text: presence_text(store.presence_of(one.peer), Date.now()),
+    return { text: presence_text(store.presence_of(one.peer),
+                                 store.client.node_time()),
              live: store.presence_of(one.peer)?.status === "online" };
   const members = [...store.members_of(one.conv)?.keys() ?? []];
   const online = members.filter(

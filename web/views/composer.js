@@ -20,7 +20,7 @@ export class Composer {
   #written;
   #on_sent;
   #conv = null;
-  #told_at = 0;
+  #told_at = -Infinity;
   #pause_timer = null;
   #edited = null; // the message that is being edited
   #below = ""; // the draft that comes back after an edit
@@ -174,17 +174,17 @@ export class Composer {
       return this.#stop_typing();
     clearTimeout(this.#pause_timer);
     this.#pause_timer = setTimeout(() => this.#stop_typing(), TYPING_PAUSE_MS);
-    if (Date.now() - this.#told_at < TYPING_EVERY_MS)
+    if (performance.now() - this.#told_at < TYPING_EVERY_MS)
       return;
-    this.#told_at = Date.now();
+    this.#told_at = performance.now();
     this.#store.client.typing(this.#conv, true);
   }
 
   #stop_typing() {
     clearTimeout(this.#pause_timer);
-    if (this.#told_at === 0)
+    if (this.#told_at === -Infinity)
       return;
-    this.#told_at = 0;
+    this.#told_at = -Infinity;
     this.#store.client.typing(this.#conv, false);
   }
 

@@ -141,7 +141,7 @@ export class ContactsDialog {
 
   #row_of(user) {
     const presence = this.#store.presence_of(user);
-    const text = presence_text(presence, Date.now());
+    const text = presence_text(presence, this.#store.client.node_time());
     const build = () => h("li", { "data-user": user },
       h("button", { type: "button", class: "talk",
                     title: `Talk to ${user}`, on_click: () => this.#talk(user),

@@ -54,7 +54,7 @@ export function group_members(store, attempt) {
   function row_of({ conv, role: mine }, user, role) {
     const own = user === store.me;
     const presence = store.presence_of(user);
-    const text = presence_text(presence, Date.now());
+    const text = presence_text(presence, store.client.node_time());
     const build = () => h("li", { "data-user": user },
       avatar(user, { status: presence?.status }),
       h("span", { class: "person-text" },

@@ -110,6 +110,7 @@ export class MessageList {
     const rows = rows_of({
       lines: one.log.lines,
       pending: store.client.outbox.of(one.conv),
+      node_time: at => store.client.node_time(at),
       me: store.me,
       read_up_to: store.divider_of(one.conv),
       base: one.log.base,
@@ -119,7 +120,7 @@ export class MessageList {
     const context = {
       kind: one.kind,
       me: store.me,
-      now: Date.now(),
+      now: store.client.node_time(),
       tick_of: seq => tick_of(seq, members, store.me),
       animate: ({ message, entry }) => entry || message.seq > this.#drawn_seen,
       actions: {

@@ -126,7 +126,7 @@ export function sidebar_view(store, { on_new, on_contacts, ...account_does }) {
   function draw() {
     account.draw();
     const wanted = filter.value.trim().toLowerCase();
-    const now = Date.now();
+    const now = store.client.node_time();
     const all = store.sorted();
     const shown = all.filter(
       one => name_of(one).toLowerCase().includes(wanted));

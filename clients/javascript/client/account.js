@@ -2,34 +2,26 @@
 // and passwords. `base` is the node's address, for example
 // "http://127.0.0.1:8080" or "https://host.example/chat".
 
-import { CaucusError } from "./errors.js";
+import { bearer } from "./checks.js";
+import { fetch_json } from "./http.js";
 import { to_json } from "./json.js";
 
-async function ask(fetch, url, options) {
-  let response;
-  try {
-    response = await fetch(url, options);
-    if (response.ok)
-      return await response.json();
-  } catch {
-    throw CaucusError.disconnected();
-  }
-  throw await CaucusError.from_response(response);
-}
-
-function post(fetch, url, fields, token) {
-  return ask(fetch, url, {
+function post(fetch, url, fields, headers) {
+  return fetch_json(fetch, url, {
     method: "POST",
-    headers: { "Content-Type": "application/json",
-               ...(token ? { Authorization: `Bearer ${token}` } : {}) },
+    headers: { "Content-Type": "application/json", ...headers },
     body: to_json(fields),
   });
+}
+
+async function post_with(token, fetch, url, fields) {
+  return post(fetch, url, fields, { Authorization: bearer(token) });
 }
 
 /** Returns {registration}: "open" (everyone may register), "invite" (only with
  * an invitation) or "closed". */
 export function registration(base, fetch = globalThis.fetch) {
-  return ask(fetch, `${base}/api/v1/register`, {});
+  return fetch_json(fetch, `${base}/api/v1/register`, {});
 }
 
 /** Creates an account. Returns {user}. `invitation`: needed where registration
@@ -49,8 +41,8 @@ export function login(base, { user, password }, fetch = globalThis.fetch) {
 /** Revokes this token; with `everywhere`, all of the user's tokens. */
 export function logout(base, { token, everywhere = false },
                        fetch = globalThis.fetch) {
-  return post(fetch, `${base}/api/v1/logout`,
-              everywhere ? { everywhere } : {}, token);
+  return post_with(token, fetch, `${base}/api/v1/logout`,
+                   everywhere ? { everywhere } : {});
 }
 
 /** Returns `base` for the node whose WebSocket is at `url`. */
@@ -60,13 +52,13 @@ export function base_of(url) {
 
 /** Gets a new token with a valid one. Returns {user, token, expires_ms}. */
 export function renew(base, { token }, fetch = globalThis.fetch) {
-  return post(fetch, `${base}/api/v1/token`, {}, token);
+  return post_with(token, fetch, `${base}/api/v1/token`, {});
 }
 
 /** Changes the password and revokes all older tokens. Returns {user, token,
  * expires_ms}. */
 export function change_password(base, { token, password, new_password },
                                 fetch = globalThis.fetch) {
-  return post(fetch, `${base}/api/v1/password`, { password, new_password },
-              token);
+  return post_with(token, fetch, `${base}/api/v1/password`,
+                   { password, new_password });
 }

@@ -1,6 +1,7 @@
 // The commands of docs/reference/protocol.md as methods. Each resolves
 // with the `ok` of its command, or throws CaucusError.
 
+import { checked_options } from "./checks.js";
 import { Emitter } from "./emitter.js";
 import { random_id } from "./timers.js";
 
@@ -44,7 +45,8 @@ export class Commands extends Emitter {
 
   /** Returns one page, {messages, more}. The client does not keep it. Options:
    * before, after, limit, seen, linearizable. */
-  history(conv, options = {}) {
+  async history(conv, options = {}) {
+    checked_options(options, "before", "after", "limit", "seen", "linearizable");
     return this.request("msg.history", { conv, ...given(options) });
   }
 

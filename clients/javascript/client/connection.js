@@ -29,6 +29,8 @@ function bytes_of(text) {
 }
 
 export class Connection {
+  /** Why the socket has failed, if the platform says so: a CaucusError. */
+  error = null;
   #socket = null;
   #timers;
   #handlers;
@@ -62,7 +64,10 @@ export class Connection {
       };
       socket.onmessage = message => this.#receive(message.data);
       // A close follows every error, so `onclose` handles both.
-      socket.onerror = () => {};
+      socket.onerror = event => {
+        if (event?.error && !this.#ended)
+          this.error = CaucusError.from_network(event.error);
+      };
       socket.onclose = closing => this.#finish(closing?.code ?? 1006);
       this.refuse_open = () => reject(CaucusError.disconnected());
     });

@@ -1,10 +1,16 @@
 // The error of a failed request, from the node or the connection.
 
+/** Errors of Node that waiting does not help against: a malformed address, TLS
+ * to a plain port, a bad certificate, or a server that is not Caucus. Browsers
+ * do not tell a page why a connection has failed. */
+const LASTING_CODE = /^(ERR_(SSL|TLS|INVALID)_|HPE_|EPROTO$|UND_ERR_INVALID_ARG)|CERT|^UNABLE_TO_/;
+const LASTING_TEXT = /^(bad port|unknown scheme|Unexpected server response: (?!408|429)[234])/;
+
 /** `code` is an error code of docs/reference/protocol.md or one of the client's
  * own, for example "disconnected". */
 export class CaucusError extends Error {
-  constructor(code, text, { retry = false, retry_after_ms = 0 } = {}) {
-    super(text || code);
+  constructor(code, text, { retry = false, retry_after_ms = 0, cause } = {}) {
+    super(text || code, cause && { cause });
     this.name = "CaucusError";
     this.code = code;
     /** Whether the same request may succeed later. */
@@ -27,6 +33,24 @@ export class CaucusError extends Error {
     return new CaucusError(code, detail, {
       retry: (status === 429 || status >= 500) && code !== "quota_exceeded",
       retry_after_ms: 1000 * (Number(headers.get("Retry-After")) || 0) });
+  }
+
+  /** Explains an error of `fetch` or of a WebSocket. */
+  static from_network(error) {
+    const cause = error.cause ?? error;
+    const text = String(cause.message || cause.code).trim();
+    return LASTING_CODE.test(cause.code) || LASTING_TEXT.test(text)
+      ? CaucusError.cannot_connect(cause)
+      : new CaucusError("disconnected", `The connection has failed: ${text}`,
+                        { retry: true, cause });
+  }
+
+  /** Another attempt would fail in the same way. */
+  static cannot_connect(cause) {
+    const hint = /wrong version number|packet length too long/.test(cause.message)
+      ? "This port does not speak TLS. " : "";
+    return new CaucusError(
+      "cannot_connect", `Cannot connect. ${hint}${cause.message.trim()}`, { cause });
   }
 
   /** The connection ended before the reply, so the outcome is unknown. */

@@ -59,7 +59,9 @@ export class Sender {
   }
 
   async pump(conv) {
-    const entry = this.#link.online ? this.#outbox.next(conv) : null;
+    // A link that has failed refuses each message, and says why.
+    const { online, failure } = this.#link;
+    const entry = online || failure ? this.#outbox.next(conv) : null;
     if (!entry)
       return;
     const { cid } = entry;

@@ -2,22 +2,34 @@
 // that a session can last for weeks.
 
 import { base_of, renew } from "./account.js";
+import { backoff_ms } from "./backoff.js";
+import { claims_of } from "./claims.js";
+import { CaucusError } from "./errors.js";
 
 /** With less time left, the client gets a new token. */
 const RENEW_BELOW_S = 3 * 24 * 3600;
 /** No browser's timer waits longer than 24 days, so a long wait has parts. */
 const LONGEST_WAIT_S = 24 * 3600;
-const AGAIN_S = 60;
+/** After this time, a call of `renew_token` counts as failed. */
+const RENEW_TIMEOUT_MS = 30_000;
+/** If the node refuses so many tokens in a row, the next one will not help. */
+const REFUSALS_MAX = 3;
 
 export class TokenKeeper {
   /** The token for the next `hello`. */
   token;
+  /** How far the node's clock is ahead of this device's, to about a second. */
+  clock_offset_ms = 0;
   #said; // the last one that was sent to the node
+  #ended; // the last one that the node has refused or ended
+  #refusals = 0;
+  #failures = 0;
   #options;
   #timer = null;
 
-  /** `link`, `timers`. `renew_token(token)`: returns {token}, where the node
-   * does not issue the tokens. `on_token(answer)`: there is a new token. */
+  /** `link`, `timers`, `random`. `renew_token(token)`: returns {token}, where
+   * the node does not issue the tokens. `on_token(answer)`: there is a new
+   * token. */
   constructor(token, options) {
     this.token = token;
     this.#options = options;
@@ -34,11 +46,40 @@ export class TokenKeeper {
     return this.token !== this.#said;
   }
 
-  /** Waits until it is time to renew a token that is valid for `left_s`
-   * seconds. `renewed`: the token is new; if it is short-lived, wait for half
-   * of its time. */
+  /** Call this when the node has refused or ended the token that it got last.
+   * Returns whether `prepare` will get another one. */
+  can_renew(error) {
+    this.#ended = this.#said;
+    if (error && error.code !== "token_expired")
+      ++this.#refusals;
+    if (this.#refusals < REFUSALS_MAX)
+      return Boolean(this.#options.renew_token) && !this.is_new;
+    this.#refusals = 0;
+    return false;
+  }
+
+  /** Call this before a connection opens. If the token has ended, returns a
+   * promise for the next one, which may reject with a CaucusError. */
+  prepare() {
+    return this.#options.renew_token && this.token === this.#ended
+      ? this.#fetch() : null;
+  }
+
+  /** Call this when the node has accepted the token, for `left_s` seconds. Waits
+   * until it is time to renew it. `renewed`: the token is new; if it is
+   * short-lived, wait for half of its time. */
   watch(left_s, renewed = false) {
+    this.#refusals = 0;
+    this.#failures = 0;
     this.#wait(Math.max(left_s - RENEW_BELOW_S, renewed ? left_s / 2 : 0));
+  }
+
+  /** The node counts `left_s` from its own clock to the end of the token, so the
+   * two tell its time. */
+  set_clock(left_s) {
+    const node_ms = (claims_of(this.#said).exp - left_s) * 1000;
+    if (Number.isFinite(node_ms))
+      this.clock_offset_ms = node_ms - this.#options.timers.now();
   }
 
   /** Call this when the session has ended. */
@@ -49,33 +90,69 @@ export class TokenKeeper {
 
   async #try() {
     const mine = this.#timer;
+    const again_s = backoff_ms(this.#failures++, this.#options.random) / 1000;
     try {
       const left_s = await this.#renew();
       if (mine === this.#timer)
         this.watch(left_s, true);
     } catch (error) {
-      // After a refusal the session ends with its token. Errors of the page's
-      // own `renew_token`, such as a failed `fetch`, have no `retry`.
-      if (error.retry !== false && mine === this.#timer)
-        this.#wait(AGAIN_S);
+      // After a refusal the session ends with its token.
+      if (error.retry && mine === this.#timer)
+        this.#wait(again_s);
     }
   }
 
   async #renew() {
+    if (!this.is_new)
+      await this.#fetch();
+    const { token } = this;
+    try {
+      const { token_s } = await this.#options.link.request("token.renew",
+                                                           { token });
+      this.#said = token;
+      this.set_clock(token_s);
+      return token_s;
+    } catch (error) {
+      if (!error.retry && this.#options.renew_token) {
+        this.#said = token;
+        error.retry = this.can_renew(error);
+      }
+      throw error;
+    }
+  }
+
+  /** Gets the next token, or throws a CaucusError. */
+  async #fetch() {
     const { link, renew_token, on_token } = this.#options;
     const before = this.token;
-    if (!this.is_new) {
-      const next = renew_token ? await renew_token(before)
-        : await renew(base_of(link.url), { token: before });
-      if (this.token === before) { // else it was replaced meanwhile
-        this.token = next.token;
-        on_token(next);
-      }
+    const next = renew_token ? await this.#ask_caller(before)
+      : await renew(base_of(link.url), { token: before });
+    if (this.token !== before) // it was replaced in the meantime
+      return;
+    this.token = next.token;
+    this.#ended = null; // even the same token gets another chance
+    on_token(next);
+  }
+
+  /** Calls `renew_token`. Only an error with `retry: false` is final. */
+  async #ask_caller(token) {
+    const { renew_token, timers } = this.#options;
+    let timer;
+    try {
+      const next = await new Promise((resolve, reject) => {
+        timer = timers.set(() => reject(new Error("no answer")),
+                           RENEW_TIMEOUT_MS);
+        Promise.resolve(renew_token(token)).then(resolve, reject);
+      });
+      if (typeof next?.token !== "string" || next.token === "")
+        throw new TypeError("it must return {token}");
+      return next;
+    } catch (cause) {
+      throw new CaucusError("no_token", `renew_token has failed: ${cause}`,
+                            { retry: cause?.retry !== false, cause });
+    } finally {
+      timers.clear(timer);
     }
-    const { token } = this;
-    const { token_s } = await link.request("token.renew", { token });
-    this.#said = token;
-    return token_s;
   }
 
   #wait(seconds) {

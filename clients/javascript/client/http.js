@@ -1,0 +1,23 @@
+// One request over HTTP.
+
+import { CaucusError } from "./errors.js";
+
+/** Returns the JSON of a successful answer, or throws a CaucusError. */
+export async function fetch_json(fetch, url, options) {
+  let response;
+  let text;
+  try {
+    response = await fetch(url, options);
+    text = response.ok && await response.text();
+  } catch (error) {
+    throw CaucusError.from_network(error);
+  }
+  if (!response.ok)
+    throw await CaucusError.from_response(response);
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new CaucusError("cannot_connect",
+                          "The answer is not JSON. Is this the address of Caucus?");
+  }
+}
