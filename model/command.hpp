@@ -205,7 +205,8 @@ struct update_conversation {
 };
 
 /// Deletes a conversation with all its messages, and takes it off its members'
-/// lists. `seq`: the place of the deletion. If the same id is created again,
+/// lists. A job deletes the entries of a large one, but nobody can read them
+/// any more. `seq`: the place of the deletion. If the same id is created again,
 /// its entries continue after it. `conv_not_found`: there is none. `forbidden`:
 /// not privileged.
 struct delete_conversation {
@@ -362,6 +363,18 @@ struct choose_status {
   unix_ms now_ms = 0;
 };
 
+// -- long jobs (model/job.hpp)
+// -------------------------------------------------
+
+/// Takes one step of the shard's oldest job. `fresh` is false if there is none.
+struct advance_job {};
+
+/// Starts a purge of the text that was removed so far, and of the text that the
+/// shard's jobs will remove. `fresh` is false if no new purge is needed.
+struct start_purge {
+  unix_ms now_ms = 0;
+};
+
 // -- commands of the control group. It takes no others, and no other shard
 // takes these.
 
@@ -414,7 +427,8 @@ using command = large_variant<std::variant<
   change_people, set_roles, update_conversation, set_contact, note_watcher,
   end_tokens, set_password, set_device, note_reach, note_news, finish_news,
   count_bytes, choose_status, pin_message, put_user, delete_conversation,
-  trim_feed, import_messages, grant_tokens, fence_key, revoke_grants>>;
+  trim_feed, import_messages, grant_tokens, fence_key, revoke_grants,
+  advance_job, start_purge>>;
 
 /// The result of applying one command. It is the same on every replica.
 struct apply_result {
@@ -437,6 +451,7 @@ struct apply_result {
   /// text of `error`.
   std::string reason{};
   std::uint64_t epoch = 0; // grant_tokens
+  log_index index{}; // start_purge: its log entry
 
   bool operator==(const apply_result&) const = default;
 };

@@ -242,6 +242,17 @@ output raft_peer::snapshot_taken(const snapshot_meta& meta,
   return finish(std::move(out));
 }
 
+output raft_peer::cut_log(log_index through, mono_ms now) {
+  require(!installing_ && through < snapshot_.index,
+          "a cut of entries that no snapshot covers");
+  output out;
+  // The same snapshot again, with fewer entries behind it.
+  const auto trailing = snapshot_.index.value() - through.value();
+  absorb(engine_.compact(snapshot_, trailing, at(now)), {}, out);
+  trail_.compact(snapshot_.index, trailing);
+  return finish(std::move(out));
+}
+
 output raft_peer::snapshot_installed(const snapshot_meta& meta, mono_ms now) {
   require(installing_ && meta == snapshot_, "no such snapshot is coming in");
   output out;

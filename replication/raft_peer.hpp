@@ -118,6 +118,10 @@ public:
   output snapshot_taken(const snapshot_meta& meta, std::uint64_t trailing,
                         mono_ms now);
 
+  /// Forgets the entries up to `through`, which must be below the index of the
+  /// last snapshot. Delete them only after this call. Not during an install.
+  output cut_log(log_index through, mono_ms now);
+
   /// Call it when the snapshot of `output::install` is on disk.
   output snapshot_installed(const snapshot_meta& meta, mono_ms now);
 
@@ -136,6 +140,9 @@ public:
   }
   /// 0: unknown.
   [[nodiscard]] replica_id leader() const noexcept { return engine_.leader(); }
+  [[nodiscard]] log_index first_index() const noexcept {
+    return trail_.first();
+  }
   [[nodiscard]] log_index last_index() const noexcept { return trail_.last(); }
   [[nodiscard]] log_index durable_index() const noexcept { return durable_; }
   [[nodiscard]] log_index commit_index() const noexcept { return commit_; }
@@ -143,6 +150,10 @@ public:
   /// snapshot up to this entry need not be fetched.
   [[nodiscard]] bool has(log_index index, log_term term) const noexcept {
     return index <= trail_.snapshot() || trail_.term_at(index) == term;
+  }
+  /// 0 if the entry is neither in the log nor the last snapshot's.
+  [[nodiscard]] log_term term_at(log_index index) const noexcept {
+    return trail_.term_at(index);
   }
   /// The newest applied configuration, for `snapshot_meta`. Empty if none is
   /// known yet.

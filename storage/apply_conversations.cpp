@@ -160,7 +160,8 @@ struct conversation_commands : state_machine {
   }
 
   /// Takes the conversation off its members' lists, with the deletion's seq as
-  /// the version.
+  /// the version. A new conversation with this id could meet the old one's
+  /// other rows, so only the entries are left to a job.
   apply_result on(const delete_conversation& command) {
     if (!command.privileged)
       return {.error = errc::forbidden};
@@ -179,11 +180,13 @@ struct conversation_commands : state_machine {
     view_.put(keys_.former(command.conv), former_row{end, conv->row.last_id});
     note_event(feed_kind::conv_removed, command.conv.value(), {},
                command.now_ms);
+    start_job({.work = delete_entries_job{command.conv, conv->row.start},
+               .started_ms = command.now_ms,
+               .total = conv->row.head.value() - conv->row.start.value()});
     view_.erase(*conv);
     view_.erase(keys_.news(command.conv.value()));
-    for (const auto table :
-         {data_table::member, data_table::message, data_table::dedupe,
-          data_table::reach, data_table::deleted}) {
+    for (const auto table : {data_table::member, data_table::dedupe,
+                             data_table::reach, data_table::deleted}) {
       const auto begin = keys_.begin_of(table, command.conv);
       view_.erase_range(begin, end_of(begin));
     }

@@ -75,8 +75,11 @@ struct message_commands : state_machine {
     auto hash = message_hash(command.body, command.mentions);
     auto dedupe_key = keys_.dedupe(command.conv, command.from, command.cid);
     const auto now = log_seconds(snowflake::told_time(command.id, command.ts));
-    if (const auto first = first_result(dedupe_key, hash, now))
+    if (const auto first = first_result(dedupe_key, hash, now)) {
+      note_retry(command.conv, first->seq,
+                 snowflake::told_time(command.id, command.ts));
       return *first;
+    }
     const auto seq = next_seq(*conv, command.id);
     conv->row.last_message = seq;
     view_.put(keys_.message(command.conv, seq),
@@ -116,8 +119,10 @@ struct message_commands : state_machine {
     for (auto message : command.messages) {
       auto dedupe_key = keys_.dedupe(command.conv, message.from, message.cid);
       const auto hash = message_hash(message.body, message.mentions);
-      if (first_result(dedupe_key, hash, now))
+      if (const auto first = first_result(dedupe_key, hash, now)) {
+        note_retry(command.conv, first->seq, snowflake::time_of(message.id));
         continue; // even if the content differs
+      }
       result.seq = next_seq(*conv, message.id);
       conv->row.last_message = result.seq;
       message.on = true; // imported
@@ -135,6 +140,15 @@ struct message_commands : state_machine {
     }
     result.fresh = result.added > 0;
     return result;
+  }
+
+  /// A late retry has put a message's text into the log again. If the message
+  /// was edited or deleted since, that copy must go too.
+  void note_retry(const conv_id& conv, message_seq seq, unix_ms at_ms) {
+    stored_message message;
+    if (view_.read(keys_.message(conv, seq), message)
+        && message.changed != message_id{})
+      note_removed_text(at_ms);
   }
 
   /// Writing implies having read.
@@ -219,7 +233,8 @@ struct message_commands : state_machine {
     if (seq >= conv.last_message)
       return conv.ordinal;
     stored_message entry;
-    if (seq == before.read || !view_.read(keys_.message(conv.conv, seq), entry))
+    if (seq == before.read || seq <= conv.start
+        || !view_.read(keys_.message(conv.conv, seq), entry))
       return before.read_ordinal;
     return std::max(before.read_ordinal, entry.ordinal);
   }
@@ -247,15 +262,20 @@ struct message_commands : state_machine {
     const auto at = find_place(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    return once(command,
-                "edit " + std::to_string(command.target.value()) + ' '
-                  + command.body,
-                [&] { return edit(at, command); });
+    auto result = once(command,
+                       "edit " + std::to_string(command.target.value()) + ' '
+                         + command.body,
+                       [&] { return edit(at, command); });
+    // A late edit changes nothing, but may have put old text into the log.
+    if (result.fresh
+        || (!command.body.empty() && result.error != errc::forbidden))
+      note_removed_text(snowflake::told_time(command.id, command.ts));
+    return result;
   }
 
   apply_result edit(const place& at, const edit_message& command) {
     stored_message target;
-    if (!find_target(command.conv, command.target, target))
+    if (!find_target(at.conv->row, command.target, target))
       return {.error = errc::message_not_found};
     const bool erases = command.body.empty();
     if (target.from != command.from && !(erases && at.is_admin()))
@@ -314,7 +334,7 @@ struct message_commands : state_machine {
 
   apply_result react(const place& at, const react_message& command) {
     stored_message target;
-    if (!find_target(command.conv, command.target, target)
+    if (!find_target(at.conv->row, command.target, target)
         || target.body.empty())
       return {.error = errc::message_not_found};
     const auto change
@@ -340,7 +360,7 @@ struct message_commands : state_machine {
         errc::forbidden,
         "only owners and admins may change the pins, unless the group is open");
     stored_message target;
-    if (!find_target(command.conv, command.target, target)
+    if (!find_target(at.conv->row, command.target, target)
         || target.body.empty())
       return {.error = errc::message_not_found};
     auto& pins = at.conv->row.pins;
@@ -361,9 +381,11 @@ struct message_commands : state_machine {
                           .ts = command.ts});
   }
 
-  /// Finds deleted messages too.
-  bool find_target(const conv_id& conv, message_seq seq, stored_message& out) {
-    if (!view_.read(keys_.message(conv, seq), out) || !out.is_message())
+  /// Finds deleted messages too, but none of a deleted conversation.
+  bool find_target(const conversation_row& conv, message_seq seq,
+                   stored_message& out) {
+    if (seq <= conv.start || !view_.read(keys_.message(conv.conv, seq), out)
+        || !out.is_message())
       return false;
     out.seq = seq;
     return true;

@@ -222,6 +222,7 @@ struct database::parts {
   log_store log{handles, table, mark};
   state_store state{handles, table};
   snapshot_store snapshots{handles, table}; // must end before `handles`
+  purge_store purges{handles, table, state, snapshots};
   const std::unique_ptr<node_store> node
     = std::make_unique<fact_store>(handles);
 };
@@ -282,6 +283,10 @@ state_store& database::state() {
 
 snapshot_store& database::snapshots() {
   return parts_->snapshots;
+}
+
+purge_store& database::purges() {
+  return parts_->purges;
 }
 
 node_store& database::node() {

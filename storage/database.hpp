@@ -3,6 +3,7 @@
 
 #include "model/time.hpp"
 #include "storage/log_store.hpp"
+#include "storage/purge_store.hpp"
 #include "storage/snapshot_store.hpp"
 #include "storage/state_store.hpp"
 
@@ -61,6 +62,7 @@ public:
   log_store& log();
   state_store& state();
   snapshot_store& snapshots();
+  purge_store& purges();
   node_store& node();
   /// Bytes that RocksDB has in memory and will write to table files later. They
   /// need disk space that still looks free. Thread safe.

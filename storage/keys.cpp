@@ -86,6 +86,10 @@ std::string fact_key(std::string_view name) {
   return key;
 }
 
+std::string purge_mark_key(shard_id shard) {
+  return static_cast<char>(node_table::purge_mark) + shard_begin(shard);
+}
+
 std::string end_of(std::string begin) {
   ++begin.back();
   return begin;

@@ -66,12 +66,15 @@ enum class data_table : std::uint8_t {
   // In every shard: the event feed.
   feed = 24,
   feed_bounds = 26,
+  // In every shard: long jobs.
+  job = 27,
+  job_queue = 28,
   // In every shard: service keys that were revoked.
-  fence = 30,
+  fence = 29,
 };
 
 /// Tables of the column family `node`. On disk: never renumber.
-enum class node_table : std::uint8_t { schema = 1, fact = 2 };
+enum class node_table : std::uint8_t { schema = 1, fact = 2, purge_mark = 3 };
 
 /// The end of the range of keys that start with `begin`. `begin` must end with
 /// the zero byte after the owner's name, as a member's key with an empty user
@@ -112,6 +115,10 @@ public:
   std::string fence(std::string_view service_key) const {
     return key(data_table::fence, {service_key});
   }
+  std::string job(std::uint64_t number) const {
+    return key(data_table::job, {}, number);
+  }
+  std::string job_queue() const { return begin_of(data_table::job_queue); }
   std::string conversation(const conv_id& conv) const {
     return key(data_table::conversation, {conv.value()});
   }
@@ -221,6 +228,7 @@ private:
 
 [[nodiscard]] std::string schema_key();
 [[nodiscard]] std::string fact_key(std::string_view name);
+[[nodiscard]] std::string purge_mark_key(shard_id shard);
 
 /// The table that a key of `data` belongs to. Empty if the key is too short.
 [[nodiscard]] std::optional<data_table> table_of(std::string_view key) noexcept;

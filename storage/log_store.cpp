@@ -109,6 +109,9 @@ io_status add_write(const rocks_handles& handles, shard_table& table,
     for (auto* family : {handles.raft, handles.data})
       batch.DeleteRange(family, shard_begin(write.shard),
                         shard_end(write.shard));
+    // No later deletion reaches this node, so it purges the rows now.
+    batch.Put(handles.node, purge_mark_key(write.shard),
+              encode(purge_mark{.dropped = true}));
     dropped.insert(write.shard);
   }
   const raft_keys keys{write.shard};

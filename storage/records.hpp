@@ -6,6 +6,7 @@
 
 #include "model/cluster.hpp"
 #include "model/feed.hpp"
+#include "model/job.hpp"
 #include "model/log.hpp"
 #include "model/message.hpp"
 #include "storage/keys.hpp"
@@ -106,6 +107,18 @@ struct shard_counters {
 struct former_row {
   message_seq head;
   message_id last_id;
+};
+
+/// What this node has purged of a shard. Not replicated.
+struct purge_mark {
+  /// No file has text that entries up to this one have removed.
+  log_index through{};
+  /// The node has dropped its replica, whose rows are still in the files.
+  bool dropped = false;
+
+  [[nodiscard]] bool covers(const job_queue& queue) const noexcept {
+    return !dropped && through >= queue.purge_through;
+  }
 };
 
 /// The deleted messages in a run of 4096, by `ordinal`. One row covers many

@@ -107,6 +107,9 @@ rocksdb::DBOptions rocks_db_options(rocksdb::Env* env, std::size_t open_files) {
   options.max_open_files = static_cast<int>(open_files);
   // Deletes old files and frees memtables on other threads than the applier's.
   options.avoid_unnecessary_blocking_io = true;
+  // Looks for unused files after every flush, instead of every 6 hours. A start
+  // can leave an old log behind, and a purge waits until it is gone.
+  options.delete_obsolete_files_period_micros = 0;
   // Write large files back in small steps. Otherwise a sync of the log may wait
   // for hundreds of megabytes.
   options.bytes_per_sync = mib;

@@ -29,6 +29,7 @@ void shard_table::set(shard_id shard, shard_state state) {
 }
 
 void shard_table::dropped(shard_id shard) {
+  ++drops_[shard.value()];
   ++replacements_;
   set(shard, {});
   set_log_seconds(shard, 0);

@@ -75,6 +75,10 @@ public:
 
   /// Call it when the shard and all its tables were deleted.
   void dropped(shard_id shard);
+  /// How often that has happened since the start.
+  [[nodiscard]] std::uint64_t drops(shard_id shard) const {
+    return drops_[shard.value()];
+  }
 
   /// Rises when rows change without `apply`, whose caches are then invalid.
   [[nodiscard]] std::uint64_t replacements() const noexcept {
@@ -104,6 +108,7 @@ private:
   std::array<shard_state, limits::group_count> states_;
   std::array<std::uint32_t, limits::group_count> newest_generation_{};
   std::uint64_t replacements_ = 0;
+  std::array<std::uint64_t, limits::group_count> drops_{};
   std::map<shard_id, staged_tables> staged_;
   std::vector<std::pair<shard_id, data_generation>> outdated_;
   // Copies of `states_` for readers without the lock:

@@ -22,6 +22,8 @@ apply_result state_machine::apply(const command& command, log_index index) {
     result = apply_to_user(command);
   if (!result)
     result = apply_to_account(command);
+  if (!result)
+    result = apply_to_jobs(command);
   return std::move(result).value_or(unknown);
 }
 

@@ -90,6 +90,14 @@ protected:
   /// itself that the row has changed.
   std::uint32_t put_news(const apply_view::conversation_entry& conv);
 
+  /// Takes the first step of a job at once. If that does not end it, stores it
+  /// behind the shard's other jobs.
+  void start_job(job_row job);
+  job_queue read_jobs();
+  /// Every command that removes people's text must call this. The next purge
+  /// then takes the text out of the log and the files.
+  void note_removed_text(unix_ms at_ms);
+
   apply_view& view_;
   shard_id shard_;
   data_keys keys_;
@@ -104,6 +112,7 @@ private:
   maybe_result apply_to_conversation(const command& command);
   maybe_result apply_to_user(const command& command);
   maybe_result apply_to_account(const command& command);
+  maybe_result apply_to_jobs(const command& command);
 };
 
 /// Calls the function `on` of `commands` for this command, if there is one.

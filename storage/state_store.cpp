@@ -209,6 +209,10 @@ std::vector<member_row> state_store::members(const conv_id& conv,
 std::vector<stored_message>
 state_store::messages(const conv_id& conv, message_seq after,
                       message_seq before, std::size_t limit, bool newest) {
+  const auto owner = conversation(conv);
+  if (!owner)
+    return {};
+  after = std::max(after, owner->start);
   if (after >= before || after.value() + 1 == before.value())
     return {};
   return table_.stable(shard_of(conv), [&](const data_keys& keys) {
@@ -324,6 +328,19 @@ feed_bounds state_store::bounds_of_feed(shard_id shard) {
   return table_.stable(shard, [&](const data_keys& keys) {
     return find_row<feed_bounds>(handles_, keys.feed_bounds())
       .value_or(feed_bounds{});
+  });
+}
+
+job_queue state_store::jobs(shard_id shard) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    return find_row<job_queue>(handles_, keys.job_queue())
+      .value_or(job_queue{});
+  });
+}
+
+std::optional<job_row> state_store::job(shard_id shard, std::uint64_t number) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    return find_row<job_row>(handles_, keys.job(number));
   });
 }
 

@@ -5,6 +5,7 @@
 #include "model/command.hpp"
 #include "model/feed.hpp"
 #include "model/frame.hpp"
+#include "model/job.hpp"
 #include "model/log.hpp"
 #include "model/message.hpp"
 #include "model/time.hpp"
@@ -90,6 +91,7 @@ public:
                                   std::size_t limit);
   /// Messages with a seq in (after, before), ascending, at most `limit`: the
   /// last ones of the range if `newest`, otherwise the first ones.
+  /// Never those of a deleted conversation, which a job has yet to delete.
   std::vector<stored_message> messages(const conv_id& conv, message_seq after,
                                        message_seq before, std::size_t limit,
                                        bool newest);
@@ -112,6 +114,8 @@ public:
   std::vector<feed_row> feed(shard_id shard, feed_place from,
                              std::size_t limit);
   feed_bounds bounds_of_feed(shard_id shard);
+  job_queue jobs(shard_id shard);
+  std::optional<job_row> job(shard_id shard, std::uint64_t number);
   /// A shard's own time (`log_clock`). 0 until it applies an entry.
   [[nodiscard]] std::uint32_t log_seconds(shard_id shard);
   /// A user's contacts, sorted by name, starting after `after`.

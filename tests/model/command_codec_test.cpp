@@ -62,6 +62,8 @@ std::vector<command> one_of_each() {
     grant_tokens{ann, {{"shop", 4}}, 5},
     fence_key{"shop", 5},
     revoke_grants{ann, "shop", 5},
+    advance_job{},
+    start_purge{5},
   };
 }
 

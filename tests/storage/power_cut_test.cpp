@@ -169,7 +169,7 @@ private:
     return true;
   }
 
-  // Flushes the tables at different times and compacts the log.
+  // Flushes the tables at different times, compacts the log, and purges.
   bool tidy_up(database& db, int round) {
     const auto& handles = db.handles();
     if (round == 5 && !handles.db->Flush({}, handles.data).ok())
@@ -186,7 +186,20 @@ private:
          .snapshot = snapshot_meta{applied, log_term{1}, "c", log_index{1}},
          .compact_to = applied});
     }
-    return db.log().write(writes).ok();
+    return db.log().write(writes).ok() && purge(db);
+  }
+
+  // Neither the cut of the log nor the tables are synced at this moment.
+  bool purge(database& db) const {
+    const auto [first, second]
+      = std::minmax({stories[0].shard(), stories[1].shard()});
+    auto status = db.purges().begin({{first}, {second}});
+    std::atomic<bool> stop{false};
+    // Afterwards it only waits, until RocksDB has deleted the old files.
+    auto now = purge_store::progress::working;
+    while (status.ok() && now == purge_store::progress::working)
+      status = db.purges().step(stop, now);
+    return status.ok();
   }
 
   static void check_shard(database& db, const shard_story& story, rows& prefix,

@@ -1,0 +1,41 @@
+// Limits of long jobs and of purges.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+
+namespace caucus::limits {
+
+/// Entries of a deleted conversation that one step deletes. Apply reads it, so
+/// all nodes must have the same value.
+inline constexpr std::uint64_t job_step_entries = 1000;
+/// The pause between two steps of a shard, so that clients are not held up.
+inline constexpr std::chrono::milliseconds job_step_pause{50};
+/// How often a node looks for new jobs, and for shards to purge.
+inline constexpr std::chrono::seconds job_poll{1};
+
+// -- purges -------------------------------------------------------------------
+
+/// `--purge-interval`, if the operator does not choose, at least and at most.
+inline constexpr std::chrono::days purge_interval_default{1};
+inline constexpr std::chrono::seconds purge_interval_min{10};
+inline constexpr std::chrono::days purge_interval_max{365};
+/// How often a purge checks what it waits for.
+inline constexpr std::chrono::milliseconds purge_poll{250};
+/// How long a leader keeps its log for a connected follower that lacks a part
+/// of it. Beyond: the log is cut, and the follower gets a snapshot.
+inline constexpr std::chrono::seconds purge_follower_wait{30};
+/// Bytes of the last level's files that one step rewrites, or one file if that
+/// is larger. Less if the disk is nearly full.
+inline constexpr std::uint64_t purge_step_bytes = 256 * 1024 * 1024;
+/// The pause after a purge has failed on a node.
+inline constexpr std::chrono::seconds purge_retry{30};
+/// How long an operator's purge waits for a shard's leader, and for all nodes.
+/// Beyond: the answer names the shard or the node, and the nodes go on.
+inline constexpr std::chrono::seconds purge_leader_wait{30};
+inline constexpr std::chrono::hours purge_time{1};
+/// Operators' purges that wait at one node. Beyond: `unavailable`.
+inline constexpr std::size_t purge_calls_max = 8;
+
+} // namespace caucus::limits
