@@ -9,9 +9,11 @@
 #include "cluster/operator_rules.hpp"
 #include "model/cluster.hpp"
 #include "replication/raft_peer.hpp"
+#include "storage/purge_store.hpp"
 
 #include <caf/message.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -93,6 +95,12 @@ struct change_members {
 struct transfer_leader {
   shard_id shard;
   replica_id to;
+};
+
+/// Asks a replica to delete its log up to `through`, which it has applied.
+/// Never leaves its node.
+struct cut_log {
+  log_index through;
 };
 
 // -- who leads ----------------------------------------------------------------
@@ -256,6 +264,58 @@ struct link_answer {
   caf::message message;
 };
 
+// -- long jobs and purges -----------------------------------------------------
+
+/// The oldest job of a shard.
+struct job_brief {
+  shard_id shard;
+  std::string kind;
+  std::uint64_t done = 0;
+  std::uint64_t total = 0;
+  std::uint64_t waiting = 0; // jobs behind it
+};
+
+/// Asks a job runner for node_jobs.
+struct read_jobs {};
+
+/// The jobs and purges of one node's replicas.
+struct node_jobs {
+  std::vector<job_brief> jobs{};
+  std::vector<storage::purge_state> purges{};
+  /// Why the node's last purge failed, for people. Empty: it did not.
+  std::string problem{};
+
+  /// How many shards the node has yet to purge.
+  [[nodiscard]] std::uint16_t purging() const {
+    return static_cast<std::uint16_t>(
+      std::ranges::count(purges, true, &storage::purge_state::pending));
+  }
+};
+
+/// From an operator to the purge coordinator of any node. Never crosses a link.
+struct purge_now {};
+
+enum class purge_outcome : std::uint8_t {
+  done,
+  away, // cannot be reached; it purges when it returns
+  working,
+  failed,
+  last = failed,
+};
+
+/// One node's part of an operator's purge.
+struct node_purge {
+  node_id node;
+  purge_outcome outcome = purge_outcome::done;
+  std::string problem{}; // why it has `failed`, for people
+};
+
+struct purge_report {
+  std::vector<node_purge> nodes{};
+  /// Shards whose purge could not be started.
+  std::vector<shard_id> missing{};
+};
+
 // -- controllers, stewards and operators --------------------------------------
 
 /// One replica, as its node sees it.
@@ -282,6 +342,8 @@ struct node_report {
   std::vector<replica_brief> replicas;
   /// Keys that were used on a later day than this node's map says.
   std::vector<service_key> used_keys{};
+  std::vector<job_brief> jobs{}; // of its replicas
+  std::uint16_t purging = 0;     // shards that it has yet to purge
 };
 
 /// Any controller takes this; the leading one answers. errc::node_not_found,
@@ -307,6 +369,7 @@ struct admin_node {
   std::uint16_t placed = 0; // groups that the map places on this node
   /// Committed entries that its replicas have not applied yet, in total.
   std::uint64_t lag = 0;
+  std::uint16_t purging = 0; // shards that it has yet to purge
 };
 
 struct admin_answer {
@@ -316,6 +379,7 @@ struct admin_answer {
   std::vector<admin_node> nodes;
   std::uint16_t unsettled = 0; // groups whose replicas do not match the map yet
   std::vector<service_key> keys{};
+  std::vector<job_brief> jobs{}; // by shard, as their leaders see them
 };
 
 /// To a backup actor: copies its node's store into the new folder `dir`/node-N.

@@ -41,5 +41,9 @@
 // BACKUP copies the store.
 #include "actors/control/interface.hpp"
 
+// JOB RUNNER advances the long jobs of shards. PURGER takes removed text out of
+// the files, and PURGE COORDINATOR does so on all nodes for an operator.
+#include "actors/jobs/interface.hpp"
+
 // Three small actors declare their own messages: SUPERVISOR (supervisor.hpp),
 // EVENT WRITER (event_writer.hpp), HORIZON KEEPER (conversation/sequencer.hpp).

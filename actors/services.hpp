@@ -5,6 +5,8 @@
 #include "actors/conversation/interface.hpp"
 #include "actors/event_log.hpp"
 #include "actors/fanout/interface.hpp"
+#include "actors/job_board.hpp"
+#include "actors/jobs/interface.hpp"
 #include "actors/link_table.hpp"
 #include "actors/push/interface.hpp"
 #include "actors/read_floor.hpp"
@@ -68,6 +70,9 @@ struct node_actors {
   controller_actor controller;
   steward_actor steward;
   backup_actor backup;
+  job_runner_actor job_runner;
+  purger_actor purger;
+  purge_coordinator_actor purge_coordinator;
   std::vector<reader_actor> readers;
   /// Reads for recovery and for work that no client waits for.
   /// Null in most tests: see `background`.
@@ -111,6 +116,7 @@ struct services : node_actors {
   read_floor reads; // whether histories can be read from this node's own tables
   read_counts histories;
   webhook_counts hooks;
+  job_board jobs;
 
   /// How much room the disk of this node has. The disk guard updates it.
   std::atomic<disk_room> room{disk_room::enough};
@@ -119,7 +125,7 @@ struct services : node_actors {
   event_log events;
 
   /// The node is stopping. Links no longer dial, because a try blocks for
-  /// seconds if the other node is gone.
+  /// seconds if the other node is gone, and a purge ends its compaction.
   std::atomic<bool> stopping{false};
 
   /// The next reader, round robin. Thread safe.

@@ -104,6 +104,7 @@ constexpr operation operations[] = {
   {http_method::get, "cluster", admin_action::list},
   {http_method::get, "pushes", admin_action::pushes},
   {http_method::post, "backup", admin_action::backup},
+  {http_method::post, "purge", admin_action::purge},
   {http_method::get, "keys", admin_action::keys},
   {http_method::post, "keys", admin_action::add_key},
   {http_method::del, "keys/{key}", admin_action::remove_key},

@@ -111,7 +111,9 @@ enum class admin_action : std::uint8_t {
   remove_key,
   /// One page of what a key has made: list it, or revoke it.
   trace_key,
-  revoke_key
+  revoke_key,
+  /// Take removed text out of the files of all nodes.
+  purge
 };
 
 struct admin_request {
@@ -145,8 +147,8 @@ public:
   [[nodiscard]] virtual errc check_admin(std::string_view token) const = 0;
 
   /// Call `check_admin` first. Answers with the cluster's state afterwards.
-  /// `backup` answers when it is done, and requests about keys answer with the
-  /// keys (docs/reference/protocol.md).
+  /// `backup` and `purge` answer when they are done, and requests about keys
+  /// answer with the keys (docs/reference/protocol.md).
   virtual void administrate(admin_request request, on_answer done) = 0;
 
   /// Returns errc::none for an operator's token and for a service key.

@@ -1,6 +1,7 @@
 // Reads the node's options from flags, the `CAUCUS_*` environment and a file.
 #include "node/config.hpp"
 
+#include "model/text.hpp"
 #include "net/discovery_text.hpp"
 #include "node/config_checks.hpp"
 
@@ -12,6 +13,7 @@
 #include <cstdlib>
 #include <functional>
 #include <iostream>
+#include <map>
 #include <string_view>
 #include <thread>
 #include <unistd.h>
@@ -114,6 +116,29 @@ void describe_threads(CLI::App& app, config& c) {
     ->check(threads);
 }
 
+void describe_purges(CLI::App& app, config& c) {
+  using std::chrono::seconds;
+  const auto read = [&c](const std::string& text) {
+    static const std::map<char, seconds> units{{'s', seconds{1}},
+                                               {'m', std::chrono::minutes{1}},
+                                               {'h', std::chrono::hours{1}},
+                                               {'d', std::chrono::days{1}}};
+    const auto unit = text.empty() ? units.end() : units.find(text.back());
+    const auto count
+      = parse_number<std::uint32_t>(text.substr(0, text.size() - 1));
+    c.purge_interval
+      = count && unit != units.end() ? *count * unit->second : seconds{0};
+    if (c.purge_interval < limits::purge_interval_min
+        || c.purge_interval > limits::purge_interval_max)
+      refuse_option("purge-interval",
+                    text + " is no time from 10s to 365d, such as 30m or 12h");
+  };
+  add_read<std::string>(app, "purge-interval", read,
+                        "deleted text leaves the files of all nodes within "
+                        "this time, such as 30m, 12h or 7d")
+    ->default_str("1d");
+}
+
 void describe_options(CLI::App& app, config& c) {
   add(app, "data", c.data,
       "folder of the store and the secret; `./dev run` uses "
@@ -147,6 +172,7 @@ void describe_options(CLI::App& app, config& c) {
   add(app, "feed-days", c.feed_days,
       "how long back ends can read an event from the feed; 0: no feed")
     ->check(CLI::Range(0, limits::feed_days_max));
+  describe_purges(app, c);
   app
     .add_flag("--repair", c.repair,
               "repair a damaged store, list what is lost, and end")

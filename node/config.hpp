@@ -6,6 +6,7 @@
 #include "model/feed_limits.hpp"
 #include "model/host_port.hpp"
 #include "model/ids.hpp"
+#include "model/job_limits.hpp"
 #include "model/limits.hpp"
 #include "model/registration.hpp"
 #include "net/allowed_origins.hpp"
@@ -85,6 +86,7 @@ struct config {
   std::size_t block_cache_mib = 64;
   std::string min_free{}; // see `min_free_of`
   int feed_days = limits::feed_days_default;
+  std::chrono::seconds purge_interval = limits::purge_interval_default;
   bool repair = false;
   std::string log_level = "info";
   access_config access{};

@@ -38,7 +38,8 @@ json node_json(const admin_node& node) {
           {"leaders", node.leaders},
           {"replicas", node.replicas},
           {"placed", node.placed},
-          {"lag", node.lag}};
+          {"lag", node.lag},
+          {"purging", node.purging}};
 }
 
 json copy_json(const std::string& dir, const node_copy& copy) {
@@ -52,16 +53,24 @@ json copy_json(const std::string& dir, const node_copy& copy) {
   return result;
 }
 
-/// `{"cluster", "version", "controller", "unsettled", "nodes"}`.
+/// `{"cluster", "version", "controller", "unsettled", "nodes", "jobs"}`.
 std::string admin_json(const admin_answer& answer) {
   auto nodes = json::array();
   for (const auto& one : answer.nodes)
     nodes.push_back(node_json(one));
+  auto jobs = json::array();
+  for (const auto& job : answer.jobs)
+    jobs.push_back({{"shard", job.shard.value()},
+                    {"kind", job.kind},
+                    {"done", job.done},
+                    {"total", job.total},
+                    {"waiting", job.waiting}});
   return to_text({{"cluster", fmt::format("{:x}", answer.cluster.value())},
                   {"version", answer.version},
                   {"controller", answer.controller.value()},
                   {"unsettled", answer.unsettled},
-                  {"nodes", std::move(nodes)}});
+                  {"nodes", std::move(nodes)},
+                  {"jobs", std::move(jobs)}});
 }
 
 std::string webhooks_json(const webhook_answer& answer) {
@@ -174,6 +183,22 @@ std::string backup_json(const backup_report& made) {
                   {"shards", std::move(shards)}});
 }
 
+std::string purge_json(const purge_report& report) {
+  auto nodes = json::array();
+  for (const auto& [node, outcome, problem] : report.nodes) {
+    nodes.push_back(
+      {{"node", node.value()},
+       {"state", name_in({"done", "away", "working", "failed"}, outcome)}});
+    if (!problem.empty())
+      nodes.back()["problem"] = problem;
+  }
+  auto missing = json::array();
+  for (const auto shard : report.missing)
+    missing.push_back(shard.value());
+  return to_text(
+    {{"nodes", std::move(nodes)}, {"missing", std::move(missing)}});
+}
+
 using on_answer = net::admin_service::on_answer;
 
 /// The time that each node has for its copy, and a margin for the answer.
@@ -191,6 +216,7 @@ admin_op op_of(net::admin_action action) noexcept {
     case net::admin_action::keys:
     case net::admin_action::trace_key:
     case net::admin_action::revoke_key:
+    case net::admin_action::purge:
     case net::admin_action::backup: break;
     case net::admin_action::drain: return admin_op::drain;
     case net::admin_action::undrain: return admin_op::undrain;
@@ -338,6 +364,9 @@ void http_frontend::administrate(net::admin_request request, on_answer done) {
       now->world, now->controller, now->router,
       {std::move(request.key), std::move(request.after), revokes},
       [done](const key_trace& trace) { done(trace_answer(trace)); });
+  if (request.action == net::admin_action::purge)
+    return ask<purge_report>(now->purges, caf::infinite, purge_now{},
+                             purge_json, std::move(done));
   admin_call call;
   call.op = op_of(request.action);
   call.node = request.node;

@@ -26,6 +26,7 @@ struct frontend_parts {
   controller_actor controller{};
   backup_actor backup{};
   router_actor router{};
+  purge_coordinator_actor purges{};
 };
 
 /// Thread safe. Created before the actors and destroyed after them: before

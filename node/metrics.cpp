@@ -111,6 +111,22 @@ void append_webhook_metrics(std::string& out, const webhook_counts& counts,
                    static_cast<std::uint64_t>(lag_ms / 1000)}});
 }
 
+void append_job_metrics(std::string& out, const job_board& board) {
+  const auto seen = board.get();
+  std::uint64_t jobs = 0;
+  for (const auto& job : seen.jobs)
+    jobs += 1 + job.waiting;
+  append_numbers(
+    out,
+    {{"caucus_jobs", "Unfinished long jobs of the replicas here.", jobs},
+     {"caucus_purge_pending_shards",
+      "Shards whose purge has started, and has not ended on this node.",
+      seen.purging()},
+     {"caucus_purges_total", "Purges of this node's files.", board.purges_done},
+     {"caucus_purge_failures_total", "Purges of this node's files that failed.",
+      board.purges_failed}});
+}
+
 void append_disk_metrics(std::string& out, const std::string& prefix,
                          const disk_stats& stats) {
   append_histogram(out, prefix + "_jobs_per_batch", "Jobs that shared a batch.",

@@ -13,6 +13,9 @@
 #include "actors/conversation/sequencer.hpp"
 #include "actors/event_writer.hpp"
 #include "actors/fanout/relay.hpp"
+#include "actors/jobs/job_runner.hpp"
+#include "actors/jobs/purge_coordinator.hpp"
+#include "actors/jobs/purger.hpp"
 #include "actors/link/link_keeper.hpp"
 #include "actors/push/pusher.hpp"
 #include "actors/push/webhooks.hpp"
@@ -193,6 +196,8 @@ std::string node::start(const std::function<bool()>& stopped) {
   for (const auto& replica : world_->replicas)
     caf::anon_send(replica, caf::tick_atom_v); // `services` is complete
   caf::anon_send(world_->controller, caf::tick_atom_v);
+  caf::anon_send(world_->job_runner, caf::tick_atom_v);
+  caf::anon_send(world_->purger, caf::tick_atom_v);
   auto error = open_cluster();
   server_->start(acceptors_); // also to stop: pinned actors need its threads
   if (!error.empty())
@@ -227,6 +232,7 @@ void node::start_all(found_on_disk found) {
   start_pusher(std::move(found.accounts));
   start_webhooks();
   start_shards(std::move(found.logs));
+  start_jobs();
   start_sockets();
   start_cluster();
   start_disk_guard();
@@ -308,6 +314,14 @@ void node::start_shards(std::vector<shard_log> logs) {
     keep(shard);
 }
 
+void node::start_jobs() {
+  world_->job_runner
+    = keep(spawn_job_runner(*system_, {world_, &db_->state(), &db_->purges(),
+                                       settings_.purge_interval}));
+  world_->purger = keep(spawn_purger(*system_, world_, &db_->purges()));
+  world_->purge_coordinator = keep(spawn_purge_coordinator(*system_, world_));
+}
+
 void node::start_sockets() {
   const auto users = make_user_quotas(settings_.access.limits);
   for (std::size_t i = 0; i < settings_.io_threads; ++i) {
@@ -346,7 +360,8 @@ void node::start_accounts() {
   frontend_.open({world_, std::move(accounts), tokens_,
                   [this] { return metrics_text(); }, push_stats_,
                   push_maker_->public_key(), settings_.access.mode(),
-                  world_->controller, world_->backup, world_->router});
+                  world_->controller, world_->backup, world_->router,
+                  world_->purge_coordinator});
 }
 
 // -- the node's part in the cluster -------------------------------------------
@@ -527,6 +542,7 @@ std::string node::metrics_text() {
   append_token_metrics(out, *refusals_);
   append_push_metrics(out, *push_stats_);
   append_webhook_metrics(out, world_->hooks, world_->now());
+  append_job_metrics(out, world_->jobs);
   gauges_.append(out, world_->links);
   append_server_metrics(out, server_->counts());
   append_disk_metrics(out, "caucus_log_writer", *log_stats_);

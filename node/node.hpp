@@ -104,6 +104,7 @@ private:
   void start_pusher(push::accounts accounts);
   void start_webhooks();
   void start_shards(std::vector<shard_log> logs);
+  void start_jobs();
   void start_sockets();
   void start_cluster();
   void start_disk_guard();

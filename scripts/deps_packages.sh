@@ -33,6 +33,8 @@ packages_of() {
       command -v ip >/dev/null || echo iproute2
       # One test installs the Python client.
       python3 -c 'import ensurepip' 2>/dev/null || echo python3-venv
+      # One test reads a node's files with sst_dump and ldb.
+      command -v sst_dump >/dev/null || echo rocksdb-tools
       ;;
     browser)
       # Without a font, Chromium draws text as empty boxes.

@@ -167,6 +167,7 @@ private:
     self_->request(deps_.world->steward, caf::infinite, read_replicas{})
       .then(
         [this](const std::vector<replica_brief>& replicas) {
+          const auto work = deps_.world->jobs.get();
           const node_report mine{deps_.world->node,
                                  map_.version,
                                  deps_.address.cluster_address,
@@ -174,7 +175,9 @@ private:
                                  deps_.connections(),
                                  client_drain_.gone(),
                                  replicas,
-                                 deps_.keys->used()};
+                                 deps_.keys->used(),
+                                 work.jobs,
+                                 work.purging()};
           on_report(mine);
           if (deps_.on_report)
             deps_.on_report(mine, map_);
@@ -580,7 +583,8 @@ private:
                        deps_.world->node,
                        {},
                        unsettled(map_, reports_),
-                       map_.keys};
+                       map_.keys,
+                       jobs_of_leaders(reports_)};
     for (const auto& row : map_.nodes) {
       admin_node one{row, is_up(row.node)};
       one.placed
@@ -590,6 +594,7 @@ private:
         one.connections = report.connections;
         one.replicas = static_cast<std::uint16_t>(report.replicas.size());
         one.lag = lags_.of(row.node);
+        one.purging = report.purging;
         for (const auto& replica : report.replicas)
           one.leaders += replica.leads ? 1 : 0;
       }

@@ -28,6 +28,19 @@ using node_reports = std::map<node_id, node_report>;
   });
 }
 
+/// The oldest job of each shard that has one, by shard.
+[[nodiscard]] inline std::vector<job_brief>
+jobs_of_leaders(const node_reports& reports) {
+  std::vector<job_brief> found;
+  for (const auto& [node, report] : reports)
+    for (const auto& job : report.jobs)
+      if (const auto* replica = replica_in(report, job.shard);
+          replica != nullptr && replica->leads)
+        found.push_back(job);
+  std::ranges::sort(found, {}, &job_brief::shard);
+  return found;
+}
+
 /// A node that has sent a report lacks the replica that the map places on it.
 [[nodiscard]] inline bool lacks_replica(const placement_row& row,
                                         const node_reports& reports) {

@@ -38,6 +38,8 @@ using link_actor = caf::typed_actor<
   caf::result<snapshot_chunk>(snapshot_chunk_request),
   // To the peer's backup actor.
   caf::result<store_copy>(copy_store),
+  // To the peer's job runner.
+  caf::result<node_jobs>(read_jobs),
   // To the peer's relays.
   caf::result<void>(fan_out), caf::result<void>(session_greeting),
   caf::result<void>(resync_clients), caf::result<void>(revoke_sessions),

@@ -84,6 +84,7 @@ link_target target_of(const services& world, const caf::message& message) {
     case caf::type_id_v<snapshot_chunk_request>:
       return to(world.snapshot_source);
     case caf::type_id_v<copy_store>: return to(world.backup);
+    case caf::type_id_v<read_jobs>: return to(world.job_runner);
     case caf::type_id_v<fan_out>:
     case caf::type_id_v<session_greeting>:
     case caf::type_id_v<revoke_sessions>:

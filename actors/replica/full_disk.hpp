@@ -60,6 +60,8 @@ private:
                || std::holds_alternative<fence_key>(*command)
                || std::holds_alternative<revoke_grants>(*command)
                || std::holds_alternative<choose_status>(*command)
+               || std::holds_alternative<advance_job>(*command)
+               || std::holds_alternative<start_purge>(*command)
                || std::holds_alternative<set_last_seen>(*command));
   }
 

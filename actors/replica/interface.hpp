@@ -30,6 +30,8 @@ using replica_actor = caf::typed_actor<
   caf::result<void>(change_members),
   // Hands leadership to another replica. Answers when this has begun.
   caf::result<void>(transfer_leader),
+  // INTERNAL: from the purger, which repeats it until the log is cut.
+  caf::result<void>(cut_log),
   // INTERNAL: from the log writer, after the sync.
   caf::result<void>(log_written),
   // INTERNAL: from the applier.

@@ -1,8 +1,10 @@
 // One shard's replica on this node.
+// long: one class, whose parts all drive the same Raft server.
 #include "actors/replica/live_replica.hpp"
 
 #include "actors/actor_clock.hpp"
 #include "actors/type_ids.hpp"
+#include "model/job_limits.hpp"
 #include "model/limits.hpp"
 #include "replication/guards.hpp"
 #include "storage/snapshot_store.hpp"
@@ -510,8 +512,12 @@ void live_replica::consider_snapshot() {
   // While another replica fetches our tables, keep the log that follows them.
   if (world_->snapshots != nullptr && world_->snapshots->held(shard_))
     return;
+  take_snapshot();
+}
+
+void live_replica::take_snapshot() {
   const auto& members = raft_.configuration();
-  const snapshot_meta meta{tables_.applied(), tables_.applied_term(),
+  const snapshot_meta meta{tables_.applied(), raft_.term_at(tables_.applied()),
                            members.bytes, members.index};
   tables_.take();
   // The applied state was written before this job, unsynced, to the same
@@ -529,6 +535,39 @@ void live_replica::snapshot_written(const snapshot_meta& meta) {
     return;
   // Not earlier: Raft could ask for these entries until `snapshot_taken`.
   submit_write({.compact_to = log_index{meta.index.value() - trailing}});
+}
+
+/// Takes one step towards the cut, or none: the purger asks again. Entries go
+/// only when a snapshot on disk covers them, as always.
+void live_replica::cut(const cut_log& request) {
+  const auto through = request.through;
+  // After a start, Raft has yet to learn that the applied entries are
+  // committed.
+  if (stopped_ || !tables_.may_take() || through < raft_.first_index()
+      || through >= tables_.applied()
+      || raft_.commit_index() < tables_.applied()
+      || is_needed_by_others(through))
+    return;
+  if (tables_.snapshot() <= through)
+    return take_snapshot();
+  carry_out(raft_.cut_log(through, mono_now(self_)));
+  submit_write({.compact_to = through});
+}
+
+/// Whether a cut now would cost another replica a whole copy of the tables.
+bool live_replica::is_needed_by_others(log_index through) {
+  if (world_->snapshots != nullptr
+      && world_->snapshots->held(shard_).value_or(through) < through)
+    return true;
+  const auto now = mono_now(self_);
+  if (std::exchange(cut_through_, through) != through)
+    cut_asked_at_ = now;
+  const auto lacks_entries = [&](const replication::member& one) {
+    return one.id != id_ && raft_.match_index(one.id) < through
+           && world_->reaches(node_of(one.id));
+  };
+  return leads_ && now - cut_asked_at_ < in_ms(limits::purge_follower_wait)
+         && std::ranges::any_of(raft_.members(), lacks_entries);
 }
 
 /// The leader repeats an offer until it is taken, so an offer that cannot be

@@ -47,6 +47,7 @@ public:
   [[nodiscard]] replica_status status() const;
   caf::result<void> change(const change_members& request);
   caf::result<void> transfer(const transfer_leader& request);
+  void cut(const cut_log& request);
   void written(const log_written& result);
   void applied(const entries_applied& done);
   void tick();
@@ -117,6 +118,8 @@ private:
 
   // taking, fetching and installing snapshots
   void consider_snapshot();
+  void take_snapshot();
+  [[nodiscard]] bool is_needed_by_others(log_index through);
   void snapshot_written(const snapshot_meta& meta);
   void consider_offer(const raft_mail& message, const snapshot_meta& offered);
   void install_when_idle();
@@ -155,6 +158,9 @@ private:
   bool met_leader_ = false;
   bool reading_ = false;
   std::uint64_t installs_ = 0; // invalidates reads from before an install
+
+  log_index cut_through_;    // the cut that a purge asked for last
+  mono_ms cut_asked_at_ = 0; // when it first did
 };
 
 } // namespace caucus

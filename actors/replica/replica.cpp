@@ -52,6 +52,10 @@ public:
       [this](const transfer_leader& request) {
         return live_ ? live_->transfer(request) : unavailable<void>();
       },
+      [this](const cut_log& request) {
+        if (live_)
+          live_->cut(request);
+      },
       [this](const log_written& result) { written(result); },
       [this](const entries_applied& result) { applied(result); },
       [this](caf::tick_atom) { tick(); },

@@ -6,6 +6,7 @@
 #include "cli/commands.hpp"
 #include "cli/http_client.hpp"
 #include "model/ids.hpp"
+#include "model/job_limits.hpp"
 #include "model/limits.hpp"
 #include "node/address_file.hpp"
 #include "node/clock.hpp"
@@ -35,6 +36,8 @@ using std::chrono::steady_clock;
 constexpr seconds request_time = limits::admin_timeout + seconds{5};
 /// Longest wait for a backup. The node itself times out 15 s earlier.
 constexpr seconds backup_time = limits::backup_time + seconds{15};
+/// Longest wait for a purge. The node itself answers earlier.
+constexpr seconds purge_time = limits::purge_time + seconds{60};
 /// How long we retry while the cluster has no leading controller.
 constexpr seconds patience{20};
 
@@ -359,6 +362,19 @@ int restore(const admin_options& options) {
   return 0;
 }
 
+// -- purges -------------------------------------------------------------------
+
+int purge(const admin_options& options) {
+  (void)node_to_ask(options); // checks the options
+  std::cerr << "  every node takes deleted text out of its files; `caucus "
+               "admin status` shows the progress"
+            << std::endl;
+  const auto answer
+    = ask(options, "POST", "/api/v1/admin/purge", {}, purge_time);
+  print(options, answer, lines_of_purge);
+  return exit_code_of_purge(json::parse(answer));
+}
+
 // -- options ------------------------------------------------------------------
 
 CLI::App& add_verb(CLI::App& admin, admin_options& into, const char* name,
@@ -578,10 +594,13 @@ runner add_admin(CLI::App& app) {
   auto& admin = *app.add_subcommand("admin", "Manages a cluster");
   admin.require_subcommand(1);
   add_tokens(admin, into);
-  add_query(admin, into, "status", status, "Shows the nodes of the cluster");
+  add_query(admin, into, "status", status,
+            "Shows the nodes of the cluster, and its long jobs");
   add_node_verbs(admin, into);
   add_keys(admin, into);
   add_copies(admin, into);
+  add_query(admin, into, "purge", purge,
+            "Takes deleted text out of the files of all nodes now");
   add_webhooks(admin, into);
   add_certs(admin, into);
   return [options] {

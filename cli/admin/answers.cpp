@@ -53,6 +53,33 @@ std::string joined(const json& shards) {
   return out;
 }
 
+/// Empty if there is no job and no purge.
+std::string lines_of_jobs(const json& cluster) {
+  std::vector<row> rows{{"SHARD", "JOB", "DONE", "JOBS BEHIND IT"}};
+  for (const auto& job : cluster.value("jobs", json::array()))
+    rows.push_back({field_text(job, "shard"), field_text(job, "kind"),
+                    field_text(job, "done") + '/' + field_text(job, "total"),
+                    field_text(job, "waiting")});
+  auto out = rows.size() > 1 ? '\n' + aligned(rows) : std::string{};
+  for (const auto& node : cluster.at("nodes"))
+    if (const auto shards = node.value("purging", 0); shards > 0)
+      out += "node " + field_text(node, "node") + " has yet to purge "
+             + std::to_string(shards)
+             + (shards == 1 ? " shard\n" : " shards\n");
+  return out;
+}
+
+std::string purge_text(const json& node) {
+  const auto state = field_text(node, "state");
+  if (state == "away")
+    return "cannot be reached; it purges when it returns";
+  if (state == "working")
+    return "still at work";
+  return state == "done"
+           ? "purged"
+           : "failed, and tries again: " + field_text(node, "problem");
+}
+
 } // namespace
 
 std::string table_of_nodes(const json& cluster) {
@@ -73,7 +100,7 @@ std::string table_of_nodes(const json& cluster) {
          + (moving == "0"   ? "all groups settled"
             : moving == "1" ? "1 group on the move"
                             : moving + " groups on the move")
-         + '\n' + aligned(rows);
+         + '\n' + aligned(rows) + lines_of_jobs(cluster);
 }
 
 std::string table_of_keys(const json& answer) {
@@ -165,6 +192,34 @@ int exit_code_of_backup(const json& answer) {
   if (!answer.at("missing").empty())
     return 1;
   return answer.at("behind").empty() ? 0 : 3;
+}
+
+std::string lines_of_purge(const json& answer) {
+  std::string out;
+  for (const auto& node : answer.at("nodes"))
+    out += "node " + field_text(node, "node") + ": " + purge_text(node) + '\n';
+  if (const auto& missing = answer.at("missing"); !missing.empty())
+    return out + "INCOMPLETE: these shards have no leader that can write: "
+           + joined(missing) + '\n';
+  switch (exit_code_of_purge(answer)) {
+    case 0:
+      return out
+             + "complete: no node has text that was deleted before the purge\n";
+    case 3: return out + "complete on all nodes that can be reached\n";
+    default: return out + "INCOMPLETE: deleted text is left\n";
+  }
+}
+
+int exit_code_of_purge(const json& answer) {
+  bool is_anyone_away = false;
+  for (const auto& node : answer.at("nodes"))
+    if (node.at("state") == "away")
+      is_anyone_away = true;
+    else if (node.at("state") != "done")
+      return 1;
+  if (!answer.at("missing").empty())
+    return 1;
+  return is_anyone_away ? 3 : 0;
 }
 
 } // namespace caucus::cli

@@ -12,7 +12,7 @@
 
 namespace caucus::cli {
 
-/// A table with a line for each node.
+/// A table with a line for each node, then the jobs and purges under way.
 [[nodiscard]] std::string table_of_nodes(const nlohmann::json& cluster);
 
 /// A table with a line for each service key.
@@ -38,5 +38,12 @@ namespace caucus::cli {
 /// 0: the backup has everything that was confirmed before it began. 3: it has
 /// every shard, but some may lack new messages. 1: it cannot be restored.
 [[nodiscard]] int exit_code_of_backup(const nlohmann::json& answer);
+
+/// A line for each node, and one for the result.
+[[nodiscard]] std::string lines_of_purge(const nlohmann::json& answer);
+
+/// 0: every node is done. 3: every node that can be reached is done. 1: deleted
+/// text is left on one of those.
+[[nodiscard]] int exit_code_of_purge(const nlohmann::json& answer);
 
 } // namespace caucus::cli

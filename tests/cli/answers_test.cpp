@@ -46,6 +46,33 @@ TEST_CASE("a cluster where nothing moves is reported as settled") {
         != std::string::npos);
 }
 
+TEST_CASE("the status shows the progress of jobs and purges") {
+  auto all = json::parse(two_nodes);
+  all["jobs"] = json::parse(
+    R"([{"shard":7,"kind":"conv.delete","done":2000,"total":5000,"waiting":1}])");
+  all["nodes"][1]["purging"] = 3;
+  CHECK(table_of_nodes(all).ends_with(
+    "\nSHARD  JOB          DONE       JOBS BEHIND IT\n"
+    "7      conv.delete  2000/5000  1\n"
+    "node 12 has yet to purge 3 shards\n"));
+}
+
+TEST_CASE("a purge is complete only if every node is done in every shard") {
+  auto answer
+    = json::parse(R"({"nodes":[{"node":1,"state":"done"}],"missing":[]})");
+  CHECK(exit_code_of_purge(answer) == 0);
+  answer["nodes"][0]["state"] = "away";
+  CHECK(exit_code_of_purge(answer) == 3);
+  answer["missing"].push_back(5);
+  CHECK(exit_code_of_purge(answer) == 1);
+  answer = json::parse(
+    R"({"nodes":[{"node":1,"state":"failed","problem":"no room"}],"missing":[]})");
+  CHECK(exit_code_of_purge(answer) == 1);
+  CHECK(lines_of_purge(answer)
+        == "node 1: failed, and tries again: no room\n"
+           "INCOMPLETE: deleted text is left\n");
+}
+
 TEST_CASE("a node is drained when it has, leads and is assigned no group") {
   auto node = json::parse(two_nodes)["nodes"][1];
   CHECK_FALSE(drained(node));

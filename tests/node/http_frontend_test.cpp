@@ -174,7 +174,8 @@ TEST_CASE_FIXTURE(frontend_node, "an operator gets a list of all nodes") {
                 {"leaders", 33},
                 {"replicas", 65},
                 {"placed", 64},
-                {"lag", 2}});
+                {"lag", 2},
+                {"purging", 0}});
   CHECK(found["nodes"][1]["state"] == "draining");
   CHECK(found["nodes"][1]["up"] == false);
 }

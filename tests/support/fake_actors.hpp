@@ -195,6 +195,7 @@ public:
       caucus::test::no_close,
       caucus::test::no_change,
       caucus::test::no_transfer,
+      caucus::test::no_cut,
       [](const log_written&) {},
       [](const entries_applied&) {},
       [this](caf::tick_atom) { release(); },

@@ -118,6 +118,7 @@ struct link_node {
     world->snapshot_source
       = as_actor<snapshot_source_actor>(make("snapshot source", got));
     world->backup = as_actor<backup_actor>(make("backup", got));
+    world->job_runner = as_actor<job_runner_actor>(make("job runner", got));
     world->webhooks = as_actor<webhooks_actor>(make("webhooks", got));
     for (int i = 0; i < 2; ++i)
       world->relays.push_back(as_actor<relay_actor>(make("relay", got)));

@@ -16,6 +16,7 @@ inline constexpr auto no_open
 inline constexpr auto no_close = [](const close_replica&) {};
 inline constexpr auto no_change = [](const change_members&) {};
 inline constexpr auto no_transfer = [](const transfer_leader&) {};
+inline constexpr auto no_cut = [](const cut_log&) {};
 
 /// For fake routers, shards and relays.
 inline constexpr auto no_list_users

@@ -30,6 +30,7 @@ struct waiter_state {
             caucus::test::no_close,
             caucus::test::no_change,
             caucus::test::no_transfer,
+            caucus::test::no_cut,
             [](const log_written&) {},
             [this](const entries_applied& result) {
               for (const auto& one : result.entries)

@@ -1,0 +1,101 @@
+// Runs the long jobs of the shards that this node leads.
+#include "actors/jobs/job_runner.hpp"
+
+#include "actors/actor_clock.hpp"
+#include "actors/blocking.hpp"
+#include "actors/messaging.hpp"
+#include "model/job_limits.hpp"
+
+#include <set>
+
+namespace caucus {
+
+namespace {
+
+class job_runner_state {
+public:
+  static inline const char* name = "job_runner";
+
+  job_runner_state(job_runner_actor::pointer self, job_runner_deps deps)
+    : self_(self), deps_(std::move(deps)) {}
+
+  job_runner_actor::behavior_type make_behavior() {
+    return {[this](const read_jobs&) {
+              publish();
+              return deps_.world->jobs.get();
+            },
+            [this](caf::tick_atom) { tick(); }};
+  }
+
+private:
+  void tick() {
+    const auto now = mono_now(self_);
+    timer_.ticked(now);
+    if (now >= poll_at_) {
+      poll_at_ = now + in_ms(limits::job_poll);
+      publish();
+      for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+        advancing_.insert(shard_id{i});
+    }
+    for (const auto shard : std::exchange(advancing_, {}))
+      advance(shard);
+    timer_.arm(self_, poll_at_);
+  }
+
+  void advance(shard_id shard) {
+    if (proposing_.contains(shard))
+      return;
+    const auto queue = deps_.state->jobs(shard);
+    const auto now = deps_.world->now();
+    if (queue.needs_purge(now, deps_.purge_interval))
+      propose_here(shard, start_purge{now});
+    else if (queue.size() > 0)
+      propose_here(shard, advance_job{});
+  }
+
+  void propose_here(shard_id shard, const command& step) {
+    proposing_.insert(shard);
+    self_
+      ->request(deps_.world->replicas.at(shard.value()), caf::infinite,
+                make_proposal(shard, step))
+      .then(
+        [this, shard](const apply_result&) {
+          proposing_.erase(shard);
+          advancing_.insert(shard);
+          timer_.arm(self_, mono_now(self_) + in_ms(limits::job_step_pause));
+        },
+        // Mostly another node leads. The next poll tries again.
+        [this, shard](const caf::error&) { proposing_.erase(shard); });
+  }
+
+  void publish() {
+    std::vector<job_brief> jobs;
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
+      const shard_id shard{i};
+      const auto queue = deps_.state->jobs(shard);
+      if (queue.size() == 0)
+        continue;
+      if (const auto job = deps_.state->job(shard, queue.finished + 1))
+        jobs.push_back({shard, std::string{job->name()}, job->done, job->total,
+                        queue.size() - 1});
+    }
+    deps_.world->jobs.put(std::move(jobs), deps_.purges->states());
+  }
+
+  job_runner_actor::pointer self_;
+  job_runner_deps deps_;
+  tick_timer timer_;
+  mono_ms poll_at_ = 0;
+  std::set<shard_id> proposing_; // a step is under way
+  std::set<shard_id> advancing_; // the next tick looks for another step
+};
+
+} // namespace
+
+job_runner_actor spawn_job_runner(caf::actor_system& system,
+                                  job_runner_deps deps) {
+  return spawn_blocking<job_runner_actor::stateful_impl<job_runner_state>>(
+    system, std::move(deps));
+}
+
+} // namespace caucus

@@ -1,0 +1,86 @@
+// Decides when an operator's purge is done.
+#pragma once
+
+#include "actors/cluster_messages.hpp"
+#include "model/job_limits.hpp"
+#include "model/limits.hpp"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+namespace caucus {
+
+/// First each shard commits a `start_purge`. A node is done when its replicas
+/// have applied these entries, and none of them has a purge pending. Plain
+/// class: time is an argument.
+class purge_call {
+public:
+  purge_call(const std::vector<node_id>& nodes, mono_ms now) : since_(now) {
+    for (const auto node : nodes)
+      nodes_[node] = {node, purge_outcome::working};
+  }
+
+  /// The shards that need a `start_purge` now. Once there are none, ask the
+  /// nodes.
+  [[nodiscard]] std::vector<shard_id> shards_to_start(mono_ms now) const {
+    return now - since_ < in_ms(limits::purge_leader_wait)
+             ? missing()
+             : std::vector<shard_id>{};
+  }
+
+  void started(shard_id shard, log_index entry) { entries_[shard] = entry; }
+
+  /// Also those that could not be reached: they may be back.
+  [[nodiscard]] std::vector<node_id> nodes_to_ask() const {
+    std::vector<node_id> found;
+    for (const auto& [node, row] : nodes_)
+      if (row.outcome != purge_outcome::done)
+        found.push_back(node);
+    return found;
+  }
+
+  void heard(node_id node, const node_jobs& answer) {
+    const bool is_done
+      = std::ranges::none_of(answer.purges, [this](const auto& replica) {
+          const auto entry = entries_.find(replica.shard);
+          return entry != entries_.end()
+                 && (replica.pending || replica.applied < entry->second);
+        });
+    if (is_done)
+      nodes_[node] = {node, purge_outcome::done};
+    else if (answer.problem.empty())
+      nodes_[node] = {node, purge_outcome::working};
+    else
+      nodes_[node] = {node, purge_outcome::failed, answer.problem};
+  }
+
+  void unreachable(node_id node) { nodes_[node] = {node, purge_outcome::away}; }
+
+  /// Empty while the operator should wait.
+  [[nodiscard]] std::optional<purge_report> report(mono_ms now) const {
+    purge_report found{.missing = missing()};
+    for (const auto& [node, row] : nodes_) {
+      if (row.outcome == purge_outcome::working
+          && now - since_ < in_ms(limits::purge_time))
+        return std::nullopt;
+      found.nodes.push_back(row);
+    }
+    return found;
+  }
+
+private:
+  [[nodiscard]] std::vector<shard_id> missing() const {
+    std::vector<shard_id> found;
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+      if (!entries_.contains(shard_id{i}))
+        found.emplace_back(i);
+    return found;
+  }
+
+  mono_ms since_;
+  std::map<shard_id, log_index> entries_;
+  std::map<node_id, node_purge> nodes_;
+};
+
+} // namespace caucus

@@ -1,0 +1,100 @@
+// Takes removed text out of this node's files.
+#include "actors/jobs/purger.hpp"
+
+#include "actors/actor_clock.hpp"
+#include "actors/blocking.hpp"
+#include "actors/type_ids.hpp"
+#include "model/job_limits.hpp"
+
+namespace caucus {
+
+namespace {
+
+class purger_state {
+public:
+  static inline const char* name = "purger";
+
+  purger_state(purger_actor::pointer self, services_ptr world,
+               storage::purge_store* store)
+    : self_(self), world_(std::move(world)), store_(store) {}
+
+  purger_actor::behavior_type make_behavior() {
+    return {[this](caf::tick_atom) {
+      const auto wait = is_running_ ? take_step() : prepare();
+      self_->delayed_send(self_, wait, caf::tick_atom_v);
+    }};
+  }
+
+private:
+  /// The time until the next tick.
+  using pause = std::chrono::milliseconds;
+
+  /// Begins when no more shards have become ready since the last tick. Shards
+  /// share files, so one purge for all of them is much cheaper than one each.
+  pause prepare() {
+    const auto tasks = store_->tasks();
+    const auto before = std::exchange(ready_, {}).size();
+    for (const auto& task : tasks)
+      if (store_->is_ready(task))
+        ready_.push_back(task);
+      else
+        self_->send(world_->replicas.at(task.shard.value()),
+                    cut_log{task.through});
+    if (!ready_.empty() && ready_.size() <= before) {
+      if (const auto status = store_->begin(ready_); !status.ok())
+        return fail(status.error);
+      is_running_ = true;
+      world_->jobs.set_problem({});
+    }
+    return tasks.empty() ? limits::job_poll : limits::purge_poll;
+  }
+
+  pause take_step() {
+    using progress = storage::purge_store::progress;
+    auto now = progress::working;
+    if (const auto status = store_->step(world_->stopping, now); !status.ok())
+      return fail(status.error);
+    if (now == progress::done)
+      finish();
+    return now == progress::waiting ? limits::purge_poll : pause{1};
+  }
+
+  void finish() {
+    is_running_ = false;
+    ++world_->jobs.purges_done;
+    for (const auto& task : std::exchange(ready_, {}))
+      world_->events.add(log_level::info, "purged",
+                         {"shard", task.shard.value()},
+                         "their removed text has left this node's files");
+  }
+
+  /// A failed write of the log or the tables ends the node elsewhere.
+  pause fail(const std::string& problem) {
+    is_running_ = false;
+    if (!world_->stopping) {
+      ++world_->jobs.purges_failed;
+      world_->jobs.set_problem(problem);
+      world_->events.add(log_level::error, "purge_failed", {},
+                         "removed text stays in this node's files until "
+                         "another try succeeds: "
+                           + problem);
+    }
+    return limits::purge_retry;
+  }
+
+  purger_actor::pointer self_;
+  services_ptr world_;
+  storage::purge_store* store_;
+  std::vector<storage::purge_task> ready_;
+  bool is_running_ = false;
+};
+
+} // namespace
+
+purger_actor spawn_purger(caf::actor_system& system, services_ptr world,
+                          storage::purge_store* store) {
+  return spawn_blocking<purger_actor::stateful_impl<purger_state>>(
+    system, std::move(world), store);
+}
+
+} // namespace caucus

@@ -1,0 +1,19 @@
+// Takes removed text out of this node's files.
+#pragma once
+
+#include "actors/services.hpp"
+#include "storage/purge_store.hpp"
+
+namespace caucus {
+
+/// Asks the replicas to cut their logs, and then lets the store rewrite its
+/// files. The tables say which shards need this. So a node that was away, or
+/// that crashed in between, needs nobody to remind it.
+///
+/// A step blocks for seconds, so it has a thread of its own. Starts with its
+/// first tick.
+[[nodiscard]] purger_actor spawn_purger(caf::actor_system& system,
+                                        services_ptr world,
+                                        storage::purge_store* store);
+
+} // namespace caucus

@@ -1,0 +1,71 @@
+// Tests when an operator's purge is done.
+#include "actors/jobs/purge_call.hpp"
+
+#include <doctest/doctest.h>
+
+namespace purge_call_test {
+
+using namespace caucus;
+
+namespace {
+
+const node_id one{1};
+const node_id two{2};
+
+node_jobs replica_at(std::uint64_t applied, bool pending) {
+  return {.purges = {{shard_id{3}, log_index{applied}, pending}}};
+}
+
+/// Every shard has the purge as its entry 10, and the first node is done.
+struct started_call : purge_call {
+  started_call() : purge_call({one, two}, 0) {
+    for (const auto shard : shards_to_start(0))
+      started(shard, log_index{10});
+    heard(one, replica_at(10, false));
+  }
+  purge_outcome second(mono_ms now = 0) const {
+    return report(now).value().nodes.at(1).outcome;
+  }
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(
+  started_call,
+  "a node is done when it has applied the purge and carried it out") {
+  CHECK(nodes_to_ask() == std::vector{two});
+  CHECK_FALSE(report(0));
+  heard(two, replica_at(9, false));
+  CHECK_FALSE(report(0));
+  heard(two, replica_at(10, true));
+  CHECK_FALSE(report(0));
+  heard(two, replica_at(11, false));
+  CHECK(second() == purge_outcome::done);
+  CHECK(report(0)->missing.empty());
+}
+
+TEST_CASE_FIXTURE(
+  started_call,
+  "the answer names a node that is away, has failed or is too slow") {
+  CHECK(second(in_ms(limits::purge_time)) == purge_outcome::working);
+  unreachable(two);
+  CHECK(second() == purge_outcome::away);
+  auto answer = replica_at(10, true);
+  answer.problem = "no room";
+  heard(two, answer);
+  CHECK(second() == purge_outcome::failed);
+  CHECK(report(0)->nodes.at(1).problem == "no room");
+}
+
+TEST_CASE("a shard without a leader is given up and named") {
+  purge_call call{{one}, 0};
+  for (const auto shard : call.shards_to_start(0))
+    if (shard != shard_id{3})
+      call.started(shard, log_index{10});
+  CHECK(call.shards_to_start(0) == std::vector{shard_id{3}});
+  CHECK(call.shards_to_start(in_ms(limits::purge_leader_wait)).empty());
+  call.heard(one, replica_at(0, false));
+  CHECK(call.report(0).value().missing == std::vector{shard_id{3}});
+}
+
+} // namespace purge_call_test
