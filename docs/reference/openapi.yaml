@@ -897,6 +897,23 @@ paths:
         "500": { $ref: "#/components/responses/Problem" }
         "503": { $ref: "#/components/responses/TryAgain" }
         "504": { $ref: "#/components/responses/Problem" }
+  /api/v1/admin/purge:
+    post:
+      operationId: purge
+      tags: [operators]
+      summary: "Takes deleted text out of the files of all nodes. Answers when they have finished, or after an hour"
+      security: [{ operator: [] }]
+      responses:
+        "200":
+          description: How far each node is.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Purge" }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
   /api/v1/webhooks:
     get:
       operationId: webhooks
@@ -1293,7 +1310,7 @@ components:
               secret: { description: "Signs the requests. Only a new webhook has it.", type: string, pattern: "^whsec_" }
     Cluster:
       type: object
-      required: [cluster, version, controller, unsettled, nodes]
+      required: [cluster, version, controller, unsettled, nodes, jobs]
       properties:
         cluster: { type: string, pattern: "^[0-9a-f]{1,16}$" }
         version: { $ref: "#/components/schemas/Number", description: Rises with each change of the map. }
@@ -1305,10 +1322,22 @@ components:
         nodes:
           type: array
           items: { $ref: "#/components/schemas/Node" }
+        jobs:
+          description: The oldest long job of each shard that has one.
+          type: array
+          items:
+            type: object
+            required: [shard, kind, done, total, waiting]
+            properties:
+              shard: { $ref: "#/components/schemas/Number" }
+              kind: { type: string, enum: [conv.delete, purge] }
+              done: { $ref: "#/components/schemas/Number" }
+              total: { $ref: "#/components/schemas/Number" }
+              waiting: { $ref: "#/components/schemas/Number", description: Jobs behind it. }
     Node:
       type: object
       required: [node, state, cluster_address, client_url, since, up, connections, leaders,
-                 replicas, placed, lag]
+                 replicas, placed, lag, purging]
       properties:
         node: { type: integer, minimum: 0, maximum: 1023 }
         state: { type: string, enum: [active, draining, removed] }
@@ -1321,6 +1350,7 @@ components:
         replicas: { $ref: "#/components/schemas/Number", description: Replicas that the node has. }
         placed: { $ref: "#/components/schemas/Number", description: Replicas that the node should have. }
         lag: { $ref: "#/components/schemas/Number", description: "Committed entries that the node's replicas lack or have not applied, without the newest ones." }
+        purging: { $ref: "#/components/schemas/Number", description: Shards that the node has yet to purge. }
     ServiceKey:
       type: object
       required: [name, role, created]
@@ -1362,6 +1392,20 @@ components:
               shard: { $ref: "#/components/schemas/Number" }
               node: { $ref: "#/components/schemas/Number" }
               applied: { $ref: "#/components/schemas/Number" }
+    Purge:
+      type: object
+      required: [nodes, missing]
+      properties:
+        nodes:
+          type: array
+          items:
+            type: object
+            required: [node, state]
+            properties:
+              node: { $ref: "#/components/schemas/Number" }
+              state: { type: string, enum: [done, away, working, failed] }
+              problem: { type: string, description: Why it has failed. }
+        missing: { $ref: "#/components/schemas/Shards", description: Shards whose purge could not be started. }
     Shards:
       type: array
       items: { $ref: "#/components/schemas/Number" }
