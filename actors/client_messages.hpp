@@ -36,6 +36,7 @@ struct conv_call {
   /// A service or an admin does this: may do what an owner may do, and need not
   /// be a member.
   bool privileged = false;
+  std::optional<message_key> follows{}; // as in `append_message`
 };
 
 /// A client's command about its own user. Routed by `user`. Ops: presence_set,
@@ -86,11 +87,16 @@ struct revoke_sessions {
 struct propose {
   shard_id shard;
   shared_bytes command; // see `encode_command`
+  /// Only if the replica leads in this term. 0: in any term.
+  log_term term{};
 };
 
-/// Which of these users do not exist?
+/// Which of these users do not exist? errc::too_large: `adder` may not put one
+/// of them into another conversation of this kind.
 struct find_users {
   std::vector<user_id> users;
+  user_id adder{}; // empty: there is no limit
+  conv_kind kind = conv_kind::group;
 };
 
 /// A page of all users, by name. Answers frame::user_page.

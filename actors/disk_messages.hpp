@@ -41,16 +41,18 @@ struct read_history {
   bool privileged = false; // as in conv_call
 };
 
-/// Answers the user's conversations.
+/// Answers the conversations that the user is in.
 struct read_links {
   user_id user;
   std::string after;
   std::size_t limit = 0;
+  /// Instead of a page: answers those of them that the user has left.
+  std::vector<conv_id> left_among{};
 };
 
 /// Answers one frame::conv_summary per link whose conversation exists here, in
-/// order; ends early at limits::page_bytes_max. Leaves out those that the user
-/// is not in, unless the call is `privileged`.
+/// order; ends with the first row that exceeds limits::page_bytes_max. Leaves
+/// out those that the user is not in, unless the call is `privileged`.
 struct read_summaries {
   user_id user;
   std::vector<conversation_link> links;
@@ -70,11 +72,17 @@ struct read_sync {
 struct sync_rows {
   std::vector<frame::sync_row> rows;
   bool more = false;
+  reading work{}; // also for conversations without news
 };
 
 /// Answers the rows of those users that exist.
 struct read_users {
   std::vector<user_id> users;
+  /// For `find_users`, which explains the other two fields. The rows have only
+  /// `user`: thousands of whole rows would be too large for a link.
+  bool only_ids = false;
+  user_id adder{};
+  conv_kind kind = conv_kind::group;
 };
 
 /// Answers the rows of the first users in these shards.

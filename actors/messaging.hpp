@@ -46,11 +46,11 @@ auto request_shared(Self* self, const Handle& dest,
                                             caf::disposable{}};
 }
 
-/// Handles the error of a request: passes its code on to `to`.
+/// Handles the error of a request: passes its code and text on to `to`.
 template <class T>
 auto pass_error_to(caf::typed_response_promise<T> to) {
   return [to](const caf::error& why) mutable {
-    to.deliver(caf::make_error(to_errc(why)));
+    to.deliver(caf::make_error(to_errc(why), text_of(why)));
   };
 }
 
@@ -64,21 +64,23 @@ auto pass_error_to(caf::typed_response_promise<T> to) {
   return to_errc(why);
 }
 
-[[nodiscard]] inline propose make_proposal(shard_id shard,
-                                           const command& command) {
-  return {shard, std::make_shared<const std::string>(encode_command(command))};
+[[nodiscard]] inline propose
+make_proposal(shard_id shard, const command& command, log_term term = {}) {
+  return {shard, std::make_shared<const std::string>(encode_command(command)),
+          term};
 }
 
-/// `propose_command` for work that is done for each message. It saves the
-/// allocations of a std::function, but each caller takes long to compile.
-template <class Self, class F>
-void propose_inline(Self* self, const services& world, shard_id shard,
-                    const command& command, F f) {
-  self->request(world.router, caf::infinite, make_proposal(shard, command))
+/// Sends a proposal to the router or to a replica, and calls `f` as
+/// `propose_command` does. It saves the allocations of a std::function, but
+/// each caller takes long to compile.
+template <class Self, class Handle, class F>
+void propose_to(Self* self, const Handle& receiver, propose proposal, F f) {
+  self->request(receiver, caf::infinite, std::move(proposal))
     .then([f](const apply_result& result) mutable { f(result); },
           [f](const caf::error& why) mutable {
             apply_result result;
             result.error = outcome_of(why);
+            result.reason = text_of(why);
             f(result);
           });
 }
@@ -91,7 +93,8 @@ template <class Self>
 void propose_command(Self* self, const services& world, shard_id shard,
                      const command& command,
                      std::function<void(const apply_result&)> then) {
-  propose_inline(self, world, shard, command, std::move(then));
+  propose_to(self, world.router, make_proposal(shard, command),
+             std::move(then));
 }
 
 // -- to sessions --------------------------------------------------------------

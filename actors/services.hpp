@@ -1,6 +1,7 @@
 // What all actors of a node share.
 #pragma once
 
+#include "actors/audit_log.hpp"
 #include "actors/control/interface.hpp"
 #include "actors/conversation/interface.hpp"
 #include "actors/event_log.hpp"
@@ -8,6 +9,7 @@
 #include "actors/job_board.hpp"
 #include "actors/jobs/interface.hpp"
 #include "actors/link_table.hpp"
+#include "actors/pending_adds.hpp"
 #include "actors/push/interface.hpp"
 #include "actors/read_floor.hpp"
 #include "actors/replica/interface.hpp"
@@ -18,12 +20,39 @@
 
 #include <atomic>
 #include <mutex>
+#include <set>
 
 namespace caucus::storage {
 class snapshot_store;
 } // namespace caucus::storage
 
 namespace caucus {
+
+/// The nodes in reach whose disks are nearly full, for any thread. The steward
+/// sets them.
+class low_disk_nodes {
+public:
+  [[nodiscard]] std::set<node_id> get() const {
+    if (is_empty_.load(std::memory_order_relaxed)) // read for each proposal
+      return {};
+    std::lock_guard lock{mutex_};
+    return nodes_;
+  }
+
+  void put(node_id node, bool is_low) {
+    std::lock_guard lock{mutex_};
+    if (is_low)
+      nodes_.insert(node);
+    else
+      nodes_.erase(node);
+    is_empty_ = nodes_.empty();
+  }
+
+private:
+  mutable std::mutex mutex_;
+  std::set<node_id> nodes_;
+  std::atomic<bool> is_empty_{true};
+};
 
 /// The newest cluster map, for any thread. The controller sets it.
 class published_map {
@@ -115,14 +144,18 @@ struct services : node_actors {
 
   read_floor reads; // whether histories can be read from this node's own tables
   read_counts histories;
+  std::atomic<std::uint64_t> units_paid{0}; // see `quota_cost`
   webhook_counts hooks;
   job_board jobs;
 
   /// How much room the disk of this node has. The disk guard updates it.
   std::atomic<disk_room> room{disk_room::enough};
+  low_disk_nodes low_disks;
+  pending_adds adds;
 
   /// Events for the operator. Actors report here and never write to the log.
   event_log events;
+  audit_log audit;
 
   /// The node is stopping. Links no longer dial, because a try blocks for
   /// seconds if the other node is gone, and a purge ends its compaction.

@@ -51,6 +51,8 @@ struct message_access {
     std::string bytes;
     bytes.reserve(256); // enough for most messages
     encoder{bytes}.put_last(message);
+    if constexpr (std::is_same_v<T, frame::reply>) // not part of the variant
+      encoder{bytes}.put(message.units);
     return sink.value(bytes);
   }
 
@@ -62,6 +64,8 @@ struct message_access {
     decoder fields{{reinterpret_cast<const char*>(source.current()), size}};
     source.skip(size);
     fields.get_last(message);
+    if constexpr (std::is_same_v<T, frame::reply>)
+      fields.get(message.units);
     return fields.done() || refuse(source);
   }
 

@@ -154,8 +154,9 @@ errc token_authority::verify_key(std::string_view text, unix_ms now,
   out
     = {user_id{key.name},
        key.expires_ms != 0 ? key.expires_ms : now + in_ms(limits::key_life_max),
-       facts_of(key), key.role, std::move(key.makers)};
-  out.keys.push_back({key.name, key.created_ms});
+       facts_of(key),
+       key.role,
+       {{key.name, key.created_ms}}};
   return errc::none;
 }
 

@@ -45,9 +45,9 @@ void disk_judge::judge_speed(const disk_facts& seen, mono_ms now) noexcept {
 void disk_judge::judge_room(std::uint64_t free) noexcept {
   const auto quarter = min_free_ / 4;
   const auto refuses = room_ != disk_room::enough;
-  const auto stopped = room_ == disk_room::reserve;
-  if (free < quarter * (stopped ? 3 : 2))
-    room_ = disk_room::reserve;
+  const auto floor = std::min(quarter, limits::free_bytes_min);
+  if (free < floor + (room_ == disk_room::exhausted ? floor / 4 : 0))
+    room_ = disk_room::exhausted;
   else if (free < min_free_ + (refuses ? quarter : 0))
     room_ = disk_room::low;
   else

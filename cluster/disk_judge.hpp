@@ -20,9 +20,8 @@ enum class lead_obstacle : std::uint8_t {
 /// How much room is left on a node's disk.
 enum class disk_room : std::uint8_t {
   enough,
-  low, // less than --min-free is free: leaders refuse clients' writes
-  /// Less than half of --min-free is free: followers stop writing logs too.
-  reserve,
+  low, // less than --min-free is free: leaders refuse commands that add data
+  exhausted, // see limits::free_bytes_min: the node writes nothing
 };
 
 /// The name for log lines, for example `slow_disk`.

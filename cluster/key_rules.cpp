@@ -40,10 +40,6 @@ refusal judge_key(admin_op op, const service_key& key, const cluster_map& map) {
   if (map.keys.size() >= limits::keys_max)
     return {errc::too_large, "a cluster has at most "
                                + std::to_string(limits::keys_max) + " keys"};
-  if (key.makers.size() >= limits::key_chain_max)
-    return {errc::too_large, "this key is the last of a chain of "
-                               + std::to_string(limits::key_chain_max)
-                               + ": let an operator make the next"};
   return {};
 }
 

@@ -13,8 +13,6 @@ inline constexpr std::size_t keys_max = 100;
 /// How long a key may be valid. Beyond: `bad_request`. Sessions of keys that
 /// never expire end after this time, too.
 inline constexpr std::chrono::days key_life_max{3650};
-/// Keys in a chain, where each has made the next. Beyond: `too_large`.
-inline constexpr std::size_t key_chain_max = 8;
 /// Records of what keys have made in one account. Beyond: `too_large`.
 inline constexpr std::size_t key_grants_max = 64;
 /// For this long, one log entry covers all tokens that a key makes for a user.
@@ -23,9 +21,6 @@ inline constexpr std::chrono::days token_grant_time{7};
 inline constexpr std::size_t key_trace_users_max = 2000;
 /// Bytes of an account's `origin`. Beyond: `bad_request`.
 inline constexpr std::size_t origin_bytes_max = 64;
-/// A service's session remembers this many users that it has acted for, so that
-/// it need not check again that they exist. Beyond: it checks again.
-inline constexpr std::size_t users_known_max = 10'000;
 
 /// What a password hash of `user.put` may cost each time it is checked: about
 /// four times as much as our own. Beyond: `bad_request`.

@@ -48,7 +48,6 @@ struct service_key {
   unix_ms created_ms = 0;
   unix_ms expires_ms = 0; // 0: never
   unix_ms used_ms = 0;    // the day of the last use; 0: never
-  key_list makers{};      // empty: an operator made it
 
   bool operator==(const service_key&) const = default;
 };

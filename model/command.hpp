@@ -31,7 +31,6 @@ struct create_user {
   /// have an unclaimed account.
   bool claims = false;
   unix_ms invited_ms = 0; // when the invitation was made; 0: there is none
-  key_list makers{};
 };
 
 /// Creates a user, or changes the fields that are set, in the user's shard.
@@ -86,6 +85,13 @@ struct create_conversation {
   /// A back end creates a group: `creator` is a member only if `members` says
   /// so, and there is no owner.
   bool privileged = false;
+  user_id adder{}; // as in conversation_link
+};
+
+/// Names a message before it has a `seq`.
+struct message_key {
+  user_id from{};
+  std::string cid{};
 };
 
 /// Stores a message in the conversation's shard and gives it a `seq`. A known
@@ -101,6 +107,9 @@ struct append_message {
   message_id id{};
   unix_ms ts = 0; // wall clock; 0: the id's time (`snowflake::told_time`)
   bool privileged = false;
+  /// The connection sent this message before, and had no answer yet. If it is
+  /// not stored, the result is `unavailable`: no message overtakes a retry.
+  std::optional<message_key> follows{};
 };
 
 /// Moves a member's marks forward, at most to the head. `fresh`: something
@@ -179,6 +188,11 @@ struct change_people {
   unix_ms ts = 0;
   bool privileged = false;
 };
+
+/// Whose share of the new members' lists the command takes.
+[[nodiscard]] inline user_id adder_of(const change_people& command) {
+  return command.add && !command.privileged ? command.from : user_id{};
+}
 
 /// An owner gives members a role. `not_member`: one of `users` is not in the
 /// group. `conflict`: no owner would be left.
@@ -363,8 +377,7 @@ struct choose_status {
   unix_ms now_ms = 0;
 };
 
-// -- long jobs (model/job.hpp)
-// -------------------------------------------------
+// -- long jobs (model/job.hpp) ------------------------------------------------
 
 /// Takes one step of the shard's oldest job. `fresh` is false if there is none.
 struct advance_job {};
@@ -451,10 +464,17 @@ struct apply_result {
   /// text of `error`.
   std::string reason{};
   std::uint64_t epoch = 0; // grant_tokens
-  log_index index{}; // start_purge: its log entry
+  log_index index{};       // start_purge: its log entry
+  /// Work that the command's own price cannot know, in the units of
+  /// `quota_cost`: large rows, and what the courier and the pusher do later.
+  std::uint32_t units = 0;
 
   bool operator==(const apply_result&) const = default;
 };
+
+/// Whether a replica takes the command although its disk is nearly full. These
+/// take access or data away, or replace a small row.
+[[nodiscard]] bool works_on_full_disk(const command& command);
 
 // -- the bytes of commands. The payload of a log entry is one batch: a version
 // byte, and then a list of commands as model/codec.hpp writes it.

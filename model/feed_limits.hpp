@@ -1,6 +1,8 @@
 // Limits of the event feed.
 #pragma once
 
+#include "model/fair_share.hpp"
+
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -17,8 +19,9 @@ inline constexpr std::size_t feed_page_bytes_max = 256 * 1024;
 inline constexpr std::size_t feed_rows_max = 2000;
 /// How long the router asks again. Beyond: the client gets the empty page.
 inline constexpr std::chrono::seconds feed_search_time{3};
-/// Readers of one node that wait for events. Beyond: `unavailable`.
-inline constexpr std::size_t feed_readers_max = 200;
+/// Readers of one node that wait for events. One key gets half of them at most,
+/// and webhooks do not count. Beyond: `unavailable`.
+inline constexpr fair_share feed_readers{200, 1};
 /// New events wake a waiting reader at most once in this time.
 inline constexpr std::chrono::milliseconds feed_pause{100};
 /// How often a reader asks again while a part of the cluster does not answer.

@@ -40,8 +40,7 @@ struct msg_sent {
   conv_id conv;
   message_seq seq;
   message_id id;
-  unix_ms ts = 0;             // 0: the id's time
-  std::uint32_t audience = 0; // INTERNAL: members told, for the user's quota
+  unix_ms ts = 0; // 0: the id's time
 };
 
 /// The answer to a command that adds an entry other than a message. `seq` 0:
@@ -50,8 +49,7 @@ struct entry_made {
   conv_id conv;
   message_seq seq;
   message_id id;
-  unix_ms ts = 0;             // 0: the id's time
-  std::uint32_t audience = 0; // INTERNAL: as in `msg_sent`
+  unix_ms ts = 0; // 0: the id's time
 };
 
 struct history_page {
@@ -115,7 +113,7 @@ struct sync_page {
   std::vector<sync_row> conversations;
   /// The page is full; conversations after `next` were not looked at.
   bool more = false;
-  std::string next; // the last row's conversation; empty: no `more`
+  std::string next; // the last one that was looked at; empty: no `more`
   /// Conversations of `since` that the user is no longer in.
   std::vector<conv_id> gone{};
 };
@@ -157,11 +155,24 @@ struct import_done {
   std::uint32_t added = 0; // messages that were new
 };
 
-using reply = large_variant<
+using reply_content = large_variant<
   std::variant<done, hello_ok, conv_created, msg_sent, history_page, conv_page,
                member_page, sync_page, entry_made, conv_summary, presence_row,
                presence_list, contact_page, token_renewed, user_reply,
                user_page, token_made, event_page, import_done>>;
+
+struct reply : reply_content {
+  using reply_content::reply_content;
+
+  /// Work beyond the command's `cost()` that depends on the stored data, in the
+  /// same units. The connection charges it to the user; no client sees it.
+  std::uint32_t units = 0;
+};
+
+[[nodiscard]] inline reply with_units(reply answer, std::size_t units) {
+  answer.units += static_cast<std::uint32_t>(units);
+  return answer;
+}
 
 /// Why a command failed: `{"re":rid,"err":{...}}`.
 struct failure {

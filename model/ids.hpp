@@ -90,6 +90,10 @@ inline constexpr shard_id control_shard{limits::shard_count};
 /// oneself. Empty: `conv` is a group.
 [[nodiscard]] std::vector<user_id> people_in(const conv_id& conv);
 
+[[nodiscard]] inline bool is_direct(const conv_id& conv) noexcept {
+  return conv.value().starts_with("d:");
+}
+
 /// Whether a group's id cannot be guessed. Anybody who knows the id of an open
 /// group may join it. Older versions made ids from the time (`g:` and digits),
 /// which can be guessed: only members can add people to those groups.

@@ -1,7 +1,9 @@
 // Every limit of a node, and what happens beyond it.
+// long: one list.
 #pragma once
 
 #include "model/backend_limits.hpp"
+#include "model/share_limits.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -66,11 +68,14 @@ inline constexpr std::size_t since_max = 1000;
 inline constexpr std::size_t history_page_max = 100;
 inline constexpr std::size_t history_page_default = 50;
 inline constexpr std::size_t list_page_max = 100;
-/// Bytes of messages in one page of history or of the list of conversations.
-/// Beyond: the page ends early, but it has at least one message.
+/// Bytes of the rows of one page, as JSON. Beyond: the page ends early, but it
+/// has at least one row.
 inline constexpr std::size_t page_bytes_max = 256 * 1024;
 inline constexpr std::size_t sync_messages_max = 500;
 inline constexpr std::size_t sync_bytes_max = 512 * 1024;
+/// Conversations that one `sync` looks at. Beyond: the page ends, even if it is
+/// empty. Only back ends can put a user into so many.
+inline constexpr std::size_t sync_conversations_max = 10'000;
 /// Newest messages that `sync` sends of a conversation that is not in `since`.
 inline constexpr std::size_t sync_unknown_messages_max = 50;
 /// Pages that wait for one reader. Beyond: `unavailable` for the busiest user.
@@ -264,6 +269,9 @@ inline constexpr auto presence_linger = 1s;
 /// People who are told about one user's presence. Sessions that watch the user
 /// with `presence.watch` do not count. Beyond: the others are not told.
 inline constexpr std::size_t presence_peers_max = 2000;
+/// Members of a user's groups that one node reads to find these people. Beyond:
+/// members of further groups are not told.
+inline constexpr std::size_t presence_members_max = 16'000;
 /// The watchers of a group get one event with all changes of this time.
 inline constexpr auto presence_batch_time = 1s;
 /// Members in one such event. Beyond: the rest is in the next one.
@@ -432,6 +440,9 @@ inline constexpr std::size_t link_batch_bytes_max = 1024 * 1024;
 /// Bytes of a batch from a peer: a full batch and one last item, which may be a
 /// page or a Raft message. Beyond: the link is cut.
 inline constexpr std::size_t link_batch_bytes_hard = 8 * 1024 * 1024;
+/// Bytes of one item. Beyond: the sender refuses it with `too_large`. The rest
+/// of `link_batch_bytes_hard` is for a batch that travels through a third node.
+inline constexpr std::size_t link_item_bytes_max = 5 * 1024 * 1024;
 /// Batches that the peer has not taken yet. Beyond: only full batches leave.
 inline constexpr std::size_t link_batches_in_flight_max = 8;
 /// Bytes that the peer has not taken yet. Beyond: the link refuses requests
@@ -443,7 +454,7 @@ inline constexpr std::size_t link_credit_bytes = 16 * 1024 * 1024;
 inline constexpr std::size_t link_bytes_hard = 2 * link_credit_bytes;
 /// Bytes of an answer that may leave without credit. Beyond: `unavailable`.
 inline constexpr std::size_t link_small_answer_bytes = 4 * 1024;
-/// Conversations whose heads wait for credit. Beyond: cut, and clients sync.
+/// Conversations whose heads wait for credit. Beyond: the peer's clients sync.
 inline constexpr std::size_t link_heads_max = 4096;
 /// Requests to one peer without an answer. Beyond: `unavailable`.
 inline constexpr std::size_t link_requests_max = 16 * 1024;
@@ -536,6 +547,9 @@ inline constexpr std::chrono::milliseconds disk_relapse_time = 10min;
 /// whichever is less. Below it, clients' writes are refused (`unavailable`).
 inline constexpr std::uint64_t min_free_percent = 5;
 inline constexpr std::uint64_t min_free_bytes = 2ULL << 30;
+/// With less than this, or than a quarter of --min-free, the node writes
+/// nothing, not even to take something away: a failed write would end it.
+inline constexpr std::uint64_t free_bytes_min = 256 * 1024 * 1024;
 
 // -- discovery: beyond a limit, the values that came last are ignored ---------
 

@@ -142,10 +142,10 @@ to_string(presence_status status) noexcept {
 /// What a user may do on the server. Numbers are on disk: never renumber.
 enum class user_role : std::uint8_t {
   member = 0,
-  /// Looks after people and groups: may do in every conversation what an owner
-  /// may do, and use the commands of back ends.
+  /// Looks after people and groups: may do in every group what an owner may do,
+  /// but nothing in the direct conversations of others.
   admin = 1,
-  /// A program: like `admin`, and may act for any user.
+  /// A program: may do everything in every conversation, and act for any user.
   service = 2,
   last = service,
 };
@@ -223,8 +223,24 @@ struct conversation_link {
   message_seq version{};
   /// The user is no longer in the conversation.
   bool gone = false;
+  /// Whose share of the user's list this row takes: see `conversation_counts`.
+  /// Empty: nobody's, because a back end or a direct message has added it.
+  user_id adder{};
 
   bool operator==(const conversation_link&) const = default;
+};
+
+/// How many conversations a user is in.
+struct conversation_counts {
+  std::uint32_t all = 0;
+  std::uint32_t groups = 0;
+  /// Added by the user or by one of the user's contacts: at most
+  /// limits::own_conversations_max.
+  std::uint32_t own = 0;
+  /// Added by other people, who share limits::added_conversations.
+  std::uint32_t added = 0;
+
+  bool operator==(const conversation_counts&) const = default;
 };
 
 /// A user, without credentials.
@@ -253,6 +269,7 @@ struct user_row {
   std::string origin{};
   /// What service keys have made here. Clients never see it.
   key_grants grants{};
+  conversation_counts conversations{};
 
   bool operator==(const user_row&) const = default;
 };

@@ -171,6 +171,7 @@ constexpr command_entry commands[] = {
        .cid = in.text("cid", limits::cid_bytes_max),
        .body = in.object("body", limits::body_bytes_max),
        .mentions = in.users("mentions", limits::mentions_max, optional),
+       .from = in.has("from") ? in.user("from") : user_id{},
      };
    }},
   {"mark.delivered",
@@ -403,6 +404,17 @@ constexpr command_entry commands[] = {
   {"msg.import", read_import},
 };
 
+template <class... Commands>
+constexpr bool decodes_all(const std::variant<Commands...>*) {
+  const auto has_entry = [](const declaration& declared) {
+    return std::ranges::count(commands, declared.name, &command_entry::name)
+           == 1;
+  };
+  return (std::ranges::all_of(Commands::declarations, has_entry) && ...);
+}
+static_assert(decodes_all(static_cast<const frame::op::base*>(nullptr)),
+              "each declared command needs an entry in the table");
+
 // -- frames -------------------------------------------------------------------
 
 using element = frame::incoming::value_type;
@@ -432,7 +444,7 @@ element read_command(json_value command) {
   if (entry != std::end(commands)) {
     auto op = entry->read(in);
     if (in.ok())
-      return frame::command{rid, std::move(op), std::move(as), entry->name};
+      return frame::command{rid, std::move(op), std::move(as)};
   } else {
     in.fail(errc::unknown_op, "no such op"); // unless there was an error before
   }

@@ -158,6 +158,13 @@ void write(json_fields& put, const frame::conv_summary& row) {
   write_data(put, row.conv.data);
 }
 
+void write_list_row(json_fields& put, const frame::conv_summary& row) {
+  write(put, row);
+  if (row.last)
+    put.object("last",
+               [&] { write_entry(put, row.conv.conv, *row.last, false); });
+}
+
 void write_sync_row(json_fields& put, const frame::sync_row& row) {
   write(put, row.summary);
   write_entries(put, row.summary.conv.conv, row.messages);
@@ -231,14 +238,7 @@ void write(json_fields& put, const frame::history_page& reply) {
 }
 
 void write(json_fields& put, const frame::conv_page& reply) {
-  put.list("conversations", reply.conversations,
-           [](json_fields& put, const frame::conv_summary& row) {
-             write(put, row);
-             if (row.last)
-               put.object("last", [&] {
-                 write_entry(put, row.conv.conv, *row.last, false);
-               });
-           });
+  put.list("conversations", reply.conversations, write_list_row);
   write_next(put, reply.next);
 }
 
@@ -420,7 +420,33 @@ std::size_t size_hint(const frame::event& event) {
          + message.from.value().size() + message.mentions.size() * 24 + 176;
 }
 
+/// The size of the object that `write` fills, with a comma behind it.
+template <class Write>
+std::size_t measure(Write write) {
+  thread_local std::string text; // keeps its memory for the next row
+  text = '{';
+  json_fields put{text};
+  write(put);
+  return text.size() + 2;
+}
+
 } // namespace
+
+std::size_t encoded_size(const conv_id& conv, const stored_message& entry) {
+  return measure([&](auto& put) { write_entry(put, conv, entry, false); });
+}
+
+std::size_t encoded_size(const frame::conv_summary& row) {
+  return measure([&](auto& put) { write_list_row(put, row); });
+}
+
+std::size_t encoded_size(const frame::sync_row& row) {
+  return measure([&](auto& put) { write_sync_row(put, row); });
+}
+
+std::size_t encoded_size(const user_row& row) {
+  return measure([&](auto& put) { write_user(put, row); });
+}
 
 std::string encode_event(const frame::event& event) {
   std::string result;

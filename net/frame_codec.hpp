@@ -33,6 +33,14 @@ namespace caucus::net {
 /// `{"ev":...}`.
 [[nodiscard]] std::string encode_event(const frame::event& event);
 
+/// The bytes that a row takes in a page, as JSON. Pages end by these sizes, so
+/// a new field counts as soon as it is encoded.
+[[nodiscard]] std::size_t encoded_size(const conv_id& conv,
+                                       const stored_message& entry);
+[[nodiscard]] std::size_t encoded_size(const frame::conv_summary& row);
+[[nodiscard]] std::size_t encoded_size(const frame::sync_row& row);
+[[nodiscard]] std::size_t encoded_size(const user_row& row);
+
 /// The names of all events that readers of the event feed may ask for.
 [[nodiscard]] std::vector<std::string_view> feed_event_names();
 

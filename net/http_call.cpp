@@ -9,7 +9,6 @@
 #include "net/json_writer.hpp"
 
 #include <algorithm>
-#include <array>
 #include <ranges>
 #include <utility>
 #include <vector>
@@ -46,9 +45,20 @@ constexpr resource resources[] = {
   {http_method::post, "/api/v1/users/{user}/token", "user.token"},
 };
 
+constexpr std::string_view two_users
+  = "the header `Caucus-User` and the field `as` differ";
+
+/// Whether `object` acts for another user than the header, whose value is `as`.
+/// A back end that passes a user's JSON on must not become somebody else.
+bool contradicts(json_value object, std::string_view as) {
+  for (json_walk walk{object}; !as.empty() && walk.next();)
+    if (json_key_is(walk.key(), "as") && json_string(walk.value()) != as)
+      return true;
+  return false;
+}
+
 /// Begins a command with the fields of `object`. The caller adds the closing
-/// brace. `as`: the user for whom a service acts, unless `object` names one;
-/// empty: none.
+/// brace. `as`: the user for whom a service acts; empty: none.
 std::string begin_command(std::string_view as, json_value object) {
   std::string result = "{";
   json_fields put{result};
@@ -142,6 +152,8 @@ std::string_view read_fields(const http_request& request,
   if (!json_fault(fields, limits::json_depth_max).empty()
       || json_root(fields).kind != json_kind::object)
     return "the body must be a JSON object";
+  if (contradicts(json_root(fields), request.as))
+    return two_users;
   auto& text = command.text;
   text = begin_command(request.as, json_root(fields));
   // If a name occurs twice, the last value counts. So the request's own fields
@@ -163,10 +175,6 @@ std::string_view read_fields(const http_request& request,
 // -- running its command ------------------------------------------------------
 
 constexpr std::uint64_t hello_rid = 1;
-
-/// Commands that change only the session, which ends with the request.
-constexpr std::array<std::string_view, 4> session_ops{
-  "hello", "token.renew", "presence.watch", "presence.unwatch"};
 
 errc failure_code(std::string_view err) {
   errc code = errc::internal;
@@ -199,6 +207,11 @@ asked_command read_http_command(const http_request& request) {
   if (found == nullptr)
     return allowed.empty() ? asked_command{}
                            : asked_command{.refusal = http_bad_method(allowed)};
+  // Only a GET reads its query. Ignoring `as` would give the service's rights.
+  if (request.method != http_method::get && query_has(request.target, "as"))
+    return {.refusal = http_error(
+              errc::bad_request,
+              "put `as` into the body, or use the header `Caucus-User`")};
   http_command command{
     std::string{bearer_token(request.authorization)}, {}, {}};
   const auto why = found->op.empty()
@@ -278,8 +291,12 @@ void command_batch::add(json_value command, std::string_view as) {
       return refuse("`rid` must be a whole number, 0 or more");
     json_fields{item.answer}("re", raw_json{rid.raw});
   }
-  if (std::ranges::find(session_ops, op) != session_ops.end())
+  const auto* declared = frame::find_declaration(op);
+  if (declared != nullptr && declared->site == runs_at::session)
     return refuse("`" + op + "` needs a WebSocket");
+  if (contradicts(command, as))
+    return refuse(two_users);
+  item.is_page = declared != nullptr && declared->is_paged;
   item.command = begin_command(as, command);
   // If a name occurs twice, the last value counts.
   json_fields{item.command}("rid", http_command::rid + items_.size() - 1);
@@ -292,30 +309,30 @@ void command_batch::refuse(std::string_view why) {
   take(read_reply(encode_failure(rid, {errc::bad_request, std::string{why}})));
 }
 
-std::size_t command_batch::count(stage state) const noexcept {
-  return static_cast<std::size_t>(
-    std::ranges::count(items_, state, &item::state));
+bool command_batch::complete() const noexcept {
+  return std::ranges::all_of(
+    items_, [](const item& one) { return one.state == stage::answered; });
 }
 
-std::string command_batch::frame() const {
+std::string command_batch::next_frame() {
   std::string result;
-  for (const auto& item : items_)
-    if (item.state != stage::answered)
+  std::size_t pages = 0;
+  for (auto& item : items_) {
+    if (item.state == stage::answered)
+      continue;
+    if (item.is_page && ++pages > limits::pages_in_flight_max)
+      break; // later commands wait too, so that all arrive in order
+    if (std::exchange(item.state, stage::sent) == stage::waiting)
       result.append(result.empty() ? "[" : ",").append(item.command);
+  }
   return result.empty() ? result : result + "]";
 }
 
-std::string_view command_batch::take(const reply_view& reply) {
+void command_batch::take(const reply_view& reply) {
   const auto at = reply.re.value_or(0) - http_command::rid;
   if (!reply.re || at >= items_.size() || items_[at].state == stage::answered)
-    return {};
+    return;
   auto& item = items_[at];
-  // The node limits the pages in flight. Further ones wait for another answer.
-  if (!reply.err.empty() && count(stage::sent) > 1
-      && failure_code(reply.err) == errc::too_many_in_flight) {
-    item.state = stage::postponed;
-    return {};
-  }
   if (reply.ok.size() > limits::short_answer_bytes_max
       && bytes_ + reply.ok.size() > limits::answers_bytes_max) {
     constexpr auto why = "the answers are too long; send fewer commands";
@@ -329,11 +346,6 @@ std::string_view command_batch::take(const reply_view& reply) {
   item.answer.push_back('}');
   item.state = stage::answered;
   bytes_ += item.answer.size();
-  const auto next = std::ranges::find(items_, stage::postponed, &item::state);
-  if (next == items_.end())
-    return {};
-  next->state = stage::sent;
-  return next->command;
 }
 
 void command_batch::give_up() {
@@ -403,19 +415,16 @@ void http_call::ask() {
   asking_ = true;
   if (!command_.batch)
     owner_->on_message(command_.text);
-  else if (command_.batch->complete()) // none may run
+  else if (command_.batch->complete())
     finish(command_.batch->response());
-  else
-    owner_->on_message(command_.batch->frame());
+  else if (const auto frame = command_.batch->next_frame(); !frame.empty())
+    owner_->on_message(frame);
 }
 
 void http_call::answered(const reply_view& reply) {
   if (command_.batch && reply.re != hello_rid) {
-    const auto again = command_.batch->take(reply);
-    if (command_.batch->complete())
-      finish(command_.batch->response());
-    else if (!again.empty())
-      owner_->on_message(again);
+    command_.batch->take(reply);
+    ask();
   } else if (reply.ok.empty()) {
     finish(http_failure(reply.err));
   } else {

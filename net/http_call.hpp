@@ -36,15 +36,14 @@ public:
   /// Returns why the whole request is refused, or nothing (empty).
   std::string_view read(std::string_view body, std::string_view as);
 
-  /// The commands to run, as one frame. Empty: there is none.
-  [[nodiscard]] std::string frame() const;
+  /// The next commands to run, as one frame. Empty: there is none, or the next
+  /// one is a page that must wait for an answer to an earlier page.
+  [[nodiscard]] std::string next_frame();
 
-  /// Takes an answer. Returns a command that must be sent again, or nothing.
-  std::string_view take(const reply_view& reply);
+  /// Takes an answer.
+  void take(const reply_view& reply);
 
-  [[nodiscard]] bool complete() const noexcept {
-    return count(stage::answered) == items_.size();
-  }
+  [[nodiscard]] bool complete() const noexcept;
 
   /// The connection has ended: the other outcomes are unknown.
   void give_up();
@@ -53,18 +52,17 @@ public:
   [[nodiscard]] http_response response() const;
 
 private:
-  /// `postponed`: the node had no room for the command yet.
-  enum class stage : std::uint8_t { sent, postponed, answered };
+  enum class stage : std::uint8_t { waiting, sent, answered };
 
   struct item {
     std::string command; // empty: refused without asking the node
     std::string answer;  // begins with the client's own `rid`
-    stage state = stage::sent;
+    stage state = stage::waiting;
+    bool is_page = false;
   };
 
   void add(json_value command, std::string_view as);
   void refuse(std::string_view why);
-  [[nodiscard]] std::size_t count(stage state) const noexcept;
 
   std::vector<item> items_;
   std::size_t bytes_ = 0; // of all answers

@@ -101,6 +101,15 @@ std::string_view query_field(std::string_view target,
   return {};
 }
 
+bool query_has(std::string_view target, std::string_view name) {
+  take_part(target, '?');
+  while (!target.empty())
+    if (auto field = take_part(target, '&');
+        url_decoded(take_part(field, '=')) == name)
+      return true;
+  return false;
+}
+
 std::optional<std::string> path_decoded(std::string_view text) {
   std::string result;
   for (std::size_t i = 0; i < text.size(); ++i) {

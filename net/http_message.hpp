@@ -96,6 +96,9 @@ bearer_token(std::string_view authorization) noexcept;
 [[nodiscard]] std::string_view query_field(std::string_view target,
                                            std::string_view name) noexcept;
 
+/// Whether the query has the field, even without a value.
+[[nodiscard]] bool query_has(std::string_view target, std::string_view name);
+
 /// Resolves `%XX` in a part of a path. Empty if it is malformed.
 [[nodiscard]] std::optional<std::string> path_decoded(std::string_view text);
 

@@ -2,6 +2,7 @@
 #include "net/http_router.hpp"
 
 #include "model/feed_limits.hpp"
+#include "model/host_port.hpp"
 #include "model/limits.hpp"
 #include "model/text.hpp"
 #include "net/field_reader.hpp"
@@ -94,27 +95,78 @@ http_service::on_account answer_account(unsigned status, on_response done) {
 
 // -- operators ----------------------------------------------------------------
 
+/// Besides operators. An admin must not read direct conversations, so an
+/// admin's key gets nothing that leads there: no other key, and no backup.
+enum class also_for : std::uint8_t { nobody, admin_keys };
+
 struct operation {
   http_method method;
   std::string_view path; // behind `admin_prefix`
   admin_action action;
+  also_for others;
+  /// For the audit log. Empty: monitors ask all the time, and it names nobody.
+  std::string_view name;
 };
 
 constexpr operation operations[] = {
-  {http_method::get, "cluster", admin_action::list},
-  {http_method::get, "pushes", admin_action::pushes},
-  {http_method::post, "backup", admin_action::backup},
-  {http_method::post, "purge", admin_action::purge},
-  {http_method::get, "keys", admin_action::keys},
-  {http_method::post, "keys", admin_action::add_key},
-  {http_method::del, "keys/{key}", admin_action::remove_key},
-  {http_method::get, "keys/{key}/trace", admin_action::trace_key},
-  {http_method::post, "keys/{key}/revoke", admin_action::revoke_key},
-  {http_method::post, "nodes/{node}/drain", admin_action::drain},
-  {http_method::post, "nodes/{node}/undrain", admin_action::undrain},
-  {http_method::post, "nodes/{node}/remove", admin_action::remove},
-  {http_method::post, "nodes/{node}/replace", admin_action::replace},
+  {http_method::get, "cluster", admin_action::list, also_for::admin_keys, ""},
+  {http_method::get, "pushes", admin_action::pushes, also_for::nobody,
+   "push.list"},
+  {http_method::post, "backup", admin_action::backup, also_for::nobody,
+   "backup"},
+  {http_method::post, "purge", admin_action::purge, also_for::nobody, "purge"},
+  {http_method::get, "keys", admin_action::keys, also_for::nobody, "key.list"},
+  {http_method::post, "keys", admin_action::add_key, also_for::nobody,
+   "key.add"},
+  {http_method::del, "keys/{key}", admin_action::remove_key, also_for::nobody,
+   "key.remove"},
+  {http_method::get, "keys/{key}/trace", admin_action::trace_key,
+   also_for::nobody, "key.trace"},
+  {http_method::post, "keys/{key}/revoke", admin_action::revoke_key,
+   also_for::nobody, "key.revoke"},
+  {http_method::post, "nodes/{node}/drain", admin_action::drain,
+   also_for::admin_keys, "node.drain"},
+  {http_method::post, "nodes/{node}/undrain", admin_action::undrain,
+   also_for::admin_keys, "node.undrain"},
+  {http_method::post, "nodes/{node}/remove", admin_action::remove,
+   also_for::admin_keys, "node.remove"},
+  {http_method::post, "nodes/{node}/replace", admin_action::replace,
+   also_for::admin_keys, "node.replace"},
 };
+
+/// Appends ` key=value` to a line of the audit log. Quotes the value if it is
+/// not a plain name, so that no request can forge a field or a line.
+void add_field(std::string& line, std::string_view key,
+               std::string_view value) {
+  line.append(" ").append(key).append("=");
+  if (valid_user_id(value))
+    line.append(value);
+  else
+    append_string(line, value);
+}
+
+std::string audit_text(const operation& found, const admin_request& asked) {
+  auto line = "op=" + std::string{found.name};
+  if (found.path.starts_with("nodes/"))
+    add_field(line, "node", std::to_string(asked.node.value()));
+  if (!asked.key.empty())
+    add_field(line, "key", asked.key);
+  if (asked.action == admin_action::add_key)
+    add_field(line, "new_role", to_string(asked.role));
+  if (!asked.dir.empty())
+    add_field(line, "dir", asked.dir);
+  return line;
+}
+
+/// Refuses a request of another site's page, and one that acts for a user: no
+/// user may do any of this.
+std::optional<http_response> refusal_by_headers(const http_request& request) {
+  if (!same_origin(request.origin, request.host))
+    return http_error(errc::forbidden, "another site's page");
+  if (!request.as.empty() || query_has(request.target, "as"))
+    return http_error(errc::forbidden, "this cannot be done for a user");
+  return std::nullopt;
+}
 
 /// Reads the key or the node in the path. Returns false if that is no node.
 bool read_path(std::string_view path, admin_request& into) {
@@ -176,6 +228,18 @@ void read_definition(field_reader& in, webhook& into) {
       in.fail(errc::bad_request, "`conversations` has a malformed id");
     into.conversations.emplace_back(std::move(conv));
   }
+}
+
+/// Has only the host of the address, whose path may be a secret.
+std::string audit_text(const webhook_call& call) {
+  auto line
+    = "op=webhook."
+      + std::string{name_in({"list", "put", "remove", "rewind"}, call.op)};
+  if (!call.hook.name.empty())
+    add_field(line, "webhook", call.hook.name);
+  if (!call.hook.url.empty())
+    add_field(line, "host", host_in(call.hook.url));
+  return line;
 }
 
 /// Returns what the request asks for, or the error to answer.
@@ -335,13 +399,21 @@ void http_router::administrate(std::string_view path,
   admin_request asked{found->action, {}, {}};
   if (!read_path(path, asked))
     return done(http_no_endpoint());
-  if (!same_origin(request.origin, request.host))
-    return done(http_error(errc::forbidden, "another site's page"));
-  const auto code = admin_.check_admin(bearer_token(request.authorization));
-  if (code != errc::none)
-    return done(http_error(code, code == errc::forbidden
-                                   ? "this takes the role admin"
-                                   : std::string_view{}));
+  if (auto refusal = refusal_by_headers(request))
+    return done(std::move(*refusal));
+  const auto token = bearer_token(request.authorization);
+  const auto code = admin_.check_admin(token);
+  if (code != errc::none && code != errc::forbidden)
+    return done(http_error(code, {}));
+  const auto owner = admin_.owner_of(token);
+  if (!owner)
+    return done(http_error(errc::bad_token, {}));
+  const bool is_for_admins = found->others == also_for::admin_keys;
+  if (code == errc::forbidden || (!owner->is_operator() && !is_for_admins))
+    return done(http_error(errc::forbidden,
+                           is_for_admins
+                             ? "only operators and admins' keys may do that"
+                             : "only operators may do that"));
   if (asked.action == admin_action::backup
       || asked.action == admin_action::add_key) {
     auto in = field_reader::of_body(request.body);
@@ -353,31 +425,33 @@ void http_router::administrate(std::string_view path,
   if (!after || (!after->empty() && !valid_user_id(*after)))
     return done(http_error(errc::bad_request, "`after` must name a user"));
   asked.after = std::move(*after);
-  auto makers = admin_.keys_behind(bearer_token(request.authorization));
-  if (!makers)
-    return done(http_error(errc::bad_token, {}));
-  asked.makers = std::move(*makers);
+  if (!found->name.empty())
+    admin_.audit(*owner, audit_text(*found, asked));
   admin_.administrate(std::move(asked), answer_api(std::move(done)));
 }
 
 void http_router::manage_webhooks(std::string_view path,
                                   const http_request& request,
                                   on_response done) const {
-  if (!same_origin(request.origin, request.host))
-    return done(http_error(errc::forbidden, "another site's page"));
-  const auto code = admin_.check_back_end(bearer_token(request.authorization));
-  if (code != errc::none)
-    return done(http_error(code, code == errc::forbidden
-                                   ? "only services and admins may do that"
-                                   : std::string_view{}));
+  if (auto refusal = refusal_by_headers(request))
+    return done(std::move(*refusal));
+  const auto token = bearer_token(request.authorization);
+  const auto code = admin_.check_back_end(token);
+  if (code != errc::none && code != errc::forbidden)
+    return done(http_error(code, {}));
+  const auto owner = admin_.owner_of(token);
+  if (!owner)
+    return done(http_error(errc::bad_token, {}));
+  if (code == errc::forbidden
+      || (!owner->is_operator() && owner->role != user_role::service))
+    return done(
+      http_error(errc::forbidden, "only services and operators may do that"));
   auto asked = read_webhook_call(path, request);
   if (auto* refused = std::get_if<http_response>(&asked))
     return done(std::move(*refused));
-  auto makers = admin_.keys_behind(bearer_token(request.authorization));
-  if (!makers)
-    return done(http_error(errc::bad_token, {}));
   auto& call = std::get<webhook_call>(asked);
-  call.hook.makers = std::move(*makers);
+  call.hook.makers = owner->makers;
+  admin_.audit(*owner, audit_text(call));
   admin_.manage_webhooks(std::move(call), answer_api(std::move(done)));
 }
 

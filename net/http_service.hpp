@@ -124,8 +124,16 @@ struct admin_request {
   // only for add_key
   user_role role = user_role::service;
   std::chrono::seconds life{0}; // 0: the key never expires
-  key_list makers{};            // the keys behind the request
   std::string after{};          // only for trace_key and revoke_key
+};
+
+/// Who sends an operator's request.
+struct token_owner {
+  std::string key{}; // the key's name; empty: it is an operator's token
+  user_role role = user_role::member; // of the key
+  key_list makers{};                  // the keys behind it
+
+  [[nodiscard]] bool is_operator() const noexcept { return key.empty(); }
 };
 
 /// The body of an HTTP answer, already JSON, or an error.
@@ -142,8 +150,9 @@ public:
 
   using on_answer = std::function<void(api_answer)>;
 
-  /// errc::none: the token is an operator's. errc::forbidden: it is a user's.
-  /// Any other code says why the token is invalid. Thread safe, cheap.
+  /// errc::none: the token is an operator's, or an admin's key.
+  /// errc::forbidden: it is another one. Any other code says why the token is
+  /// invalid. Thread safe, cheap.
   [[nodiscard]] virtual errc check_admin(std::string_view token) const = 0;
 
   /// Call `check_admin` first. Answers with the cluster's state afterwards.
@@ -154,12 +163,15 @@ public:
   /// Returns errc::none for an operator's token and for a service key.
   [[nodiscard]] virtual errc check_back_end(std::string_view token) const = 0;
 
-  /// The keys behind a token that was accepted: none for an operator's. No
-  /// value: the key was removed in the meantime.
-  [[nodiscard]] virtual std::optional<key_list>
-  keys_behind(std::string_view /*token*/) const {
-    return key_list{};
+  /// Who owns a token that was accepted. Empty: its key was removed in the
+  /// meantime.
+  [[nodiscard]] virtual std::optional<token_owner>
+  owner_of(std::string_view /*token*/) const {
+    return token_owner{};
   }
+
+  /// Writes a line to the audit log. `action`: `op=key.add key=shop`.
+  virtual void audit(const token_owner& /*by*/, std::string_view /*action*/) {}
 
   /// Call `check_back_end` first. Answers with the webhooks afterwards.
   virtual void manage_webhooks(webhook_call call, on_answer done) = 0;

@@ -195,9 +195,12 @@ private:
     request.origin = header(http::field::origin);
     request.if_none_match = header(http::field::if_none_match);
     request.authorization = header(http::field::authorization);
-    // An empty name must not mean the service itself. `?` is no user's id.
+    // No name, or two, must not mean the service or the first of them. `?` is
+    // no user's id.
     if (const auto as = message.find("Caucus-User"); as != message.end())
-      request.as = as->value().empty() ? "?" : as->value();
+      request.as = as->value().empty() || message.count("Caucus-User") > 1
+                     ? "?"
+                     : as->value();
     request.body = message.body();
     // Another thread may build the answer, but must never hold the last
     // reference to the session. So the session refers to itself until the

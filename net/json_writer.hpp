@@ -137,4 +137,14 @@ private:
   std::string& out_;
 };
 
+/// A JSON object with the fields that `write(put)` adds.
+template <class Write>
+[[nodiscard]] std::string json_of(Write write) {
+  std::string object{'{'};
+  json_fields put{object};
+  write(put);
+  object.push_back('}');
+  return object;
+}
+
 } // namespace caucus::net

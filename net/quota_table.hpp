@@ -7,6 +7,7 @@
 #include "model/time.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -37,6 +38,7 @@ class quota_table {
     rate_bucket opens;
     rate_bucket uses;
     byte_count bytes;
+    std::atomic<std::uint32_t> in_flight{0};
   };
 
 public:
@@ -58,6 +60,21 @@ public:
     void owe(time now, std::uint32_t count) noexcept {
       if (held_ && count > 0)
         held_->uses.owe(limits().uses, now, count);
+    }
+
+    /// Counts a command without an answer. False: the key has `max` of them.
+    [[nodiscard]] bool begin_command(std::uint32_t max) noexcept {
+      if (!held_
+          || held_->in_flight.fetch_add(1, std::memory_order_relaxed) < max)
+        return true;
+      end_commands(1);
+      return false;
+    }
+
+    /// Call it for all counted commands before the pass ends.
+    void end_commands(std::uint32_t count) noexcept {
+      if (held_)
+        held_->in_flight.fetch_sub(count, std::memory_order_relaxed);
     }
 
     /// The bytes that this key has written. Null if it is not counted.

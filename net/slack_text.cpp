@@ -28,8 +28,7 @@ std::string quote_lines(std::string_view text) {
   return result;
 }
 
-// -- markup: `<@U1>`, `<https://caucus.example|our page>`, `&lt;`
-// --------------
+// -- markup: `<@U1>`, `<https://caucus.example|our page>`, `&lt;` -------------
 
 constexpr std::pair<char, std::string_view> slack_entities[]{
   {'&', "&amp;"}, {'<', "&lt;"}, {'>', "&gt;"}};

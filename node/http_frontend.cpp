@@ -130,9 +130,7 @@ json account_json(const traced_account& account) {
 net::api_answer trace_answer(const key_trace& trace) {
   if (trace.error != errc::none)
     return {trace.error, trace.text, {}};
-  json page{{"keys", trace.keys},
-            {"webhooks", json::array()},
-            {"accounts", json::array()}};
+  json page{{"webhooks", json::array()}, {"accounts", json::array()}};
   for (const auto& hook : trace.webhooks)
     page["webhooks"].push_back({{"name", hook.name}, {"url", hook.url}});
   for (const auto& account : trace.accounts)
@@ -236,7 +234,6 @@ make_key(const net::admin_request& request, unix_ms now, service_key& key) {
   key.role = request.role;
   key.hash = auth::hash_of_key(text);
   key.created_ms = now;
-  key.makers = request.makers;
   if (request.life.count() != 0)
     key.expires_ms = now + in_ms(request.life);
   return [text, key](const admin_answer&) {
@@ -392,15 +389,21 @@ errc http_frontend::check_back_end(std::string_view token) const {
            : now->tokens->verify_admin(token, time);
 }
 
-std::optional<key_list>
-http_frontend::keys_behind(std::string_view token) const {
+std::optional<net::token_owner>
+http_frontend::owner_of(std::string_view token) const {
   const auto now = parts();
   auth::claims who;
   if (token.starts_with(auth::key_prefix)
       && (!now
           || now->tokens->verify(token, now->world->now(), who) != errc::none))
     return std::nullopt;
-  return std::move(who.keys);
+  return net::token_owner{who.user.value(), who.role, std::move(who.keys)};
+}
+
+void http_frontend::audit(const net::token_owner& by, std::string_view action) {
+  if (const auto now = parts())
+    now->world->audit.add(
+      by.key, by.is_operator() ? "operator" : to_string(by.role), action);
 }
 
 void http_frontend::manage_webhooks(webhook_call call, on_answer done) {

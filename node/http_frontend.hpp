@@ -48,8 +48,9 @@ public:
   [[nodiscard]] errc check_admin(std::string_view token) const override;
   void administrate(net::admin_request request, on_answer done) override;
   [[nodiscard]] errc check_back_end(std::string_view token) const override;
-  [[nodiscard]] std::optional<key_list>
-  keys_behind(std::string_view token) const override;
+  [[nodiscard]] std::optional<net::token_owner>
+  owner_of(std::string_view token) const override;
+  void audit(const net::token_owner& by, std::string_view action) override;
   void manage_webhooks(webhook_call call, on_answer done) override;
   void find_route(user_id user, on_answer done) override;
 

@@ -16,7 +16,15 @@ void start_logging(const std::string& level) {
                       spdlog::pattern_time_type::utc);
   logger->set_level(spdlog::level::from_str(level));
   logger->flush_on(spdlog::level::info);
+  const auto audit = logger->clone("audit");
+  audit->set_level(spdlog::level::info);
+  spdlog::register_logger(audit);
   spdlog::set_default_logger(std::move(logger));
+}
+
+void write_audit(const std::string& line) {
+  if (const auto audit = spdlog::get("audit"))
+    audit->info("{}", line);
 }
 
 void write_event(const event_log::line& line) {

@@ -15,6 +15,9 @@ void start_logging(const std::string& level);
 /// Logs an event that an actor has reported.
 void write_event(const event_log::line& line);
 
+/// Logs a line of the audit log, whatever the log level is. Any thread.
+void write_audit(const std::string& line);
+
 /// Logs one critical line, flushes the log and aborts. For errors after which
 /// the state of the disk is unknown. If the store is `damaged`, also logs what
 /// the operator can do. Any thread.

@@ -246,10 +246,11 @@ void node::start_disk(unix_ms horizon_ms) {
   auto& db = *db_;
   store_sizes_.emplace([&db] { return db.sizes(); },
                        limits::store_sizes_interval);
+  world_->audit.sink = write_audit;
   keep(system_->spawn<event_writer_impl>(world_, write_event));
   const auto new_reader = [&] {
-    return keep(
-      spawn_reader(*system_, &db.state(), &db.log(), die, &world_->reads));
+    return keep(spawn_reader(*system_, &db.state(), &db.log(), die,
+                             &world_->reads, &world_->adds));
   };
   for (std::size_t i = 0; i < settings_.reader_threads; ++i)
     world_->readers.push_back(new_reader());
@@ -324,6 +325,7 @@ void node::start_jobs() {
 
 void node::start_sockets() {
   const auto users = make_user_quotas(settings_.access.limits);
+  const auto programs = std::make_shared<user_quotas>(net::quota{});
   for (std::size_t i = 0; i < settings_.io_threads; ++i) {
     auto& context = server_->context(i);
     units_.push_back(std::make_unique<io_unit>(
@@ -338,6 +340,7 @@ void node::start_sockets() {
     shared->tokens = tokens_;
     shared->limits = settings_.access.limits;
     shared->users = users;
+    shared->programs = programs;
     shared->new_session
       = [engine = std::mt19937_64{random_number()}]() mutable {
           return session_id{engine() >> 1}; // fits a signed 64-bit integer
@@ -538,7 +541,12 @@ std::string node::metrics_text() {
       world_->histories.here},
      {"caucus_histories_passed_total",
       "Histories that the shard's leader was asked for.",
-      world_->histories.passed}});
+      world_->histories.passed},
+     {"caucus_service_commands_total",
+      "Ordinary reads and sends of services, which the audit log leaves out.",
+      world_->audit.ordinary},
+     {"caucus_work_units_total", "Units of work that clients have paid for.",
+      world_->units_paid}});
   append_token_metrics(out, *refusals_);
   append_push_metrics(out, *push_stats_);
   append_webhook_metrics(out, world_->hooks, world_->now());

@@ -35,15 +35,7 @@ inline constexpr const char* topic_typing = "typing";
 /// Scores are Unix time in seconds, with a fraction.
 [[nodiscard]] unix_ms ms_of(const std::string& score);
 
-/// Returns an object with the fields that `write(put)` adds.
-template <class F>
-std::string json_of(F write) {
-  std::string out{'{'};
-  net::json_fields put{out};
-  write(put);
-  out.push_back('}');
-  return out;
-}
+using net::json_of;
 
 // -- messages -----------------------------------------------------------------
 

@@ -144,8 +144,6 @@ struct account_commands : state_machine {
       return {.error = errc::bad_request};
     if (shard_of(user) != shard_)
       return {.error = errc::internal};
-    if (is_fenced(command.makers))
-      return key_is_revoked();
     account_rows account;
     if (!load(user, account))
       account.row = {.name = command.name,
@@ -180,7 +178,7 @@ struct account_commands : state_machine {
       account = new_account(command);
     else if (!command.origin.empty() && command.origin != account.row.origin)
       return refused(errc::conflict, "this user has another origin, or none");
-    // An origin may open only what nobody else has a stake in.
+    // An import sets a password only for an unclaimed member.
     const bool keeps_login
       = !created && !command.origin.empty()
         && (!account.row.unclaimed || account.row.role != user_role::member);
@@ -194,10 +192,12 @@ struct account_commands : state_machine {
     if (!created && account.row == before && !account.loses_devices)
       return {};
     note_event(feed_kind::user_changed, user.value(), {}, command.now_ms);
+    const auto outbox_rows = store(user, account);
     return {.fresh = true,
-            .outbox_rows = store(user, account),
+            .outbox_rows = outbox_rows,
             .created = created,
-            .untold = true};
+            .untold = true,
+            .units = outbox_rows * account.row.conversations.all};
   }
 
   static account_rows new_account(const put_user& command) {
@@ -363,7 +363,11 @@ struct account_commands : state_machine {
     if (devices == before)
       return {};
     store(command.user, account);
-    return {.fresh = true, .outbox_rows = store_devices(command.user, devices)};
+    const auto outbox_rows = store_devices(command.user, devices);
+    // The courier tells each conversation of the first device and of the last.
+    return {.fresh = true,
+            .outbox_rows = outbox_rows,
+            .units = outbox_rows * account.row.conversations.all};
   }
 
   apply_result add_device(const set_device& command, account_rows& account,

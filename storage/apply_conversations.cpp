@@ -115,7 +115,8 @@ struct conversation_commands : state_machine {
                                 .kind = command.kind,
                                 .peer = peer_of(command, user),
                                 .since_ms = command.now_ms,
-                                .version = conv->row.start}});
+                                .version = conv->row.start,
+                                .adder = command.adder}});
     }
     return {.fresh = true, .outbox_rows = put_outbox(std::move(links))};
   }
@@ -227,7 +228,8 @@ struct conversation_commands : state_machine {
                   .kind = at.conv->row.kind,
                   .since_ms = snowflake::told_time(command.id, command.ts),
                   .version = result.seq,
-                  .gone = !command.add}});
+                  .gone = !command.add,
+                  .adder = adder_of(command)}});
     result.outbox_rows = put_outbox(std::move(links));
     return result;
   }

@@ -3,6 +3,7 @@
 // the conversation's log, so clients that were away see it later. It also
 // changes the row of the message, so history pages show the current state.
 // Sending a message passes here, so this code must be fast.
+#include "model/cost.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
@@ -64,6 +65,11 @@ struct message_commands : state_machine {
     auto* conv = view_.conversation(keys_, command.conv);
     if (conv == nullptr)
       return {.error = errc::conv_not_found};
+    if (const auto& earlier = command.follows;
+        earlier
+        && !view_.exists(
+          keys_.dedupe(command.conv, earlier->from, earlier->cid)))
+      return refused(errc::unavailable, "an earlier message is not stored yet");
     apply_result result{.fresh = true, .id = command.id, .ts = command.ts};
     if (conv->row.unannounced
         && (command.privileged
@@ -99,7 +105,10 @@ struct message_commands : state_machine {
     if (sender != nullptr)
       mark_own(*sender, seq, conv->row.ordinal);
     result.seq = seq;
-    result.outbox_rows += conv->row.reachable > 0 ? put_news(*conv) : 0;
+    if (conv->row.reachable > 0 && put_news(*conv) > 0) {
+      ++result.outbox_rows;
+      result.units = conv->row.reachable; // the pusher tells each one's shard
+    }
     return result;
   }
 
@@ -265,7 +274,7 @@ struct message_commands : state_machine {
     auto result = once(command,
                        "edit " + std::to_string(command.target.value()) + ' '
                          + command.body,
-                       [&] { return edit(at, command); });
+                       [&] { return charge_target(edit(at, command)); });
     // A late edit changes nothing, but may have put old text into the log.
     if (result.fresh
         || (!command.body.empty() && result.error != errc::forbidden))
@@ -329,7 +338,7 @@ struct message_commands : state_machine {
     return once(command,
                 (command.on ? "react " : "unreact ")
                   + std::to_string(command.target.value()) + ' ' + command.text,
-                [&] { return react(at, command); });
+                [&] { return charge_target(react(at, command)); });
   }
 
   apply_result react(const place& at, const react_message& command) {
@@ -366,7 +375,7 @@ struct message_commands : state_machine {
     auto& pins = at.conv->row.pins;
     const auto found = std::find(pins.begin(), pins.end(), command.target);
     if (command.on == (found != pins.end()))
-      return {};
+      return charge_target({});
     if (!command.on)
       pins.erase(found);
     else if (pins.size() < limits::pins_max)
@@ -384,12 +393,20 @@ struct message_commands : state_machine {
   /// Finds deleted messages too, but none of a deleted conversation.
   bool find_target(const conversation_row& conv, message_seq seq,
                    stored_message& out) {
-    if (seq <= conv.start || !view_.read(keys_.message(conv.conv, seq), out)
-        || !out.is_message())
+    if (seq <= conv.start)
       return false;
+    target_bytes = view_.read_bytes(keys_.message(conv.conv, seq), out);
     out.seq = seq;
-    return true;
+    return target_bytes != 0 && out.is_message();
   }
+
+  /// A small command rewrites the whole message with all its reactions.
+  [[nodiscard]] apply_result charge_target(apply_result result) const {
+    result.units += static_cast<std::uint32_t>(target_bytes / bytes_per_unit);
+    return result;
+  }
+
+  std::size_t target_bytes = 0;
 };
 
 } // namespace

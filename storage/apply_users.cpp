@@ -80,17 +80,67 @@ struct user_commands : state_machine {
       return {.error = errc::bad_request};
     if (shard_of(command.user) != shard_)
       return {.error = errc::internal};
-    auto key = keys_.user_conversation(command.user, command.link.conv.value());
+    const auto& [user, link] = command;
+    const auto listed_key = keys_.user_conversation(user, link.conv.value());
+    const auto left_key = keys_.left_conversation(user, link.conv);
     conversation_link before;
-    if (view_.read(key, before) && before.version >= command.link.version)
+    const bool is_listed = view_.read(listed_key, before);
+    const bool had_left = !is_listed && view_.read(left_key, before);
+    if ((is_listed || had_left) && before.version >= link.version)
       return {.seq = before.version}; // the courier compares it
-    view_.put(key, command.link);
+    if (link.gone ? is_listed : had_left)
+      view_.erase(link.gone ? listed_key : left_key);
+    view_.put(link.gone ? left_key : listed_key,
+              count_link(user, is_listed ? &before : nullptr, link));
     // If the user has devices, tell the new conversation about them.
     const bool reached
       = !command.link.gone && view_.exists(keys_.devices(command.user));
     return {.fresh = true,
             .outbox_rows
             = reached ? put_reach(command.user, command.link.conv, true) : 0};
+  }
+
+  /// Updates the user's `conversation_counts` for a link that replaces
+  /// `before`, which may be null. Returns the link with the adder whose share
+  /// it takes.
+  conversation_link count_link(const user_id& user,
+                               const conversation_link* before,
+                               conversation_link link) {
+    user_row row;
+    if (!view_.read(keys_.user(user), row))
+      return link;
+    auto& counts = row.conversations;
+    if (before != nullptr)
+      add_to_counts(user, *before, -1, counts);
+    if (before != nullptr && link.kind == conv_kind::direct)
+      link.adder = before->adder; // the first message renews the creator's link
+    else if (counts.own < limits::own_conversations_max
+             && view_.exists(keys_.contact(user, link.adder.value())))
+      link.adder = user;
+    if (!link.gone)
+      add_to_counts(user, link, 1, counts);
+    view_.put(keys_.user(user), row);
+    return link;
+  }
+
+  void add_to_counts(const user_id& user, const conversation_link& link,
+                     int change, conversation_counts& counts) {
+    const auto add = [change](std::uint32_t& count) { // a repair loses rows
+      count = change > 0 ? count + 1 : std::max(count, 1U) - 1;
+    };
+    add(counts.all);
+    if (link.kind == conv_kind::group)
+      add(counts.groups);
+    if (link.adder == user)
+      return add(counts.own);
+    if (link.adder.value().empty())
+      return;
+    add(counts.added);
+    const auto key = keys_.adder(user, link.adder);
+    adder_row share;
+    view_.read(key, share); // no row: none yet
+    add(share.groups);
+    share.groups == 0 ? view_.erase(key) : view_.put(key, share);
   }
 
   // -- contacts, and who watches a user --------------------------------------

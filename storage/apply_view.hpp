@@ -48,13 +48,19 @@ public:
   /// Reads a row; false if it is absent or cannot be read.
   template <class Row>
   bool read(const std::string& key, Row& row) {
+    return read_bytes(key, row) != 0;
+  }
+
+  /// The same, but returns the size of the row's value. 0: there is none.
+  template <class Row>
+  std::size_t read_bytes(const std::string& key, Row& row) {
     std::string value;
     if (!get(key, value))
-      return false;
+      return 0;
     if (decode(value, row))
-      return true;
+      return value.size();
     damaged(key);
-    return false;
+    return 0;
   }
 
   [[nodiscard]] bool exists(const std::string& key);

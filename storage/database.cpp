@@ -372,9 +372,17 @@ std::string database::sizes() {
 std::string database::counters() {
   std::string out;
   const auto& counts = parts_->snapshots.counts();
+  const auto& rows = parts_->handles.counts;
   append_numbers(
     out,
-    {{"caucus_snapshots_begun_total",
+    {{"caucus_rows_read_total", "Rows of the tables that were read.",
+      rows.rows_read},
+     {"caucus_row_bytes_read_total", "Bytes of these rows.", rows.bytes_read},
+     {"caucus_rows_written_total", "Rows that commands wrote or deleted.",
+      rows.rows_written},
+     {"caucus_row_bytes_written_total", "Bytes of these rows.",
+      rows.bytes_written},
+     {"caucus_snapshots_begun_total",
       "Copies of other nodes' tables begun here, anew ones too", counts.begun},
      {"caucus_snapshot_chunks_sent_total",
       "Chunks of tables read for nodes that need a replica",

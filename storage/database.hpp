@@ -22,7 +22,7 @@ namespace caucus::storage {
 
 /// The version of this program's tables and keys
 /// (docs/reference/storage_format.md). It refuses a folder of another version.
-inline constexpr std::string_view schema_version = "6";
+inline constexpr std::string_view schema_version = "7";
 
 struct database_options {
   std::filesystem::path dir; // created if missing

@@ -71,6 +71,9 @@ enum class data_table : std::uint8_t {
   job_queue = 28,
   // In every shard: service keys that were revoked.
   fence = 29,
+  // More tables of users:
+  left_conversation = 30,
+  adder = 31,
 };
 
 /// Tables of the column family `node`. On disk: never renumber.
@@ -164,6 +167,13 @@ public:
   std::string user_conversation(const user_id& user,
                                 std::string_view conv) const {
     return key(data_table::user_conversation, {user.value(), conv});
+  }
+  std::string left_conversation(const user_id& user,
+                                const conv_id& conv) const {
+    return key(data_table::left_conversation, {user.value(), conv.value()});
+  }
+  std::string adder(const user_id& user, const user_id& adder) const {
+    return key(data_table::adder, {user.value(), adder.value()});
   }
   std::string online(std::string_view user) const {
     return key(data_table::online, {user});

@@ -91,6 +91,11 @@ struct fence_row {
   unix_ms until_ms = 0;
 };
 
+/// How many of a user's groups one other person has added the user to.
+struct adder_row {
+  std::uint32_t groups = 0;
+};
+
 /// How many bytes a user wrote on one day.
 struct written_row {
   std::uint32_t day = 0; // days since 1970-01-01, UTC

@@ -183,6 +183,8 @@ io_status read_value(const rocks_handles& handles,
                      const std::string& key,
                      std::optional<std::string>& value) {
   const auto status = handles.db->Get({}, family, key, &value.emplace());
+  if (family == handles.data)
+    handles.counts.add_read(1, value->size());
   if (!status.ok())
     value.reset();
   return status.IsNotFound() ? io_status{} : status_of(status);
@@ -199,9 +201,16 @@ io_status visit_rows(const rocks_handles& handles,
   how.fill_cache = options.fill_cache;
   const std::unique_ptr<rocksdb::Iterator> row{
     handles.db->NewIterator(how, family)};
-  for (row->Seek(begin); row->Valid(); row->Next())
+  std::size_t rows = 0;
+  std::size_t bytes = 0;
+  for (row->Seek(begin); row->Valid(); row->Next()) {
+    ++rows;
+    bytes += row->value().size();
     if (!visit(row->key().ToStringView(), row->value().ToStringView()))
       break;
+  }
+  if (family == handles.data)
+    handles.counts.add_read(std::max<std::size_t>(rows, 1), bytes);
   return status_of(row->status());
 }
 

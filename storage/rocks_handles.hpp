@@ -6,6 +6,7 @@
 #include "storage/records.hpp"
 
 #include <array>
+#include <atomic>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -30,6 +31,19 @@ struct DBOptions;
 
 namespace caucus::storage {
 
+/// Work on the tables since the start, for /metrics.
+struct row_counts {
+  std::atomic<std::uint64_t> rows_read{0}; // also look-ups that found nothing
+  std::atomic<std::uint64_t> bytes_read{0};
+  std::atomic<std::uint64_t> rows_written{0}; // also deleted ones
+  std::atomic<std::uint64_t> bytes_written{0};
+
+  void add_read(std::size_t rows, std::size_t bytes) noexcept {
+    rows_read.fetch_add(rows, std::memory_order_relaxed);
+    bytes_read.fetch_add(bytes, std::memory_order_relaxed);
+  }
+};
+
 /// An open RocksDB. Owned by `database`, which outlives the stores.
 struct rocks_handles {
   rocks_handles() = default;
@@ -46,6 +60,7 @@ struct rocks_handles {
   rocksdb::ColumnFamilyHandle* node = nullptr;
   /// True with RocksDB's MemEnv, which cannot sync and need not.
   bool in_memory = false;
+  mutable row_counts counts;
 };
 
 /// Options of the column families `raft`, `data` and `node`.

@@ -57,6 +57,26 @@ std::optional<user_id> name_only(std::string name, const Row&) {
   return user_id{std::move(name)};
 }
 
+/// Reads from `at` on, and stops after `limit` messages or after the one that
+/// exceeds `bytes_max`.
+std::vector<stored_message>
+read_messages(const rocks_handles& handles, rocksdb::Iterator& at,
+              std::size_t limit, std::size_t bytes_max, bool backwards) {
+  std::vector<stored_message> found;
+  std::size_t bytes = 0;
+  for (; at.Valid() && found.size() < limit && bytes <= bytes_max;
+       backwards ? at.Prev() : at.Next()) {
+    auto& row = found.emplace_back();
+    decode_or_end(at.value().ToStringView(), row);
+    row.seq = message_seq{last_number_of(at.key().ToStringView())};
+    bytes += at.value().size();
+  }
+  if (!at.status().ok())
+    fatal("cannot read: " + at.status().ToString());
+  handles.counts.add_read(found.size(), bytes);
+  return found;
+}
+
 } // namespace
 
 // -- applying entries ---------------------------------------------------------
@@ -68,6 +88,7 @@ public:
       view_(
         [this](const std::string& key, std::string& value) {
           const auto status = handles_.db->Get({}, handles_.data, key, &value);
+          handles_.counts.add_read(1, value.size());
           return status.ok()           ? row_found::yes
                  : status.IsNotFound() ? row_found::no
                                        : row_found::failed;
@@ -147,9 +168,6 @@ private:
   }
 
   io_status write(const std::map<shard_id, shard_state>& states) {
-    for (const auto& [shard, state] : states)
-      if (state.applied != table_.applied(shard))
-        view_.put(shard_state_key(shard), state);
     batch_.Clear();
     for (const auto& [begin, end] : view_.erased())
       batch_.DeleteRange(handles_.data, begin, end);
@@ -158,6 +176,13 @@ private:
         batch_.Put(handles_.data, key, *value);
       else
         batch_.Delete(handles_.data, key);
+    if (batch_.Count() != 0) {
+      handles_.counts.rows_written += batch_.Count();
+      handles_.counts.bytes_written += batch_.GetDataSize();
+    }
+    for (const auto& [shard, state] : states)
+      if (state.applied != table_.applied(shard))
+        batch_.Put(handles_.data, shard_state_key(shard), encode(state));
     return batch_.Count() == 0 ? io_status{}
                                : status_of(handles_.db->Write({}, &batch_));
   }
@@ -208,7 +233,8 @@ std::vector<member_row> state_store::members(const conv_id& conv,
 
 std::vector<stored_message>
 state_store::messages(const conv_id& conv, message_seq after,
-                      message_seq before, std::size_t limit, bool newest) {
+                      message_seq before, std::size_t limit, bool newest,
+                      std::size_t bytes_max) {
   const auto owner = conversation(conv);
   if (!owner)
     return {};
@@ -234,15 +260,13 @@ state_store::messages(const conv_id& conv, message_seq after,
       at->Seek(
         keys.message(conv, message_seq{std::max(after.value() + 1, first)}));
     }
-    std::vector<stored_message> result;
-    for (; at->Valid() && result.size() < limit; at->Next()) {
-      auto& row = result.emplace_back();
-      decode_or_end(at->value().ToStringView(), row);
-      row.seq = message_seq{last_number_of(at->key().ToStringView())};
+    auto found = read_messages(handles_, *at, limit, bytes_max, false);
+    if (newest && found.size() < limit && at->Valid()) { // too many bytes
+      at->SeekToLast();
+      found = read_messages(handles_, *at, limit, bytes_max, true);
+      std::ranges::reverse(found);
     }
-    if (!at->status().ok())
-      fatal("cannot read: " + at->status().ToString());
-    return result;
+    return found;
   });
 }
 
@@ -290,8 +314,48 @@ state_store::conversations_of(const user_id& user, std::string_view after,
   return table_.stable(shard_of(user), [&](const data_keys& keys) {
     return read_page<conversation_link>(
       handles_, keys.user_conversation(user, {}), after, limit,
-      with_name(&conversation_link::conv));
+      [](std::string conv, conversation_link& link) {
+        link.conv = conv_id{std::move(conv)};
+        return std::optional{std::move(link)};
+      });
   });
+}
+
+std::optional<conversation_link> state_store::left(const user_id& user,
+                                                   const conv_id& conv) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return find_row(handles_, keys.left_conversation(user, conv),
+                    &conversation_link::conv, conv);
+  });
+}
+
+std::size_t state_store::added_by(const user_id& adder, const user_row& user) {
+  if (user.conversations.added == 0)
+    return 0;
+  return table_.stable(shard_of(user.user), [&](const data_keys& keys) {
+    const auto share
+      = find_row<adder_row>(handles_, keys.adder(user.user, adder));
+    return share ? std::size_t{share->groups} : 0;
+  });
+}
+
+bool state_store::may_add(const user_id& adder, const user_row& user,
+                          std::size_t pending) {
+  const auto& counts = user.conversations;
+  const bool has_own_room = counts.own < limits::own_conversations_max;
+  if (adder == user.user)
+    return has_own_room;
+  const auto& pool = limits::added_conversations;
+  const auto used = counts.added + pending;
+  if (pool.allows(used, used) // even if the adder has added all of them
+      || pool.allows(added_by(adder, user) + pending, used))
+    return true;
+  return has_own_room
+         && table_.stable(shard_of(user.user), [&](const data_keys& keys) {
+              return find_row<contact_row>(
+                       handles_, keys.contact(user.user, adder.value()))
+                .has_value();
+            });
 }
 
 std::vector<outbox_row> state_store::outbox(shard_id shard, std::uint64_t after,

@@ -90,11 +90,13 @@ public:
   std::vector<member_row> members(const conv_id& conv, std::string_view after,
                                   std::size_t limit);
   /// Messages with a seq in (after, before), ascending, at most `limit`: the
-  /// last ones of the range if `newest`, otherwise the first ones.
+  /// last ones of the range if `newest`, otherwise the first ones. Stops after
+  /// the message with which the rows have more than `bytes_max`.
   /// Never those of a deleted conversation, which a job has yet to delete.
   std::vector<stored_message> messages(const conv_id& conv, message_seq after,
                                        message_seq before, std::size_t limit,
-                                       bool newest);
+                                       bool newest,
+                                       std::size_t bytes_max = SIZE_MAX);
   /// How many of the messages whose `ordinal` is in (after, last] were deleted.
   std::uint64_t deleted_between(const conv_id& conv, std::uint64_t after,
                                 std::uint64_t last);
@@ -103,10 +105,20 @@ public:
   std::vector<user_row> users_of(shard_id shard, std::string_view after,
                                  std::size_t limit);
   std::optional<credentials_row> credentials(const user_id& user);
-  /// A user's conversations, sorted by id, starting after `after`.
+  /// The conversations that a user is in, sorted by id, starting after `after`.
   std::vector<conversation_link> conversations_of(const user_id& user,
                                                   std::string_view after,
                                                   std::size_t limit);
+  /// The link that says that the user has left the conversation.
+  std::optional<conversation_link> left(const user_id& user,
+                                        const conv_id& conv);
+  /// Whether `adder` may put the user into one more conversation. The limits
+  /// are in model/share_limits.hpp. `pending`: the adder's groups that are not
+  /// yet in the user's list.
+  bool may_add(const user_id& adder, const user_row& user,
+               std::size_t pending = 0);
+  /// The groups in the user's list that count against the share of `adder`.
+  std::size_t added_by(const user_id& adder, const user_row& user);
   /// Waiting outbox rows of a shard with row > `after`, in ascending order.
   std::vector<outbox_row> outbox(shard_id shard, std::uint64_t after,
                                  std::size_t limit);

@@ -175,9 +175,10 @@ private:
       return done(account_refusal(errc::forbidden,
                                   "Registration is closed on this server."));
     create_user row{user, who.name.empty() ? who.user : who.name};
-    row.claims = tokens_->verify_invitation(who.invitation, user, world_->now(),
-                                            &row.invited_ms)
-                 == errc::none;
+    row.claims = !who.invitation.empty()
+                 && tokens_->verify_invitation(who.invitation, user,
+                                               world_->now(), &row.invited_ms)
+                      == errc::none;
     if (auto text = credentials_fault(who, row.claims); !text.empty())
       return done(account_refusal(errc::bad_request, text));
     if (mode_ == registration::invite && !row.claims)

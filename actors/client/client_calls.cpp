@@ -1,12 +1,23 @@
 // Sends a client's commands on, retries them, and writes their answers.
 #include "actors/client/client_calls.hpp"
 
-#include "actors/client/command_cost.hpp"
 #include "actors/fresh_seed.hpp"
 #include "actors/messaging.hpp"
 #include "net/frame_codec.hpp"
 
 namespace caucus {
+
+namespace {
+
+/// The call if it sends a message to a conversation, else null.
+const conv_call* as_send(const client_calls::call& call) {
+  if (!call.message.match_elements<conv_call>())
+    return nullptr;
+  const auto& sent = call.message.get_as<conv_call>(0);
+  return std::holds_alternative<frame::msg_send>(sent.op) ? &sent : nullptr;
+}
+
+} // namespace
 
 client_calls::client_calls(connection_actor::pointer self,
                            std::shared_ptr<const connection_world> world,
@@ -18,34 +29,30 @@ client_calls::~client_calls() = default;
 
 // -- sending ------------------------------------------------------------------
 
-void client_calls::call_conversation(rid_type rid, const person& by,
+void client_calls::call_conversation(command_ref ref, const person& by,
                                      conv_id conv, frame::op op,
                                      continuation then) {
-  const bool is_page = asks_for_page(op);
+  const bool may_escalate
+    = by.role == user_role::admin && !by.needs_role && !is_direct(conv);
   auto key = conv.value();
   conv_call call{std::move(conv), by.user, session_, std::move(op)};
   call.hidden = by.hidden;
-  call.privileged = role_ != user_role::member;
-  if (is_page)
+  call.privileged = by.role == user_role::service || by.needs_role;
+  if (ref.is_page)
     call.by = as_asker();
-  begin(std::move(key),
-        {caf::make_message(std::move(call)), rid, is_page, std::move(then)});
+  begin(std::move(key), {caf::make_message(std::move(call)), ref,
+                         std::move(then), may_escalate});
 }
 
-void client_calls::call_user(rid_type rid, const user_id& user, frame::op op,
+void client_calls::call_user(command_ref ref, const user_id& user, frame::op op,
                              continuation then) {
-  const bool is_page = asks_for_page(op);
-  const bool sets_status = std::holds_alternative<frame::presence_set>(op);
+  const bool is_page = frame::declaration_of(op).is_paged;
   user_call call{user, session_, std::move(op)};
   call.makers = makers_;
   if (is_page)
     call.by = as_asker();
-  // One key for all changes of status, so that retries keep their order.
-  const std::string key = user != user_ ? user.value()
-                          : sets_status ? "presence"
-                                        : "";
-  begin(key,
-        {caf::make_message(std::move(call)), rid, is_page, std::move(then)});
+  begin(user.value(),
+        {caf::make_message(std::move(call)), ref, std::move(then)});
 }
 
 asker client_calls::as_asker() {
@@ -57,10 +64,6 @@ asker client_calls::as_asker() {
 void client_calls::begin(std::string key, call call) {
   const auto now = mono_now(self_);
   call.asked_at = now;
-  if (call.counts)
-    ++in_flight_;
-  if (call.is_page)
-    ++pages_;
   const auto id = calls_.add(std::move(key), std::move(call), now);
   if (calls_.ready(id))
     send(id);
@@ -73,29 +76,65 @@ void client_calls::wake() {
   arm_tick();
 }
 
-void client_calls::end(const call& done, const frame::reply* reply,
-                       const caf::error& why) {
-  if (done.counts)
-    --in_flight_;
-  if (done.is_page)
-    --pages_;
-  finish(done, reply, why);
-}
-
 void client_calls::send(calls::ticket id) {
+  if (!out_)
+    return;
+  name_earlier_message(id);
+  ++requests_;
   request_shared<frame::reply>(self_, world_->services->router,
                                calls_.call(id).message)
     .then(
       [this, id](const frame::reply& reply) {
+        --requests_;
         calls::tickets next;
-        end(calls_.finish(id, true, next), &reply, {});
+        finish(calls_.finish(id, true, next), &reply, {});
         send_all(next);
       },
-      [this, id](const caf::error& why) { failed(id, why); });
+      [this, id](const caf::error& why) {
+        --requests_;
+        failed(id, why);
+      });
+}
+
+/// Messages do not wait for each other's answers. So a message names the one
+/// before it, and the store refuses it while that one waits for a retry.
+void client_calls::name_earlier_message(calls::ticket id) {
+  auto& own = calls_.call(id);
+  const auto* send = as_send(own);
+  if (send == nullptr)
+    return;
+  std::optional<message_key> key;
+  if (const auto* earlier = calls_.earlier(id, as_send)) {
+    const auto* before = as_send(*earlier);
+    key = {before->user, std::get<frame::msg_send>(before->op).cid};
+  }
+  if (key || send->follows)
+    own.message.get_mutable_as<conv_call>(0).follows = std::move(key);
+}
+
+/// Like `sudo`: an admin who chats leaves no line in the audit log, and one who
+/// does what a member may not do always leaves one. True if the call goes on.
+bool client_calls::escalate(calls::ticket id, errc why) {
+  auto& own = calls_.call(id);
+  if (closing_ || (why != errc::conv_not_found && why != errc::forbidden)
+      || !std::exchange(own.may_escalate, false))
+    return false;
+  auto& call = own.message.get_mutable_as<conv_call>(0);
+  call.privileged = true;
+  audit(call.op, call.user == user_ ? user_id{} : call.user);
+  send(id);
+  return true;
+}
+
+void client_calls::audit(const frame::op& op, const user_id& as) const {
+  world_->services->audit.add(user_.value(), to_string(role_),
+                              audit_text(op, as));
 }
 
 void client_calls::failed(calls::ticket id, const caf::error& why) {
   auto code = to_errc(why);
+  if (escalate(id, code))
+    return;
   if (!closing_ && calls_.failed(id, code, mono_now(self_), rng_)) {
     arm_tick();
     return;
@@ -108,7 +147,7 @@ void client_calls::failed(calls::ticket id, const caf::error& why) {
     held_.emplace(due, std::pair{std::move(done), why});
     arm_tick();
   } else {
-    end(done, nullptr, code == to_errc(why) ? why : caf::make_error(code));
+    finish(done, nullptr, code == to_errc(why) ? why : caf::make_error(code));
   }
   send_all(next);
 }
@@ -116,7 +155,7 @@ void client_calls::failed(calls::ticket id, const caf::error& why) {
 void client_calls::answer_held(mono_ms now) {
   while (!held_.empty() && held_.begin()->first <= now) {
     const auto held = held_.extract(held_.begin());
-    end(held.mapped().first, nullptr, held.mapped().second);
+    finish(held.mapped().first, nullptr, held.mapped().second);
   }
 }
 
@@ -139,12 +178,18 @@ void client_calls::arm_tick() {
 
 // -- answering ----------------------------------------------------------------
 
-void client_calls::answer(rid_type rid, const frame::reply& reply) {
-  if (rid)
-    push(net::encode_reply(*rid, reply));
+void client_calls::answer(command_ref ref, const frame::reply& reply) {
+  // A page has its price even if nobody wants it.
+  auto text = ref.rid || ref.is_page
+                ? net::encode_reply(ref.rid.value_or(0), reply)
+                : std::string{};
+  const auto bytes = text.size();
+  if (ref.rid)
+    push(std::move(text));
+  end_command(ref, bytes);
 }
 
-void client_calls::fail(rid_type rid, frame::failure why) {
+void client_calls::fail(command_ref ref, frame::failure why) {
   if (why.text.empty())
     why.text = describe(why.code);
   if (why.code == errc::overloaded)
@@ -154,11 +199,12 @@ void client_calls::fail(rid_type rid, frame::failure why) {
                                        in_ms(limits::unavailable_wait_max)};
     why.retry_after_ms = static_cast<std::uint32_t>(wait(rng_));
   }
-  push(net::encode_failure(rid, why));
+  push(net::encode_failure(ref.rid, why));
+  end_command(ref, 0);
 }
 
-void client_calls::pass_error(rid_type rid, const caf::error& why) {
-  fail(rid, {to_errc(why), text_of(why)});
+void client_calls::pass_error(command_ref ref, const caf::error& why) {
+  fail(ref, {to_errc(why), text_of(why)});
 }
 
 void client_calls::push(std::string text) {

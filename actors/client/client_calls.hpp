@@ -5,6 +5,7 @@
 #include "actors/actor_clock.hpp"
 #include "actors/client/connection.hpp"
 #include "actors/client/pending_calls.hpp"
+#include "actors/client/rights.hpp"
 #include "actors/type_ids.hpp"
 #include "model/limits.hpp"
 
@@ -12,13 +13,13 @@
 
 namespace caucus {
 
-/// The id that a client gave its command. Empty: it wants no answer.
-using rid_type = std::optional<std::uint64_t>;
-
-/// The user that a command runs as: the session's, or one named by `as`.
-struct person {
-  user_id user;
-  bool hidden = false; // others do not see typing and marks
+/// The command that a call or an answer belongs to. Default: none, because the
+/// node asks by itself.
+struct command_ref {
+  /// The id that the client gave the command. Empty: it wants no answer.
+  std::optional<std::uint64_t> rid{};
+  std::uint64_t ticket = 0; // in `command_order`; 0: it was never added
+  bool is_page = false;     // the answer may have hundreds of kilobytes
 };
 
 /// The part of a connection that runs commands: it knows whose they are, keeps
@@ -36,19 +37,20 @@ public:
 
   struct call {
     caf::message message; // shared with the actors that handle it
-    rid_type rid;
-    bool is_page = false; // the answer may have hundreds of kilobytes
-    continuation then{};  // null: the client gets the outcome
-    bool counts = true;   // against the limit of commands in flight
+    command_ref ref;
+    continuation then{}; // null: the client gets the outcome
+    /// An admin's conv_call, which is sent again with the admin's rights if
+    /// those of a member are not enough.
+    bool may_escalate = false;
     mono_ms asked_at = 0;
   };
 
   /// Sends a command to the conversation `conv`.
-  void call_conversation(rid_type rid, const person& by, conv_id conv,
+  void call_conversation(command_ref ref, const person& by, conv_id conv,
                          frame::op op, continuation then = {});
 
   /// Sends a command to the shard of `user`.
-  void call_user(rid_type rid, const user_id& user, frame::op op,
+  void call_user(command_ref ref, const user_id& user, frame::op op,
                  continuation then = {});
 
   /// Sends any call to the router, after earlier ones with the same key.
@@ -57,11 +59,12 @@ public:
   /// Travels with reads of pages, so that readers skip them if the client left.
   [[nodiscard]] asker as_asker();
 
-  /// These three write the answer to the client. `fail` and `pass_error` add
-  /// the standard text if the error has none.
-  void answer(rid_type rid, const frame::reply& reply);
-  void fail(rid_type rid, frame::failure why);
-  void pass_error(rid_type rid, const caf::error& why);
+  /// These three write the answer to the client, and end the command: call
+  /// exactly one of them. `fail` and `pass_error` add the standard text if the
+  /// error has none.
+  void answer(command_ref ref, const frame::reply& reply);
+  void fail(command_ref ref, frame::failure why);
+  void pass_error(command_ref ref, const caf::error& why);
 
   [[nodiscard]] const connection_world& world() const noexcept {
     return *world_;
@@ -83,12 +86,11 @@ protected:
                       const caf::error& why)
     = 0;
 
-  /// Whether one more command may wait for its answer. Pages have a lower
-  /// limit, which bounds the memory for a client that asks and does not read.
-  [[nodiscard]] bool has_room(bool is_page) const noexcept {
-    return in_flight_ < limits::in_flight_max
-           && (!is_page || pages_ < limits::pages_in_flight_max);
-  }
+  /// The command has its answer, which has this size.
+  virtual void end_command(command_ref ref, std::size_t bytes) = 0;
+
+  /// Writes a line about this session to the audit log.
+  void audit(const frame::op& op, const user_id& as) const;
 
   /// Sends an answer or an event of the session itself to the client.
   void push(std::string text);
@@ -105,14 +107,15 @@ protected:
   /// The keys behind the rights of a service or an admin. Empty for members.
   key_list makers_;
   user_role role_ = user_role::member;
-  std::uint16_t in_flight_ = 0; // the client's commands without an answer
-  bool closing_ = false;        // nothing more is done for this client
+  std::uint16_t requests_ = 0; // sent to the router, and without an answer
+  bool closing_ = false;       // nothing more is done for this client
 
 private:
   using calls = pending_calls<call>;
 
-  void end(const call& done, const frame::reply* reply, const caf::error& why);
   void send(calls::ticket id);
+  void name_earlier_message(calls::ticket id);
+  bool escalate(calls::ticket id, errc why);
   void failed(calls::ticket id, const caf::error& why);
   void answer_held(mono_ms now);
   void send_all(const calls::tickets& ids);
@@ -120,7 +123,6 @@ private:
   /// Uses the relay's timer, which all connections of the thread share.
   void arm_tick();
 
-  std::uint16_t pages_ = 0; // of those in flight
   std::minstd_rand rng_;
   calls calls_;
   /// Errors that wait for a fixed time after the command. Key: when to send.

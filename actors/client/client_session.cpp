@@ -1,7 +1,6 @@
 // Begins, renews and ends the session of one client.
 #include "actors/client/client_session.hpp"
 
-#include "actors/client/command_cost.hpp"
 #include "actors/messaging.hpp"
 #include "model/limits.hpp"
 #include "net/frame_codec.hpp"
@@ -13,11 +12,13 @@ namespace caucus {
 
 /// A `hello` that is being checked.
 struct client_session::pending_hello {
-  rid_type rid;
+  command_ref ref;
   user_id user;
   unix_ms expires_ms = 0;
   bool quiet = false;
   bool has_created_user = false;
+  bool is_admitted = false;
+  std::uint32_t units = 0;    // the price of the user's presence
   bool stores_status = false; // `status` is being written to disk
   std::optional<frame::since_list> since;
   std::optional<presence_status> status; // set it before the session begins
@@ -37,23 +38,33 @@ void client_session::close(net::close_code code) {
     out_->close(code);
 }
 
+std::uint32_t client_session::charge(std::size_t units) {
+  if (units == 0)
+    return 0;
+  const auto now = self_->clock().now().time_since_epoch();
+  quota_.owe(now, static_cast<std::uint32_t>(units));
+  world_->services->units_paid.fetch_add(units, std::memory_order_relaxed);
+  return quota_.use(now, 0);
+}
+
+std::uint32_t client_session::prepay(std::size_t units) {
+  const auto wait = quota_.use(self_->clock().now().time_since_epoch(),
+                               static_cast<std::uint32_t>(units));
+  if (wait == 0)
+    world_->services->units_paid.fetch_add(units, std::memory_order_relaxed);
+  return wait;
+}
+
 // -- commands that wait -------------------------------------------------------
 
 bool client_session::hold_behind_hello(frame::command& command) {
   if (!hello_ || std::holds_alternative<frame::hello>(command.op))
     return false;
-  hold_back(std::move(command), hello_->behind,
-            limits::commands_behind_hello_max);
-  return true;
-}
-
-void client_session::hold_back(frame::command command,
-                               std::vector<frame::command>& queue,
-                               std::size_t size_max) {
-  if (queue.size() < size_max)
-    queue.push_back(std::move(command));
+  if (hello_->behind.size() < limits::commands_behind_hello_max)
+    hello_->behind.push_back(std::move(command));
   else
-    fail(command.rid, {errc::too_many_in_flight, {}});
+    fail({command.rid}, {errc::too_many_in_flight, {}});
+  return true;
 }
 
 void client_session::run_all(std::vector<frame::command>& commands) {
@@ -64,21 +75,21 @@ void client_session::run_all(std::vector<frame::command>& commands) {
 
 // -- who the client is --------------------------------------------------------
 
-void client_session::on_hello(rid_type rid, const frame::hello& hello) {
+void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   if (hello_)
-    return fail(rid, {errc::already_hello, {}});
+    return fail(ref, {errc::already_hello, {}});
   auth::claims claims;
   const auto code
     = world_->tokens->verify(hello.token, world_->services->now(), claims);
   if (code != errc::none)
-    return turn_away(rid, code);
+    return turn_away(ref, code);
   set_expiry(claims.expires_ms); // ends limits::hello_timeout
   token_ = claims.token;
   role_ = claims.role;
   makers_ = std::move(claims.keys);
   has_key_ = claims.role != user_role::member;
   hello_ = std::make_unique<pending_hello>(
-    pending_hello{.rid = rid,
+    pending_hello{.ref = ref,
                   .user = std::move(claims.user),
                   .expires_ms = claims.expires_ms,
                   .quiet = hello.quiet,
@@ -94,10 +105,15 @@ void client_session::check_hello(caf::message question) {
   auto then = [this](const frame::reply* reply, const caf::error& why) {
     if (reply == nullptr)
       return on_hello_check_failed(to_errc(why));
+    if (const auto* own = std::get_if<frame::user_reply>(reply)) {
+      const auto& counts = own->row.conversations;
+      hello_->units
+        = presence_units(counts.all, counts.groups, own->row.contacts);
+    }
     learn_user_row(*reply);
     begin_session();
   };
-  begin({}, {std::move(question), {}, false, then});
+  begin({}, {std::move(question), {}, then});
 }
 
 /// The answer to `check_token` is the user's row.
@@ -110,17 +126,24 @@ void client_session::learn_user_row(const frame::reply& reply) {
   }
 }
 
-/// Counts this connection for its user. False: the user has too many.
+/// Counts this connection for its user, and charges what the `hello` causes.
+/// False: the user has too many connections, or has caused too much work.
 bool client_session::admit_user() {
-  if (is_program())
+  if (std::exchange(hello_->is_admitted, true))
     return true;
-  auto admitted = world_->users->enter(hello_->user,
-                                       self_->clock().now().time_since_epoch());
+  const auto now = self_->clock().now().time_since_epoch();
+  auto admitted = (is_program() ? world_->programs : world_->users)
+                    ->enter(hello_->user, now);
   quota_ = std::move(admitted.held);
-  if (admitted.wait_ms == 0)
+  frame::failure why{errc::rate_limited, "too many connections of this user",
+                     admitted.wait_ms};
+  // An HTTP request causes nothing before its command.
+  if (why.retry_after_ms == 0
+      && (!hello_->quiet || hello_->since || hello_->status))
+    why = {errc::rate_limited, {}, prepay(hello_->units)};
+  if (why.retry_after_ms == 0)
     return true;
-  fail(hello_->rid, {errc::rate_limited, "too many connections of this user",
-                     admitted.wait_ms});
+  fail(hello_->ref, std::move(why));
   close(net::close_code::crowded);
   return false;
 }
@@ -142,9 +165,9 @@ bool client_session::store_first_status() {
 
 /// Call this when the token is valid.
 void client_session::begin_session() {
-  if (!closing_ && store_first_status())
-    return;
   const bool stays = !closing_ && admit_user();
+  if (stays && store_first_status())
+    return;
   const auto hello = std::exchange(hello_, nullptr);
   if (!stays)
     return;
@@ -157,7 +180,7 @@ void client_session::begin_session() {
                          hello->quiet || is_program()},
               connection_actor{self_});
   constexpr auto ping_s = in_ms(limits::ping_interval) / 1000;
-  answer(hello->rid, frame::hello_ok{user_, session_, world_->services->node,
+  answer(hello->ref, frame::hello_ok{user_, session_, world_->services->node,
                                      static_cast<std::uint32_t>(ping_s),
                                      hello->since.has_value(),
                                      set_expiry(hello->expires_ms),
@@ -182,10 +205,11 @@ void client_session::on_hello_check_failed(errc why) {
     return;
   }
   const auto hello = std::exchange(hello_, nullptr);
+  quota_ = {};
   // No such user: the token is from another cluster with the same secret.
   if (world_->tokens->refuse(why) == errc::bad_token)
-    return turn_away(hello->rid, errc::bad_token);
-  fail(hello->rid, {why, {}}); // the client may say hello again
+    return turn_away(hello->ref, errc::bad_token);
+  fail(hello->ref, {why, {}}); // the client may say hello again
   run_all(hello->behind);
 }
 
@@ -209,8 +233,8 @@ void client_session::create_external_user() {
     });
 }
 
-void client_session::turn_away(rid_type rid, errc why) {
-  fail(rid, {why, {}});
+void client_session::turn_away(command_ref ref, errc why) {
+  fail(ref, {why, {}});
   close(net::close_code::unauthorized);
 }
 
@@ -219,16 +243,17 @@ void client_session::turn_away(rid_type rid, errc why) {
 void client_session::resume(const frame::since_list& since) {
   frame::op op = frame::sync{since, {}};
   const auto now = self_->clock().now().time_since_epoch();
-  quota_.owe(now, cost_of(op));
+  charge(frame::cost_of(op).units);
   bucket_.owe(rate::per_second(world_->limits.commands_per_second), now, 1);
   call_user({}, user_, std::move(op),
             [this](const frame::reply* reply, const caf::error&) {
               const auto* page = std::get_if<frame::sync_page>(reply);
-              if (page != nullptr)
-                push(net::encode_event(frame::sync_event{*page}));
-              else
-                push(net::encode_event(frame::resync_event{
+              if (page == nullptr)
+                return push(net::encode_event(frame::resync_event{
                   static_cast<std::uint32_t>(in_ms(limits::resync_spread))}));
+              auto text = net::encode_event(frame::sync_event{*page});
+              charge(reading{.bytes = text.size()}.units());
+              push(std::move(text));
             });
 }
 
@@ -243,7 +268,8 @@ std::uint32_t client_session::set_expiry(unix_ms expires_ms) {
     std::min<unix_ms>(left / 1000, std::numeric_limits<std::uint32_t>::max()));
 }
 
-void client_session::on_renew(rid_type rid, const frame::token_renew& request) {
+void client_session::on_renew(command_ref ref,
+                              const frame::token_renew& request) {
   auth::claims claims;
   auto code = renewal_ ? errc::too_many_in_flight
                        : world_->tokens->verify(
@@ -252,19 +278,19 @@ void client_session::on_renew(rid_type rid, const frame::token_renew& request) {
   if (code == errc::none && (claims.user != user_ || is_key != has_key_))
     code = errc::forbidden;
   if (code != errc::none)
-    return fail(rid, {code, {}});
+    return fail(ref, {code, {}});
   if (is_key) {
     token_ = claims.token;
     role_ = claims.role;
     makers_ = std::move(claims.keys);
-    return answer(rid, frame::token_renewed{set_expiry(claims.expires_ms)});
+    return answer(ref, frame::token_renewed{set_expiry(claims.expires_ms)});
   }
   renewal_ = std::make_unique<token_facts>(claims.token);
-  auto then = [this, rid, expires_ms = claims.expires_ms](
+  auto then = [this, ref, expires_ms = claims.expires_ms](
                 const frame::reply* reply, const caf::error& why) {
     const auto token = std::exchange(renewal_, nullptr);
     if (reply == nullptr)
-      return fail(rid, {world_->tokens->refuse(to_errc(why)), text_of(why)});
+      return fail(ref, {world_->tokens->refuse(to_errc(why)), text_of(why)});
     if (closing_)
       return;
     token_ = *token;
@@ -272,10 +298,9 @@ void client_session::on_renew(rid_type rid, const frame::token_renew& request) {
     if (const auto* own = std::get_if<frame::user_reply>(reply);
         own != nullptr && role_ != user_role::member)
       merge_keys(makers_, keys_behind_rights(own->row.grants));
-    answer(rid, frame::token_renewed{set_expiry(expires_ms)});
+    answer(ref, frame::token_renewed{set_expiry(expires_ms)});
   };
-  begin({}, {caf::make_message(check_token{user_, claims.token}), rid, false,
-             then});
+  begin({}, {caf::make_message(check_token{user_, claims.token}), ref, then});
 }
 
 /// Also checks the token of a pending `token.renew`: the shard may have
@@ -294,7 +319,6 @@ void client_session::recheck_token() {
   if (closing_ || has_key_)
     return;
   call check{caf::make_message(check_token{user_, token_}), {}};
-  check.counts = false; // the client did not ask
   check.then = [this](const frame::reply* reply, const caf::error& why) {
     const auto code = to_errc(why);
     if (reply != nullptr) {

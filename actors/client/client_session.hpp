@@ -24,10 +24,10 @@ protected:
   virtual void run(frame::command command) = 0;
 
   /// Checks the token, and begins the session if it is valid.
-  void on_hello(rid_type rid, const frame::hello& hello);
+  void on_hello(command_ref ref, const frame::hello& hello);
 
   /// Replaces the session's token by a newer one of the same user.
-  void on_renew(rid_type rid, const frame::token_renew& request);
+  void on_renew(command_ref ref, const frame::token_renew& request);
 
   /// Closes the connection if its token was revoked. Otherwise checks that an
   /// admin or a service still has its role.
@@ -42,13 +42,15 @@ protected:
   /// if the queue is full. Returns false if the caller must run `command`.
   bool hold_behind_hello(frame::command& command);
 
-  /// Keeps a command until a check has ended, or refuses it if the queue is
-  /// full. After the check, call `run_all` with the queue.
-  void hold_back(frame::command command, std::vector<frame::command>& queue,
-                 std::size_t size_max);
-  void run_all(std::vector<frame::command>& commands);
-
   void close(net::close_code code);
+
+  /// Charges work before it is done, and returns 0. If the user is in debt, it
+  /// charges nothing and returns the milliseconds to wait.
+  std::uint32_t prepay(std::size_t units);
+
+  /// Charges work that was already done. Returns the milliseconds until the
+  /// user may cause more; 0: now.
+  std::uint32_t charge(std::size_t units);
 
   /// A program is a service, or any client with a service key. It has no rate
   /// limits, only the limit of commands in flight. Its sessions make nobody
@@ -67,11 +69,12 @@ private:
   void check_hello(caf::message question);
   void learn_user_row(const frame::reply& reply);
   bool admit_user();
+  void run_all(std::vector<frame::command>& commands);
   bool store_first_status();
   void begin_session();
   void on_hello_check_failed(errc why);
   void create_external_user();
-  void turn_away(rid_type rid, errc why);
+  void turn_away(command_ref ref, errc why);
   void resume(const frame::since_list& since);
   std::uint32_t set_expiry(unix_ms expires_ms);
 

@@ -4,8 +4,9 @@
 
 #include "actors/client/back_end_commands.hpp"
 #include "actors/client/client_session.hpp"
-#include "actors/client/command_cost.hpp"
-#include "actors/client/privileges.hpp"
+#include "actors/client/command_order.hpp"
+#include "actors/client/daily_bytes.hpp"
+#include "actors/client/rights.hpp"
 #include "actors/event_frames.hpp"
 #include "actors/type_ids.hpp"
 #include "model/limits.hpp"
@@ -14,7 +15,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <unordered_set>
 
 namespace caucus {
 
@@ -22,10 +22,12 @@ namespace {
 
 /// One client: who it is, and which of its commands are under way. Kept small,
 /// because a node holds a hundred thousand of these, most of them idle. Lives
-/// on the socket's I/O thread until the socket closes.
+/// on the socket's I/O thread until the socket closes, and its last calls have
+/// ended.
 ///
 /// Answers each command that has a `rid` exactly once while the socket is open.
-/// Commands to one conversation arrive there in the order of the frames.
+/// Commands about one conversation or user take effect in the order of the
+/// frames.
 class connection_state : private client_session {
 public:
   static inline const char* name = "connection";
@@ -36,6 +38,7 @@ public:
     : client_session(self, std::move(world), std::move(out)) {}
 
   ~connection_state() override {
+    quota_.end_commands(in_flight_);
     // The actor ended before its socket did: the client must not wait.
     if (out_)
       out_->close(net::close_code::internal);
@@ -56,12 +59,17 @@ public:
   }
 
 private:
-  /// The users for whom a service acts.
-  struct deputy {
-    std::unordered_set<user_id> known;  // these exist: users are never deleted
-    bool is_asking = false;             // checks whether a user exists
-    std::vector<frame::command> behind; // came in the meantime
+  /// A command that was paid for, and waits for its turn.
+  struct waiting_command {
+    frame::command command;
+    person by;
+    mono_ms since = 0;
+    /// Set if the user whom a service names cannot be acted for.
+    frame::failure refusal{errc::none, {}};
+    /// Not 0: this is no command, but the look-up of the user of that one.
+    std::uint64_t looks_up_for = 0;
   };
+  using ticket = command_order<waiting_command>::ticket;
 
   void on_frame(const frame_in& input) {
     for (auto& item : net::decode_frame(input.text)) {
@@ -96,163 +104,323 @@ private:
     asker_.leave();
     out_ = nullptr;
     closing_ = true;
-    self_->quit(caf::exit_reason::user_shutdown);
+    quit_if_paid();
+  }
+
+  /// A part of the price comes with the answer. Hanging up must not avoid it.
+  void quit_if_paid() {
+    if (requests_ == 0 || is_program() || user_.value().empty())
+      self_->quit(caf::exit_reason::user_shutdown);
   }
 
   void reject(const frame::bad_command& refused) {
     const auto wait = quota_.use(self_->clock().now().time_since_epoch());
     if (wait != 0)
-      fail(refused.rid, {errc::rate_limited, {}, wait});
+      fail({refused.rid}, {errc::rate_limited, {}, wait});
     else
-      fail(refused.rid, {refused.code, refused.text});
+      fail({refused.rid}, {refused.code, refused.text});
     // The client is told of each mistake. A client that sends too many frames
     // that are neither JSON nor CBOR is disconnected.
     if (refused.whole_frame && ++bad_frames_ > limits::bad_frames_max)
       close(net::close_code::abusive);
   }
 
-  // -- commands ---------------------------------------------------------------
+  // -- a command arrives ------------------------------------------------------
 
   void run(frame::command command) override {
     if (hold_behind_hello(command))
       return;
-    if (deputy_ && deputy_->is_asking)
-      return hold_back(std::move(command), deputy_->behind,
-                       limits::in_flight_max);
-    if (auto why = refusal_of(command); why.code != errc::none)
-      return fail(command.rid, std::move(why));
-    if (auto* written = quota_.bytes())
-      count_written(self_->system(), *world_, user_, bytes_of(command.op),
-                    *written);
-    log_change(command);
-    if (command.as.value().empty())
-      dispatch(command, own_user());
-    else
-      act_for(std::move(command));
+    const auto cost = frame::cost_of(command.op);
+    if (auto why = refusal_of(command, cost); why.code != errc::none)
+      return fail({command.rid}, std::move(why));
+    if (const auto* hello = std::get_if<frame::hello>(&command.op))
+      return on_hello({command.rid}, *hello);
+    if (auto* written = quota_.bytes(); written != nullptr && !is_program())
+      count_written(self_->system(), *world_, user_, cost.bytes, *written);
+    enqueue(std::move(command));
+    start_due_commands();
   }
 
-  void dispatch(frame::command& command, const person& by) {
-    std::visit([&](auto& request) { on(command.rid, by, request); },
+  /// Charges the command, and counts it as in flight. Returns why it must not
+  /// run, or errc::none.
+  frame::failure refusal_of(const frame::command& command,
+                            const quota_cost& cost) {
+    if (auto why = refusal_by_quota(cost); why.code != errc::none)
+      return why;
+    const bool is_greeted = !user_.value().empty();
+    if (std::holds_alternative<frame::hello>(command.op)
+        && command.as.value().empty())
+      return {is_greeted ? errc::already_hello : errc::none, {}};
+    if (!is_greeted)
+      return {errc::hello_required, {}};
+    if (auto why = refusal_of_as(role_, command); why.code != errc::none)
+      return why;
+    if (auto why = refusal_by_role(role_, command.op); why.code != errc::none)
+      return why;
+    // Pages have a lower limit, which bounds the memory for a client that asks
+    // and does not read.
+    const bool has_room = in_flight_ < limits::in_flight_max
+                          && (!frame::declaration_of(command.op).is_paged
+                              || pages_ < limits::pages_in_flight_max)
+                          && quota_.begin_command(limits::user_in_flight_max);
+    return {has_room ? errc::none : errc::too_many_in_flight, {}};
+  }
+
+  frame::failure refusal_by_quota(const quota_cost& cost) {
+    const auto now = self_->clock().now().time_since_epoch();
+    if (const auto wait = prepay(cost.units); wait != 0)
+      return {errc::rate_limited, {}, wait};
+    const auto* written = quota_.bytes();
+    const auto day = written != nullptr ? written->wait_ms(now) : 0;
+    if (day != 0 && cost.bytes > 0)
+      return {errc::quota_exceeded,
+              quota_text(world_->limits.user_bytes_per_day, day), day};
+    const auto limit = rate::per_second(world_->limits.commands_per_second);
+    const auto wait = is_program() ? 0 : bucket_.take(limit, now);
+    return {wait == 0 ? errc::none : errc::rate_limited, {}, wait};
+  }
+
+  void enqueue(frame::command command) {
+    const auto& declared = frame::declaration_of(command.op);
+    const auto other = named_user(command);
+    const auto& user = other.value().empty() ? user_ : other;
+    if (const auto* choice = std::get_if<frame::presence_set>(&command.op);
+        choice != nullptr && choice->status == presence_status::invisible
+        && user == user_)
+      status_ = choice->status; // the next command is hidden, too
+    ++in_flight_;
+    pages_ += declared.is_paged ? 1 : 0;
+    auto subject = std::visit(
+      [&](const auto& request) { return subject_of(request, user); },
+      command.op);
+    // Earlier commands about the named user may change the user's rights.
+    const auto first = other.value().empty()
+                         ? ticket{0}
+                         : commands_.add(other.value(), overlaps::with_reads,
+                                         {.command = {}, .by = {other}});
+    const auto id
+      = commands_.add(std::move(subject), declared.overlap,
+                      {std::move(command), {user}, mono_now(self_)});
+    if (first != 0)
+      commands_.at(first).looks_up_for = id;
+    commands_.release(first != 0 ? first : id);
+  }
+
+  /// Commands with the same subject keep their order. A user's id has no `:`,
+  /// so it is never that of a conversation.
+  template <class Request>
+  static std::string subject_of(const Request& request, const user_id& user) {
+    if constexpr (site_of<Request> == runs_at::conversation)
+      return request.conv.value();
+    else if constexpr (site_of<Request> == runs_at::named_user)
+      return request.user.value();
+    else if constexpr (site_of<Request> == runs_at::own_user)
+      return user.value();
+    else
+      return {};
+  }
+
+  static std::string subject_of(const frame::presence_watch& request,
+                                const user_id& user) {
+    return request.conv.value().empty() ? user.value() : request.conv.value();
+  }
+
+  /// Without a `cid`, no other command can know the new group's id.
+  std::string subject_of(const frame::conv_create& request,
+                         const user_id& user) const {
+    if (request.kind == conv_kind::group && request.cid.empty())
+      return {};
+    return id_of(request, user).value();
+  }
+
+  /// Nobody has logged in as the user whom a service names. So this asks the
+  /// user's shard each time: an answer from earlier could be out of date.
+  void look_up(ticket own, ticket id, const user_id& user) {
+    call_user(
+      {}, user, frame::user_info{user},
+      [this, own, id](const frame::reply* reply, const caf::error& why) {
+        auto& waiting = commands_.at(id);
+        const auto* found = std::get_if<frame::user_reply>(reply);
+        if (found == nullptr) {
+          waiting.refusal = {to_errc(why), text_of(why)};
+        } else if (found->row.disabled && !waiting.command.as.value().empty()) {
+          waiting.refusal = {errc::forbidden, "this user is disabled"};
+        } else {
+          waiting.by.role = found->row.role;
+          waiting.by.hidden = found->row.chosen == presence_status::invisible;
+        }
+        commands_.release(id);
+        commands_.finish(own);
+        start_due_commands();
+      });
+  }
+
+  // -- its turn has come ------------------------------------------------------
+
+  /// A command that is answered at once starts the next ones in this loop, not
+  /// in a nested one.
+  void start_due_commands() {
+    if (std::exchange(is_starting_, true))
+      return;
+    while (auto next = closing_ ? std::nullopt : commands_.next())
+      start(next->first, next->second);
+    is_starting_ = false;
+  }
+
+  void start(ticket id, waiting_command& waiting) {
+    auto& command = waiting.command;
+    auto& by = waiting.by;
+    if (waiting.looks_up_for != 0)
+      return look_up(id, waiting.looks_up_for, by.user);
+    const auto& declared = frame::declaration_of(command.op);
+    const command_ref ref{command.rid, id, declared.is_paged};
+    if (command.as.value().empty())
+      by.role = role_;
+    if (by.user == user_)
+      by.hidden = status_ == presence_status::invisible;
+    by.needs_role = declared.sender != user_role::member;
+    if (auto why = refusal_to_start(waiting); why.code != errc::none)
+      return fail(ref, std::move(why));
+    switch (audit_of(role_, command)) {
+      case audit_step::none: break;
+      case audit_step::count: ++world_->services->audit.ordinary; break;
+      case audit_step::log: audit(command.op, command.as); break;
+    }
+    std::visit([&](auto& request) { on(ref, waiting.by, request); },
                command.op);
   }
 
-  /// The default for a command. If it has no handler for back ends, it goes to
-  /// the conversation that it names, or else to the user's shard. An overload
-  /// must also take a mutable reference, or the compiler prefers this template.
+  /// Much may have changed while the command waited.
+  [[nodiscard]] frame::failure
+  refusal_to_start(const waiting_command& waiting) const {
+    const auto now = mono_now(self_);
+    if (waiting.refusal.code != errc::none)
+      return waiting.refusal;
+    if (now - waiting.since > in_ms(limits::command_retry_time))
+      return {errc::unavailable, "earlier commands took too long"};
+    if (now < in_debt_until_)
+      return {errc::rate_limited,
+              {},
+              static_cast<std::uint32_t>(in_debt_until_ - now)};
+    return refusal_by_role(waiting.by.role, waiting.command.op);
+  }
+
+  /// Sends the command to where it runs. An overload must also take a mutable
+  /// reference, or the compiler prefers this template.
   template <class Request>
-  void on(rid_type rid, const person& by, Request& request) {
+  void on(command_ref ref, const person& by, Request& request) {
+    constexpr auto site = site_of<Request>;
     if constexpr (has_back_end_handler<Request>) {
-      run_for_back_end(*this, rid, by, std::move(request));
-    } else if constexpr (requires { request.conv; }) {
+      run_for_back_end(*this, ref, by, std::move(request));
+    } else if constexpr (site == runs_at::conversation
+                         && !compound_command<Request>) {
       auto conv = request.conv;
-      call_conversation(rid, by, std::move(conv), std::move(request));
+      call_conversation(ref, by, std::move(conv), std::move(request));
+    } else if constexpr (site == runs_at::named_user) {
+      const auto user = request.user;
+      call_user(ref, user, std::move(request));
     } else {
-      call_user(rid, by.user, std::move(request));
+      static_assert(site == runs_at::own_user,
+                    "this command needs a handler in the connection");
+      call_user(ref, by.user, std::move(request));
     }
   }
 
-  void on(rid_type rid, const person&, frame::hello& hello) {
-    on_hello(rid, hello);
+  void on(command_ref ref, const person&, frame::hello&) {
+    fail(ref, {errc::already_hello, {}}); // the first one does not queue
   }
 
-  void on(rid_type rid, const person&, frame::token_renew& request) {
-    on_renew(rid, request);
+  void on(command_ref ref, const person&, frame::token_renew& request) {
+    on_renew(ref, request);
   }
 
-  void on(rid_type rid, const person& by, frame::presence_set& request) {
-    if (request.status == presence_status::invisible && by.user == user_)
-      status_ = request.status; // the next command is hidden, too
-    call_user(rid, by.user, std::move(request));
+  /// The id of the conversation that the command creates.
+  [[nodiscard]] conv_id id_of(const frame::conv_create& request,
+                              const user_id& creator) const {
+    if (request.kind == conv_kind::group)
+      return world_->new_group(creator, request.cid);
+    const auto other = std::ranges::find_if(
+      request.members, [&](const user_id& user) { return user != creator; });
+    return direct_conv_id(creator,
+                          other == request.members.end() ? creator : *other);
   }
 
-  [[nodiscard]] person own_user() const {
-    return {user_, status_ == presence_status::invisible};
-  }
-
-  void on(rid_type rid, const person& by, frame::conv_create& request) {
+  void on(command_ref ref, const person& by, frame::conv_create& request) {
     const bool direct = request.kind == conv_kind::direct;
-    auto others = request.members;
-    std::erase(others, by.user);
-    if (direct && others.size() > 1)
-      return fail(rid,
+    const auto others = request.members.size()
+                        - static_cast<std::size_t>(
+                          std::ranges::count(request.members, by.user));
+    if (direct && others > 1)
+      return fail(ref,
                   {errc::bad_request, "a direct conversation has two people"});
-    if (direct) {
-      const auto& other = others.empty() ? by.user : others.front();
-      return call_conversation(rid, by, direct_conv_id(by.user, other),
-                               std::move(request));
-    }
+    const auto conv = id_of(request, by.user);
+    if (direct)
+      return call_conversation(ref, by, conv, std::move(request));
     // Only this command, or one with the same `cid`, knows the new group's id.
     // If the group exists already, an earlier try has created it.
-    const auto conv = world_->new_group(by.user, request.cid);
     call_conversation(
-      rid, by, conv, std::move(request),
-      [this, rid, conv](const frame::reply* reply, const caf::error& why) {
+      ref, by, conv, std::move(request),
+      [this, ref, conv](const frame::reply* reply, const caf::error& why) {
         if (reply != nullptr)
-          answer(rid, frame::conv_created{conv, true});
+          answer(ref, frame::conv_created{conv, true});
         else
-          pass_error(rid, why);
+          pass_error(ref, why);
       });
   }
+
+  // -- its answer -------------------------------------------------------------
 
   void finish(const call& done, const frame::reply* reply,
               const caf::error& why) override {
     const auto code = to_errc(why);
     if (reply != nullptr)
-      quota_.owe(self_->clock().now().time_since_epoch(), cost_of(*reply));
+      pay(reply->units);
     else if (!closing_ && (code == errc::unavailable || code == errc::timeout))
       world_->services->events.add(
         log_level::warning, "retry_given_up", {},
         "clients' commands found no leader that answers in time: is a majority "
         "of the nodes up and connected? (caucus admin status)");
-    if (done.then)
+    if (!out_)
+      quit_if_paid();
+    else if (done.then)
       done.then(reply, why);
     else if (reply != nullptr)
-      answer(done.rid, *reply);
+      answer(done.ref, *reply);
     else
-      pass_error(done.rid, why);
+      pass_error(done.ref, why);
   }
 
-  // -- the user's quota -------------------------------------------------------
+  void end_command(command_ref ref, std::size_t bytes) override {
+    if (ref.ticket == 0)
+      return;
+    pay(reading{.bytes = bytes}.units());
+    pages_ -= ref.is_page ? 1 : 0;
+    --in_flight_;
+    quota_.end_commands(1);
+    commands_.finish(ref.ticket);
+    start_due_commands();
+  }
 
-  /// Charges the command. Returns why it must not run, or errc::none.
-  frame::failure refusal_of(const frame::command& command) {
-    const auto& op = command.op;
-    const auto now = self_->clock().now().time_since_epoch();
-    if (const auto wait = quota_.use(now, cost_of(op)); wait != 0)
-      return {errc::rate_limited, {}, wait};
-    const auto* written = quota_.bytes();
-    const auto day = written != nullptr ? written->wait_ms(now) : 0;
-    if (day != 0 && bytes_of(op) > 0)
-      return {errc::quota_exceeded,
-              quota_text(world_->limits.user_bytes_per_day, day), day};
-    const auto limit = rate::per_second(world_->limits.commands_per_second);
-    if (const auto wait = is_program() ? 0 : bucket_.take(limit, now);
-        wait != 0)
-      return {errc::rate_limited, {}, wait};
-    const bool is_greeted = !user_.value().empty();
-    if (std::holds_alternative<frame::hello>(op) && command.as.value().empty())
-      return {is_greeted ? errc::already_hello : errc::none, {}};
-    if (!is_greeted)
-      return {errc::hello_required, {}};
-    if (auto why = refusal_by_role(role_, command); why.code != errc::none)
-      return why;
-    return {has_room(asks_for_page(op)) ? errc::none : errc::too_many_in_flight,
-            {}};
+  /// Charges what only an answer has shown. Commands that wait for their turn
+  /// have paid too little, if they are like this one: a debt stops them too.
+  void pay(std::size_t units) {
+    if (const auto wait = charge(units); wait != 0)
+      in_debt_until_ = mono_now(self_) + wait;
   }
 
   // -- whose presence the client watches --------------------------------------
 
-  void on(rid_type rid, const person&, frame::presence_watch& request) {
+  void on(command_ref ref, const person& by, frame::presence_watch& request) {
     if (!request.conv.value().empty())
-      return watch_group(rid, std::move(request));
+      return watch_group(ref, by, std::move(request));
     if (!request.on && request.users.empty())
       watch_relay({}, false);
-    watch_users(rid, std::move(request));
+    watch_users(ref, std::move(request));
   }
 
   /// Adds users to the watched ones, or removes them. The relay of this thread
   /// sees all presence events anyway, so no shard needs to know who watches.
-  void watch_users(rid_type rid, frame::presence_watch request) {
+  void watch_users(command_ref ref, frame::presence_watch request) {
     request.users = sorted_unique(std::move(request.users));
     const auto& asked = request.users;
     const auto before = watched_ ? *watched_ : std::vector<user_id>{};
@@ -262,7 +430,7 @@ private:
     else if (!asked.empty()) // without names, `presence.unwatch` removes all
       std::ranges::set_difference(before, asked, std::back_inserter(users));
     if (users.size() > limits::watches_max)
-      return fail(rid,
+      return fail(ref,
                   {errc::too_large, "more users than a session may watch"});
     watched_
       = users.empty()
@@ -270,39 +438,35 @@ private:
           : std::make_shared<const std::vector<user_id>>(std::move(users));
     self_->send(world_->relay, watch_list{watched_}, connection_actor{self_});
     if (request.on)
-      call_user(rid, user_, std::move(request)); // answers their presence
+      call_user(ref, user_, std::move(request)); // answers their presence
     else
-      answer(rid, frame::done{});
+      answer(ref, frame::done{});
   }
 
   /// Asks the relay first. If the user is removed from the group while the
   /// conversation answers, the relay already knows which watch to end.
-  void watch_group(rid_type rid, frame::presence_watch request) {
+  void watch_group(command_ref ref, const person& by,
+                   frame::presence_watch request) {
     if (!request.on) {
       watch_relay(request.conv, false);
-      return answer(rid, frame::done{});
+      return answer(ref, frame::done{});
     }
-    auto then = [this, rid, conv = request.conv](const frame::reply* reply,
+    auto then = [this, ref, conv = request.conv](const frame::reply* reply,
                                                  const caf::error& why) {
       watch_relay(conv, reply != nullptr);
       if (reply != nullptr)
-        answer(rid, *reply);
+        answer(ref, *reply);
       else
-        pass_error(rid, why);
+        pass_error(ref, why);
     };
-    ++in_flight_; // this command, until it is on its way to the conversation
     self_
       ->request(world_->relay, caf::infinite, caucus::watch_group{request.conv},
                 connection_actor{self_})
-      .then(
-        [this, rid, request, then] {
-          --in_flight_;
-          call_conversation(rid, own_user(), request.conv, request, then);
-        },
-        [this, rid](const caf::error& why) {
-          --in_flight_;
-          fail(rid, {to_errc(why), "more groups than a session may watch"});
-        });
+      .then([this, ref, by, request,
+             then] { call_conversation(ref, by, request.conv, request, then); },
+            [this, ref](const caf::error& why) {
+              fail(ref, {to_errc(why), "more groups than a session may watch"});
+            });
   }
 
   /// Starts or ends the watch of a group. Empty `conv`: all groups.
@@ -313,60 +477,12 @@ private:
                 connection_actor{self_});
   }
 
-  // -- services and admins ----------------------------------------------------
-
-  /// Logs the change with the program's name. If there are many in a short
-  /// time, the log shows their number and the last one.
-  void log_change(const frame::command& command) const {
-    if ((!is_program() && !is_for_back_ends(command.op))
-        || leaves_no_trace(command.op))
-      return;
-    auto text = std::string{command.name} + target_of(command.op);
-    if (!command.as.value().empty())
-      text += " for " + command.as.value();
-    world_->services->events.add(
-      log_level::info, "privileged_change by=" + user_.value(), {}, text);
-  }
-
-  // -- acting for others ------------------------------------------------------
-
-  /// Runs the command as another user. Asks that user's shard first: nobody has
-  /// logged in, so the user may not exist, or may be invisible. Later commands
-  /// wait, because all must arrive in order.
-  void act_for(frame::command command) {
-    if (!deputy_)
-      deputy_ = std::make_unique<deputy>();
-    const bool may_show
-      = is_any_of<frame::mark_set, frame::typing_set>(command.op);
-    if (!may_show && deputy_->known.contains(command.as))
-      return dispatch(command, {command.as});
-    deputy_->is_asking = true;
-    const auto user = command.as;
-    call_user({}, user, frame::user_info{user},
-              [this, command = std::move(command)](
-                const frame::reply* reply, const caf::error& why) mutable {
-                deputy_->is_asking = false;
-                if (reply == nullptr)
-                  pass_error(command.rid, why);
-                else if (!closing_)
-                  act_for_known(command, *reply);
-                auto behind = std::exchange(deputy_->behind, {});
-                run_all(behind);
-              });
-  }
-
-  void act_for_known(frame::command& command, const frame::reply& reply) {
-    if (deputy_->known.size() >= limits::users_known_max)
-      deputy_->known.clear(); // asks again
-    deputy_->known.insert(command.as);
-    const auto* found = std::get_if<frame::user_reply>(&reply);
-    const bool hidden
-      = found != nullptr && found->row.chosen == presence_status::invisible;
-    dispatch(command, {command.as, hidden});
-  }
-
   std::shared_ptr<const std::vector<user_id>> watched_; // sorted; null: nobody
-  std::unique_ptr<deputy> deputy_; // null: has not acted for others
+  command_order<waiting_command> commands_;             // without an answer
+  mono_ms in_debt_until_ = 0;
+  std::uint16_t in_flight_ = 0; // `commands_` without the look-ups
+  std::uint16_t pages_ = 0;     // among them
+  bool is_starting_ = false;
   std::uint32_t bad_frames_ = 0;
 };
 

@@ -36,6 +36,9 @@ struct connection_world {
   client_limits limits{};
   /// Shared by all I/O threads.
   std::shared_ptr<user_quotas> users = make_user_quotas(limits);
+  /// Keys and services have no rate, but their commands in flight are counted.
+  std::shared_ptr<user_quotas> programs
+    = std::make_shared<user_quotas>(net::quota{});
 };
 
 /// Starts the actor of a new socket, on the socket's I/O thread.

@@ -15,7 +15,8 @@ namespace caucus {
 /// Keeps a client's commands in order. While a command waits for its next try,
 /// later ones to the same conversation wait behind it. When it succeeds, they
 /// are sent at once, in order. Commands that were already sent when the first
-/// one failed are not held back. `Call` is the type of what is sent.
+/// one failed are not held back: see `earlier`. `Call` is the type of what is
+/// sent.
 template <class Call>
 class pending_calls {
 public:
@@ -39,7 +40,18 @@ public:
     return i == stalled_.end() || !i->second.waiting.contains(id);
   }
 
-  [[nodiscard]] const Call& call(ticket id) const { return calls_.at(id).call; }
+  [[nodiscard]] Call& call(ticket id) { return calls_.at(id).call; }
+
+  /// The newest command before `id` with the same key for which `fits` is true.
+  /// Null: all of them have their final answer.
+  template <class Fits>
+  [[nodiscard]] const Call* earlier(ticket id, Fits fits) const {
+    const auto own = calls_.find(id);
+    for (auto i = std::make_reverse_iterator(own); i != calls_.rend(); ++i)
+      if (i->second.key == own->second.key && fits(i->second.call))
+        return &i->second.call;
+    return nullptr;
+  }
 
   /// Removes a command after its final answer. Adds to `next` what to send now.
   Call finish(ticket id, bool worked, tickets& next) {

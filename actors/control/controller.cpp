@@ -646,8 +646,7 @@ private:
                           .name = key.name,
                           .now_ms = deps_.world->now(),
                           .issuer = key_issuer(),
-                          .role = key.role,
-                          .makers = key.makers};
+                          .role = key.role};
     propose_command(
       self_, *deps_.world, shard_of(user), row,
       [this, user, then = std::move(then)](const apply_result& made) {

@@ -1,5 +1,5 @@
-// Finds what a service key has made, and revokes it: other keys, webhooks, and
-// ways into accounts.
+// Finds what a service key has made, and revokes it: webhooks, and ways
+// into accounts.
 #include "actors/control/key_trace.hpp"
 
 #include "actors/messaging.hpp"
@@ -33,15 +33,12 @@ public:
 
   void start() {
     const bool is_first_page = parts_.request.after.empty();
-    // Keys go first, because that works even while a shard has no leader. They
-    // can make further keys until the fence stands, so look for them again.
+    // The key goes first, because that works even while a shard has no leader.
     if (is_first_page && revokes())
-      steps_ = {&key_tracer::find_keys, &key_tracer::check_name,
-                &key_tracer::fence_shards, &key_tracer::find_keys,
-                &key_tracer::find_webhooks};
+      steps_ = {&key_tracer::remove_key, &key_tracer::check_name,
+                &key_tracer::fence_shards, &key_tracer::find_webhooks};
     else if (is_first_page)
-      steps_ = {&key_tracer::check_name, &key_tracer::find_keys,
-                &key_tracer::find_webhooks};
+      steps_ = {&key_tracer::check_name, &key_tracer::find_webhooks};
     steps_.push_back(&key_tracer::find_accounts);
     advance();
   }
@@ -117,25 +114,18 @@ private:
       text);
   }
 
-  void find_keys() {
-    ask<admin_answer>(parts_.controller, admin_call{},
-                      [this](const admin_answer& answer) {
-                        for (const auto& key : answer.keys)
-                          take_key(key);
-                      });
-  }
-
-  void take_key(const service_key& key) {
-    if (key.name == key_)
-      created_ms_ = key.created_ms;
-    else if (!has_key(key.makers, key_))
-      return;
-    else if (std::ranges::count(page_.keys, key.name) == 0)
-      page_.keys.push_back(key.name);
-    if (revokes())
-      ask<admin_answer>(parts_.controller,
-                        admin_call{admin_op::remove_key, {}, false, key},
-                        [](const admin_answer&) {});
+  void remove_key() {
+    ask<admin_answer>(
+      parts_.controller, admin_call{}, [this](const admin_answer& answer) {
+        const auto key
+          = std::ranges::find(answer.keys, key_, &service_key::name);
+        if (key == answer.keys.end())
+          return;
+        created_ms_ = key->created_ms;
+        ask<admin_answer>(parts_.controller,
+                          admin_call{admin_op::remove_key, {}, false, *key},
+                          [](const admin_answer&) {});
+      });
   }
 
   void fence_shards() {

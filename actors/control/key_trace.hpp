@@ -21,11 +21,10 @@ struct traced_account {
   key_grants grants; // only those of the key
 };
 
-/// One page of what a key has made. Only the first has keys and webhooks.
+/// One page of what a key has made. Only the first has webhooks.
 struct key_trace {
   errc error = errc::none;
   std::string text{}; // of the error
-  std::vector<std::string> keys{};
   std::vector<webhook> webhooks{};
   std::vector<traced_account> accounts{};
   std::string next{}; // empty: the end

@@ -249,6 +249,8 @@ private:
   // -- nodes that should not lead ---------------------------------------------
 
   void on_fitness(const node_fitness& fitness) {
+    world_->low_disks.put(fitness.node,
+                          fitness.obstacle == lead_obstacle::low_disk);
     if (fitness.obstacle == lead_obstacle::none)
       unfit_.erase(fitness.node);
     else
@@ -268,8 +270,10 @@ private:
   /// before we hear of the link. So only the loss of a link clears its entry.
   void on_link(const link_changed& change) {
     balance_.link_changed(change.peer, change.up, mono_now(self_));
-    if (!change.up)
+    if (!change.up) {
       unfit_.erase(change.peer);
+      world_->low_disks.put(change.peer, false);
+    }
     const auto link = world_->links.find(change.peer);
     if (const auto i = unfit_.find(world_->node); link && i != unfit_.end())
       self_->send(link, node_fitness{i->first, i->second});

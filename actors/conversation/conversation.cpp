@@ -150,6 +150,7 @@ private:
         [this](const conv_snapshot& found) {
           if (found.row)
             cached_.emplace(*found.row, found.members);
+          unpaid_ = reading{.members = found.members.size()}.units();
           phase_ = phase::loaded;
           for (auto& [call, promise] : std::exchange(queued_, {}))
             run_command(call, std::move(promise));
@@ -180,19 +181,27 @@ private:
 
   /// Outsiders get errc::conv_not_found, so they do not learn that it exists.
   void run_command(const conv_call& call, reply_promise promise) {
-    if (const auto* request = std::get_if<frame::conv_create>(&call.op))
-      create(call, *request, std::move(promise));
-    else if (!cached_ || !lets_in(call))
-      refuse(promise, errc::conv_not_found);
-    else
-      std::visit([&](const auto& request) { on(call, request, promise); },
-                 call.op);
+    if (!std::holds_alternative<frame::conv_create>(call.op)
+        && (!cached_ || !lets_in(call))) {
+      unpaid_ = 0; // no member must pay for an outsider
+      return refuse(promise, errc::conv_not_found);
+    }
+    std::visit([&](const auto& request) { on(call, request, promise); },
+               call.op);
   }
 
-  /// A member's command becomes an entry of the log, unless it has an overload.
+  /// A command becomes an entry of the log, unless it has an overload.
   template <class Request>
-  void on(const conv_call& call, const Request&, reply_promise promise) {
-    add_entry(call, std::move(promise));
+  void on(const conv_call& call, const Request& request,
+          reply_promise promise) {
+    if constexpr (adds_entry<Request>) {
+      add_entry(make_entry(call, request), std::move(promise));
+    } else {
+      static_assert(
+        site_of<Request> != runs_at::conversation || compound_command<Request>,
+        "this command needs a `make_entry`, or an overload of `on`");
+      refuse(promise, errc::bad_request);
+    }
   }
 
   /// Only a member's call gets here. The relays do the rest.
@@ -206,6 +215,7 @@ private:
 
   void finish(reply_promise promise, frame::reply reply) {
     --pending_;
+    reply.units += std::exchange(unpaid_, 0);
     promise.deliver(std::move(reply));
   }
 
@@ -259,18 +269,31 @@ private:
   void ask(const Actor& actor, Message message, reply_promise promise, F f) {
     self_->request(actor, caf::infinite, std::move(message))
       .then(std::move(f), [this, promise](const caf::error& why) {
-        refuse(promise, to_errc(why));
+        refuse(promise, to_errc(why), text_of(why));
       });
   }
 
-  /// Calls `then` if all users but the caller exist, or refuses the call.
-  void check_users(std::vector<user_id> users, const user_id& caller,
+  /// Proposes to this node's replica, in this actor's term. The actor of a
+  /// newer leader would not learn of the result, and its members would be out
+  /// of date.
+  template <class F>
+  void commit(const command& command, F then) {
+    propose_to(self_, world_->replicas.at(origin_.shard.value()),
+               make_proposal(origin_.shard, command, origin_.term),
+               std::move(then));
+  }
+
+  /// Calls `then` if the new members exist and have room for one more
+  /// conversation, or refuses the call. The caller is known to exist.
+  void check_users(find_users query, const user_id& caller,
                    reply_promise promise, std::function<void()> then) {
-    std::erase(users, caller);
-    if (users.empty())
+    if (query.adder.value().empty())
+      std::erase(query.users, caller);
+    if (query.users.empty())
       return then();
-    ask(world_->router, find_users{std::move(users)}, promise,
-        [this, promise, then](const std::vector<user_id>& missing) {
+    ask(world_->router, std::move(query), promise,
+        [this, caller, promise, then](std::vector<user_id>& missing) {
+          std::erase(missing, caller);
           if (missing.empty())
             then();
           else
@@ -311,13 +334,12 @@ private:
   void on(const conv_call& call, const frame::conv_delete&,
           reply_promise promise) {
     start_deadline(promise);
-    propose_command(
-      self_, *world_, shard_of(conv_),
+    commit(
       delete_conversation{conv_, call.user, call.privileged, world_->now()},
       [this, promise](const apply_result& result) {
         if (!is_committed(result, promise))
           return;
-        finish(promise, frame::done{});
+        finish(promise, frame::with_units(frame::done{}, result.outbox_rows));
         abandon_state();
       });
   }
@@ -366,7 +388,8 @@ private:
          next = std::move(next)](const presence_rows& known) mutable {
           auto page = page_of(conv_, std::move(members), known);
           page.next = std::move(next);
-          finish(promise, std::move(page));
+          const auto units = reading{.rows = page.members.size()}.units();
+          finish(promise, frame::with_units(std::move(page), units));
         });
   }
 
@@ -378,8 +401,7 @@ private:
       return;
     }
     start_deadline(promise);
-    propose_inline(
-      self_, *world_, shard_of(conv_),
+    commit(
       advance_mark{conv_, call.user, marks.delivered, marks.read, call.hidden},
       [this, user = call.user, hidden = call.hidden,
        promise](const apply_result& result) {
@@ -433,24 +455,23 @@ private:
   // -- entries of the log -----------------------------------------------------
   // Adds what members write or change, and tells all members after the commit.
 
-  void add_entry(const conv_call& call, reply_promise promise) {
-    auto [command, entry]
-      = make_entry(conv_, call.user, call.privileged, call.op);
-    if (entry.from.value().empty()) { // not a command for a conversation
-      refuse(promise, errc::bad_request);
-      return;
-    }
+  void add_entry(new_entry entry, reply_promise promise) {
     start_deadline(promise);
-    const auto* people = std::get_if<change_people>(&command);
-    auto newcomers = people != nullptr && people->add ? people->users
-                                                      : std::vector<user_id>{};
-    auto made
-      = std::make_shared<draft>(std::move(command), std::move(entry), promise);
-    check_users(std::move(newcomers), call.user, promise,
-                [this, made = std::move(made)] {
-                  drafts_.push_back(made);
-                  propose_drafts();
-                });
+    find_users newcomers;
+    if (const auto* people = std::get_if<change_people>(&entry.command);
+        people != nullptr && people->add) {
+      newcomers = {people->users, adder_of(*people)};
+      std::erase_if(newcomers.users, [this](const user_id& user) {
+        return cached_->member(user) != nullptr;
+      });
+    }
+    auto made = std::make_shared<draft>(std::move(entry.command),
+                                        std::move(entry.entry), promise);
+    const auto& caller = made->entry.from;
+    check_users(std::move(newcomers), caller, promise, [this, made] {
+      drafts_.push_back(made);
+      propose_drafts();
+    });
   }
 
   /// Gives out ids and sends proposals in the order of the calls. No call
@@ -483,10 +504,9 @@ private:
         }
       },
       made->command);
-    propose_inline(self_, *world_, shard_of(conv_), made->command,
-                   [this, made](const apply_result& result) {
-                     finish_draft(*made, result);
-                   });
+    commit(made->command, [this, made](const apply_result& result) {
+      finish_draft(*made, result);
+    });
   }
 
   void lease_more_ids() {
@@ -525,11 +545,11 @@ private:
     entry.ts = result.ts;
     if (!result.fresh) { // a retry, or nothing to change: nobody is told
       entry.id = result.id;
-      finish(made.promise, reply_of(entry, 0));
+      finish(made.promise, reply_of(entry, result));
       return;
     }
     if (entry.is_message()) {
-      finish(made.promise, reply_of(entry, cached_->row().member_count));
+      finish(made.promise, reply_of(entry, result));
       if (!result.users.empty())
         admit_peer(result);
       cached_->entered(entry);
@@ -543,7 +563,7 @@ private:
       if (!result.users.empty())
         entry.users = result.users;
       cached_->entered(entry);
-      answer_change(entry, made.promise);
+      answer_change(made, reply_of(entry, result));
     }
     tell_entry(std::move(entry));
   }
@@ -562,27 +582,31 @@ private:
   }
 
   [[nodiscard]] frame::reply reply_of(const stored_message& entry,
-                                      std::uint32_t audience) const {
+                                      const apply_result& result) const {
+    const auto told = result.fresh ? cached_->row().member_count : 0;
+    const auto units = result.units + told / people_per_unit;
     if (entry.is_message())
-      return frame::msg_sent{conv_, entry.seq, entry.id, entry.ts, audience};
-    return frame::entry_made{conv_, entry.seq, entry.id, entry.ts, audience};
+      return frame::with_units(
+        frame::msg_sent{conv_, entry.seq, entry.id, entry.ts}, units);
+    return frame::with_units(
+      frame::entry_made{conv_, entry.seq, entry.id, entry.ts}, units);
   }
 
   /// If the caller joins or leaves, updates the caller's list first.
-  void answer_change(const stored_message& entry, reply_promise promise) {
-    auto reply = reply_of(entry, cached_->row().member_count);
-    const bool left = entry.kind == message_kind::members_removed;
-    if ((left || entry.kind == message_kind::members_added)
-        && entry.users == std::vector{entry.from})
+  void answer_change(const draft& made, frame::reply reply) {
+    const auto& entry = made.entry;
+    const auto* people = std::get_if<change_people>(&made.command);
+    if (people != nullptr && entry.users == std::vector{entry.from})
       link_caller(entry.from,
                   {.conv = conv_,
                    .kind = conv_kind::group,
                    .since_ms = world_->now(),
                    .version = entry.seq,
-                   .gone = left},
-                  std::move(promise), std::move(reply));
+                   .gone = !people->add,
+                   .adder = adder_of(*people)},
+                  made.promise, std::move(reply));
     else
-      finish(std::move(promise), std::move(reply));
+      finish(made.promise, std::move(reply));
   }
 
   /// The first message of a direct conversation adds the other person, who is
@@ -612,8 +636,8 @@ private:
   // lists; only the caller's list is updated at once. A back end chooses the id
   // of its group, and need not be in it.
 
-  void create(const conv_call& call, const frame::conv_create& request,
-              reply_promise promise) {
+  void on(const conv_call& call, const frame::conv_create& request,
+          reply_promise promise) {
     const bool named = is_named(conv_);
     if (named && !call.privileged)
       return refuse(promise, errc::forbidden);
@@ -625,30 +649,31 @@ private:
     members = sorted_unique(std::move(members));
     // The first message of a direct conversation adds the other person.
     const bool direct = request.kind == conv_kind::direct;
-    const create_conversation command{.conv = conv_,
-                                      .kind = request.kind,
-                                      .creator = creator,
-                                      .title = request.title,
-                                      .members
-                                      = direct ? std::vector{creator} : members,
-                                      .now_ms = world_->now(),
-                                      .open = request.open,
-                                      .data = request.data,
-                                      .privileged = named};
+    const create_conversation command{
+      .conv = conv_,
+      .kind = request.kind,
+      .creator = creator,
+      .title = request.title,
+      .members = direct ? std::vector{creator} : members,
+      .now_ms = world_->now(),
+      .open = request.open,
+      .data = request.data,
+      .privileged = named,
+      .adder = call.privileged ? user_id{} : call.user};
     if (direct && members != people_in(conv_))
       return refuse(promise, errc::bad_request);
     if (members.size() > limits::members_max)
       return refuse(promise, errc::too_many_members);
     if (cached_ && (named || cached_->member(creator) != nullptr))
       return finish_create(command, false, promise);
-    check_users(
-      std::move(members), call.user, promise, [this, command, promise] {
-        propose_command(self_, *world_, shard_of(conv_), command,
-                        [this, command, promise](const apply_result& made) {
-                          if (is_committed(made, promise))
-                            load_created(command, made.fresh, promise);
-                        });
-      });
+    check_users({std::move(members), command.adder, request.kind}, call.user,
+                promise, [this, command, promise] {
+                  commit(command,
+                         [this, command, promise](const apply_result& made) {
+                           if (is_committed(made, promise))
+                             load_created(command, made.fresh, promise);
+                         });
+                });
   }
 
   /// If a service creates the direct conversation of others, it is the first
@@ -700,7 +725,8 @@ private:
     conversation_link link{.conv = conv_,
                            .kind = row.kind,
                            .since_ms = fresh ? command.now_ms : row.created_ms,
-                           .version = row.start};
+                           .version = row.start,
+                           .adder = command.adder};
     if (direct)
       link.peer = row.unannounced ? caller : peer_in(conv_, caller);
     link_caller(caller, std::move(link), promise,
@@ -725,6 +751,7 @@ private:
   call_deadlines<reply_promise> deadlines_;
   bool timer_armed_ = false;
   bool retiring_ = false;
+  std::uint32_t unpaid_ = 0;  // the price of loading, for the next answer
   std::uint64_t handled_ = 0; // all calls so far
   /// Calls under way, even if their caller was told `timeout`.
   std::size_t pending_ = 0;

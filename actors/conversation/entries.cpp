@@ -5,112 +5,101 @@
 
 namespace caucus {
 
-namespace {
-
-/// Visits a frame::op.
-struct entry_maker {
-  const conv_id& conv;
-  const user_id& user;
-  bool privileged;
-
-  new_entry operator()(const frame::msg_send& request) const {
-    return {append_message{.conv = conv,
-                           .from = user,
-                           .cid = request.cid,
-                           .body = request.body,
-                           .mentions = request.mentions,
-                           .privileged = privileged},
-            {.from = user,
-             .cid = request.cid,
-             .body = request.body,
-             .mentions = request.mentions}};
-  }
-  new_entry operator()(const frame::msg_edit& request) const {
-    return {edit_message{.conv = conv,
-                         .from = user,
-                         .target = request.seq,
-                         .body = request.body,
+new_entry make_entry(const conv_call& call, const frame::msg_send& request) {
+  return {append_message{.conv = call.conv,
+                         .from = call.user,
                          .cid = request.cid,
-                         .privileged = privileged},
-            {.from = user,
-             .body = request.body,
-             .kind = request.body.empty() ? message_kind::deleted
-                                          : message_kind::edited,
-             .target = request.seq}};
-  }
-  new_entry operator()(const frame::msg_react& request) const {
-    return {react_message{.conv = conv,
-                          .from = user,
-                          .target = request.seq,
-                          .text = request.text,
-                          .on = request.on,
-                          .cid = request.cid,
-                          .privileged = privileged},
-            {.from = user,
-             .kind = message_kind::reaction,
-             .target = request.seq,
-             .text = request.text,
-             .on = request.on}};
-  }
-  new_entry operator()(const frame::msg_pin& request) const {
-    return {pin_message{.conv = conv,
-                        .from = user,
+                         .body = request.body,
+                         .mentions = request.mentions,
+                         .privileged = call.privileged,
+                         .follows = call.follows},
+          {.from = call.user,
+           .cid = request.cid,
+           .body = request.body,
+           .mentions = request.mentions}};
+}
+
+new_entry make_entry(const conv_call& call, const frame::msg_edit& request) {
+  return {edit_message{.conv = call.conv,
+                       .from = call.user,
+                       .target = request.seq,
+                       .body = request.body,
+                       .cid = request.cid,
+                       .privileged = call.privileged},
+          {.from = call.user,
+           .body = request.body,
+           .kind = request.body.empty() ? message_kind::deleted
+                                        : message_kind::edited,
+           .target = request.seq}};
+}
+
+new_entry make_entry(const conv_call& call, const frame::msg_react& request) {
+  return {react_message{.conv = call.conv,
+                        .from = call.user,
                         .target = request.seq,
+                        .text = request.text,
                         .on = request.on,
-                        .privileged = privileged},
-            {.from = user,
-             .kind = message_kind::pinned,
-             .target = request.seq,
-             .on = request.on}};
-  }
-  new_entry operator()(const frame::conv_people& request) const {
-    auto users = request.members.empty() ? std::vector{user} // joins or leaves
-                                         : sorted_unique(request.members);
-    return {change_people{.conv = conv,
-                          .from = user,
-                          .users = std::move(users),
-                          .add = request.add,
-                          .privileged = privileged},
-            {.from = user,
-             .kind = request.add ? message_kind::members_added
-                                 : message_kind::members_removed}};
-  }
-  new_entry operator()(const frame::conv_roles& request) const {
-    const auto users = sorted_unique(request.members);
-    return {set_roles{.conv = conv,
-                      .from = user,
-                      .users = users,
-                      .role = request.role,
-                      .privileged = privileged},
-            {.from = user,
-             .kind = message_kind::roles,
-             .users = users,
-             .role = request.role}};
-  }
-  new_entry operator()(const frame::conv_update& request) const {
-    return {update_conversation{.conv = conv,
-                                .from = user,
-                                .title = request.title,
-                                .open = request.open,
-                                .privileged = privileged,
-                                .data = request.data},
-            {.from = user, .kind = message_kind::updated}};
-  }
-  new_entry operator()(const frame::msg_import& request) const {
-    return {import_messages{conv, request.messages, privileged},
-            {.from = user}};
-  }
-  template <class Other>
-  new_entry operator()(const Other&) const {
-    return {}; // adds nothing
-  }
-};
+                        .cid = request.cid,
+                        .privileged = call.privileged},
+          {.from = call.user,
+           .kind = message_kind::reaction,
+           .target = request.seq,
+           .text = request.text,
+           .on = request.on}};
+}
 
-} // namespace
+new_entry make_entry(const conv_call& call, const frame::msg_pin& request) {
+  return {pin_message{.conv = call.conv,
+                      .from = call.user,
+                      .target = request.seq,
+                      .on = request.on,
+                      .privileged = call.privileged},
+          {.from = call.user,
+           .kind = message_kind::pinned,
+           .target = request.seq,
+           .on = request.on}};
+}
 
-new_entry make_entry(const conv_id& conv, const user_id& user, bool privileged,
-                     const frame::op& op) {
-  return std::visit(entry_maker{conv, user, privileged}, op);
+new_entry make_entry(const conv_call& call, const frame::conv_people& request) {
+  auto users = request.members.empty() ? std::vector{call.user}
+                                       // joins or leaves
+                                       : sorted_unique(request.members);
+  return {change_people{.conv = call.conv,
+                        .from = call.user,
+                        .users = std::move(users),
+                        .add = request.add,
+                        .privileged = call.privileged},
+          {.from = call.user,
+           .kind = request.add ? message_kind::members_added
+                               : message_kind::members_removed}};
+}
+
+new_entry make_entry(const conv_call& call, const frame::conv_roles& request) {
+  const auto users = sorted_unique(request.members);
+  return {set_roles{.conv = call.conv,
+                    .from = call.user,
+                    .users = users,
+                    .role = request.role,
+                    .privileged = call.privileged},
+          {.from = call.user,
+           .kind = message_kind::roles,
+           .users = users,
+           .role = request.role}};
+}
+
+new_entry make_entry(const conv_call& call, const frame::conv_update& request) {
+  return {update_conversation{.conv = call.conv,
+                              .from = call.user,
+                              .title = request.title,
+                              .open = request.open,
+                              .privileged = call.privileged,
+                              .data = request.data},
+          {.from = call.user, .kind = message_kind::updated}};
+}
+
+new_entry make_entry(const conv_call& call, const frame::msg_import& request) {
+  return {import_messages{call.conv, request.messages, call.privileged},
+          {.from = call.user}};
 }
 
 } // namespace caucus

@@ -1,8 +1,7 @@
 // What a command of a member adds to the log, and what members are told.
 #pragma once
 
-#include "model/command.hpp"
-#include "model/frame.hpp"
+#include "actors/client_messages.hpp"
 
 namespace caucus {
 
@@ -11,8 +10,19 @@ struct new_entry {
   stored_message entry;    // for the members; it has no id, seq or time yet
 };
 
-/// `entry.from` is empty if this kind of command adds nothing to the log.
-[[nodiscard]] new_entry make_entry(const conv_id& conv, const user_id& user,
-                                   bool privileged, const frame::op& op);
+// `request` is the command of `call`.
+new_entry make_entry(const conv_call& call, const frame::msg_send& request);
+new_entry make_entry(const conv_call& call, const frame::msg_edit& request);
+new_entry make_entry(const conv_call& call, const frame::msg_react& request);
+new_entry make_entry(const conv_call& call, const frame::msg_pin& request);
+new_entry make_entry(const conv_call& call, const frame::conv_people& request);
+new_entry make_entry(const conv_call& call, const frame::conv_roles& request);
+new_entry make_entry(const conv_call& call, const frame::conv_update& request);
+new_entry make_entry(const conv_call& call, const frame::msg_import& request);
+
+template <class Request>
+concept adds_entry = requires(const conv_call& call, const Request& request) {
+  make_entry(call, request);
+};
 
 } // namespace caucus

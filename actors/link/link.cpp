@@ -32,6 +32,14 @@ bool matches_signature(const caf::message& message,
          && ((message.type_at(0) == caf::type_id_v<Messages>) || ...);
 }
 
+/// A whole batch travels through a third node as one item of another batch.
+constexpr auto relayed_batch_bytes_max
+  = limits::link_batch_bytes_hard - limits::link_batch_bytes_max;
+static_assert(limits::link_item_bytes_max + limits::link_batch_bytes_max
+                < relayed_batch_bytes_max
+              && limits::snapshot_chunk_bytes_max
+                   < limits::link_item_bytes_max);
+
 class link_state {
 public:
   static inline const char* name = "link";
@@ -123,26 +131,38 @@ private:
     auto& work = *self_->current_mailbox_element();
     if (!work.mid.is_request())
       return carry_post(work.payload);
-    if (carry_request(work))
-      return;
-    refuse({work.sender, work.mid}, errc::unavailable);
+    if (const auto why = carry_request(work); why != errc::none)
+      refuse({work.sender, work.mid}, why);
     work.mid.mark_as_answered();
   }
 
-  bool carry_request(caf::mailbox_element& work) {
+  errc carry_request(caf::mailbox_element& work) {
     if (!session_ || requests_.full() || !session_->has_credit())
-      return false;
+      return errc::unavailable;
     const auto number
       = requests_.add({work.sender, work.mid, shard_of_command(work.payload)});
-    const auto bytes
-      = writer_.add(link_item_kind::request, number, work.payload);
+    const auto bytes = add_item(link_item_kind::request, number, work.payload);
     if (bytes == 0) {
       (void)requests_.take(number);
-      return false;
+      return errc::too_large;
     }
-    work.mid.mark_as_answered();
     count_item(bytes);
-    return true;
+    return errc::none;
+  }
+
+  /// Returns the item's size. 0: it is refused, and the link stays up.
+  std::size_t add_item(link_item_kind kind, std::uint64_t number,
+                       const caf::message& message) {
+    const auto bytes = writer_.add(kind, number, message,
+                                   message.match_elements<link_relay>()
+                                     ? relayed_batch_bytes_max
+                                     : limits::link_item_bytes_max);
+    if (bytes == 0)
+      deps_.world->events.add(
+        log_level::error, "link_item_refused", {"node", peer_.node.value()},
+        "a message is too large for a link, which is a bug: "
+          + caf::to_string(message));
+    return bytes;
   }
 
   void carry_post(const caf::message& message) {
@@ -157,8 +177,7 @@ private:
         return;
       if (message.match_elements<fan_out>()
           && !message.get_as<fan_out>(0).leaves) {
-        if (!heads_.dropped(message.get_as<fan_out>(0)))
-          down("too slow for the frames of its clients");
+        must_resync_ |= !heads_.dropped(message.get_as<fan_out>(0));
         return;
       }
       // All else is sent even without credit: news of sessions, of leaders and
@@ -172,8 +191,7 @@ private:
       list = frame.list;
       item = caf::make_message(std::move(frame));
     }
-    if (const auto bytes = writer_.add(link_item_kind::post, 0, item);
-        bytes != 0)
+    if (const auto bytes = add_item(link_item_kind::post, 0, item); bytes != 0)
       count_item(bytes);
     else
       lists_sent_.unsent(list);
@@ -213,7 +231,12 @@ private:
                                    floor_told_.take(deps_.world->reads)}));
   }
 
+  /// Tells the peer's clients what they have missed while there was no credit.
   void send_heads() {
+    if (std::exchange(must_resync_, false)) {
+      heads_ = {};
+      return carry_post(caf::make_message(resync_clients{}));
+    }
     for (auto& frame : heads_.take_all()) {
       carry_post(caf::make_message(std::move(frame)));
       if (!session_)
@@ -285,7 +308,7 @@ private:
       return down("an acknowledgement was wrong");
     if (session_->batch_due())
       send_batch();
-    if (!heads_.empty() && session_->has_credit())
+    if ((must_resync_ || !heads_.empty()) && session_->has_credit())
       send_heads();
   }
 
@@ -336,9 +359,9 @@ private:
       return answer_error(number, to_errc(why), text_of(why));
     }
     const auto had_credit = session_->has_credit();
-    const auto bytes = writer_.add(link_item_kind::answer, number, message);
+    const auto bytes = add_item(link_item_kind::answer, number, message);
     if (bytes == 0)
-      return answer_error(number, errc::internal, "the answer cannot be sent");
+      return answer_error(number, errc::too_large, "the answer is too large");
     if (!had_credit && bytes > limits::link_small_answer_bytes) {
       writer_.remove_last(bytes);
       return answer_error(number, errc::unavailable, "too much is on its way");
@@ -448,6 +471,7 @@ private:
     via_.reset();
     writer_ = {};
     heads_ = {};
+    must_resync_ = false;
     lists_sent_ = {};
     lists_got_ = {};
     floor_told_.clear();
@@ -511,7 +535,7 @@ private:
     if (!link || via == peer_.node)
       return;
     link_items_writer writer;
-    writer.add(link_item_kind::post, 0, message);
+    writer.add(link_item_kind::post, 0, message, relayed_batch_bytes_max);
     self_->send(caf::actor_cast<link_core_actor>(link),
                 link_relay{deps_.world->node, peer_.node, via, writer.take()});
   }
@@ -624,6 +648,7 @@ private:
   link_requests<asker> requests_;
   link_items_writer writer_;
   link_heads heads_;
+  bool must_resync_ = false; // heads cannot replace all dropped frames
   list_slots_out lists_sent_;
   list_slots_in lists_got_;
   floor_news floor_told_;

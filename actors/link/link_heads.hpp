@@ -20,7 +20,7 @@ namespace caucus {
 class link_heads {
 public:
   /// Notes a dropped frame. False if heads cannot replace it, or if too many
-  /// conversations have one already: then the link must start again.
+  /// conversations have one already: then the peer's clients must sync.
   [[nodiscard]] bool dropped(const fan_out& broadcast) {
     const auto& frame = broadcast.content.outgoing;
     if (frame.kind == net::traffic::ephemeral)

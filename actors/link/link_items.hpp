@@ -5,6 +5,7 @@
 
 #include "actors/type_ids.hpp"
 #include "model/error.hpp"
+#include "model/limits.hpp"
 
 #include <caf/all.hpp>
 #include <caf/binary_deserializer.hpp>
@@ -34,11 +35,18 @@ struct link_item {
 /// Encodes items, one after the other.
 class link_items_writer {
 public:
-  /// Adds an item and returns its size in bytes, or 0 if the message cannot be
-  /// encoded, which is a bug: it must not leave this process.
+  /// Adds an item and returns its size in bytes. Returns 0 and adds nothing if
+  /// it has more than `bytes_max`, which would make the peer cut the link, or
+  /// if the message cannot be encoded. Both are bugs of the message's sender.
   std::size_t add(link_item_kind kind, std::uint64_t number,
-                  const caf::message& message) {
-    return put(kind, number, [&](auto& sink) { return message.save(sink); });
+                  const caf::message& message,
+                  std::size_t bytes_max = limits::link_item_bytes_max) {
+    const auto bytes
+      = put(kind, number, [&](auto& sink) { return message.save(sink); });
+    if (bytes <= bytes_max)
+      return bytes;
+    remove_last(bytes);
+    return 0;
   }
 
   std::size_t add_error(std::uint64_t number, errc code,

@@ -16,7 +16,7 @@
 namespace caucus {
 
 /// Version of the protocol between links. Both ends must have the same one.
-inline constexpr std::uint32_t link_version = 8;
+inline constexpr std::uint32_t link_version = 9;
 
 /// Tracks order, credit and signs of life in one epoch. Time is monotonic.
 ///

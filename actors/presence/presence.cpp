@@ -61,6 +61,8 @@ private:
         [this](const std::vector<user_row>& found) {
           if (found.empty())
             return;
+          const auto& counts = found.front().conversations;
+          price_ = presence_units(counts.all, counts.groups, 0);
           wanted_ = found.front().chosen;
           logic_.recall(found.front(), world_->now());
         },
@@ -90,7 +92,7 @@ private:
         --saving_;
         if (result.error == errc::none) {
           apply_choice(status, now);
-          promise.deliver(frame::reply{frame::done{}});
+          promise.deliver(frame::with_units(frame::done{}, price_));
         } else {
           wanted_ = presence_status::offline;
           promise.deliver(caf::make_error(result.error));
@@ -289,9 +291,7 @@ private:
       .then(
         [this](const std::vector<conversation_link>& links) {
           for (const auto& link : links)
-            if (link.gone)
-              continue;
-            else if (link.kind == conv_kind::group)
+            if (link.kind == conv_kind::group)
               groups_.push_back(link.conv);
             else if (!link.peer.value().empty() && link.peer != user_)
               found_peers_.push_back(link.peer);
@@ -351,6 +351,7 @@ private:
 
   void finish_refresh() {
     loading_ = false;
+    price_ = presence_units(links_read_, groups_.size(), 0);
     announce();
     greet();
     leave_if_done();
@@ -386,6 +387,7 @@ private:
   std::vector<user_id> found_peers_; // people found so far
   std::vector<conv_id> groups_;      // the user's groups, when last read
   std::size_t links_read_ = 0;
+  std::uint32_t price_ = 0; // of `refresh`, as far as the user's list is known
   int load_failures_ = 0;
   /// The status proposed last. `offline`: what is on disk is unknown.
   presence_status wanted_ = presence_status::online;

@@ -56,6 +56,11 @@ private:
     push::notice notice;
   };
 
+  struct user_jobs {
+    std::size_t all = 0;
+    std::size_t busy = 0;
+  };
+
   struct led_shard {
     std::optional<mono_ms> check_at{};
     /// Where the last check of `news` ended. The next one begins there, so that
@@ -198,14 +203,14 @@ private:
 
   void check_pushes(shard_id shard) {
     storage::push_item after;
-    std::size_t busy = 0; // busy jobs of the user whose rows are being read
+    user_jobs held; // of the user whose rows are being read
     for (;;) {
       const auto found = deps_.state->pushes(shard, after, limits::push_page);
       for (const auto& item : found) {
         if (item.user != after.user)
-          busy = busy_jobs(shard, item.user);
+          held = jobs_of(shard, item.user);
         after = item;
-        if (!consider({shard, item.user, item.conv}, item.seq, busy)) {
+        if (!consider({shard, item.user, item.conv}, item.seq, held)) {
           schedule_check(shard, mono_now(self_) + in_ms(limits::push_delay));
           return;
         }
@@ -216,8 +221,8 @@ private:
   }
 
   /// Starts a job if one is due. False if there is no room for it now. A user
-  /// has only a few busy jobs, so that dead devices do not block other users.
-  bool consider(const job_key& key, message_seq seq, std::size_t& busy) {
+  /// has only a share of the jobs, so that dead devices do not block others.
+  bool consider(const job_key& key, message_seq seq, user_jobs& held) {
     const auto now = mono_now(self_);
     auto at = jobs_.find(key);
     if (at != jobs_.end()) {
@@ -228,17 +233,20 @@ private:
         return true;
       }
     }
-    if (busy >= limits::push_user_requests_max) {
+    if (held.busy >= limits::push_user_requests_max
+        || (at == jobs_.end() && held.all >= limits::push_user_jobs_max)) {
       schedule_check(key.shard, now + in_ms(limits::push_delay));
       return true;
     }
     if (requests_.size() >= limits::push_requests_max
         || (at == jobs_.end() && jobs_.size() >= limits::push_jobs_max))
       return false;
-    if (at == jobs_.end())
+    if (at == jobs_.end()) {
       at = jobs_.emplace(key, std::make_shared<push_job>()).first;
+      ++held.all;
+    }
     count_jobs();
-    ++busy;
+    ++held.busy;
     at->second->begin(seq, now);
     read_summary(key, job_ptr{at->second});
     return true;
@@ -422,15 +430,16 @@ private:
     return static_cast<std::size_t>(asked) >= limits::push_user_requests_max;
   }
 
-  [[nodiscard]] std::size_t busy_jobs(shard_id shard,
-                                      const user_id& user) const {
-    std::size_t busy = 0;
+  [[nodiscard]] user_jobs jobs_of(shard_id shard, const user_id& user) const {
+    user_jobs held;
     for (auto at = jobs_.lower_bound({shard, user, conv_id{}});
          at != jobs_.end() && at->first.shard == shard
          && at->first.user == user;
-         ++at)
-      busy += at->second->busy() ? 1 : 0;
-    return busy;
+         ++at) {
+      ++held.all;
+      held.busy += at->second->busy() ? 1 : 0;
+    }
+    return held;
   }
 
   void count_jobs() {

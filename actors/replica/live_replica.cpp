@@ -42,9 +42,10 @@ void live_replica::start(const shard_log& found) {
 // -- proposals ----------------------------------------------------------------
 
 caf::result<apply_result> live_replica::accept(const propose& proposal) {
-  if (!leads_ || batch_.full())
+  const bool is_stale = proposal.term != log_term{} && proposal.term != term_;
+  if (!leads_ || is_stale || batch_.full())
     return caf::make_error(errc::unavailable);
-  if (auto why = full_disk_.accept(world_->room, *proposal.command, alone(),
+  if (auto why = full_disk_.accept(room_of_group(), *proposal.command, alone(),
                                    mono_now(self_)))
     return why;
   auto answer = self_->make_response_promise<apply_result>();
@@ -53,10 +54,27 @@ caf::result<apply_result> live_replica::accept(const propose& proposal) {
   return answer;
 }
 
+/// Followers write whatever the leader sends, because an entry that they
+/// refused would hold up all deletions behind it. So the leader must keep the
+/// reserve of the majority that it needs.
+disk_room live_replica::room_of_group() const {
+  const auto own = world_->room.load(std::memory_order_relaxed);
+  const auto low = world_->low_disks.get();
+  if (own != disk_room::enough || low.empty())
+    return own;
+  std::size_t voters = 0;
+  std::size_t with_room = 0;
+  for (const auto& one : raft_.members()) {
+    voters += one.voter ? 1 : 0;
+    with_room += one.voter && !low.contains(node_of(one.id)) ? 1 : 0;
+  }
+  return with_room > voters / 2 ? disk_room::enough : disk_room::low;
+}
+
 caf::result<apply_result> live_replica::barrier() {
   if (!leads_ || batch_.full())
     return caf::make_error(errc::unavailable);
-  if (world_->room == disk_room::reserve)
+  if (world_->room == disk_room::exhausted)
     return full_disk_.refuse(alone(), mono_now(self_));
   auto answer = self_->make_response_promise<apply_result>();
   batch_.add_barrier(answer);
@@ -95,7 +113,7 @@ bool live_replica::alone() const {
 /// data that is in memory already. A paused follower can go on later, but a
 /// failed write would end the node.
 bool live_replica::is_paused() const {
-  return !leads_ && world_->room == disk_room::reserve;
+  return !leads_ && world_->room == disk_room::exhausted;
 }
 
 void live_replica::receive(const raft_mail& message) {
@@ -541,6 +559,12 @@ void live_replica::snapshot_written(const snapshot_meta& meta) {
 /// only when a snapshot on disk covers them, as always.
 void live_replica::cut(const cut_log& request) {
   const auto through = request.through;
+  // The last entry stays in the log, and a quiet shard gets no later one.
+  if (leads_ && through == raft_.last_index()
+      && world_->room != disk_room::exhausted)
+    return carry_out(raft_.submit(entry_kind::barrier,
+                                  std::make_shared<const std::string>(),
+                                  mono_now(self_)));
   // After a start, Raft has yet to learn that the applied entries are
   // committed.
   if (stopped_ || !tables_.may_take() || through < raft_.first_index()

@@ -87,7 +87,8 @@ private:
   // proposals, role, time
   [[nodiscard]] bool alone() const;     // no other members
   [[nodiscard]] bool is_paused() const; // pauses: the disk is full
-  void flush_batch();                   // submits the waiting commands to Raft
+  [[nodiscard]] disk_room room_of_group() const;
+  void flush_batch(); // submits the waiting commands to Raft
   void arm_timer();
   void answer(std::vector<promise> whom, errc why);
   void carry_out(replication::output output); // does what Raft asks for

@@ -162,10 +162,7 @@ private:
       case sweep_step::kind::wait: break;
       case sweep_step::kind::rest: shard->delay.reset(); break;
       case sweep_step::kind::read: read_rows(at, step.after); break;
-      case sweep_step::kind::work:
-        for (const auto& row : step.rows)
-          work_on(at, row);
-        break;
+      case sweep_step::kind::work: work_on_all(at, step.rows); break;
       case sweep_step::kind::finish: finish(at, std::move(step.done)); break;
       case sweep_step::kind::retry: retry_later(*shard); break;
     }
@@ -204,6 +201,24 @@ private:
       .then(std::move(then), [this, at, id = row.row](const caf::error&) {
         row_done(at, id, false);
       });
+  }
+
+  /// A user who registers and removes a device in turns leaves many rows, each
+  /// of which concerns all the user's conversations. Only the newest one
+  /// counts.
+  void work_on_all(shard_epoch at, const std::vector<outbox_row>& rows) {
+    const auto concerns_all = [](const outbox_row& row) {
+      return row.reach && row.reach->conv.value().empty();
+    };
+    std::unordered_map<user_id, std::uint64_t> newest;
+    for (const auto& row : rows)
+      if (concerns_all(row))
+        newest[row.user] = row.row;
+    for (const auto& row : rows)
+      if (concerns_all(row) && newest[row.user] != row.row)
+        row_done(at, row.row, true);
+      else
+        work_on(at, row);
   }
 
   void work_on(shard_epoch at, const outbox_row& row) {
@@ -384,8 +399,6 @@ private:
                     const std::vector<conversation_link>& where) {
     job->open = 1; // for the page itself, until the loop ends
     for (const auto& link : where) {
-      if (link.gone)
-        continue;
       ++job->open;
       propose_command(
         self_, *world_, shard_of(link.conv),

@@ -44,7 +44,7 @@ caf::result<frame::reply> feed_readers::read(const list_events& query) {
                                               : describe(why)});
   const std::chrono::seconds wait{query.request.wait_s};
   const bool waits = wait.count() > 0;
-  if (waits && !has_room_for_reader())
+  if (waits && !has_room_for(query.user))
     return caf::make_error(errc::overloaded);
   auto job = std::make_shared<feed_job>(
     self_->make_response_promise<frame::reply>(), query,
@@ -56,11 +56,18 @@ caf::result<frame::reply> feed_readers::read(const list_events& query) {
   return job->to;
 }
 
-bool feed_readers::has_room_for_reader() {
+/// Webhooks have no user. There are only limits::webhooks_max of them.
+bool feed_readers::has_room_for(const user_id& user) {
   std::erase_if(waiting_, [](const feed_job_ptr& job) {
     return job->open == 0 && job->query.by.has_left();
   });
-  return waiting_.size() < limits::feed_readers_max;
+  const auto readers_of = [this](const user_id& caller) {
+    return static_cast<std::size_t>(std::ranges::count_if(
+      waiting_, [&](const auto& job) { return job->query.user == caller; }));
+  };
+  return user.value().empty()
+         || limits::feed_readers.allows(readers_of(user),
+                                        waiting_.size() - readers_of({}));
 }
 
 void feed_readers::add_waiting_reader(const feed_job_ptr& job) {

@@ -16,7 +16,8 @@ public:
                const leader_table& leaders)
     : self_(self), world_(world), leaders_(leaders) {}
 
-  /// Fails with errc::overloaded if limits::feed_readers_max already wait.
+  /// Fails with errc::overloaded beyond the key's share of
+  /// limits::feed_readers.
   caf::result<frame::reply> read(const list_events& query);
   /// A relay has seen this frame.
   void on_news(const delivery& news);
@@ -27,7 +28,7 @@ private:
   struct feed_job;
   using feed_job_ptr = std::shared_ptr<feed_job>;
 
-  bool has_room_for_reader();
+  bool has_room_for(const user_id& user);
   void add_waiting_reader(const feed_job_ptr& job);
   void read_feeds(const feed_job_ptr& job);
   void finish_feeds(const feed_job_ptr& job);

@@ -78,7 +78,10 @@ caf::result<Whole> gatherer::scatter(const std::vector<Item>& items, Make make,
 
 caf::result<std::vector<user_id>> gatherer::ask(const find_users& query) {
   return scatter<std::vector<user_id>, std::vector<user_row>>(
-    query.users, [](auto part) { return read_users{std::move(part)}; },
+    query.users,
+    [&](auto part) {
+      return read_users{std::move(part), true, query.adder, query.kind};
+    },
     [all = query.users](const auto&, auto found) {
       return missing_users(all, found);
     });

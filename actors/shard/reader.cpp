@@ -25,15 +25,57 @@ caf::expected<frame::reply> answer_history(storage::state_store& store,
     return caf::make_error(errc::conv_not_found);
   if (query.request.seen > row->head)
     return caf::make_error(errc::unavailable);
-  return frame::reply{load_history(store, query.request)};
+  auto page = load_history(store, query.request);
+  const auto units = reading_of(page.messages).units();
+  return frame::with_units(std::move(page), units);
 }
 
-std::vector<user_row> load_users(storage::state_store& store,
-                                 const read_users& query) {
+caf::error no_room_for(const user_id& user, const user_id& adder) {
+  return caf::make_error(
+    errc::too_large, user == adder
+                       ? "the limit is "
+                           + std::to_string(limits::own_conversations_max)
+                           + " conversations of a user; leave some groups first"
+                       : user.value()
+                           + " was added to too many groups, and must leave "
+                             "some or add you as a contact");
+}
+
+caf::result<std::vector<user_row>> load_users(storage::state_store& store,
+                                              const read_users& query,
+                                              pending_adds* adds, mono_ms now) {
+  const auto may_add = [&](const user_row& row) {
+    const auto& adder = query.adder;
+    if (adds == nullptr || adder == row.user)
+      return store.may_add(adder, row);
+    return adds->admit(
+      row.user, adder, store.added_by(adder, row), now,
+      [&](std::size_t pending) { return store.may_add(adder, row, pending); });
+  };
   std::vector<user_row> out;
-  for (const auto& user : query.users)
-    if (auto row = store.user(user))
-      out.push_back(std::move(*row));
+  for (const auto& user : query.users) {
+    auto row = store.user(user);
+    if (!row)
+      continue;
+    // Each person can start only one direct conversation with a user.
+    const bool is_limited
+      = !query.adder.value().empty()
+        && (query.kind == conv_kind::group || user == query.adder);
+    if (is_limited && !may_add(*row))
+      return no_room_for(user, query.adder);
+    out.push_back(query.only_ids ? user_row{.user = user} : std::move(*row));
+  }
+  return out;
+}
+
+std::vector<conversation_link> load_links(storage::state_store& store,
+                                          const read_links& query) {
+  if (query.left_among.empty())
+    return store.conversations_of(query.user, query.after, query.limit);
+  std::vector<conversation_link> out;
+  for (const auto& conv : query.left_among)
+    if (auto link = store.left(query.user, conv))
+      out.push_back(std::move(*link));
   return out;
 }
 
@@ -59,9 +101,9 @@ public:
 
   reader_state(reader_actor::pointer self, storage::state_store* state,
                storage::log_store* log, fatal_handler fatal,
-               const read_floor* floor)
+               const read_floor* floor, pending_adds* adds)
     : self_(self), state_(state), log_(log), fatal_(std::move(fatal)),
-      floor_(floor) {}
+      floor_(floor), adds_(adds) {}
 
   reader_actor::behavior_type make_behavior() {
     return {
@@ -75,7 +117,7 @@ public:
         -> caf::result<std::vector<conversation_link>> {
         if (is_outdated(query))
           return caf::make_error(errc::unavailable);
-        return state_->conversations_of(query.user, query.after, query.limit);
+        return load_links(*state_, query);
       },
       [this](const read_summaries& query) {
         return in_turn<std::vector<frame::conv_summary>>(query, load_summaries);
@@ -83,7 +125,9 @@ public:
       [this](const read_sync& query) {
         return in_turn<sync_rows>(query, load_sync);
       },
-      [this](const read_users& query) { return load_users(*state_, query); },
+      [this](const read_users& query) {
+        return load_users(*state_, query, adds_, mono_now(self_));
+      },
       [this](const read_credentials& query)
         -> caf::result<storage::credentials_row> {
         if (auto row = state_->credentials(query.user))
@@ -211,15 +255,17 @@ private:
   storage::log_store* log_;
   fatal_handler fatal_;
   const read_floor* floor_; // null in some tests
+  pending_adds* adds_;
 };
 
 } // namespace
 
 reader_actor spawn_reader(caf::actor_system& system,
                           storage::state_store* state, storage::log_store* log,
-                          fatal_handler fatal, const read_floor* floor) {
+                          fatal_handler fatal, const read_floor* floor,
+                          pending_adds* adds) {
   return spawn_blocking<reader_actor::stateful_impl<reader_state>>(
-    system, state, log, std::move(fatal), floor);
+    system, state, log, std::move(fatal), floor, adds);
 }
 
 } // namespace caucus

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/fatal.hpp"
+#include "actors/pending_adds.hpp"
 #include "actors/read_floor.hpp"
 #include "actors/shard/interface.hpp"
 #include "storage/log_store.hpp"
@@ -19,6 +20,7 @@ namespace caucus {
 reader_actor spawn_reader(caf::actor_system& system,
                           storage::state_store* state, storage::log_store* log,
                           fatal_handler fatal,
-                          const read_floor* floor = nullptr);
+                          const read_floor* floor = nullptr,
+                          pending_adds* adds = nullptr);
 
 } // namespace caucus

@@ -1,9 +1,11 @@
 // Answers clients' queries from the tables.
 #include "actors/shard/reader_queries.hpp"
 
+#include "actors/shard/page_budget.hpp"
 #include "actors/shard/scatter.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "net/frame_codec.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -15,27 +17,6 @@ namespace caucus {
 namespace {
 
 constexpr message_seq seq_end{std::numeric_limits<std::uint64_t>::max()};
-
-/// Cuts a page to its limit of bytes. `newest`: keeps the newest messages.
-void cut_to_bytes(frame::history_page& page, bool newest) {
-  auto& all = page.messages;
-  std::size_t bytes = 0;
-  std::size_t fit = 0;
-  while (fit < all.size()) {
-    bytes += page_bytes(newest ? all[all.size() - 1 - fit] : all[fit]);
-    if (fit > 0 && bytes > limits::page_bytes_max)
-      break;
-    ++fit;
-  }
-  if (fit == all.size())
-    return;
-  page.more = true;
-  const auto beyond = static_cast<std::ptrdiff_t>(all.size() - fit);
-  if (newest)
-    all.erase(all.begin(), all.begin() + beyond);
-  else
-    all.erase(all.end() - beyond, all.end());
-}
 
 /// The message at `seq`. Empty: it was deleted.
 std::optional<stored_message> load_message(storage::state_store& store,
@@ -57,6 +38,37 @@ void fill_body(storage::state_store& store, const conv_id& conv,
     entry.body = std::move(target->body);
 }
 
+struct entry_range {
+  message_seq after;
+  message_seq before;
+  std::size_t limit = 0;
+  bool newest = false; // if not all fit, the newest do
+};
+
+/// Reads entries into `out`, in rising order, as long as they fit. Returns
+/// whether the range has more.
+bool load_entries(storage::state_store& store, const conv_id& conv,
+                  const entry_range& range, page_budget& budget,
+                  std::vector<stored_message>& out) {
+  // A row has fewer bytes than its JSON. So if the store stops at the bytes,
+  // its last row does not fit, and shows that there is more.
+  auto found = store.messages(conv, range.after, range.before, range.limit + 1,
+                              range.newest, budget.bytes());
+  if (range.newest)
+    std::ranges::reverse(found);
+  for (auto& entry : found) {
+    if (out.size() == range.limit)
+      break;
+    fill_body(store, conv, entry);
+    if (!budget.take(net::encoded_size(conv, entry), 1))
+      break;
+    out.push_back(std::move(entry));
+  }
+  if (range.newest)
+    std::ranges::reverse(out);
+  return out.size() < found.size();
+}
+
 frame::history_page load_pins(storage::state_store& store,
                               const frame::msg_history& request) {
   frame::history_page page{.conv = request.conv, .messages = {}};
@@ -65,10 +77,16 @@ frame::history_page load_pins(storage::state_store& store,
   if (request.before)
     pins.erase(std::ranges::find(pins, *request.before), pins.end());
   std::reverse(pins.begin(), pins.end());
-  for (const auto seq : pins)
-    if (auto message = load_message(store, request.conv, seq))
-      page.messages.push_back(std::move(*message));
-  cut_to_bytes(page, false);
+  page_budget budget;
+  for (const auto seq : pins) {
+    auto message = load_message(store, request.conv, seq);
+    if (!message)
+      continue;
+    page.more = !budget.take(net::encoded_size(request.conv, *message));
+    if (page.more)
+      break;
+    page.messages.push_back(std::move(*message));
+  }
   return page;
 }
 
@@ -90,20 +108,10 @@ frame::conv_added_event added_event(const conv_snapshot& conv) {
   return event;
 }
 
-std::size_t page_bytes(const stored_message& message) noexcept {
-  // Roughly the names of fields, numbers, and the conversation's id.
-  constexpr std::size_t around = 200;
-  auto bytes = around + message.from.value().size() + message.cid.size()
-               + message.body.size();
-  for (const auto* users : {&message.mentions, &message.users})
-    for (const auto& user : *users)
-      bytes += user.value().size() + 3;
-  for (const auto& one : message.reactions) {
-    bytes += one.text.size() + 6;
-    for (const auto& user : one.users)
-      bytes += user.value().size() + 3;
-  }
-  return bytes;
+reading reading_of(const std::vector<stored_message>& entries) {
+  const auto edits
+    = std::ranges::count(entries, message_kind::edited, &stored_message::kind);
+  return {.rows = static_cast<std::size_t>(edits), .messages = entries.size()};
 }
 
 conv_snapshot load_conversation(storage::state_store& store,
@@ -124,18 +132,13 @@ frame::history_page load_history(storage::state_store& store,
   auto limit = request.limit == 0 ? limits::history_page_default
                                   : std::size_t{request.limit};
   limit = std::min(limit, limits::history_page_max);
-  const bool newest = !request.after;
   frame::history_page page{.conv = request.conv, .messages = {}};
-  page.messages
-    = store.messages(request.conv, request.after.value_or(message_seq{}),
-                     request.before.value_or(seq_end), limit + 1, newest);
-  page.more = page.messages.size() > limit;
-  if (page.more) // drops the extra one, which is at the far end
-    page.messages.erase(newest ? page.messages.begin()
-                               : page.messages.end() - 1);
-  for (auto& entry : page.messages)
-    fill_body(store, request.conv, entry);
-  cut_to_bytes(page, newest);
+  page_budget budget;
+  page.more
+    = load_entries(store, request.conv,
+                   {request.after.value_or(message_seq{}),
+                    request.before.value_or(seq_end), limit, !request.after},
+                   budget, page.messages);
   return page;
 }
 
@@ -181,17 +184,16 @@ std::optional<frame::conv_summary> summarize(storage::state_store& store,
 std::vector<frame::conv_summary> load_summaries(storage::state_store& store,
                                                 const read_summaries& query) {
   std::vector<frame::conv_summary> out;
-  std::size_t bytes = 0;
+  page_budget budget;
   for (const auto& link : query.links) {
     auto row = summarize(store, query.user, link, query.privileged);
     if (!row)
       continue;
     if (row->conv.last_message.value() > 0)
       row->last = load_message(store, link.conv, row->conv.last_message);
-    bytes += row->last ? page_bytes(*row->last) : 0;
-    if (!out.empty() && bytes > limits::page_bytes_max)
-      break;
     out.push_back(std::move(*row));
+    if (!budget.take(net::encoded_size(out.back())))
+      break;
   }
   return out;
 }
@@ -218,10 +220,15 @@ std::vector<user_row> load_user_page(storage::state_store& store,
 std::vector<user_id> load_members(storage::state_store& store,
                                   const std::vector<conv_id>& convs) {
   std::set<user_id> found;
+  std::size_t members = 0;
   for (const auto& conv : convs) {
+    if (members >= limits::presence_members_max
+        || found.size() == limits::presence_peers_max)
+      break;
     const auto row = store.conversation(conv);
     if (!row || row->member_count > limits::small_group_members_max)
       continue;
+    members += row->member_count;
     for (auto& one : store.members(conv, "", limits::small_group_members_max))
       if (found.size() < limits::presence_peers_max)
         found.insert(std::move(one.user));
@@ -236,25 +243,16 @@ namespace {
 /// Adds the messages after `since`, the oldest first, as many as fit. Without
 /// `since` the client does not know the conversation: adds the newest ones.
 void fill(storage::state_store& store, std::optional<message_seq> since,
-          sync_room& room, frame::sync_row& row) {
+          page_budget& budget, frame::sync_row& row) {
   const auto& conv = row.summary.conv;
-  auto limit = room.messages();
+  auto limit = budget.messages();
   if (!since)
     limit = std::min(limit, limits::sync_unknown_messages_max);
-  auto found
-    = store.messages(conv.conv, since.value_or(message_seq{}),
-                     message_seq{conv.head.value() + 1}, limit, !since);
-  if (!since)
-    std::reverse(found.begin(), found.end()); // if not all fit, the newest do
   auto& all = row.messages;
-  for (auto& message : found) {
-    fill_body(store, conv.conv, message);
-    if (!room.take(1, page_bytes(message)))
-      break;
-    all.push_back(std::move(message));
-  }
-  if (!since)
-    std::reverse(all.begin(), all.end());
+  load_entries(store, conv.conv,
+               {since.value_or(message_seq{}),
+                message_seq{conv.head.value() + 1}, limit, !since},
+               budget, all);
   if (all.empty())
     row.complete = conv.head == conv.start;
   else
@@ -266,7 +264,7 @@ using since_map = std::unordered_map<conv_id, message_seq>;
 
 /// Adds the link's row, if it has news. Answers whether the page is full.
 bool add_row(storage::state_store& store, const since_map& since,
-             sync_room& room, frame::conv_summary summary,
+             page_budget& budget, frame::conv_summary summary,
              std::vector<frame::sync_row>& out) {
   const auto& conv = summary.conv;
   const auto known = since.find(conv.conv);
@@ -278,9 +276,11 @@ bool add_row(storage::state_store& store, const since_map& since,
   const bool empty = conv.head == conv.start;
   frame::sync_row row;
   row.summary = std::move(summary);
-  fill(store, is_known ? std::optional{known->second} : std::nullopt, room,
+  if (!budget.take(net::encoded_size(row))) // without its messages
+    return true;
+  fill(store, is_known ? std::optional{known->second} : std::nullopt, budget,
        row);
-  if (row.messages.empty() && !empty && !room.untouched())
+  if (row.messages.empty() && !empty && !out.empty())
     return true; // no room for even one
   // A known row is cut only where the page is full.
   const bool cut = is_known && !row.complete;
@@ -293,15 +293,18 @@ bool add_row(storage::state_store& store, const since_map& since,
 sync_rows load_sync(storage::state_store& store, const read_sync& query) {
   const since_map since{query.since.begin(), query.since.end()};
   sync_rows out;
-  sync_room room;
+  auto budget = page_budget::of_sync();
   for (const auto& link : query.links) {
+    out.work.rows += summary_rows;
     auto summary = summarize(store, query.user, link);
     if (!summary)
       continue;
-    out.more = add_row(store, since, room, std::move(*summary), out.rows);
+    out.more = add_row(store, since, budget, std::move(*summary), out.rows);
     if (out.more)
       break;
   }
+  for (const auto& row : out.rows)
+    out.work += reading_of(row.messages);
   return out;
 }
 

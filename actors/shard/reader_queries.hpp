@@ -18,6 +18,12 @@ namespace caucus {
 [[nodiscard]] frame::history_page
 load_history(storage::state_store& store, const frame::msg_history& request);
 
+/// What was read for the entries of a page: an edit needs its target too.
+[[nodiscard]] reading reading_of(const std::vector<stored_message>& entries);
+
+/// Rows that are read for one conversation of `conv.list` or `sync`.
+inline constexpr std::size_t summary_rows = 3;
+
 /// The entry at `seq`, as a history gives it. Empty: there is none.
 [[nodiscard]] std::optional<stored_message>
 load_entry(storage::state_store& store, const conv_id& conv, message_seq seq);
@@ -25,11 +31,9 @@ load_entry(storage::state_store& store, const conv_id& conv, message_seq seq);
 /// The event for new members, and for back ends. `conv.row` must not be empty.
 [[nodiscard]] frame::conv_added_event added_event(const conv_snapshot& conv);
 
-/// Roughly how many bytes a message takes in a page.
-[[nodiscard]] std::size_t page_bytes(const stored_message& message) noexcept;
-
 /// A row of `conv.list` for each link whose conversation exists here and has
-/// the user as a member. Ends early at limits::page_bytes_max.
+/// the user as a member. Ends with the first row that exceeds
+/// limits::page_bytes_max, so whoever merges the rows ends there too.
 [[nodiscard]] std::vector<frame::conv_summary>
 load_summaries(storage::state_store& store, const read_summaries& query);
 
@@ -38,7 +42,8 @@ load_summaries(storage::state_store& store, const read_summaries& query);
                                                    const read_user_page& query);
 
 /// The members of the small ones among these conversations. Sorted, without
-/// duplicates, at most limits::presence_peers_max.
+/// duplicates, at most limits::presence_peers_max. Stops reading at
+/// limits::presence_members_max.
 [[nodiscard]] std::vector<user_id>
 load_members(storage::state_store& store, const std::vector<conv_id>& convs);
 
@@ -48,30 +53,6 @@ load_members(storage::state_store& store, const std::vector<conv_id>& convs);
                                     message_seq seen) noexcept {
   return seen != message_seq{} && seen < conv.start;
 }
-
-/// The room that is left in an answer to `sync`, which has at most
-/// limits::sync_messages_max messages and about limits::sync_bytes_max bytes.
-/// The first part always fits, so that the client makes progress.
-class sync_room {
-public:
-  /// Takes room for this much. False: it does not fit.
-  bool take(std::size_t messages, std::size_t bytes) noexcept {
-    if (!untouched_ && (messages > messages_ || bytes > bytes_))
-      return false;
-    untouched_ = false;
-    messages_ -= std::min(messages, messages_);
-    bytes_ -= std::min(bytes, bytes_);
-    return true;
-  }
-
-  [[nodiscard]] std::size_t messages() const noexcept { return messages_; }
-  [[nodiscard]] bool untouched() const noexcept { return untouched_; }
-
-private:
-  bool untouched_ = true;
-  std::size_t messages_ = limits::sync_messages_max;
-  std::size_t bytes_ = limits::sync_bytes_max;
-};
 
 /// The rows of a `sync` page; see `read_sync`. A conversation in `since` gets
 /// the entries above its seq there, oldest first. Any other gets its newest

@@ -1,32 +1,14 @@
 // Merges the answers of several nodes into one.
 #include "actors/shard/scatter.hpp"
 
-#include "actors/shard/reader_queries.hpp"
+#include "actors/shard/page_budget.hpp"
 #include "model/limits.hpp"
+#include "net/frame_codec.hpp"
 
 #include <iterator>
 #include <unordered_set>
 
 namespace caucus {
-
-namespace {
-
-/// A part with more bytes may lack rows: a reader stops if one does not fit.
-constexpr std::size_t full_page_bytes
-  = limits::page_bytes_max - limits::body_bytes_max
-    - limits::mentions_max * (limits::user_bytes_max + 3)
-    - limits::reactions_max * (limits::reaction_bytes_max + 6)
-    - limits::reaction_users_max * (limits::user_bytes_max + 3)
-    - limits::cid_bytes_max - limits::user_bytes_max - 1024;
-
-bool may_be_cut(const std::vector<frame::conv_summary>& part) {
-  std::size_t bytes = 0;
-  for (const auto& row : part)
-    bytes += row.last ? page_bytes(*row.last) : 0;
-  return bytes > full_page_bytes;
-}
-
-} // namespace
 
 std::vector<user_id>
 missing_users(std::vector<user_id> asked,
@@ -64,14 +46,10 @@ frame::user_page make_user_page(std::vector<std::vector<user_row>> parts,
   for (auto& part : parts)
     add_users(users, std::move(part), limit + 1);
   std::size_t fit = 0;
-  for (std::size_t bytes = 0; fit < std::min(users.size(), limit); ++fit) {
-    constexpr std::size_t around = 200; // roughly the names of fields, numbers
-    const auto& row = users[fit];
-    bytes += around + row.user.value().size() + row.name.size()
-             + row.data.size() + row.origin.size();
-    if (fit > 0 && bytes > limits::page_bytes_max)
-      break;
-  }
+  page_budget budget;
+  while (fit < std::min(users.size(), limit)
+         && budget.take(net::encoded_size(users[fit])))
+    ++fit;
   if (fit < users.size()) {
     users.resize(fit);
     page.next = users.back().user.value();
@@ -83,22 +61,16 @@ std::vector<frame::conv_summary>
 merge_summaries(const shares<conversation_link>& asked,
                 const std::vector<conversation_link>& links,
                 std::vector<std::vector<frame::conv_summary>> parts) {
-  std::vector<bool> cut;
-  for (const auto& part : parts)
-    cut.push_back(may_be_cut(part));
   std::vector<std::size_t> next(parts.size(), 0);
   std::vector<frame::conv_summary> out;
-  std::size_t bytes = 0;
+  page_budget budget;
   for (std::size_t i = 0; i < links.size(); ++i) {
     const auto at = asked.part_of[i];
     auto& part = parts[at];
-    if (next[at] == part.size() && cut[at])
-      break;
     if (next[at] == part.size() || part[next[at]].conv.conv != links[i].conv)
       continue; // that node has no row for it
     auto& row = part[next[at]++];
-    bytes += row.last ? page_bytes(*row.last) : 0;
-    if (!out.empty() && bytes > limits::page_bytes_max)
+    if (!budget.take(net::encoded_size(row)))
       break;
     out.push_back(std::move(row));
   }
@@ -110,6 +82,8 @@ sync_rows merge_sync(const shares<conversation_link>& asked,
                      std::vector<sync_rows> parts) {
   std::vector<std::size_t> next(parts.size(), 0);
   sync_rows out;
+  for (const auto& part : parts)
+    out.work += part.work;
   for (std::size_t i = 0; i < links.size(); ++i) {
     auto& part = parts[asked.part_of[i]];
     auto& at = next[asked.part_of[i]];

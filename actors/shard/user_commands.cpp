@@ -12,25 +12,29 @@
 namespace caucus {
 
 caf::result<frame::reply> user_commands::handle(const user_call& call) {
-  if (const auto* op = std::get_if<frame::conv_list>(&call.op))
-    return list_conversations(self_, world_, call, *op);
-  if (const auto* op = std::get_if<frame::sync>(&call.op))
-    return sync_conversations(self_, world_, call, *op);
-  if (const auto* op = std::get_if<frame::presence_watch>(&call.op))
-    return show_presence(*op);
-  if (const auto* op = std::get_if<frame::contact_set>(&call.op))
-    return set_contact(call.user, *op);
-  if (const auto* op = std::get_if<frame::contact_list>(&call.op))
-    return list_contacts(call.user, *op);
-  if (const auto* op = std::get_if<frame::push_set>(&call.op))
-    return set_device(call, *op);
-  if (std::holds_alternative<frame::user_info>(call.op))
-    return find_user(call.user);
-  if (const auto* op = std::get_if<frame::user_put>(&call.op))
-    return change_user(call, *op);
-  if (std::holds_alternative<frame::user_token>(call.op))
-    return allow_token(call);
-  return caf::make_error(errc::bad_request); // a conversation's command
+  return std::visit(
+    [&]<class Request>(const Request& request) -> caf::result<frame::reply> {
+      if constexpr (requires { this->on(call, request); }) {
+        return on(call, request);
+      } else {
+        constexpr auto site = site_of<Request>;
+        static_assert((site != runs_at::own_user && site != runs_at::named_user)
+                        || std::is_same_v<Request, frame::presence_set>,
+                      "this command needs an overload of `on`");
+        return caf::make_error(errc::bad_request);
+      }
+    },
+    call.op);
+}
+
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::conv_list& request) {
+  return list_conversations(self_, world_, call, request);
+}
+
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::sync& request) {
+  return sync_conversations(self_, world_, call, request);
 }
 
 // -- contacts and push devices ----------------------------------------------
@@ -46,14 +50,15 @@ void user_commands::with_presence(
     .then(
       [to, make = std::move(make)](presence_rows& rows) mutable {
         std::ranges::sort(rows, {}, &frame::presence_row::user);
-        to.deliver(make(std::move(rows)));
+        const auto units = reading{.rows = rows.size()}.units();
+        to.deliver(frame::with_units(make(std::move(rows)), units));
       },
       pass_error_to(to));
 }
 
-caf::result<frame::reply>
-user_commands::set_contact(const user_id& user,
-                           const frame::contact_set& request) {
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::contact_set& request) {
+  const auto& user = call.user;
   if (request.user == user)
     return caf::make_error(errc::bad_request,
                            std::string{"nobody is their own contact"});
@@ -73,14 +78,15 @@ user_commands::set_contact(const user_id& user,
 
 /// Calls `then` after the commit. Answers `to` itself after an error.
 void user_commands::commit(const user_id& user, const command& command,
-                           answer to, std::function<void()> then) {
+                           answer to,
+                           std::function<void(const apply_result&)> then) {
   deadlines_.add(to, mono_now(self_));
   propose_command(self_, *world_, shard_of(user), command,
                   [to, then](const apply_result& result) mutable {
                     if (result.error != errc::none)
                       to.deliver(caf::make_error(result.error, result.reason));
                     else
-                      then();
+                      then(result);
                   });
 }
 
@@ -88,7 +94,7 @@ void user_commands::propose_contact(const user_id& user,
                                     const frame::contact_set& request,
                                     answer to) {
   commit(user, caucus::set_contact{user, request.user, request.on}, to,
-         [this, request, to]() mutable {
+         [this, request, to](const apply_result&) mutable {
            if (!request.on)
              return to.deliver(frame::reply{frame::done{}});
            with_presence({request.user}, to, [user = request.user](auto rows) {
@@ -99,9 +105,8 @@ void user_commands::propose_contact(const user_id& user,
 }
 
 /// The user's conversations learn of the first device through the outbox.
-caf::result<frame::reply>
-user_commands::set_device(const user_call& call,
-                          const frame::push_set& request) {
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::push_set& request) {
   const auto kind = request.device.kind;
   if (request.on && std::ranges::count(world_->unreachable, kind) > 0)
     return caf::make_error(
@@ -115,19 +120,19 @@ user_commands::set_device(const user_call& call,
   auto to = self_->make_response_promise<frame::reply>();
   const caucus::set_device change{call.user, request.device, request.on,
                                   call.makers, world_->now()};
-  commit(call.user, change, to,
-         [to]() mutable { to.deliver(frame::reply{frame::done{}}); });
+  commit(call.user, change, to, [to](const apply_result& result) mutable {
+    to.deliver(frame::with_units(frame::done{}, result.units));
+  });
   return to;
 }
 
 caf::result<frame::reply>
-user_commands::list_contacts(const user_id& user,
-                             const frame::contact_list& request) {
+user_commands::on(const user_call& call, const frame::contact_list& request) {
   const auto limit = page_rows(request.limit);
   auto to = self_->make_response_promise<frame::reply>();
   self_
     ->request(world_->reader(), caf::infinite,
-              read_contacts{user, request.after, limit + 1})
+              read_contacts{call.user, request.after, limit + 1})
     .then(
       [this, to, limit](std::vector<user_id>& found) mutable {
         frame::contact_page page;
@@ -148,7 +153,7 @@ user_commands::list_contacts(const user_id& user,
 /// The relay already knows that this client watches them, so it tells the
 /// client of later changes.
 caf::result<frame::reply>
-user_commands::show_presence(const frame::presence_watch& request) {
+user_commands::on(const user_call&, const frame::presence_watch& request) {
   auto to = self_->make_response_promise<frame::reply>();
   with_presence(request.users, to, [](auto rows) {
     return frame::presence_list{std::move(rows)};
@@ -159,17 +164,17 @@ user_commands::show_presence(const frame::presence_watch& request) {
 // -- users, for back ends ---------------------------------------------------
 // The connection has checked that the caller may do this.
 
-caf::result<frame::reply> user_commands::find_user(const user_id& user) {
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::user_info&) {
   auto to = self_->make_response_promise<frame::reply>();
-  answer_row(user, false, to);
+  answer_row(call.user, {}, to);
   return to;
 }
 
 /// Answers after the commit. If the command disables the user, ends the
 /// user's sessions on all nodes.
-caf::result<frame::reply>
-user_commands::change_user(const user_call& call,
-                           const frame::user_put& request) {
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::user_put& request) {
   const auto& user = call.user;
   auto to = self_->make_response_promise<frame::reply>();
   deadlines_.add(to, mono_now(self_));
@@ -204,7 +209,8 @@ user_commands::change_user(const user_call& call,
 
 /// Answers the epoch for a new token. Reads the epoch before the grants: a new
 /// epoch erases the grant, so a token can never outlive its record.
-caf::result<frame::reply> user_commands::allow_token(const user_call& call) {
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::user_token&) {
   auto to = self_->make_response_promise<frame::reply>();
   self_->request(world_->reader(), caf::infinite, read_credentials{call.user})
     .then(
@@ -258,19 +264,22 @@ void user_commands::tell_sessions(const user_id& user,
 void user_commands::answer_change(const user_id& user,
                                   const apply_result& result, answer to) {
   if (result.error == errc::none)
-    answer_row(user, result.created, to);
+    answer_row(user, result, to);
   else
     to.deliver(caf::make_error(result.error, result.reason));
 }
 
-void user_commands::answer_row(const user_id& user, bool created, answer to) {
+void user_commands::answer_row(const user_id& user, const apply_result& change,
+                               answer to) {
   self_->request(world_->reader(), caf::infinite, read_users{{user}})
     .then(
-      [to, created](const std::vector<user_row>& found) mutable {
+      [to, created = change.created,
+       units = change.units](const std::vector<user_row>& found) mutable {
         if (found.empty())
           to.deliver(caf::make_error(errc::user_not_found));
         else
-          to.deliver(frame::reply{frame::user_reply{found.front(), created}});
+          to.deliver(frame::with_units(
+            frame::user_reply{found.front(), created}, units));
       },
       pass_error_to(to));
 }

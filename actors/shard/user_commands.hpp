@@ -23,30 +23,31 @@ public:
 private:
   using presence_rows = std::vector<frame::presence_row>;
 
+  // One function for each command. `request` is that of `call`.
+  using outcome = caf::result<frame::reply>;
+  outcome on(const user_call& call, const frame::conv_list& request);
+  outcome on(const user_call& call, const frame::sync& request);
+  outcome on(const user_call& call, const frame::presence_watch& request);
+  outcome on(const user_call& call, const frame::contact_set& request);
+  outcome on(const user_call& call, const frame::contact_list& request);
+  outcome on(const user_call& call, const frame::push_set& request);
+  outcome on(const user_call& call, const frame::user_info& request);
+  outcome on(const user_call& call, const frame::user_put& request);
+  outcome on(const user_call& call, const frame::user_token& request);
+
   void with_presence(std::vector<user_id> users, answer to,
                      std::function<frame::reply(presence_rows)> make);
-  caf::result<frame::reply> set_contact(const user_id& user,
-                                        const frame::contact_set& request);
   void commit(const user_id& user, const command& command, answer to,
-              std::function<void()> then);
+              std::function<void(const apply_result&)> then);
   void propose_contact(const user_id& user, const frame::contact_set& request,
                        answer to);
-  caf::result<frame::reply> set_device(const user_call& call,
-                                       const frame::push_set& request);
-  caf::result<frame::reply> list_contacts(const user_id& user,
-                                          const frame::contact_list& request);
-  caf::result<frame::reply> show_presence(const frame::presence_watch& request);
-  caf::result<frame::reply> find_user(const user_id& user);
-  caf::result<frame::reply> change_user(const user_call& call,
-                                        const frame::user_put& request);
-  caf::result<frame::reply> allow_token(const user_call& call);
   void check_grant(const grant_tokens& grant, std::uint64_t epoch, answer to);
   void propose_grant(const grant_tokens& grant, answer to);
   void tell_sessions(const user_id& user, const apply_result& result,
                      answer to);
   void answer_change(const user_id& user, const apply_result& result,
                      answer to);
-  void answer_row(const user_id& user, bool created, answer to);
+  void answer_row(const user_id& user, const apply_result& change, answer to);
 
   shard_actor::pointer self_;
   services_ptr world_;

@@ -28,13 +28,14 @@ caf::result<frame::reply> list_conversations(shard_actor::pointer self,
       page.next = found.back().conv.value();
     self->request(world->router, caf::infinite, read_summaries{user, found, by})
       .then(
-        [to, page, last = found.back().conv](
+        [to, page, last = found.back().conv,
+         work = reading{.rows = found.size() * summary_rows}](
           std::vector<frame::conv_summary>& rows) mutable {
           // Some rows did not fit or do not exist: go on after the last one.
           if (!rows.empty() && rows.back().conv.conv != last)
             page.next = rows.back().conv.conv.value();
           page.conversations = std::move(rows);
-          to.deliver(frame::reply{std::move(page)});
+          to.deliver(frame::with_units(std::move(page), work.units()));
         },
         pass_error_to(to));
   };
@@ -56,7 +57,7 @@ public:
   sync_job(shard_actor::pointer self, services_ptr world, const user_call& call,
            const frame::sync& request)
     : self_(self), world_(std::move(world)), user_(call.user), by_(call.by),
-      since_(request.since), after_(request.after),
+      since_(request.since), begin_(request.after), after_(request.after),
       to_(self->make_response_promise<frame::reply>()) {}
 
   caf::result<frame::reply> start() {
@@ -79,34 +80,49 @@ private:
 
   void add(const links& found) {
     if (found.empty())
-      return finish();
+      return find_gone(true);
     const bool last = found.size() < limits::list_page_max;
     after_ = found.back().conv.value();
-    auto rest = living(found);
-    if (rest.empty())
-      return last ? finish() : read_on();
+    work_.messages += found.size(); // they lie side by side, as messages do
+    looked_at_ += found.size();
+    frame::since_list since;
+    for (const auto& link : found)
+      if (const auto seq = known(link.conv)) {
+        since.emplace_back(link.conv, *seq);
+        listed_.push_back(link.conv);
+      }
     self_
       ->request(world_->router, caf::infinite,
-                read_sync{user_, std::move(rest), since_, by_})
+                read_sync{user_, found, std::move(since), by_})
       .then(
         [me = shared_from_this(), last](sync_rows& rows) {
-          if (me->budget_.add(std::move(rows)) && !last)
+          me->work_ += rows.work;
+          const bool has_room = me->budget_.add(std::move(rows));
+          me->stops_early_
+            = has_room && !last
+              && me->looked_at_ >= limits::sync_conversations_max;
+          if (has_room && !last && !me->stops_early_)
             me->read_on();
           else
-            me->finish();
+            me->find_gone(last);
         },
         [me = shared_from_this()](const caf::error& why) { me->fail(why); });
   }
 
-  /// Drops links that have ended, and tells the client of those that it knows.
-  links living(const links& found) {
-    links result;
-    for (const auto& link : found)
-      if (!link.gone)
-        result.push_back(link);
-      else if (known(link.conv))
-        gone_.push_back(link.conv);
-    return result;
+  /// Finds out which of the conversations that the client knows, and that were
+  /// not in the user's list, the user has left. `at_end`: all of it was read.
+  void find_gone(bool at_end) {
+    read_links query{user_, {}};
+    for (const auto& [conv, seq] : since_)
+      if (conv.value() > begin_ && (at_end || conv.value() <= after_)
+          && !std::ranges::binary_search(listed_, conv))
+        query.left_among.push_back(conv);
+    if (query.left_among.empty())
+      return finish({});
+    self_->request(world_->reader(), caf::infinite, std::move(query))
+      .then(
+        [me = shared_from_this()](const links& left) { me->finish(left); },
+        [me = shared_from_this()](const caf::error& why) { me->fail(why); });
   }
 
   /// What the client has of a conversation, if it has named it.
@@ -118,14 +134,19 @@ private:
                                                  : std::nullopt;
   }
 
-  void finish() {
+  void finish(const links& left) {
     auto page = budget_.take();
+    if (stops_early_) {
+      page.more = true;
+      page.next = after_;
+    }
+    for (const auto& link : left)
+      page.gone.push_back(link.conv);
     for (const auto& row : page.conversations)
       if (is_former(row.summary.conv,
                     known(row.summary.conv.conv).value_or(message_seq{})))
-        gone_.push_back(row.summary.conv.conv);
-    page.gone = std::move(gone_);
-    to_.deliver(frame::reply{std::move(page)});
+        page.gone.push_back(row.summary.conv.conv);
+    to_.deliver(frame::with_units(std::move(page), work_.units()));
   }
 
   void fail(const caf::error& why) {
@@ -137,10 +158,14 @@ private:
   user_id user_;
   asker by_;
   frame::since_list since_;
+  std::string begin_; // the request's `after`
   std::string after_; // the last link that was read
   caf::typed_response_promise<frame::reply> to_;
   sync_budget budget_;
-  std::vector<conv_id> gone_;
+  std::vector<conv_id> listed_; // those of `since_` that the user is in; sorted
+  std::size_t looked_at_ = 0;
+  bool stops_early_ = false; // at limits::sync_conversations_max
+  reading work_;
 };
 
 } // namespace

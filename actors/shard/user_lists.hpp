@@ -2,8 +2,10 @@
 #pragma once
 
 #include "actors/services.hpp"
+#include "actors/shard/page_budget.hpp"
 #include "actors/shard/reader_queries.hpp"
 #include "model/limits.hpp"
+#include "net/frame_codec.hpp"
 
 #include <algorithm>
 
@@ -33,10 +35,7 @@ public:
   /// Takes what fits, in order. Answers whether there is room for more.
   bool add(sync_rows&& part) {
     for (auto& row : part.rows) {
-      std::size_t bytes = 256; // roughly the row itself: mostly the title
-      for (const auto& message : row.messages)
-        bytes += page_bytes(message);
-      if (!room_.take(row.messages.size(), bytes)) {
+      if (!budget_.take(net::encoded_size(row), row.messages.size())) {
         page_.more = true;
         return false;
       }
@@ -57,7 +56,7 @@ public:
 
 private:
   frame::sync_page page_;
-  sync_room room_;
+  page_budget budget_ = page_budget::of_sync();
 };
 
 } // namespace caucus

@@ -3,12 +3,12 @@
 
 #include "auth/token.hpp"
 #include "cli/admin/answers.hpp"
+#include "cli/admin/requests.hpp"
 #include "cli/commands.hpp"
 #include "cli/http_client.hpp"
 #include "model/ids.hpp"
 #include "model/job_limits.hpp"
 #include "model/limits.hpp"
-#include "node/address_file.hpp"
 #include "node/clock.hpp"
 #include "node/restore.hpp"
 
@@ -30,33 +30,13 @@ namespace {
 
 using nlohmann::json;
 using std::chrono::seconds;
-using std::chrono::steady_clock;
 
-/// Longest wait for an answer. The node itself times out 5 s earlier.
-constexpr seconds request_time = limits::admin_timeout + seconds{5};
 /// Longest wait for a backup. The node itself times out 15 s earlier.
 constexpr seconds backup_time = limits::backup_time + seconds{15};
 /// Longest wait for a purge. The node itself answers earlier.
 constexpr seconds purge_time = limits::purge_time + seconds{60};
-/// How long we retry while the cluster has no leading controller.
-constexpr seconds patience{20};
 
 // -- tokens -------------------------------------------------------------------
-
-auth::token_authority authority_of(const std::string& data) {
-  if (data.empty())
-    throw wrong_options{"give --data, the data folder of a node"};
-  const auto secret
-    = auth::load_secret(std::filesystem::path{data} / "token.key");
-  if (!secret.error.empty())
-    throw std::runtime_error{secret.error};
-  return auth::token_authority{secret.bytes};
-}
-
-std::string make_token(const std::string& data, std::chrono::minutes life) {
-  const auto now = node::now_ms();
-  return authority_of(data).issue_admin(now + in_ms(life), now);
-}
 
 int print_token(const admin_options& options) {
   std::cout << make_token(options.data, std::chrono::minutes{options.minutes})
@@ -80,64 +60,6 @@ int invite(const admin_options& options) {
             << authority.issue_invitation(user_id{options.user}, end, now)
             << '\n';
   return 0;
-}
-
-// -- requests to a node -------------------------------------------------------
-
-/// The node to ask: `url`, or else the node that runs with the folder `data`,
-/// or else the default port of this machine. Throws std::runtime_error with a
-/// text for the user.
-target node_to_ask(const admin_options& options) {
-  if (options.data.empty() && options.token.empty())
-    throw wrong_options{"give --data, the data folder of a node, or --token, "
-                        "or set CAUCUS_ADMIN_TOKEN"};
-  if (options.url.empty() && !options.data.empty()) {
-    const auto found = node::find_address(options.data);
-    auto where = parse_url(found.url);
-    if (!where)
-      throw std::runtime_error{
-        found.error
-        + ": start it, or give the address of another node with --url"};
-    where->own = true;
-    return *where;
-  }
-  const auto where
-    = parse_url(options.url.empty() ? "http://127.0.0.1:8080" : options.url);
-  if (!where)
-    throw wrong_options{"--url must be http://HOST:PORT or https://HOST:PORT"};
-  if (!options.allow_remote && is_exposed(*where))
-    throw wrong_options{"the token would be sent over the network unencrypted; "
-                        "use https://, or allow it with --allow-remote"};
-  return *where;
-}
-
-/// Sends a request to a node of the cluster and returns the answer. A 503 means
-/// that the node has done nothing, so this retries it for up to `retry_time`.
-std::string ask(const admin_options& options, std::string_view method,
-                const std::string& path, const json& body = {},
-                seconds answer_time = request_time,
-                seconds retry_time = patience) {
-  const auto where = node_to_ask(options);
-  const auto until = steady_clock::now() + retry_time;
-  for (;;) {
-    const auto token
-      = options.data.empty()
-          ? options.token
-          : make_token(options.data, limits::admin_token_default);
-    http_client node{where, steady_clock::now() + answer_time, token,
-                     options.ca_file};
-    auto reply
-      = node.send(method, path, body.is_null() ? std::string{} : body.dump());
-    if (reply.status == 200)
-      return std::move(reply.body);
-    if (reply.status == 401) // nobody logs in with a password here
-      throw std::runtime_error{
-        "the node refuses this token: it belongs to another cluster, or it has "
-        "expired. Check --url and --data"};
-    if (reply.status != 503 || steady_clock::now() + limits::admin_poll > until)
-      throw std::runtime_error{reply.problem()};
-    std::this_thread::sleep_for(limits::admin_poll);
-  }
 }
 
 /// Prints the node's answer as JSON, or as `show` writes it for people.
@@ -283,7 +205,9 @@ int revoke_key(const admin_options& options) {
       throw std::runtime_error{"the key still makes new things: does every "
                                "node reach the others? (caucus admin status)"};
   std::cerr << "  key " << options.name
-            << " is removed, and everything that it has made is revoked\n";
+            << " is removed, and the ways in that it has made are closed.\n"
+               "  Its other changes stay: search the logs for `what=audit by="
+            << options.name << "`\n";
   return 0;
 }
 
@@ -482,8 +406,8 @@ void add_keys(CLI::App& admin, admin_options& into) {
   fresh
     .add_option("--role", into.role,
                 "service: may do everything in conversations, and act for any "
-                "user; admin: may also manage the cluster, but not act for "
-                "others")
+                "user; admin: may manage users, groups and nodes, but not "
+                "read others' direct conversations")
     ->capture_default_str()
     ->check(CLI::IsMember({"service", "admin"}));
   fresh.add_option("--expires", into.life,

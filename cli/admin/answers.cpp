@@ -114,8 +114,6 @@ std::string table_of_keys(const json& answer) {
 
 std::string lines_of_trace(const json& page) {
   std::string out;
-  for (const auto& key : page.at("keys"))
-    out += "key " + key.get<std::string>() + '\n';
   // A thief chose these texts. Quoted and in ASCII, they cannot fake a line.
   const auto quoted = [](const json& text) { return text.dump(-1, ' ', true); };
   for (const auto& hook : page.at("webhooks"))

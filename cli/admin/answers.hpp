@@ -18,7 +18,7 @@ namespace caucus::cli {
 /// A table with a line for each service key.
 [[nodiscard]] std::string table_of_keys(const nlohmann::json& answer);
 
-/// A line for each key, webhook and account on a page of a key's trace.
+/// A line for each webhook and account on a page of a key's trace.
 [[nodiscard]] std::string lines_of_trace(const nlohmann::json& page);
 
 /// A line for each webhook, with its delay and last error.

@@ -44,12 +44,12 @@ struct refused : std::logic_error {
   using std::logic_error::logic_error;
 };
 
-/// Whether one of the answers says that a later try may succeed.
-bool wants_retry(const std::string& answers) {
+/// The text of the first error after which a later try may succeed, or nothing.
+std::optional<std::string> passing_error(const std::string& answers) {
   for (const auto answer : net::json_view::parse(answers))
     if (answer["err"]["retry"].is_true())
-      return true;
-  return false;
+      return answer["err"]["text"].text();
+  return std::nullopt;
 }
 
 std::string refusal_text(const http_reply& reply) {
@@ -73,16 +73,16 @@ std::string run_commands(const import_options& options, const target& where,
       http_client node{where, steady_clock::now() + answer_patience,
                        options.key, options.ca_file};
       auto reply = node.post("/api/v1/commands", commands);
-      const bool is_answered = reply.status == 200;
-      if (is_answered && !wants_retry(reply.body))
+      if (reply.status != 200 && reply.status != 429 && reply.status < 500)
+        throw refused{refusal_text(reply)};
+      const auto error
+        = reply.status == 200 ? passing_error(reply.body) : refusal_text(reply);
+      if (!error)
         return std::move(reply.body);
-      const bool may_pass
-        = is_answered || reply.status == 429 || reply.status >= 500;
-      if (gives_up || !may_pass)
-        throw refused{is_answered ? "the cluster is not available. Run the "
-                                    "import again later: it continues"
-                                  : refusal_text(reply)};
-    } catch (const std::runtime_error& why) { // no connection, or it broke
+      if (gives_up)
+        throw refused{*error + " Run the import again later: it continues"};
+      throw std::runtime_error{*error};
+    } catch (const std::runtime_error& why) { // also a broken connection
       if (gives_up)
         throw;
       if (!std::exchange(is_told, true))
@@ -138,6 +138,12 @@ int import_chats(const import_options& options) {
                         "use https://, or allow it with --allow-remote"};
   std::ifstream file;
   const auto from = open_export(options, file);
+  // An admin's key could create the groups, but not bring their messages.
+  const auto probe
+    = run_commands(options, *where, R"([{"op":"event.list","limit":1}])");
+  for (const auto answer : net::json_view::parse(probe))
+    if (answer["err"]["code"].text() == "forbidden")
+      throw std::runtime_error{"an import needs a key with the role service"};
   progress meter{from->unit};
   const auto summary = import_history(
     *from, read_existing_users(options),

@@ -28,16 +28,10 @@ constexpr std::size_t batch_bytes_limit = limits::http_body_bytes_max - 1024;
 /// Members in one `conv.put`: their names must fit into a request.
 constexpr std::size_t members_at_once = 500;
 
-constexpr const char* refused_reason = "refused by the node";
+/// The `data` of a group that an import has created.
+constexpr std::string_view imported_data = R"({"imported":true})";
 
-/// A JSON object with the fields that `write(put)` adds.
-template <class Write>
-std::string write_object(Write write) {
-  std::string object{'{'};
-  json_fields put{object};
-  write(put);
-  return object + '}';
-}
+constexpr const char* refused_reason = "refused by the node";
 
 /// The answer to one command.
 struct node_answer {
@@ -76,7 +70,7 @@ public:
 
   template <class Write>
   node_answer ask(Write write) {
-    const auto command = write_object(write);
+    const auto command = net::json_of(write);
     return ask_all({&command, 1}).front();
   }
 
@@ -106,7 +100,7 @@ public:
   void run(const std::vector<old_person>& people) {
     std::vector<std::string> commands;
     for (const auto& person : people)
-      commands.push_back(write_object([&](json_fields& put) {
+      commands.push_back(net::json_of([&](json_fields& put) {
         put("op", "user.info");
         put("user", person.user);
       }));
@@ -161,7 +155,7 @@ private:
   }
 
   static std::string write_put(const old_person& person) {
-    return write_object([&](json_fields& put) {
+    return net::json_of([&](json_fields& put) {
       put("op", "user.put");
       put("user", person.user);
       put("origin", person.origin);
@@ -333,7 +327,7 @@ private:
       if (const auto* person = people_.find(key);
           person && part == 0 && mentions.size() < limits::mentions_max)
         mentions.push_back(person->user);
-    auto message = write_object([&](json_fields& put) {
+    auto message = net::json_of([&](json_fields& put) {
       put("from", from);
       put("ts", post.ts);
       put("cid", cid);
@@ -383,6 +377,7 @@ public:
     auto& users = summary_.users;
     users.left_out = from_.people_left_out;
     users.found = from_.people.all().size() + users.count_left_out();
+    stop_for_foreign_groups();
     account_import{node_, existing_users, summary_}.run(from_.people.all());
     summary_.rooms.found = from_.rooms.size();
     for (std::size_t room = 0; room < from_.rooms.size(); ++room)
@@ -394,6 +389,39 @@ public:
   }
 
 private:
+  /// The members of a room would read the group of a back end that has the same
+  /// id, and the other way round.
+  void stop_for_foreign_groups() {
+    std::vector<std::string> groups;
+    std::vector<std::string> commands;
+    for (const auto& room : from_.rooms)
+      if (auto plan = plan_room(room, from_.people, names_teams_);
+          !plan.is_direct && room.kind != room_kind::unlisted) {
+        commands.push_back(net::json_of([&](json_fields& put) {
+          put("op", "conv.info");
+          put("conv", plan.conv);
+        }));
+        groups.push_back(std::move(plan.conv));
+      }
+    const auto answers = node_.ask_all(commands);
+    std::string foreign;
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      const auto& answer = answers[i];
+      if (answer.error("code") == "conv_not_found")
+        continue;
+      known_groups_.insert(groups[i]);
+      if (!answer.ok()["data"]["imported"].is_true())
+        foreign += "  " + groups[i] + '\n';
+    }
+    if (!foreign.empty())
+      throw std::runtime_error{
+        "nothing was imported, because these groups exist and no import has "
+        "created them:\n"
+        + foreign
+        + "If they are the same rooms, add \"imported\": true to their "
+          "`data`."};
+  }
+
   /// Reads all messages, even if they cannot be imported, to count them.
   void import_room(std::size_t place) {
     const auto& room = from_.rooms[place];
@@ -444,6 +472,8 @@ private:
       const auto rest = std::span{plan.members}.subspan(first);
       put("members", rest.first(std::min(rest.size(), members_at_once)));
       put("open", plan.is_open);
+      if (!known_groups_.contains(plan.conv))
+        put("data", net::raw_json{imported_data});
       if (!plan.title.empty())
         put("title", plan.title);
     });
@@ -476,6 +506,7 @@ private:
   import_summary summary_;
   node_commands node_;
   bool names_teams_;
+  std::set<std::string> known_groups_; // from an earlier run
 };
 
 } // namespace

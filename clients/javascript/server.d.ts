@@ -61,8 +61,8 @@ export class CaucusServer {
   add_member(conv: string, user: string): Promise<object>;
   remove_member(conv: string, user: string): Promise<object>;
 
-  send(conv: string, body: Body, options?: { cid?: string; mentions?: string[] }):
-    Promise<Ack>;
+  send(conv: string, body: Body,
+       options?: { cid?: string; mentions?: string[]; from?: string }): Promise<Ack>;
   messages(conv: string, options?: { before?: number; after?: number;
                                      limit?: number }): Promise<Page>;
   import_messages(conv: string, messages: {

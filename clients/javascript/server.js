@@ -75,7 +75,7 @@ export class CaucusServer {
       this.#headers["Caucus-User"] = checked_id(options.user, "the acting user");
   }
 
-  /** The same server, but everything is done as this user. */
+  /** The same server, but with the name and the rights of this user. */
   as_user(user) {
     return new CaucusServer({ ...this.#options, user });
   }
@@ -85,7 +85,8 @@ export class CaucusServer {
   /** Creates a user, or changes the fields that are given: name, data, role,
    * disabled. */
   async put_user(user, fields = {}) {
-    checked_options(fields, "name", "data", "role", "disabled", "password_hash");
+    checked_options(fields, "name", "data", "role", "disabled", "password_hash",
+      "origin");
     return this.#ask("PUT", `users/${part(user)}`, fields);
   }
 
@@ -137,12 +138,15 @@ export class CaucusServer {
 
   /** Sends a message. Returns {conv, seq, id, ts} once it is on disk. If your
    * program may repeat the call after a crash, choose the `cid`: Caucus stores
-   * only one message for each. */
+   * only one message for each. `from` writes in the name of a user, who need
+   * not be a member. */
   async send(conv, body, options = {}) {
-    const { cid = random_id(), mentions }
-      = checked_options(options, "cid", "mentions");
+    const { cid = random_id(), mentions, from }
+      = checked_options(options, "cid", "mentions", "from");
+    if ("from" in options) // a missing user must not mean the service
+      checked_id(from, "from");
     return this.#ask("POST", `conversations/${part(conv)}/messages`,
-                     { cid, body, mentions });
+                     { cid, body, mentions, from });
   }
 
   /** Returns a page, {messages, more}. Options: before, after, limit. */

@@ -533,7 +533,7 @@ operations:
   user.token:
     action: receive
     channel: { $ref: "#/channels/client" }
-    summary: "Makes a token with which a front end logs in. For services and admins"
+    summary: "Makes a token with which a front end logs in. For services"
     messages:
       - { $ref: "#/channels/client/messages/command.user.token" }
     reply:
@@ -566,7 +566,7 @@ operations:
   event.list:
     action: receive
     channel: { $ref: "#/channels/client" }
-    summary: "Returns a page of the event feed. For services and admins"
+    summary: "Returns a page of the event feed. For services"
     messages:
       - { $ref: "#/channels/client/messages/command.event.list" }
     reply:
@@ -577,7 +577,7 @@ operations:
   msg.import:
     action: receive
     channel: { $ref: "#/channels/client" }
-    summary: "Adds messages of the past. For services and admins"
+    summary: "Adds messages of the past. For services"
     messages:
       - { $ref: "#/channels/client/messages/command.msg.import" }
     reply:
@@ -1138,7 +1138,11 @@ components:
       type: string
       pattern: "^(?!\\.{1,2}$)[A-Za-z0-9._@|+=~-]{1,64}$"
     As:
-      description: "For whom a service acts. Others may not use it."
+      description: "For whom a service acts, with this user's rights and no more. Others may not use it."
+      allOf:
+        - $ref: "#/components/schemas/User"
+    Author:
+      description: "In whose name a service writes. The user need not be a member. Others may not use it."
       allOf:
         - $ref: "#/components/schemas/User"
     Name:
@@ -1146,7 +1150,7 @@ components:
       type: string
       maxLength: 128
     UserRole:
-      description: "What a user may do on the server. `admin`: what an owner may do, in every conversation. `service`: a program, which may also act for others."
+      description: "What a user may do on the server. `admin`: what an owner may do, in every group. `service`: a program, which may also act for others."
       type: string
       enum: [member, admin, service]
     PasswordHash:
@@ -1607,6 +1611,7 @@ components:
         cid: { $ref: "#/components/schemas/Cid" }
         body: { $ref: "#/components/schemas/Body" }
         mentions: { $ref: "#/components/schemas/Mentions" }
+        from: { $ref: "#/components/schemas/Author" }
     MsgEditCommand:
       description: Replaces a message's body
       type: object

@@ -24,9 +24,9 @@ servers:
 tags:
   - { name: accounts, description: "Users, passwords and tokens." }
   - { name: commands, description: Commands of `asyncapi.yaml` for programs without a WebSocket. }
-  - { name: back ends, description: "These need a key with the role `service` or `admin`, from `caucus admin key add`." }
+  - { name: back ends, description: "These need a key from `caucus admin key add`. An admin's key may use only some: see rights.md." }
   - { name: webhooks, description: "These need a service key, or an operator's token." }
-  - { name: operators, description: "These need an operator's token, from `caucus admin token`, or a key with the role `admin`." }
+  - { name: operators, description: "These need an operator's token, from `caucus admin token`. Those about the cluster and its nodes also take an admin's key." }
   - { name: probes, description: For load balancers and Prometheus. }
 paths:
   /api/v1/register:
@@ -581,6 +581,7 @@ paths:
                 cid: { $ref: "asyncapi.yaml#/components/schemas/Cid" }
                 body: { $ref: "asyncapi.yaml#/components/schemas/Body" }
                 mentions: { $ref: "asyncapi.yaml#/components/schemas/Mentions" }
+                from: { $ref: "asyncapi.yaml#/components/schemas/Author" }
       responses:
         "200":
           description: "The same as the command's answer."
@@ -789,14 +790,13 @@ paths:
       security: [{ operator: [] }]
       responses: &trace_answers
         "200":
-          description: "One page. Only the first has keys and webhooks."
+          description: "One page. Only the first has webhooks."
           content:
             application/json:
               schema:
                 type: object
-                required: [keys, webhooks, accounts]
+                required: [webhooks, accounts]
                 properties:
-                  keys: { type: array, items: { type: string } }
                   webhooks:
                     type: array
                     items:
@@ -1022,7 +1022,7 @@ components:
       type: http
       scheme: bearer
       bearerFormat: JWT
-      description: A token from `caucus admin token`, or a service key with the role `admin`.
+      description: A token from `caucus admin token`. For the cluster and its nodes also a key with the role `admin`.
   parameters:
     Conv:
       name: conv
@@ -1039,7 +1039,7 @@ components:
     CaucusUser:
       name: Caucus-User
       in: header
-      description: For whom a service acts. Others may not use it.
+      description: For whom a service acts, with this user's rights and no more. Others may not use it.
       schema: { $ref: "#/components/schemas/User" }
     Node:
       name: n

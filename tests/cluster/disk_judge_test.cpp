@@ -93,11 +93,10 @@ TEST_CASE_FIXTURE(
   CHECK(room_at(1249) == disk_room::low);
   CHECK(room_at(1250) == disk_room::enough);
   CHECK(room_at(1000) == disk_room::enough);
-  CHECK(room_at(500) == disk_room::low);
-  CHECK(room_at(499) == disk_room::reserve); // followers stop writing
-  CHECK(room_at(749) == disk_room::reserve);
-  CHECK(room_at(750) == disk_room::low);
-  CHECK(room_at(0) == disk_room::reserve);
+  CHECK(room_at(250) == disk_room::low);
+  CHECK(room_at(249) == disk_room::exhausted);
+  CHECK(room_at(311) == disk_room::exhausted);
+  CHECK(room_at(312) == disk_room::low);
   CHECK(room_at(2000) == disk_room::enough);
 }
 

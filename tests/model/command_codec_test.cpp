@@ -98,7 +98,7 @@ TEST_CASE("the encoding of a command never changes") {
                             11});
   // Fails too if a struct's fields change their order. After adding a field at
   // the end, put the new number here.
-  CHECK(stable_hash(batch_of(one_of_each())) == 0x54ca0860e52fc7a7);
+  CHECK(stable_hash(batch_of(one_of_each())) == 0xf03f86e97c9373f7);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {

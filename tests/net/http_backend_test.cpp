@@ -97,14 +97,29 @@ TEST_CASE("the header Caucus-User names for whom a service acts") {
   asked.as = "ann";
   CHECK(text_of(asked)["as"] == "ann");
   asked = request(http_method::post, "/api/v1/commands",
-                  R"([{"op":"conv.list"},{"op":"conv.list","as":"bob"}])");
+                  R"([{"op":"conv.list"},{"op":"conv.list","as":"bob"},
+                      {"op":"conv.list","as":"ann"}])");
   asked.as = "ann";
-  const auto commands = read_http_command(asked).command;
+  auto commands = read_http_command(asked).command;
   REQUIRE(commands);
   REQUIRE(commands->batch);
-  const auto sent = json::parse(commands->batch->frame());
+  const auto sent = json::parse(commands->batch->next_frame());
+  REQUIRE(sent.size() == 2); // not the one for somebody else
   CHECK(sent[0]["as"] == "ann");
-  CHECK(sent[1]["as"] == "bob"); // a command's own field counts
+  CHECK(sent[1]["as"] == "ann");
+}
+
+TEST_CASE(
+  "a header and a field `as` that differ are refused, and so is an `as` "
+  "that would be ignored") {
+  auto asked = request(http_method::post, "/api/v1/sync", R"({"as":"bob"})");
+  asked.as = "ann";
+  CHECK(read_http_command(asked).refusal->status == 400);
+  asked = request(http_method::get, "/api/v1/sync?as=bob");
+  asked.as = "ann";
+  CHECK(read_http_command(asked).refusal->status == 400);
+  asked = request(http_method::del, "/api/v1/conversations/g:1?as=bob");
+  CHECK(read_http_command(asked).refusal->status == 400);
 }
 
 TEST_CASE("an empty `as` in a query is no absent one, which would give the "
@@ -186,24 +201,16 @@ TEST_CASE("a request may have 64 commands") {
     CHECK(status_of_batch(body) == 400);
 }
 
-TEST_CASE("a page beyond the limit waits for another answer") {
-  constexpr auto full = R"("err":{"code":"too_many_in_flight","text":"x",)"
-                        R"("retry":true,"retry_after_ms":0})";
-  auto one = batch(R"([{"op":"a"},{"op":"b"},{"op":"c"}])");
+TEST_CASE("a page beyond the limit waits, and so do all commands behind it") {
+  auto one = batch(R"([{"op":"sync"},{"op":"sync"},{"op":"sync"},{"op":"sync"},
+                       {"op":"a"},{"op":"sync"},{"op":"b"}])");
   one.greet();
-  for (const auto* re : {"3", "4"})
-    one.hears(std::string{R"({"re":)"} + re + "," + full + "}");
+  CHECK(json::parse(one.owner->said.at(1)).size() == 5);
+  one.hears(R"({"re":6,"ok":{}})"); // not a page
   CHECK(one.owner->said.size() == 2);
-  one.hears(R"({"re":2,"ok":{}})");
-  REQUIRE(one.owner->said.size() == 3);
-  CHECK(json::parse(one.owner->said[2]) == json{{"op", "b"}, {"rid", 3}});
   one.hears(R"({"re":3,"ok":{}})");
-  REQUIRE(one.owner->said.size() == 4);
-  // Nothing else is under way, so this answer is final.
-  one.hears(std::string{R"({"re":4,)"} + full + "}");
-  REQUIRE(one.answers.size() == 1);
-  CHECK(json::parse(one.answers[0].body)[2]["err"]["code"]
-        == "too_many_in_flight");
+  CHECK(json::parse(one.owner->said.at(2))
+        == json{{{"op", "sync"}, {"rid", 7}}, {{"op", "b"}, {"rid", 8}}});
 }
 
 TEST_CASE("the answers to one request have a limit, but no change is hidden") {

@@ -45,6 +45,8 @@ struct meaning {
                 {"body", request.body}};
     if (!request.mentions.empty())
       result["mentions"] = names(request.mentions);
+    if (!request.from.value().empty())
+      result["from"] = request.from.value();
     return result;
   }
 

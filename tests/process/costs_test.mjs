@@ -38,7 +38,8 @@ async function talkBeside(what, attack) {
     await Client.open(node, crowd.account("bob"))];
   const { conv } = await ann.ask("conv.create",
     { kind: "direct", members: ["bob"] });
-  const attacker = await Client.open(node, crowd.account("mallory"));
+  const attacker = await until("the debt of the last attack to be paid", () =>
+    Client.open(node, crowd.account("mallory")).catch(() => null), { pause: 200 });
   const start = performance.now();
   const end = start + SECONDS * 1000;
   const goOn = () => performance.now() < end;

@@ -6,6 +6,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { addKey } from "./lib/back_end.mjs";
 import { adminAt } from "./lib/caucus.mjs";
 import { Client } from "./lib/client.mjs";
 import { Importer, redisOfCase, zipOfCase } from "./lib/importer.mjs";
@@ -96,6 +97,18 @@ test("slack-taken-name: a stranger's account stops the import", async (t) => {
   assert.deepEqual(await texts(owner, "d:ann:bob"), ["bob: only for ann"]);
   await owner.close();
 });
+
+test("an import begins only with a service's key, and joins no group of others",
+  async (t) => {
+    const importer = await emptyNode(t);
+    const zip = zipOfCase("slack-taken-name", dir);
+    await importer.service.ask("conv.put", { conv: general });
+    assert.match((await importer.run("slack", zip)).text, /\n {2}a:slack-C1\n/);
+    importer.key = await addKey(importer.node, "helpdesk", "admin");
+    assert.match((await importer.run("slack", zip)).text, /role service/);
+    assert.equal(await importer.service.refusal("user.info", { user: "bob" }),
+      "user_not_found");
+  });
 
 test("`root` of the old Redis chat does not become the admin", async (t) => {
   const [importer, redis] = await Promise.all([emptyNode(t, { realHashes: true }),

@@ -94,14 +94,12 @@ describe("a key on one node", () => {
       isRefused(node, account, "token_expired").then(() => true, () => false));
   });
 
-  test("gives access to the requests of operators only with the role admin",
+  test("gives no access to other keys, whatever its role",
     async () => {
-      const service = await add(node, "program");
-      const admin = await add(node, "boss", { role: "admin" });
-      assert.equal((await ask(node, "GET", "", undefined, admin.token)).status,
-        200);
-      const refused = await ask(node, "GET", "", undefined, service.token);
-      assert.equal(refused.status, 403);
+      for (const role of ["service", "admin"]) {
+        const { token } = await add(node, `${role}-program`, { role });
+        assert.equal((await ask(node, "GET", "", undefined, token)).status, 403);
+      }
       assert.equal((await ask(node, "GET", "", undefined, "ck_wrong")).status,
         401);
     });

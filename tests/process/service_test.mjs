@@ -121,12 +121,13 @@ describe("a service", () => {
       "conv_not_found");
   });
 
-  test("writes as itself and as any user, member or not", async () => {
+  test("writes as itself, as a member, and in the name of anybody", async () => {
     const send = (cid, more) => service.ask("msg.send",
       { conv: order, cid, body: { text: cid }, ...more });
     const first = await send("one", { as: eva });
     assert.deepEqual(await send("one", { as: eva }), first); // a retry
-    await send("two", { as: "bob" });
+    await send("two", { from: "bob" });
+    await assert.rejects(send("no", { as: "bob" }), { code: "conv_not_found" });
     await send("three");
     const heard = await ann.hears(order, 3);
     assert.deepEqual(heard.map(({ from, cid }) => [from, cid]),
@@ -209,11 +210,11 @@ describe("a service", () => {
 
   test("is named in the node's log", async () => {
     await until("a line about the service", () =>
-      /what=privileged_change by=shop .*why="[a-z.]+ /.test(node.said));
+      /what=audit by=shop role=service op=user.put user=eva@example.org/.test(node.said));
   });
 });
 
-test("an admin's key has the same rights, but acts for nobody", async () => {
+test("an admin's key manages users and groups, but acts for nobody", async () => {
   const admin = await openWithKey("helpdesk", "admin");
   assert.equal((await admin.ask("user.info", { user: "ann" })).user, "ann");
   assert.equal((await admin.ask("conv.info", { conv: order })).members, 1);

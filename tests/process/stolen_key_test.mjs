@@ -97,16 +97,11 @@ describe("on one node", () => {
   before(async () => { node = await Node.start(); });
   after(() => node?.remove());
 
-  test("keys that the key has made go too, with what they have made", async () => {
-    const root = await addKey(node, "root", "admin");
-    const child = await addKey(node, "child", "admin", root);
-    const grandchild = await addKey(node, "grandchild", "service", child);
-    await backEnd(node, grandchild)("PUT", "users/eve", { role: "admin" });
-    await listed(node, "remove", "child");
-    assert.deepEqual(await listed(node, "revoke", "root"),
-      ["key grandchild", "user eve: role"]);
-    for (const key of [root, grandchild])
-      assert.equal(await statusOf(node, key), 401);
+  test("a new key with the name of a revoked one works", async () => {
+    const old = await addKey(node, "root");
+    await backEnd(node, old)("PUT", "users/eve", { role: "admin" });
+    assert.deepEqual(await listed(node, "revoke", "root"), ["user eve: role"]);
+    assert.equal(await statusOf(node, old), 401);
     const renewed = backEnd(node, await addKey(node, "root"));
     assert.equal((await renewed("PUT", "users/eve", { role: "admin" })).role, "admin");
   });

@@ -255,7 +255,6 @@ TEST_CASE_FIXTURE(of_ann, "a fenced key makes nothing more, but a later key "
   CHECK(by_token(heir) == errc::forbidden);
   CHECK(add_device("spy", heir) == errc::forbidden);
   CHECK(put({.role = user_role::admin, .makers = heir}) == errc::forbidden);
-  CHECK(run(create_user{.user = ann, .makers = heir}).error == errc::forbidden);
   CHECK(by_token({{"thief", 6}}) == errc::none);
 }
 

@@ -217,9 +217,9 @@ TEST_CASE("an older link does not replace a newer one in a user's list") {
   CHECK_FALSE(link(0, false).fresh);
   CHECK(link(9, true).fresh);
   CHECK(link(5, false) == apply_result{.seq = message_seq{9}}); // is late
-  CHECK(kept()->gone);
+  CHECK_FALSE(kept());
   CHECK(link(12, false).fresh);
-  CHECK_FALSE(kept()->gone);
+  CHECK(kept());
 }
 
 } // namespace apply_people_test

@@ -188,7 +188,7 @@ TEST_CASE("the encoding of a row never changes") {
   std::string all;
   for (const auto& one : samples())
     all += one.value;
-  CHECK(stable_hash(all) == 0x113df35736f5dda9);
+  CHECK(stable_hash(all) == 0xee95972e4a15638f);
 }
 
 TEST_CASE("a log entry can be encoded in parts") {

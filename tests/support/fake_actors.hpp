@@ -98,9 +98,14 @@ private:
     script_->askers[query.user] = self_->current_sender()->address();
     std::vector<conversation_link> found;
     const auto& all = disk_->links[query.user];
+    for (const auto& conv : query.left_among)
+      if (const auto i = all.find(conv.value());
+          i != all.end() && i->second.gone)
+        found.push_back(i->second);
     for (auto i = all.upper_bound(query.after);
          i != all.end() && found.size() < query.limit; ++i)
-      found.push_back(i->second);
+      if (!i->second.gone)
+        found.push_back(i->second);
     return found;
   }
 

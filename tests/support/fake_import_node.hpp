@@ -36,6 +36,7 @@ public:
     std::set<std::string> members{};
     texts owners{};
     std::vector<message> messages{};
+    std::string data = "{}";
   };
 
   cli::import_summary run(cli::chat_export& from,
@@ -100,7 +101,11 @@ private:
       return put_user(command);
     if (op == "conv.put")
       return put_conversation(command);
+    if (!conversations.contains(command["conv"].text()))
+      return refuse("conv_not_found");
     auto& conv = conversations.at(command["conv"].text());
+    if (op == "conv.info")
+      return accept([&](auto& put) { put("data", net::raw_json{conv.data}); });
     if (op == "msg.history")
       return show_page(conv, command);
     conv.owners.resize(op == "conv.update" ? 0 : conv.owners.size());
@@ -140,6 +145,8 @@ private:
     const auto added = conversations.try_emplace(command["conv"].text());
     auto& conv = added.first->second;
     conv.title = command["title"].text();
+    if (!command["data"].is_null())
+      conv.data = command["data"].raw();
     for (const auto member : command["members"])
       conv.members.insert(member.text());
     if (conv.members.size() > limits::members_max)

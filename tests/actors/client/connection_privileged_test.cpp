@@ -20,6 +20,7 @@ std::string send_as(const std::string& user, const std::string& conv,
 
 struct fixture : connection_fixture {
   fixture() {
+    world->audit.sink = [this](const auto& line) { lines.push_back(line); };
     script.on_check = [this](const check_token& request) {
       return frame::reply{
         frame::user_reply{{.user = request.user, .role = role}}};
@@ -59,6 +60,7 @@ struct fixture : connection_fixture {
   user_role role = user_role::member;
   user_row other; // of every user for whom a service acts
   errc user_error = errc::none;
+  std::vector<std::string> lines; // of the audit log
 };
 
 constexpr auto commands_of_back_ends = {
@@ -143,8 +145,8 @@ TEST_CASE_FIXTURE(fixture, "a service acts for a user who exists") {
   CHECK(has(answer(conn, send_as("ann", "g:2")), R"("ok")"));
   REQUIRE(script.conv_calls.size() == 2);
   CHECK(script.conv_calls[0].user == ann);
-  CHECK(script.conv_calls[0].privileged);
-  REQUIRE(script.user_calls.size() == 1); // the second time it is known
+  CHECK_FALSE(script.conv_calls[0].privileged);
+  REQUIRE(script.user_calls.size() == 2); // the user may be disabled by now
   CHECK(script.user_calls[0].user == ann);
   user_error = errc::user_not_found;
   CHECK(has(answer(conn, send_as("nobody", "g:1")), "user_not_found"));
@@ -156,15 +158,14 @@ TEST_CASE_FIXTURE(fixture, "commands stay in order while the node asks whether "
   auto conn = enter_as(user_role::service);
   user_error = errc::unavailable;
   say(conn, send_as("ann", "g:1", 2));
-  say(conn, R"({"op":"conv.info","rid":3,"conv":"g:2"})");
-  say(conn, send_as("bob", "g:3", 4));
+  say(conn, R"({"op":"typing","rid":3,"conv":"g:1","on":true})");
+  say(conn, send_as("bob", "g:1", 4));
   CHECK(out->take().empty());
   CHECK(script.conv_calls.empty());
   user_error = errc::none;
   advance(limits::command_retry_max);
   REQUIRE(script.conv_calls.size() == 3);
-  CHECK(script.conv_calls[0].conv == conv_id{"g:1"});
-  CHECK(script.conv_calls[1].conv == conv_id{"g:2"});
+  CHECK(script.conv_calls[0].user == ann);
   CHECK(script.conv_calls[1].user == user_id{"shop"});
   CHECK(script.conv_calls[2].user == user_id{"bob"});
   CHECK(out->take().size() == 3);
@@ -229,7 +230,7 @@ TEST_CASE_FIXTURE(fixture, "a session loses its rights with the user's role") {
 }
 
 TEST_CASE_FIXTURE(fixture, "who has lost the role gets no event any more") {
-  auto conn = enter_as(user_role::admin);
+  auto conn = enter_as(user_role::service);
   caf::typed_response_promise<frame::reply> feed;
   script.on_conv_late = [&feed](auto to) { feed = std::move(to); };
   say(conn, R"({"op":"event.list","rid":2,"wait_s":20})");
@@ -244,17 +245,80 @@ TEST_CASE_FIXTURE(fixture, "who has lost the role gets no event any more") {
   CHECK(has(frames[0], "forbidden"));
 }
 
-TEST_CASE_FIXTURE(fixture, "the log names the service and its last change") {
+TEST_CASE_FIXTURE(fixture, "a service's changes get a line each, and its reads "
+                           "and sends are counted") {
   auto conn = enter_as(user_role::service);
   answer(conn, R"({"op":"conv.info","rid":2,"conv":"g:1"})");
   answer(conn, send_as("ann", "g:1"));
-  answer(conn, R"({"op":"conv.delete","rid":2,"conv":"g:2"})");
-  answer(conn, send_as("ann", "g:3"));
-  const auto lines = world->events.take_all();
-  REQUIRE(lines.size() == 1);
-  CHECK(lines[0].text
-        == "what=privileged_change by=shop times=3 "
-           "why=\"msg.send g:3 for ann\"");
+  answer(conn, R"({"op":"user.put","rid":2,"user":"ann","password_hash":""})");
+  answer(
+    conn,
+    R"({"op":"conv.remove","rid":2,"as":"ann","conv":"g:2","members":["a","b"]})");
+  CHECK(world->audit.ordinary == 2);
+  CHECK(
+    lines
+    == std::vector<std::string>{
+      "what=audit by=shop role=service op=user.put user=ann password=removed",
+      "what=audit by=shop role=service op=conv.remove as=ann conv=g:2 "
+      "members=a,b"});
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "an admin's role is used only where a member's rights "
+                  "end, and never in a direct conversation") {
+  auto conn = enter_as(user_role::admin, "root");
+  script.on_conv = [](const conv_call& call) -> caf::result<frame::reply> {
+    if (call.privileged || call.conv == conv_id{"g:own"})
+      return frame::reply{frame::done{}};
+    return caf::make_error(errc::conv_not_found);
+  };
+  CHECK(has(answer(conn, R"({"op":"conv.info","rid":2,"conv":"g:own"})"),
+            R"("ok")"));
+  CHECK(
+    has(answer(conn, R"({"op":"conv.info","rid":2,"conv":"g:1"})"), R"("ok")"));
+  say(conn, R"({"op":"conv.info","rid":2,"conv":"d:ann:bob"})");
+  advance(limits::not_found_time);
+  CHECK(has(out->take().at(0), "conv_not_found"));
+  CHECK(lines
+        == std::vector<std::string>{
+          "what=audit by=root role=admin op=conv.info conv=g:1"});
+}
+
+TEST_CASE_FIXTURE(fixture, "all connections of a key share a limit of commands "
+                           "in flight, and a closed one gives its part back") {
+  std::vector<caf::typed_response_promise<frame::reply>> late;
+  script.on_conv_late = [&late](auto to) { late.push_back(std::move(to)); };
+  constexpr auto typing = R"({"op":"typing","rid":2,"conv":"g:1","on":true})";
+  connection_actor busy;
+  for (std::size_t i = 0; i < limits::user_in_flight_max; ++i) {
+    if (i % limits::in_flight_max == 0)
+      busy = enter_as(user_role::service);
+    say(busy, typing);
+  }
+  auto conn = enter_as(user_role::service);
+  CHECK(has(answer(conn, typing), "too_many_in_flight"));
+  say(enter_as(user_role::service, "crm"), typing);
+  tell(busy, socket_closed{});
+  run();
+  say(conn, typing);
+  CHECK(late.size() == limits::user_in_flight_max + 2);
+}
+
+TEST_CASE_FIXTURE(fixture, "a message names the one before it, until that one "
+                           "has its answer") {
+  auto conn = enter_as(user_role::member, "ann");
+  std::vector<caf::typed_response_promise<frame::reply>> late;
+  script.on_conv_late = [&late](auto to) { late.push_back(std::move(to)); };
+  for (const std::string cid : {"1", "2"})
+    say(conn,
+        R"({"op":"msg.send","conv":"g:1","body":{},"cid":")" + cid + "\"}");
+  CHECK_FALSE(script.conv_calls.at(0).follows);
+  CHECK(script.conv_calls.at(1).follows->cid == "1");
+  late.at(0).deliver(caf::make_error(errc::forbidden));
+  late.at(1).deliver(caf::make_error(errc::unavailable));
+  run();
+  advance(limits::command_retry_max);
+  CHECK_FALSE(script.conv_calls.at(2).follows);
 }
 
 // -- tokens -------------------------------------------------------------------

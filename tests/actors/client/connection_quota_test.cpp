@@ -128,8 +128,8 @@ TEST_CASE_FIXTURE(
   limits.user_commands_per_second = 10; // a burst of 20
   allow(limits);
   script.on_conv = [](const conv_call& call) {
-    return frame::reply{
-      frame::msg_sent{call.conv, message_seq{1}, message_id{1}, 0, 5000}};
+    return frame::with_units(
+      frame::msg_sent{call.conv, message_seq{1}, message_id{1}}, 25);
   };
   auto conn = enter("alice", out);
   CHECK(has(answer(conn, send(1)), R"("ok")"));
@@ -150,7 +150,7 @@ TEST_CASE_FIXTURE(fixture,
   REQUIRE(told.size() == 1);
   CHECK(told[0].user == user_id{"alice"});
   CHECK(told[0].day == now / 86'400'000);
-  CHECK(told[0].bytes == 2 * (700 + 8 + 1 + 200));
+  CHECK(told[0].bytes == 2 * (700 + 8 + 1 + entry_bytes(conv_id{"g:1"})));
   CHECK(told[0].limit == 64'000);
   CHECK(has(answer(conn, send(100)), R"("ok")"));
 }

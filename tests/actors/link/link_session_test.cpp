@@ -182,7 +182,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-  "a dropped typing event is lost, a dropped control frame ends the link") {
+  "a dropped typing event is lost, heads cannot replace a control frame") {
   link_heads heads;
   auto broadcast = frame_of("", 0, {user_id{"bob"}});
   broadcast.content.outgoing.kind = net::traffic::ephemeral;

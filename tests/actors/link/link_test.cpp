@@ -57,6 +57,25 @@ TEST_CASE_FIXTURE(two_nodes, "a peer's error keeps its code and text") {
   CHECK(text_of(reply.error()) == "another body");
 }
 
+TEST_CASE_FIXTURE(two_nodes,
+                  "the sender refuses an item that is too large, and "
+                  "the link stays up") {
+  connect();
+  const std::string huge(limits::link_batch_bytes_hard, 'x');
+  auto request = call("g:1");
+  std::get<frame::msg_send>(request.op).body = huge;
+  CHECK(ask<frame::reply>(to_b(), request).error() == errc::too_large);
+  b.got->answer = [&](const caf::message&) {
+    return caf::make_message(frame::reply{frame::conv_page{{}, huge}});
+  };
+  CHECK(ask<frame::reply>(to_b(), call("g:1")).error() == errc::too_large);
+  b.got->answer = [](const caf::message&) {
+    return caf::make_message(frame::with_units(frame::done{}, 7));
+  };
+  CHECK(ask<frame::reply>(to_b(), call("g:1"))->units == 7);
+  CHECK(a.got->all<link_changed>().size() == 1);
+}
+
 TEST_CASE_FIXTURE(two_nodes, "posts arrive once, in order, at their actors") {
   connect();
   for (std::uint64_t i = 1; i <= 1000; ++i)

@@ -80,4 +80,20 @@ TEST_CASE_FIXTURE(pusher_fixture, "failing pushes do not block others") {
   replicas->insert(std::move(lost));
 }
 
+TEST_CASE_FIXTURE(pusher_fixture,
+                  "one user's waiting pushes take only a share") {
+  const auto shard = shard_of(bob);
+  note(bob, 2 * limits::push_user_jobs_max);
+  auto lost = replicas->extract(shard); // without it no push ends
+  tell(pusher, outbox_ready{shard});
+  std::size_t most = 0;
+  for (std::size_t i = 0; i < limits::push_user_jobs_max; ++i) {
+    advance(limits::push_delay);
+    most = std::max<std::size_t>(most, stats->waiting.load());
+  }
+  CHECK(most <= limits::push_user_jobs_max);
+  CHECK(most >= limits::push_user_requests_max);
+  replicas->insert(std::move(lost));
+}
+
 } // namespace pusher_load_test

@@ -58,9 +58,9 @@ TEST_CASE_FIXTURE(guarded_disk, "all actors see how much space is free, and "
   *free = 900;
   advance(limits::disk_look_interval);
   CHECK(world->room == disk_room::low);
-  *free = 100;
+  *free = 200;
   advance(4 * limits::disk_look_interval);
-  CHECK(world->room == disk_room::reserve);
+  CHECK(world->room == disk_room::exhausted);
   CHECK(steward->all<node_fitness>().size() == 1);
   *free = 2000;
   advance(limits::disk_look_interval);

@@ -1,4 +1,5 @@
 // Tests three nodes with a replica each, while nodes join, leave and fail.
+#include "actors/messaging.hpp"
 #include "replica_cluster.hpp"
 
 #include <doctest/doctest.h>
@@ -395,7 +396,7 @@ TEST_CASE(
   const auto poor = (*leader + 1) % 3;
   auto& room = cluster.node(poor).world->room;
   const auto before = cluster.status(poor);
-  room = disk_room::reserve;
+  room = disk_room::exhausted;
   for (std::size_t n = 0; n < 10; ++n)
     CHECK(cluster.ask<apply_result>(cluster.replica(*leader),
                                     replica_cluster::user(n)));
@@ -407,6 +408,72 @@ TEST_CASE(
   cluster.advance(3s);
   CHECK(cluster.leader(0s) == *leader);
   CHECK(everywhere(cluster, 9));
+}
+
+TEST_CASE("a cluster takes access away until its disks are exhausted") {
+  replica_cluster cluster;
+  const auto leader = cluster.leader();
+  REQUIRE(leader.has_value());
+  cluster.advance(1s);
+  const auto revoke
+    = make_proposal(replica_cluster::shard, end_tokens{user_id{"u"}});
+  for (std::size_t i = 0; i < 3; ++i)
+    cluster.node(i).world->room = disk_room::low;
+  cluster.advance(10s);
+  CHECK_FALSE(cluster.ask<apply_result>(cluster.replica(*leader),
+                                        replica_cluster::user(0)));
+  CHECK(cluster.ask<apply_result>(cluster.replica(*leader), revoke));
+  cluster.node(*leader).world->room = disk_room::exhausted;
+  CHECK_FALSE(cluster.ask<apply_result>(cluster.replica(*leader), revoke));
+}
+
+TEST_CASE("a leader with room keeps the reserve of its majority") {
+  replica_cluster cluster;
+  const auto leader = cluster.leader();
+  REQUIRE(leader.has_value());
+  cluster.advance(1s);
+  const auto commit = [&](const propose& proposal) {
+    return cluster.ask<apply_result>(cluster.replica(*leader), proposal);
+  };
+  auto& first = *cluster.node((*leader + 1) % 3).world;
+  auto& second = *cluster.node((*leader + 2) % 3).world;
+  first.room = second.room = disk_room::low;
+  auto& known = cluster.node(*leader).world->low_disks;
+  known.put(first.node, true);
+  CHECK(commit(replica_cluster::user(0))); // it has yet to hear of the second
+  known.put(second.node, true);
+  CHECK_FALSE(commit(replica_cluster::user(1)));
+  CHECK(
+    commit(make_proposal(replica_cluster::shard, end_tokens{user_id{"u"}})));
+}
+
+TEST_CASE(
+  "a quiet shard gets one more entry, so that its last one can be cut") {
+  replica_cluster cluster;
+  const auto leader = cluster.leader();
+  REQUIRE(leader.has_value());
+  cluster.advance(1s);
+  REQUIRE(cluster.ask<apply_result>(cluster.replica(*leader),
+                                    replica_cluster::user(0)));
+  const auto through = cluster.status(*leader).last;
+  for (int tries = 0; tries < 4; ++tries) {
+    caf::anon_send(cluster.replica(*leader), cut_log{through});
+    cluster.advance(1s);
+  }
+  CHECK(cluster.status(*leader).applied.value() == through.value() + 1);
+}
+
+TEST_CASE("a leader refuses a proposal that was made in another term") {
+  replica_cluster cluster;
+  const auto leader = cluster.leader();
+  REQUIRE(leader.has_value());
+  cluster.advance(1s);
+  auto proposal = replica_cluster::user(0);
+  proposal.term = log_term{cluster.status(*leader).term.value() + 1};
+  CHECK(cluster.ask<apply_result>(cluster.replica(*leader), proposal).error()
+        == errc::unavailable);
+  proposal.term = cluster.status(*leader).term;
+  CHECK(cluster.ask<apply_result>(cluster.replica(*leader), proposal));
 }
 
 } // namespace replica_cluster_test

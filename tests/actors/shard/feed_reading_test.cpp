@@ -211,10 +211,10 @@ namespace {
 struct with_readers : with_node {
   using answer = std::shared_ptr<std::optional<caf::expected<frame::reply>>>;
 
-  answer wait(frame::event_list request, asker by = {}) {
+  answer wait(frame::event_list request, asker by = {}, user_id key = ann) {
     request.wait_s = 20;
     auto got = std::make_shared<answer::element_type>();
-    system().spawn([got, whom = router, query = list_events{request, ann, by}](
+    system().spawn([got, whom = router, query = list_events{request, key, by}](
                      caf::event_based_actor* self) {
       self->request(whom, caf::infinite, query)
         .then([got](const frame::reply& reply) { got->emplace(reply); },
@@ -335,13 +335,16 @@ TEST_CASE_FIXTURE(with_readers,
   CHECK((world->feed_awaited & services::live_event) == 0);
 }
 
-TEST_CASE_FIXTURE(with_readers, "a limited number of readers can wait") {
+TEST_CASE_FIXTURE(with_readers,
+                  "a key gets half of the readers that can wait") {
   const auto client = asker::of_client();
-  for (std::size_t i = 0; i < limits::feed_readers_max; ++i)
+  for (std::size_t i = 0; i < limits::feed_readers.size / 2; ++i)
     CHECK_FALSE(wait({}, client)->has_value());
   const auto refused = wait({});
   REQUIRE(refused->has_value());
   CHECK(to_errc((*refused)->error()) == errc::overloaded);
+  for (const auto& other : {user_id{"crm"}, user_id{}}) // a key, and webhooks
+    CHECK_FALSE(wait({}, {}, other)->has_value());
   client.leave();
   CHECK_FALSE(wait({})->has_value());
 }

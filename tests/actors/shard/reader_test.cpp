@@ -332,8 +332,8 @@ TEST_CASE_FIXTURE(fixture, "deleted messages do not count as unread") {
   CHECK(unread() == 1);
 }
 
-TEST_CASE_FIXTURE(
-  fixture, "summaries stop when their last messages are too large together") {
+TEST_CASE_FIXTURE(fixture,
+                  "summaries end with the first row that is beyond a page") {
   read_summaries query{ann, {}};
   for (int i = 1000; i < 1020; ++i) {
     const conv_id conv{"g:" + std::to_string(i)};
@@ -343,7 +343,7 @@ TEST_CASE_FIXTURE(
   }
   const auto got = ask<std::vector<frame::conv_summary>>(reader, query);
   REQUIRE(got);
-  CHECK(got->size() == limits::page_bytes_max / limits::body_bytes_max - 1);
+  CHECK(got->size() == limits::page_bytes_max / limits::body_bytes_max);
 }
 
 TEST_CASE_FIXTURE(fixture, "only members get a summary") {

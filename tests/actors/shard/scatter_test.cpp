@@ -102,12 +102,13 @@ TEST_CASE("rows come in the order of the request, without missing ones") {
 }
 
 TEST_CASE("the list ends where a node's full page ends") {
-  const auto all = named({"a1", "b1", "a2", "b2"});
+  const auto all = named({"a1", "b1", "a2", "a3", "b2"});
   const auto shared = share_out(all, where);
   const auto merged = merge_summaries(
     shared, all,
-    {{row("a1", limits::page_bytes_max - 1000)}, {row("b1"), row("b2")}});
-  CHECK(ids(merged) == list{"a1", "b1"}); // a2 may exist
+    {{row("a1", limits::page_bytes_max - 1000), row("a2", 1000)},
+     {row("b1"), row("b2")}});
+  CHECK(ids(merged) == list{"a1", "b1"}); // a3 may exist
 }
 
 TEST_CASE("the whole list stays below the byte limit of one page") {

@@ -84,6 +84,13 @@ TEST_CASE_FIXTURE(with_node, "a second import changes nothing") {
   CHECK(calls["user.put"] + calls["msg.import"] == 0);
 }
 
+TEST_CASE_FIXTURE(with_node, "a group of others stops the import at once") {
+  conversations["a:tea"].members = {"eve"};
+  CHECK(run_to_error().find("\n  a:tea\n") != std::string::npos);
+  CHECK(users.empty());
+  CHECK(tea().members == names{"eve"});
+}
+
 // -- accounts -----------------------------------------------------------------
 
 TEST_CASE_FIXTURE(with_node, "accounts of others stop the import at once") {
@@ -91,7 +98,7 @@ TEST_CASE_FIXTURE(with_node, "accounts of others stop the import at once") {
   users["bob"] = {.origin = "old:another-bob"};
   add_person("cyd");
   CHECK(run_to_error().find("\n  ann\n  bob\n") != std::string::npos);
-  CHECK(calls.size() == 1); // it has only asked
+  CHECK(calls["user.put"] + calls["conv.put"] == 0); // it has only asked
 }
 
 TEST_CASE_FIXTURE(with_node, "so does an account that appears meanwhile") {

@@ -25,10 +25,10 @@ export const backEnd = (node, token) => async (method, path, body) => {
   return reply.body;
 };
 
-/// Creates a key with the token `by`, and waits until the node accepts it.
-export async function addKey(node, name, role = "service", by = adminToken(node)) {
+/// Creates a key and waits until the node accepts it.
+export async function addKey(node, name, role = "service") {
   const { body: { key } } = await until("a leader of the control group", async () => {
-    const reply = await call(node, by, "POST", "admin/keys", { name, role });
+    const reply = await call(node, adminToken(node), "POST", "admin/keys", { name, role });
     return reply.status !== 503 && reply;
   }, { pause: 100 });
   assert(key, `no key ${name}`);

@@ -96,7 +96,7 @@ class CaucusServer:
         await self._http.aclose()
 
     def as_user(self, user: str) -> Self:
-        """Returns the same server, but everything is done as this user."""
+        """Returns the same server, but with the name and the rights of this user."""
         result = copy.copy(self)
         # A missing user must never mean the service itself, which may do more.
         result._user = checked_id(user, "the acting user")
@@ -166,16 +166,19 @@ class CaucusServer:
     # -- messages --------------------------------------------------------------
 
     async def send(self, conv: str, body: dict[str, Any], *,
-                   mentions: Iterable[str] = (), cid: str | None = None) -> Ack:
+                   mentions: Iterable[str] = (), cid: str | None = None,
+                   author: str | None = None) -> Ack:
         """Sends a message, and returns once it is on disk.
 
         If your program may repeat the call after a crash, choose the `cid`:
-        Caucus stores only one message for each.
+        Caucus stores only one message for each. With `author`, the message is
+        in the name of that user, who need not be a member.
         """
+        named = {} if author is None else {"from": checked_id(author, "author")}
         return cast(Ack, await self._ask(
             "POST", _path("conversations", conv, "messages"),
             {"cid": uuid.uuid4().hex if cid is None else cid, "body": body,
-             "mentions": checked_list(mentions, "mentions")}))
+             "mentions": checked_list(mentions, "mentions"), **named}))
 
     async def messages(self, conv: str, *, before: int | None = None,
                        after: int | None = None, limit: int | None = None) -> Page:

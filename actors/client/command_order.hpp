@@ -1,0 +1,98 @@
+// Decides when each command of a connection may start.
+#pragma once
+
+#include "model/declaration.hpp"
+
+#include <cstdint>
+#include <list>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace caucus {
+
+/// Commands about one subject, such as a conversation, start in the order of
+/// their arrival. Each waits until the earlier ones are finished, unless all of
+/// them may overlap. So no handler can change their order, however many steps
+/// or retries it needs. Plain class; `Command` is what waits.
+template <class Command>
+class command_order {
+public:
+  using ticket = std::uint64_t; // never 0
+
+  /// Adds a command. It holds its place, but does not start before `release`.
+  /// Without a subject it may overlap with all others that have none.
+  ticket add(std::string subject, overlaps overlap, Command command) {
+    if (subject.empty())
+      overlap = overlaps::with_reads;
+    const auto queue = queues_.try_emplace(std::move(subject)).first;
+    queue->second.waiting.push_back(++last_);
+    entries_.try_emplace(last_, std::move(command), queue, overlap);
+    return last_;
+  }
+
+  /// A command that has not started.
+  [[nodiscard]] Command& at(ticket id) { return entries_.at(id).command; }
+
+  void release(ticket id) {
+    auto& one = entries_.at(id);
+    one.is_released = true;
+    advance(one.queue->second);
+  }
+
+  /// Takes the next command that may start. Call `finish` after its answer.
+  [[nodiscard]] std::optional<std::pair<ticket, Command>> next() {
+    if (due_.empty())
+      return std::nullopt;
+    const auto id = due_.front();
+    due_.pop_front();
+    return std::pair{id, std::move(at(id))};
+  }
+
+  void finish(ticket id) {
+    const auto queue = entries_.extract(id).mapped().queue;
+    --queue->second.running;
+    advance(queue->second);
+    if (queue->second.running == 0 && queue->second.waiting.empty())
+      queues_.erase(queue);
+  }
+
+  /// Commands that wait or run.
+  [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
+
+private:
+  struct subject_queue {
+    std::list<ticket> waiting;
+    std::size_t running = 0;
+    overlaps overlap = overlaps::never; // of those that run
+  };
+  using queues = std::map<std::string, subject_queue>;
+
+  struct entry {
+    Command command;
+    typename queues::iterator queue;
+    overlaps overlap;
+    bool is_released = false;
+  };
+
+  void advance(subject_queue& queue) {
+    while (!queue.waiting.empty()) {
+      const auto& first = entries_.at(queue.waiting.front());
+      const bool may_overlap
+        = first.overlap != overlaps::never && first.overlap == queue.overlap;
+      if (!first.is_released || (queue.running > 0 && !may_overlap))
+        return;
+      ++queue.running;
+      queue.overlap = first.overlap;
+      due_.splice(due_.end(), queue.waiting, queue.waiting.begin());
+    }
+  }
+
+  std::map<ticket, entry> entries_;
+  queues queues_;
+  std::list<ticket> due_;
+  ticket last_ = 0;
+};
+
+} // namespace caucus

@@ -1,0 +1,168 @@
+// Decides whether a role may send a command, and what the audit log says.
+#include "actors/client/rights.hpp"
+
+#include "model/host_port.hpp"
+
+namespace caucus {
+
+namespace {
+
+/// The field of the command that only services may set. Empty: none is set.
+std::string_view field_for_services(const frame::op& op) {
+  return std::visit(
+    [](const auto& command) -> std::string_view {
+      if constexpr (requires { command.field_for_services(); })
+        return command.field_for_services();
+      return {};
+    },
+    op);
+}
+
+bool names_direct_conversation(const frame::op& op) {
+  return std::visit(
+    [](const auto& command) {
+      if constexpr (requires { command.conv; })
+        return is_direct(command.conv);
+      return false;
+    },
+    op);
+}
+
+/// Appends `key=value` pairs, and leaves out absent values. Ids have no blanks
+/// or quotes, so no client can forge a line.
+struct audit_fields {
+  std::string& out;
+
+  void operator()(std::string_view key, std::string_view value) const {
+    if (!value.empty())
+      out.append(" ").append(key).append("=").append(value);
+  }
+  template <class Tag>
+  void operator()(std::string_view key,
+                  const strong_id<std::string, Tag>& id) const {
+    (*this)(key, std::string_view{id.value()});
+  }
+  void operator()(std::string_view key,
+                  const std::vector<user_id>& users) const {
+    std::string names;
+    for (const auto& user : users)
+      names.append(names.empty() ? "" : ",").append(user.value());
+    (*this)(key, std::string_view{names});
+  }
+  void operator()(std::string_view key, std::optional<bool> flag) const {
+    if (flag)
+      (*this)(key, std::string_view{*flag ? "true" : "false"});
+  }
+};
+
+/// Whom and what a command concerns. Fields with these names mean the same in
+/// every command.
+template <class Command>
+void write_targets(const audit_fields& put, const Command& command) {
+  if constexpr (requires { command.conv; })
+    put("conv", command.conv);
+  if constexpr (requires { command.seq; })
+    put("seq", std::to_string(command.seq.value()));
+  if constexpr (requires { command.user; })
+    put("user", command.user);
+  if constexpr (requires { command.from; })
+    put("from", command.from);
+  if constexpr (requires { command.members; })
+    put("members", command.members);
+  if constexpr (requires { command.open; })
+    put("open", std::optional<bool>{command.open});
+}
+
+/// What else decides about rights.
+void write_details(const audit_fields&, const auto&) {}
+
+void write_details(const audit_fields& put, const frame::conv_roles& command) {
+  put("new_role", to_string(command.role));
+}
+
+void write_details(const audit_fields& put, const frame::user_put& command) {
+  if (command.role)
+    put("new_role", to_string(*command.role));
+  put("disabled", command.disabled);
+  if (const auto& hash = command.password_hash)
+    put("password", std::string_view{hash->empty() ? "removed" : "set"});
+}
+
+/// A device gets the user's messages. The rest of its URL may be a secret.
+void write_details(const audit_fields& put, const frame::push_set& command) {
+  if (const auto& target = command.device.target;
+      target.find("://") != std::string::npos)
+    put("host", host_in(target));
+}
+
+void write_details(const audit_fields& put, const frame::msg_import& command) {
+  std::vector<user_id> authors;
+  for (const auto& message : command.messages)
+    authors.push_back(message.from);
+  put("from", sorted_unique(std::move(authors)));
+}
+
+} // namespace
+
+const user_id& named_user(const frame::command& command) noexcept {
+  const auto* send = std::get_if<frame::msg_send>(&command.op);
+  return send != nullptr && command.as.value().empty() ? send->from
+                                                       : command.as;
+}
+
+frame::failure refusal_of_as(user_role role, const frame::command& command) {
+  if (command.as.value().empty())
+    return {errc::none, {}};
+  if (role != user_role::service)
+    return {errc::forbidden, "only a service may act for other users"};
+  if (frame::declaration_of(command.op).site == runs_at::session)
+    return {errc::bad_request, "`as` does not fit this command"};
+  if (const auto* send = std::get_if<frame::msg_send>(&command.op);
+      send != nullptr && !send->from.value().empty())
+    return {errc::forbidden, "with `as`, a message cannot have another `from`"};
+  return {errc::none, {}};
+}
+
+frame::failure refusal_by_role(user_role role, const frame::op& op) {
+  if (role == user_role::service)
+    return {errc::none, {}};
+  const auto sender = frame::declaration_of(op).sender;
+  if (role < sender)
+    return {errc::forbidden, sender == user_role::service
+                               ? "only services may do that"
+                               : "only services and admins may do that"};
+  if (const auto field = field_for_services(op); !field.empty())
+    return {errc::forbidden, "only services may set " + std::string{field}};
+  if (sender == user_role::admin && names_direct_conversation(op))
+    return {errc::forbidden,
+            "only services may do that to a direct conversation"};
+  return {errc::none, {}};
+}
+
+audit_step audit_of(user_role role, const frame::command& command) {
+  const auto& declared = frame::declaration_of(command.op);
+  if (role != user_role::service)
+    return declared.sender == user_role::member ? audit_step::none
+                                                : audit_step::log;
+  const bool is_own = command.as.value().empty()
+                      && (declared.site == runs_at::own_user
+                          || declared.site == runs_at::session);
+  const bool is_ordinary = declared.audit == audited::unless_service
+                           && field_for_services(command.op).empty();
+  return is_own || is_ordinary ? audit_step::count : audit_step::log;
+}
+
+std::string audit_text(const frame::op& op, const user_id& as) {
+  auto text = "op=" + std::string{frame::declaration_of(op).name};
+  const audit_fields put{text};
+  put("as", as);
+  std::visit(
+    [&put](const auto& command) {
+      write_targets(put, command);
+      write_details(put, command);
+    },
+    op);
+  return text;
+}
+
+} // namespace caucus

@@ -1,0 +1,46 @@
+// Decides from a command's declaration whether a role may send it, and what the
+// audit log says about it. docs/reference/rights.md has the result as a table.
+#pragma once
+
+#include "model/frame.hpp"
+
+#include <string>
+
+namespace caucus {
+
+/// The user that a command runs as: the session's, or one that a service names.
+struct person {
+  user_id user;
+  user_role role = user_role::member; // whose rights the command has
+  bool hidden = false;                // others do not see typing and marks
+  /// The command is only for admins and services, so it runs with their rights
+  /// at once. Other commands of an admin run with those of a member first.
+  bool needs_role = false;
+};
+
+/// The user in whose name a service sends the command, by `as` or by `from`.
+/// Empty: the sender's own.
+[[nodiscard]] const user_id& named_user(const frame::command& command) noexcept;
+
+/// Why a session with this role must not use the command's `as`, or errc::none.
+[[nodiscard]] frame::failure refusal_of_as(user_role role,
+                                           const frame::command& command);
+
+/// Why the command must not run with the rights of this role, or errc::none.
+/// What the user must be in the conversation is checked there.
+[[nodiscard]] frame::failure refusal_by_role(user_role role,
+                                             const frame::op& op);
+
+enum class audit_step : std::uint8_t { none, count, log };
+
+/// What a command of a session with this role leaves behind before it runs. An
+/// admin's ordinary commands leave nothing, unless they need the role after all
+/// (`client_calls::escalate`).
+[[nodiscard]] audit_step audit_of(user_role role,
+                                  const frame::command& command);
+
+/// `op=conv.remove as=ann conv=g:1 members=bob`: what was done, and to whom.
+/// Never has a text, a token or a password hash. `as` may be empty.
+[[nodiscard]] std::string audit_text(const frame::op& op, const user_id& as);
+
+} // namespace caucus

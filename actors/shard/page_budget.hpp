@@ -1,0 +1,46 @@
+// Decides when a page is full.
+#pragma once
+
+#include "model/limits.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+
+namespace caucus {
+
+/// The room that is left in a page. Take the size of a row from
+/// `net::encoded_size`. The first part always fits, so that the client makes
+/// progress.
+class page_budget {
+public:
+  /// For every page but those of `sync`.
+  page_budget() = default;
+
+  [[nodiscard]] static page_budget of_sync() noexcept {
+    page_budget budget;
+    budget.bytes_ = limits::sync_bytes_max;
+    budget.messages_ = limits::sync_messages_max;
+    return budget;
+  }
+
+  /// Takes room for this much. False: it does not fit.
+  bool take(std::size_t bytes, std::size_t messages = 0) noexcept {
+    if (!is_empty_ && (messages > messages_ || bytes > bytes_))
+      return false;
+    is_empty_ = false;
+    messages_ -= std::min(messages, messages_);
+    bytes_ -= std::min(bytes, bytes_);
+    return true;
+  }
+
+  [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
+  [[nodiscard]] std::size_t messages() const noexcept { return messages_; }
+
+private:
+  bool is_empty_ = true;
+  std::size_t bytes_ = limits::page_bytes_max;
+  std::size_t messages_ = SIZE_MAX;
+};
+
+} // namespace caucus

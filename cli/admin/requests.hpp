@@ -1,0 +1,46 @@
+// Sends an operator's requests to a node. The functions throw `wrong_options`
+// or std::runtime_error, with a text for the user.
+#pragma once
+
+#include "auth/token.hpp"
+#include "cli/admin/admin.hpp"
+#include "cli/http_client.hpp"
+#include "model/limits.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <chrono>
+#include <string>
+#include <string_view>
+
+namespace caucus::cli {
+
+/// Longest wait for an answer. The node itself times out 5 s earlier.
+inline constexpr std::chrono::seconds admin_request_time
+  = limits::admin_timeout + std::chrono::seconds{5};
+/// How long we retry while the cluster has no leading controller.
+inline constexpr std::chrono::seconds admin_retry_time{20};
+
+/// Signs with the secret in the data folder of a node.
+[[nodiscard]] auth::token_authority authority_of(const std::string& data);
+
+/// An operator's token.
+[[nodiscard]] std::string make_token(const std::string& data,
+                                     std::chrono::minutes life);
+
+/// The node to ask: `url`, or else the node that runs with the folder `data`,
+/// or else the default port of this machine.
+target node_to_ask(const admin_options& options);
+
+/// Sends a request to a node of the cluster and returns the answer. A 503 means
+/// that the node has done nothing, so this retries it for up to `retry_time`.
+std::string ask(const admin_options& options, std::string_view method,
+                const std::string& path, const nlohmann::json& body,
+                std::chrono::seconds answer_time = admin_request_time,
+                std::chrono::seconds retry_time = admin_retry_time);
+
+/// The same without a body.
+std::string ask(const admin_options& options, std::string_view method,
+                const std::string& path);
+
+} // namespace caucus::cli

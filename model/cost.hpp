@@ -1,0 +1,93 @@
+// The price of work, in the units that a user's quotas count.
+#pragma once
+
+#include "model/ids.hpp"
+#include "model/limits.hpp"
+#include "model/message.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+namespace caucus {
+
+/// What a command pays before it runs. Work that depends on the stored data is
+/// paid afterwards: see `frame::reply::units`.
+struct quota_cost {
+  /// Counts for `limits::user_commands_per_second`. One unit is the work of one
+  /// small message to a small group.
+  std::size_t units = 1;
+  /// About how many bytes the command stores for good, in each replica. They
+  /// count for `limits::user_bytes_per_day`. 0: it stores nothing, replaces old
+  /// data, or undoes something that was paid for. So a user beyond that limit
+  /// can still read, mark and delete.
+  std::size_t bytes = 0;
+};
+
+// How much costs one unit. Reading a row takes a few look-ups, while messages
+// and members lie side by side. Telling a person takes a look-up of sessions
+// and often a write to a socket. Each command in a shard's log costs a unit.
+inline constexpr std::size_t rows_per_unit = 8;
+inline constexpr std::size_t messages_per_unit = 16;
+inline constexpr std::size_t members_per_unit = 64;
+inline constexpr std::size_t people_per_unit = 200;
+inline constexpr std::size_t bytes_per_unit = 8 * 1024; // written
+inline constexpr std::size_t read_bytes_per_unit = 32 * 1024;
+
+/// A row with its key, plus the row that remembers its `cid`.
+inline constexpr std::size_t row_bytes = 200;
+/// A member's row in the group, plus one in the member's own list.
+inline constexpr std::size_t member_bytes = 300;
+
+/// An entry without its content. The conversation's id is in the entry's row,
+/// in that of its `cid`, and in the event feed.
+[[nodiscard]] inline std::size_t entry_bytes(const conv_id& conv) noexcept {
+  return row_bytes + 3 * conv.value().size();
+}
+
+[[nodiscard]] inline std::size_t
+name_bytes(const std::vector<user_id>& users) noexcept {
+  std::size_t bytes = 0;
+  for (const auto& user : users)
+    bytes += user.value().size();
+  return bytes;
+}
+
+/// What was read for an answer.
+struct reading {
+  std::size_t rows = 0;
+  std::size_t messages = 0;
+  std::size_t members = 0;
+  std::size_t bytes = 0;
+
+  constexpr reading& operator+=(const reading& more) noexcept {
+    rows += more.rows;
+    messages += more.messages;
+    members += more.members;
+    bytes += more.bytes;
+    return *this;
+  }
+
+  [[nodiscard]] constexpr std::uint32_t units() const noexcept {
+    return static_cast<std::uint32_t>(
+      rows / rows_per_unit + messages / messages_per_unit
+      + members / members_per_unit + bytes / read_bytes_per_unit);
+  }
+};
+
+/// What it costs to find out who sees a user's presence, and whom the user
+/// sees. The work follows the answer, so this assumes the largest small groups.
+[[nodiscard]] constexpr std::uint32_t
+presence_units(std::size_t conversations, std::size_t groups,
+               std::size_t contacts) noexcept {
+  constexpr auto peers_max = limits::presence_peers_max;
+  const auto members = std::min(groups * limits::small_group_members_max,
+                                limits::presence_members_max);
+  return reading{.rows = std::min(conversations, peers_max) + contacts
+                         + std::min(conversations + members, peers_max),
+                 .members = members}
+    .units();
+}
+
+} // namespace caucus

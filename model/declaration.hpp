@@ -1,0 +1,120 @@
+// What each command of a client declares about itself. The node takes a
+// command's route, rights, order and audit line from here, and
+// docs/reference/rights.md is made from the same values.
+#pragma once
+
+#include "model/message.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+namespace caucus {
+
+/// Where a command runs.
+enum class runs_at : std::uint8_t {
+  session,      // the connection itself: no `as`, and not over HTTP
+  conversation, // the actor of the conversation that the command names
+  own_user,     // the shard of the user who sends it
+  named_user,   // the shard of the command's `user`
+  all_shards,
+  last = all_shards,
+};
+
+/// What a user must be in the conversation. Apply checks this, because only it
+/// sees the roles as earlier entries left them. "Admin" includes owners.
+enum class needs : std::uint8_t {
+  nothing,
+  open_group,
+  member,
+  author,
+  author_or_admin,
+  admin_unless_open,
+  admin,
+  owner,
+  last = owner,
+};
+
+/// What a command does to the stored data.
+enum class effect : std::uint8_t {
+  reads,
+  signals, // stores nothing, or replaces one small row
+  stores,
+  /// Takes access or data away. Works on a full disk.
+  takes_away,
+  last = takes_away,
+};
+
+enum class answers : std::uint8_t {
+  once,
+  /// With a page, which may have hundreds of kilobytes. Only
+  /// limits::pages_in_flight_max of them may be under way.
+  in_pages,
+};
+
+/// Which commands of a connection about the same conversation or user may be
+/// under way together. All others wait for the answers to earlier ones.
+enum class overlaps : std::uint8_t {
+  never,
+  with_reads,
+  /// Messages, marks and typing. Messages keep their order by
+  /// `append_message::follows`, and the order of the rest does not matter.
+  with_sends,
+  last = with_sends,
+};
+
+/// When a privilege that the command uses leaves a line in the log.
+enum class audited : std::uint8_t {
+  always,
+  /// A service's ordinary reads and sends are only counted.
+  unless_service,
+  last = unless_service,
+};
+
+struct declaration {
+  /// Takes every value, so that no command gets a default by accident.
+  constexpr declaration(std::string_view name, runs_at site, user_role sender,
+                        needs rank, effect does, answers size, overlaps overlap,
+                        audited audit) noexcept
+    : name(name), site(site), sender(sender), rank(rank), does(does),
+      is_paged(size == answers::in_pages), overlap(overlap), audit(audit) {}
+
+  std::string_view name; // the `op` on the wire
+  runs_at site;
+  user_role sender; // the lowest role that may send it
+  needs rank;
+  effect does;
+  bool is_paged;
+  overlaps overlap;
+  audited audit;
+};
+
+/// A command's struct has `declarations` and `cost()`. If several commands
+/// share the struct, `form()` returns the index of the one that a value is.
+template <class Command>
+concept declared_command = requires(const Command& command) {
+  Command::declarations[0].site;
+  command.cost().units;
+}
+&&(std::size(Command::declarations) == 1
+   || requires(const Command& command) { command.form(); });
+
+template <declared_command Command>
+[[nodiscard]] constexpr const declaration&
+declaration_of(const Command& command) noexcept {
+  if constexpr (std::size(Command::declarations) == 1)
+    return Command::declarations[0];
+  else
+    return Command::declarations[static_cast<std::size_t>(command.form())];
+}
+
+/// Commands that share a struct run at the same place.
+template <declared_command Command>
+inline constexpr runs_at site_of = Command::declarations[0].site;
+
+/// The connection runs the command as a chain of others, so no other actor gets
+/// its struct.
+template <class Command>
+concept compound_command = Command::is_compound;
+
+} // namespace caucus

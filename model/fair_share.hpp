@@ -1,0 +1,23 @@
+// How much of a shared pool one caller may hold.
+#pragma once
+
+#include <cstddef>
+
+namespace caucus {
+
+/// A pool with `size` places. A caller may hold at most 1/`divisor` of the
+/// places that are still free. So a lone caller gets many, and a newcomer finds
+/// one until many callers have taken their share. This is the dynamic threshold
+/// of Choudhury and Hahne, IEEE/ACM Transactions on Networking 6(2), 1998.
+struct fair_share {
+  std::size_t size = 0;
+  std::size_t divisor = 1;
+
+  /// Whether a caller who has `held` of the `used` places may take another.
+  [[nodiscard]] constexpr bool allows(std::size_t held,
+                                      std::size_t used) const noexcept {
+    return used < size && held * divisor < size - used;
+  }
+};
+
+} // namespace caucus

@@ -1,0 +1,114 @@
+// Tests the declarations and prices of commands, and makes the table in
+// docs/reference/rights.md from them.
+#include "model/frame.hpp"
+
+#include <doctest/doctest.h>
+
+#include <fstream>
+#include <sstream>
+
+namespace declaration_test {
+
+using namespace caucus;
+
+namespace {
+
+const conv_id tea{"g:1"};
+
+std::vector<user_id> people(std::size_t count) {
+  return std::vector<user_id>(count, user_id{"ann"});
+}
+
+std::string row_of(const declaration& command) {
+  const std::string_view cells[] = {
+    name_in({"session", "conversation", "own user", "named user", "all shards"},
+            command.site),
+    name_in({"everybody", "admins, services", "services"}, command.sender),
+    name_in({"", "open group", "member", "author", "author or admin",
+             "admin, unless open", "admin", "owner"},
+            command.rank),
+    name_in({"reads", "signals", "stores", "takes away"}, command.does),
+    command.is_paged ? "yes" : "",
+    name_in({"", "reads", "sends"}, command.overlap),
+    name_in({"logged", "counted"}, command.audit)};
+  auto row = "| `" + std::string{command.name} + "` |";
+  for (const auto cell : cells)
+    row.append(cell.empty() ? "" : " ").append(cell).append(" |");
+  return row + '\n';
+}
+
+struct undeclared {
+  static quota_cost cost() { return {}; }
+};
+static_assert(!declared_command<undeclared>);
+
+} // namespace
+
+TEST_CASE("docs/reference/rights.md has the table of the declarations") {
+  std::string table = "|---|---|---|---|---|---|---|---|\n";
+  for (const auto& command : frame::all_declarations())
+    table += row_of(command);
+  std::ostringstream page;
+  page << std::ifstream{CAUCUS_DOCS "/reference/rights.md"}.rdbuf();
+  CHECK_MESSAGE(page.str().find(table + '\n') != std::string::npos,
+                "put these rows into the page:\n", table);
+}
+
+TEST_CASE("commands that share a struct have their own declarations") {
+  const auto name = [](const frame::op& op) { return declaration_of(op).name; };
+  CHECK(name(frame::msg_edit{tea, {}, "{}"}) == "msg.edit");
+  CHECK(name(frame::msg_edit{tea, {}, ""}) == "msg.delete");
+  CHECK(name(frame::conv_people{tea, people(1), true}) == "conv.add");
+  CHECK(name(frame::conv_people{tea, people(1), false}) == "conv.remove");
+  CHECK(name(frame::conv_people{tea, {}, true}) == "conv.join");
+  CHECK(name(frame::conv_people{tea, {}, false}) == "conv.leave");
+  CHECK(frame::find_declaration("conv.pins")->is_paged);
+  CHECK(frame::find_declaration("no.such") == nullptr);
+}
+
+TEST_CASE("a command costs more with more names and bytes") {
+  CHECK(frame::msg_send{tea, "c", "{}", {}}.cost().units == 1);
+  CHECK(frame::conv_create{conv_kind::group, people(5000), ""}.cost().units
+        == 5001);
+  CHECK(frame::conv_people{tea, people(100), true}.cost().units == 102);
+  CHECK(frame::msg_send{tea, "c", std::string(limits::body_bytes_max, 'x'),
+                        people(50)}
+          .cost()
+          .units
+        == 9);
+  CHECK(frame::sync{frame::since_list(limits::since_max), ""}.cost().units
+        == 126);
+}
+
+TEST_CASE("what stays on disk is charged, and what undoes it is free") {
+  const auto bytes = [](const frame::op& op) { return cost_of(op).bytes; };
+  CHECK(bytes(frame::msg_send{tea, "c", "{\"a\":1}", {}}) == 217);
+  CHECK(bytes(frame::msg_react{tea, {}, "+1", false, "c"}) == 212); // its cid
+  CHECK(bytes(frame::conv_update{tea, "title", {}}) > limits::data_bytes_max);
+  CHECK(bytes(frame::msg_react{tea, {}, "+1", false}) == 0);
+  CHECK(bytes(frame::msg_edit{tea, {}, ""}) == 0);
+  CHECK(bytes(frame::conv_update{tea, {}, false}) == 0);
+  CHECK(bytes(frame::conv_people{tea, people(9), false}) == 0);
+  CHECK(bytes(frame::conv_roles{tea, people(9), member_role::member}) == 0);
+}
+
+TEST_CASE("the presence of the busiest user costs a fraction of a second") {
+  CHECK(presence_units(0, 0, 0) == 0);
+  CHECK(presence_units(20, 0, 0) == 5);
+  CHECK(presence_units(1'000'000, 1'000'000, limits::contacts_max)
+        < limits::user_commands_per_second / 4);
+}
+
+TEST_CASE("each caller of a pool gets a part of what the others have left") {
+  constexpr fair_share pool{200, 1};
+  std::size_t used = 0;
+  for (const std::size_t share : {100, 50, 25, 13}) {
+    std::size_t held = 0;
+    for (; pool.allows(held, used); ++used)
+      ++held;
+    CHECK(held == share);
+  }
+  CHECK_FALSE(pool.allows(0, pool.size));
+}
+
+} // namespace declaration_test
