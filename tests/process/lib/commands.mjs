@@ -1,0 +1,102 @@
+// The list of all commands that the tests of the laws walk. It comes from
+// docs/reference/rights.md, which a unit test keeps equal to the declarations.
+// A command without a case here makes all these tests fail.
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { readText } from "./contract_files.mjs";
+
+const text = (scene) => ({ text: scene.text ?? "hello" });
+
+/// A scene is what a command finds:
+/// - `conv`: a group with the message `seq`, and with the users `members`
+/// - `strangers`: users who are not in it
+/// - `user`: the user whom a back end manages
+/// - `token`: a valid one of the sender
+/// - `text`, `data`, `crowd`, `since`: optional, to make the command large
+///
+/// A case has:
+/// - `fields(scene)`: the command
+/// - `takesAway(scene)`: another form of it, which must work on a full disk
+/// - `undo`: the case that lets the command change something again
+/// - `cannotRepeat`: why the protocol does not promise that a repeat is harmless
+const cases = {
+  "hello": { fields: ({ token, since }) => ({ token, since }),
+    cannotRepeat: "the second one is already_hello" },
+  "token.renew": { fields: ({ token }) => ({ token }) },
+  "msg.send": { fields: (s) => ({ conv: s.conv, cid: s.cid ?? randomUUID(),
+    body: text(s) }) },
+  "msg.edit": { fields: (s) => ({ conv: s.conv, seq: s.seq,
+    cid: s.cid ? `edit-${s.cid}` : randomUUID(), body: { ...text(s), v: s.cid ?? Date.now() } }) },
+  "msg.delete": { fields: ({ conv, seq }) => ({ conv, seq }) },
+  "msg.react": { fields: ({ conv, seq }) => ({ conv, seq, reaction: "ok" }),
+    takesAway: ({ conv, seq }) =>
+      ({ conv, seq, reaction: "ok", on: false, cid: randomUUID() }) },
+  "msg.pin": { fields: ({ conv, seq }) => ({ conv, seq }),
+    takesAway: ({ conv, seq }) => ({ conv, seq, on: false }) },
+  "msg.history": { fields: ({ conv }) => ({ conv, limit: 100 }) },
+  "msg.import": { fields: (s) => ({ conv: s.conv, messages: [
+    { from: "old", ts: 1, cid: s.cid ?? randomUUID(), body: text(s) }] }) },
+  "mark.delivered": { fields: ({ conv, seq }) => ({ conv, seq }) },
+  "mark.read": { fields: ({ conv, seq }) => ({ conv, seq }) },
+  "typing": { fields: ({ conv }) => ({ conv, on: true }) },
+  "conv.create": { fields: (s) => ({ kind: "group", cid: s.cid ?? randomUUID(),
+    members: s.crowd ?? [], data: s.data }) },
+  "conv.put": { fields: (s) => ({ conv: s.conv, title: "put",
+    members: s.strangers, data: s.data }), undo: "conv.remove" },
+  "conv.delete": { fields: ({ conv }) => ({ conv }) },
+  "conv.add": { fields: (s) => ({ conv: s.conv, members: s.strangers }),
+    undo: "conv.remove" },
+  "conv.remove": { fields: (s) => ({ conv: s.conv,
+    members: [...s.strangers, ...s.members] }), undo: "conv.add" },
+  "conv.join": { fields: ({ conv }) => ({ conv }), undo: "conv.leave" },
+  "conv.leave": { fields: ({ conv }) => ({ conv }) },
+  "conv.update by admin": { fields: ({ conv, data }) => ({ conv, title: "new", data }),
+    takesAway: ({ conv }) => ({ conv, open: false }) },
+  "conv.update by owner": {
+    fields: ({ conv, members }) => ({ conv, members, role: "admin" }),
+    takesAway: ({ conv, members }) => ({ conv, members, role: "member" }) },
+  "conv.info": { fields: ({ conv }) => ({ conv }) },
+  "conv.pins": { fields: ({ conv }) => ({ conv }) },
+  "conv.members": { fields: ({ conv }) => ({ conv }) },
+  "conv.list": { fields: () => ({}) },
+  "sync": { fields: ({ since }) => ({ since }) },
+  "presence.set": { fields: ({ status }) => ({ status: status ?? "away" }) },
+  "presence.watch": { fields: ({ conv }) => ({ conv }) },
+  "presence.unwatch": { fields: () => ({}) },
+  "contact.add": { fields: (s) => ({ user: s.strangers[0] }), undo: "contact.remove" },
+  "contact.remove": { fields: (s) => ({ user: s.strangers[0] }), undo: "contact.add" },
+  "contact.list": { fields: () => ({}) },
+  "push.register": { undo: "push.unregister", fields: () => ({ device: "phone",
+    kind: "webhook", url: "http://127.0.0.1:9/push", secret: "s".repeat(16) }) },
+  "push.unregister": { fields: () => ({ device: "phone" }), undo: "push.register" },
+  "user.put": { fields: ({ user, data }) => ({ user, name: "New", data }),
+    takesAway: ({ user }) => ({ user, disabled: true }) },
+  "user.info": { fields: ({ user }) => ({ user }) },
+  "user.list": { fields: () => ({}) },
+  "user.token": { fields: ({ user }) => ({ user }) },
+  "event.list": { fields: () => ({ after: "@0", limit: 500 }) },
+};
+
+const rows = [...readText("docs/reference/rights.md")
+  .matchAll(/^\| `([a-z.]+)` \|(.*)\|$/gm)].map(([, op, rest]) => {
+  const [site, sender, rank, effect, paged, , audit] =
+    rest.split("|").map((cell) => cell.trim());
+  return { op, site, sender, rank, effect, isPaged: paged !== "", audit };
+});
+
+/// Each command's declaration, with its case and a unique `name`.
+export const commands = rows.map((row) => {
+  const isShared = rows.some((other) => other !== row && other.op === row.op);
+  const name = isShared ? `${row.op} by ${row.rank}` : row.op;
+  assert(cases[name], `tests/process/lib/commands.mjs has no case for ${name}`);
+  return { ...row, ...cases[name], name };
+});
+assert.equal(commands.length, Object.keys(cases).length);
+
+export const commandNamed = (name) => commands.find((one) => one.name === name);
+
+/// The answer of a command, or { error: code }.
+export const outcome = (answer) => answer.catch((error) => {
+  if (!error.code || error.retry === undefined) throw error;
+  return { error: error.code };
+});
