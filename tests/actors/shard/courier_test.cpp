@@ -6,6 +6,8 @@
 
 #include <doctest/doctest.h>
 
+#include <random>
+
 namespace courier_test {
 
 using namespace caucus;
