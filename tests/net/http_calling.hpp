@@ -71,6 +71,9 @@ struct calling {
     call->start(owner);
   }
 
+  /// A call and its owner hold each other until the call has ended.
+  ~calling() { owner->out = nullptr; }
+
   void hears(std::string text, traffic kind = traffic::control) {
     call->push(
       {std::make_shared<const std::string>(std::move(text)), kind, {}, {}});

@@ -2,6 +2,7 @@
 // the worst data that the limits allow: a command costs what it causes, and its
 // answer is bounded.
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
 import { addKey } from "./lib/back_end.mjs";
 import { Client } from "./lib/client.mjs";
@@ -169,7 +170,8 @@ test("law 2: beyond the daily limit, no command stores more and more", async () 
     const scenes = await parallel(commands, 1, async () => {
       const { conv } = await eve.ask("conv.create", { kind: "group", members: [] });
       const { seq } = await eve.send(conv, "hi");
-      return { conv, seq, members: ["bob"], strangers: ["joe"], user: "bob", ...account };
+      return { conv, seq, members: ["bob"], strangers: ["joe"], user: "bob",
+        newCid: randomUUID, ...account };
     });
     await until("the limit", async () =>
       (await outcome(eve.send(scenes[0].conv, text))).error === "quota_exceeded");

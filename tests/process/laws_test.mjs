@@ -303,8 +303,7 @@ test("law 6: whatever takes access or data away works on a full disk", async () 
 
   for (const [i, command] of commands.entries()) {
     const { op, name, effect, fields, takesAway } = command;
-    const ask = (make) => outcome(sender(command).ask(op,
-      { ...make(scenes[i]), ...(make === takesAway && { cid: undefined }) }));
+    const ask = (make) => outcome(sender(command).ask(op, make(scenes[i])));
     if (effect === "takes away" || takesAway) {
       const { error, changed } = await ask(takesAway ?? fields);
       assert(error === undefined && changed !== false, `${name}: ${error}`);

@@ -13,6 +13,7 @@ const text = (scene) => ({ text: scene.text ?? "hello" });
 /// - `user`: the user whom a back end manages
 /// - `token`: a valid one of the sender
 /// - `text`, `data`, `crowd`, `since`: optional, to make the command large
+/// - `newCid()`: optional, gives a `cid` to a command that needs none
 ///
 /// A case has:
 /// - `fields(scene)`: the command
@@ -29,8 +30,8 @@ const cases = {
     cid: s.cid ? `edit-${s.cid}` : randomUUID(), body: { ...text(s), v: s.cid ?? Date.now() } }) },
   "msg.delete": { fields: ({ conv, seq }) => ({ conv, seq }) },
   "msg.react": { fields: ({ conv, seq }) => ({ conv, seq, reaction: "ok" }),
-    takesAway: ({ conv, seq }) =>
-      ({ conv, seq, reaction: "ok", on: false, cid: randomUUID() }) },
+    takesAway: ({ conv, seq, newCid }) =>
+      ({ conv, seq, reaction: "ok", on: false, cid: newCid?.() }) },
   "msg.pin": { fields: ({ conv, seq }) => ({ conv, seq }),
     takesAway: ({ conv, seq }) => ({ conv, seq, on: false }) },
   "msg.history": { fields: ({ conv }) => ({ conv, limit: 100 }) },
