@@ -58,9 +58,6 @@ public:
       queues_.erase(queue);
   }
 
-  /// Commands that wait or run.
-  [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
-
 private:
   struct subject_queue {
     std::list<ticket> waiting;

@@ -558,6 +558,8 @@ void live_replica::snapshot_written(const snapshot_meta& meta) {
 /// Takes one step towards the cut, or none: the purger asks again. Entries go
 /// only when a snapshot on disk covers them, as always.
 void live_replica::cut(const cut_log& request) {
+  if (stopped_)
+    return;
   const auto through = request.through;
   // The last entry stays in the log, and a quiet shard gets no later one.
   if (leads_ && through == raft_.last_index()
@@ -567,7 +569,7 @@ void live_replica::cut(const cut_log& request) {
                                   mono_now(self_)));
   // After a start, Raft has yet to learn that the applied entries are
   // committed.
-  if (stopped_ || !tables_.may_take() || through < raft_.first_index()
+  if (!tables_.may_take() || through < raft_.first_index()
       || through >= tables_.applied()
       || raft_.commit_index() < tables_.applied()
       || is_needed_by_others(through))

@@ -37,7 +37,6 @@ TEST_CASE_FIXTURE(fixture, "a change waits only for its own subject") {
   CHECK(started() == "b");
   order.finish(second);
   order.finish(other);
-  CHECK(order.size() == 0);
 }
 
 TEST_CASE_FIXTURE(fixture, "sends overlap, and so do reads, but not both") {
