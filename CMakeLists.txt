@@ -21,7 +21,8 @@ include(dependencies)
 include(layers)
 
 # In the order of the layers: each folder may use only folders above it.
-caucus_library(model)
+caucus_library(support)
+caucus_library(model PUBLIC caucus_support)
 caucus_library(cluster PUBLIC caucus_model)
 caucus_library(replication PUBLIC caucus_model PRIVATE CRaft::raft)
 caucus_library(storage PUBLIC caucus_model PRIVATE RocksDB::rocksdb)
@@ -44,8 +45,8 @@ caucus_library(actors PUBLIC caucus_model caucus_cluster caucus_replication
 if(caucus_edited MATCHES "(^|;)actors/")
   set_target_properties(caucus_actors PROPERTIES UNITY_BUILD OFF)
 endif()
-target_precompile_headers(caucus_actors PRIVATE <actors/services.hpp>
-                          <actors/type_ids.hpp>)
+target_precompile_headers(caucus_actors PRIVATE <actors/services/services.hpp>
+                          <actors/messages/type_ids.hpp>)
 caucus_web_library()
 caucus_library(node PUBLIC caucus_actors caucus_web CAF::io
                            CLI11::CLI11 spdlog::spdlog
@@ -77,8 +78,8 @@ endif()
 # These compile alone. The first two include headers whose names clash with
 # others. The last two are so slow that each needs a core.
 set_source_files_properties(
-  cli/chat/screen/screen_view.cpp net/tcp_progress.cpp
-  net/http_session.cpp tests/net/session_rig_test.cpp
+  cli/chat/screen/screen_view.cpp net/socket/tcp_progress.cpp
+  net/socket/http_session.cpp tests/net/socket/session_rig_test.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 include(tests)

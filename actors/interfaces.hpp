@@ -11,9 +11,17 @@
 // users and log them in.
 #include "actors/client/interface.hpp"
 
-// ROUTER finds the leader of a shard. SHARD owns the shard's conversations and
-// users there. READER reads from disk, and COURIER carries work between shards.
+// ROUTER finds the leader of a shard.
+#include "actors/routing/interface.hpp"
+
+// SHARD owns the shard's conversations and users there.
 #include "actors/shard/interface.hpp"
+
+// READER reads from disk.
+#include "actors/reading/interface.hpp"
+
+// COURIER carries work between shards.
+#include "actors/outbox/interface.hpp"
 
 // LINK carries messages to one other node. GATE, DIALER and LINK KEEPER make
 // the links.

@@ -1,8 +1,8 @@
 // Creates a cluster's certificates: its own CA, and one for each node.
 #include "auth/certificates.hpp"
 
-#include "model/freed_by.hpp"
-#include "model/text.hpp"
+#include "support/freed_by.hpp"
+#include "support/text.hpp"
 
 #include <arpa/inet.h>
 #include <openssl/bn.h>

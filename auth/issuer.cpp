@@ -3,10 +3,10 @@
 #include "auth/issuer.hpp"
 
 #include "auth/jwt.hpp"
-#include "model/file.hpp"
-#include "model/freed_by.hpp"
+#include "support/file.hpp"
+#include "support/freed_by.hpp"
 #include "model/limits.hpp"
-#include "model/text.hpp"
+#include "support/text.hpp"
 
 #include <nlohmann/json.hpp>
 #include <openssl/core_names.h>

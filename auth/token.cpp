@@ -4,8 +4,8 @@
 
 #include "auth/issuer.hpp"
 #include "auth/jwt.hpp"
-#include "auth/key_book.hpp"
-#include "model/file.hpp"
+#include "auth/key_registry.hpp"
+#include "support/file.hpp"
 #include "model/limits.hpp"
 
 #include <sys/stat.h>

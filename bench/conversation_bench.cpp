@@ -1,6 +1,6 @@
 // Measures messages on their way through router, shard and conversation to an
 // in-memory replica, on one thread. The baseline is `bare_request`.
-#include "support/fake_node.hpp"
+#include "tests/fixtures/actors/fake_node.hpp"
 
 #include <benchmark/benchmark.h>
 

@@ -1,6 +1,6 @@
 // Sends one frame to N connection actors, from the relay's mailbox to N
 // outboxes. The baseline enqueues the same shared message N times.
-#include "bench/io_world.hpp"
+#include "bench/io_fixture.hpp"
 
 #include <benchmark/benchmark.h>
 

@@ -1,9 +1,9 @@
 // Sends items of 200 bytes from one node to another over a real link on
 // loopback, with and without TLS. The argument is the number of items sent at
 // once. Both nodes run in this process, so the figures include both ends.
-#include "bench/io_world.hpp"
-#include "gate_node.hpp"
-#include "link_nodes.hpp"
+#include "bench/io_fixture.hpp"
+#include "tests/fixtures/cluster/gate_node.hpp"
+#include "tests/fixtures/cluster/link_nodes.hpp"
 
 #include <benchmark/benchmark.h>
 

@@ -1,8 +1,8 @@
 // Measures durable log appends by batch size, as the log writer does them: one
 // batch, then one sync. The baseline writes the same bytes on the same disk
 // with one synced RocksDB batch at a time. See also `caucus probe disk`.
-#include "storage/database.hpp"
-#include "support/temp_dir.hpp"
+#include "storage/rocks/database.hpp"
+#include "tests/fixtures/temp_dir.hpp"
 
 #include <benchmark/benchmark.h>
 #include <rocksdb/db.h>

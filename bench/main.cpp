@@ -1,5 +1,5 @@
 // The actor-level benchmarks: see bench/README.md.
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 
 #include <benchmark/benchmark.h>
 

@@ -1,7 +1,7 @@
 // Measures a status change: a user goes busy and back, and the presence actor
 // tells N peers, each with one session.
 #include "actors/presence/presence.hpp"
-#include "bench/io_world.hpp"
+#include "bench/io_fixture.hpp"
 
 #include <benchmark/benchmark.h>
 

@@ -1,7 +1,7 @@
 // Measures what a command costs apart from actors: finding the node that leads
 // its shard, and putting it into a log entry.
 #include "actors/replica/proposal_batch.hpp"
-#include "actors/shard/leader_table.hpp"
+#include "actors/services/leader_table.hpp"
 
 #include <benchmark/benchmark.h>
 

@@ -2,7 +2,7 @@
 // lease. The baseline is `bare_request` in conversation_bench.cpp.
 #include "actors/conversation/sequencer.hpp"
 #include "model/limits.hpp"
-#include "support/deterministic.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
 
 #include <benchmark/benchmark.h>
 

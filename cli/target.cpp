@@ -1,7 +1,7 @@
 // The node that a command talks to: its address, and whom TLS trusts.
 #include "cli/target.hpp"
 
-#include "net/client_address.hpp"
+#include "net/admission/client_address.hpp"
 
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ssl/context.hpp>

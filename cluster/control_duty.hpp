@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cluster/placement_planner.hpp"
-#include "model/command.hpp"
+#include "model/log/command.hpp"
 
 #include <map>
 #include <optional>

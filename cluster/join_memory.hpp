@@ -1,7 +1,7 @@
 // Remembers the answers to join requests, so that the log stays short.
 #pragma once
 
-#include "model/command.hpp"
+#include "model/log/command.hpp"
 #include "model/limits.hpp"
 
 #include <cstdint>

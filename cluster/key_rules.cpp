@@ -2,7 +2,7 @@
 // is written down.
 #include "cluster/key_rules.hpp"
 
-#include "model/codec.hpp"
+#include "support/codec.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "cluster/operator_rules.hpp"
-#include "model/command.hpp"
+#include "model/log/command.hpp"
 
 #include <optional>
 #include <string>

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Turns Debian's table of emoji codes into the rows of a C++ array.
 
-Usage: emoji_codes.py emoji_codemap.go OUTPUT.inc. net/emoji_codes.cpp includes
+Usage: emoji_codes.py emoji_codemap.go OUTPUT.inc. net/slack/emoji_codes.cpp includes
 the result (docs/internals/decisions/0038).
 """
 import pathlib

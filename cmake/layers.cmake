@@ -83,7 +83,7 @@ function(caucus_web_library)
   target_include_directories(caucus_web PUBLIC "${PROJECT_SOURCE_DIR}")
 endfunction()
 
-# Makes the table that net/emoji_codes.cpp includes.
+# Makes the table that net/slack/emoji_codes.cpp includes.
 function(caucus_add_emoji_codes target)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   set(script "${PROJECT_SOURCE_DIR}/cmake/emoji_codes.py")

@@ -22,9 +22,7 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 # Compiles tests/main.cpp once; test programs link the result.
 function(caucus_test_main name)
   add_library(${name} OBJECT "${PROJECT_SOURCE_DIR}/tests/main.cpp")
-  target_include_directories(
-    ${name} PUBLIC "${PROJECT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}/tests"
-                   "${PROJECT_SOURCE_DIR}/tests/support")
+  target_include_directories(${name} PUBLIC "${PROJECT_SOURCE_DIR}")
   target_link_libraries(${name} PUBLIC doctest::doctest ${ARGN})
   # doctest puts __FILE__ into the tests. Without the path of this clone, other
   # clones can take them from the compiler cache.
@@ -62,8 +60,6 @@ endfunction()
 function(caucus_sim_program)
   add_executable(caucus_sim EXCLUDE_FROM_ALL
                  "${PROJECT_SOURCE_DIR}/tests/sim/main.cpp")
-  target_include_directories(
-    caucus_sim PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
   target_link_libraries(caucus_sim PRIVATE caucus_replication Threads::Threads)
 endfunction()
 
@@ -88,6 +84,7 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/tests/main.cpp")
   caucus_test_main(caucus_test_main)
   caucus_test_main(caucus_test_main_caf caucus_actors)
   target_compile_definitions(caucus_test_main_caf PUBLIC CAUCUS_TEST_WITH_CAF=1)
+  caucus_tests(support caucus_test_main caucus_model)
   caucus_tests(model caucus_test_main)
   caucus_tests(cluster caucus_test_main)
   caucus_tests(replication caucus_test_main)
@@ -102,7 +99,7 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/tests/main.cpp")
                OpenSSL::SSL)
   # Only for these files: the path differs between clones, so the compiler cache
   # cannot share what is compiled with it.
-  file(GLOB vector_tests "${PROJECT_SOURCE_DIR}/tests/net/vector_*_test.cpp")
+  file(GLOB vector_tests "${PROJECT_SOURCE_DIR}/tests/net/protocol/vector_*_test.cpp")
   set_source_files_properties(
     ${vector_tests} PROPERTIES COMPILE_DEFINITIONS
     CAUCUS_VECTORS="${PROJECT_SOURCE_DIR}/tests/vectors")
@@ -138,9 +135,6 @@ if(CAUCUS_BENCH)
   if(benches)
     find_package(benchmark REQUIRED)
     add_executable(caucus_bench "${PROJECT_SOURCE_DIR}/bench/main.cpp" ${benches})
-    target_include_directories(
-      caucus_bench PRIVATE "${PROJECT_SOURCE_DIR}/tests"
-                           "${PROJECT_SOURCE_DIR}/tests/support")
     target_link_libraries(caucus_bench PRIVATE caucus_node Boost::headers
                           OpenSSL::SSL RocksDB::rocksdb benchmark::benchmark)
   endif()

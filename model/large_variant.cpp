@@ -1,8 +1,8 @@
 // Compiles copy, move and destructor of each large_variant.
-#include "model/large_variant.hpp"
+#include "support/large_variant.hpp"
 
-#include "model/command.hpp"
-#include "model/frame.hpp"
+#include "model/log/command.hpp"
+#include "model/frames/frame.hpp"
 
 namespace caucus {
 

@@ -1,6 +1,6 @@
 // Messages, conversations, members and users, as they are stored. New fields go
 // at the end and have a default, and no field is ever removed, reordered or
-// given another meaning (model/codec.hpp).
+// given another meaning (support/codec.hpp).
 #pragma once
 
 #include "model/ids.hpp"

@@ -1,15 +1,15 @@
 // The program caucusd: runs one node until a signal stops it.
 #include "node/app.hpp"
 
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "auth/password.hpp"
 #include "model/limits.hpp"
-#include "node/address_file.hpp"
-#include "node/config.hpp"
+#include "node/data_folder/address_file.hpp"
+#include "node/config/config.hpp"
 #include "node/file_limit.hpp"
 #include "node/log.hpp"
 #include "node/node.hpp"
-#include "node/repair.hpp"
+#include "node/data_folder/repair.hpp"
 
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>

@@ -2,11 +2,11 @@
 // to operators are JSON (docs/reference/protocol.md, "Operators").
 #include "node/http_frontend.hpp"
 
-#include "actors/client/user_placement.hpp"
+#include "actors/client/user_routing.hpp"
 #include "actors/control/backup.hpp"
 #include "actors/control/key_trace.hpp"
-#include "actors/type_ids.hpp"
-#include "auth/key_book.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "auth/key_registry.hpp"
 #include "cluster/best_copies.hpp"
 #include "model/limits.hpp"
 

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "actors/push/push_stats.hpp"
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 #include "auth/token.hpp"
-#include "net/http_service.hpp"
+#include "net/http/http_service.hpp"
 
 #include <functional>
 #include <memory>

@@ -1,7 +1,7 @@
 // Writes the log to stderr, one line for each event.
 #include "node/log.hpp"
 
-#include "storage/log_store.hpp"
+#include "storage/rocks/log_store.hpp"
 
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>

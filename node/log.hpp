@@ -2,7 +2,7 @@
 // Never log a message's body, a password or a token.
 #pragma once
 
-#include "actors/event_log.hpp"
+#include "actors/runtime/event_log.hpp"
 
 #include <string>
 #include <string_view>

@@ -1,13 +1,13 @@
 // Writes the text of /metrics, in Prometheus' text format 0.0.4.
 #pragma once
 
-#include "actors/cluster_messages.hpp"
+#include "actors/messages/cluster_messages.hpp"
 #include "actors/push/push_stats.hpp"
 #include "actors/replica/disk_stats.hpp"
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 #include "auth/token_refusals.hpp"
-#include "model/metric.hpp"
-#include "net/server_counters.hpp"
+#include "support/metric.hpp"
+#include "net/socket/server_counters.hpp"
 
 #include <caf/actor_system.hpp>
 

@@ -2,8 +2,8 @@
 #include "actors/link/remoting.hpp"
 #include "cluster/map_rules.hpp"
 #include "model/limits.hpp"
-#include "net/discovery_schedule.hpp"
-#include "node/config_checks.hpp"
+#include "net/discovery/discovery_schedule.hpp"
+#include "node/config/config_checks.hpp"
 #include "node/node.hpp"
 
 #include <spdlog/spdlog.h>

@@ -1,8 +1,8 @@
 // Keys that sign and encrypt, by OpenSSL.
 #include "push/keys.hpp"
 
-#include "model/base64url.hpp"
-#include "model/freed_by.hpp"
+#include "support/base64url.hpp"
+#include "support/freed_by.hpp"
 
 #include <openssl/bn.h>
 #include <openssl/core_names.h>

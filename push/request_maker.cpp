@@ -1,8 +1,8 @@
 // Builds the request that notifies a device.
 #include "push/request_maker.hpp"
 
-#include "model/base64url.hpp"
-#include "model/text.hpp"
+#include "support/base64url.hpp"
+#include "support/text.hpp"
 #include "push/web_push.hpp"
 
 #include <nlohmann/json.hpp>

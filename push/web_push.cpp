@@ -1,7 +1,7 @@
 // Encrypts notifications for browsers, and signs the requests.
 #include "push/web_push.hpp"
 
-#include "model/base64url.hpp"
+#include "support/base64url.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,7 +1,7 @@
 // Signs webhooks as the Standard Webhooks specification says.
 #include "push/webhook_signature.hpp"
 
-#include "model/base64url.hpp"
+#include "support/base64url.hpp"
 #include "push/keys.hpp"
 
 #include <algorithm>

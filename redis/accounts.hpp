@@ -3,7 +3,7 @@
 #pragma once
 
 #include "auth/password.hpp"
-#include "net/http_service.hpp"
+#include "net/http/http_service.hpp"
 #include "redis/client.hpp"
 #include "redis/password_workers.hpp"
 #include "redis/schema.hpp"

@@ -3,7 +3,7 @@
 #include "redis/client.hpp"
 
 #include "auth/group_id.hpp"
-#include "net/frame_codec.hpp"
+#include "net/protocol/frame_codec.hpp"
 #include "redis/schema.hpp"
 
 #include <algorithm>

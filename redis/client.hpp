@@ -2,8 +2,8 @@
 #pragma once
 
 #include "auth/token.hpp"
-#include "net/session_events.hpp"
-#include "redis/hall.hpp"
+#include "net/session/session_events.hpp"
+#include "redis/hub.hpp"
 
 namespace caucus::redis {
 

@@ -1,8 +1,8 @@
 // The program caucus-redis: the first approach of the case study. README.md
 // follows its steps through these files.
 #include "auth/password.hpp"
-#include "model/host_port.hpp"
-#include "net/server.hpp"
+#include "support/host_port.hpp"
+#include "net/socket/server.hpp"
 #include "redis/accounts.hpp"
 #include "redis/schema.hpp"
 #include "web/web_assets.hpp"

@@ -1,9 +1,9 @@
 // The threads that hash passwords. Addresses take turns.
 #pragma once
 
-#include "actors/fair_queue.hpp"
+#include "actors/runtime/fair_queue.hpp"
 #include "model/limits.hpp"
-#include "net/client_address.hpp"
+#include "net/admission/client_address.hpp"
 
 #include <condition_variable>
 #include <functional>

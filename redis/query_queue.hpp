@@ -2,9 +2,9 @@
 // is an argument.
 #pragma once
 
-#include "actors/fair_queue.hpp"
-#include "net/quota_table.hpp"
-#include "redis/data_link.hpp"
+#include "actors/runtime/fair_queue.hpp"
+#include "net/admission/quota_table.hpp"
+#include "redis/redis_connection.hpp"
 #include "redis/limits.hpp"
 
 #include <functional>

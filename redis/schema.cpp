@@ -1,7 +1,7 @@
 // Keys, JSON and scripts of the chat in Redis.
 #include "redis/schema.hpp"
 
-#include "net/field_reader.hpp"
+#include "net/protocol/field_reader.hpp"
 #include "redis/limits.hpp"
 
 #include <algorithm>

@@ -2,10 +2,10 @@
 // messages. README.md shows the same with redis-cli.
 #pragma once
 
-#include "model/frame.hpp"
+#include "model/frames/frame.hpp"
 #include "model/time.hpp"
-#include "net/json_writer.hpp"
-#include "redis/data_link.hpp"
+#include "net/encoding/json_writer.hpp"
+#include "redis/redis_connection.hpp"
 
 #include <string>
 #include <string_view>

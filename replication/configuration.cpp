@@ -4,7 +4,7 @@
 // bounds, so it must only get bytes that `decode_configuration` has accepted.
 #include "replication/configuration.hpp"
 
-#include "model/bytes.hpp"
+#include "support/bytes.hpp"
 #include "replication/invariant.hpp"
 
 #include <algorithm>

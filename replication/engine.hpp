@@ -2,7 +2,7 @@
 // in each configuration (G5).
 #pragma once
 
-#include "model/log.hpp"
+#include "model/log/log.hpp"
 #include "model/time.hpp"
 #include "replication/craft_bridge.h"
 #include "replication/message.hpp"

@@ -1,8 +1,8 @@
 // Encodes and decodes messages between replicas.
 #include "replication/message.hpp"
 
-#include "model/bytes.hpp"
-#include "model/codec.hpp"
+#include "support/bytes.hpp"
+#include "support/codec.hpp"
 #include "replication/configuration.hpp"
 
 #include <algorithm>

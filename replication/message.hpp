@@ -3,7 +3,7 @@
 // hello.
 #pragma once
 
-#include "model/log.hpp"
+#include "model/log/log.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -54,7 +54,7 @@ struct message {
   std::string configuration{};
 };
 
-/// Writes a version, the fields (model/codec.hpp) and a 64-bit checksum. The
+/// Writes a version, the fields (support/codec.hpp) and a 64-bit checksum. The
 /// checksum matters: a flipped bit in a term would make every leader step down.
 [[nodiscard]] std::string encode_message(const message& message);
 

@@ -4,7 +4,7 @@
 // docs/internals/raft_engine.md, section 4.
 #pragma once
 
-#include "model/log.hpp"
+#include "model/log/log.hpp"
 #include "model/time.hpp"
 #include "replication/configuration.hpp"
 #include "replication/engine.hpp"

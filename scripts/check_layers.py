@@ -8,8 +8,9 @@ import re
 import sys
 
 # The folders that each folder may include. Each folder knows only those above
-# it.
+# it. All may include support/.
 MAY_INCLUDE = {
+    "support": set(),
     "model": {"model"},
     "cluster": {"cluster", "model"},
     "replication": {"replication", "model"},
@@ -27,9 +28,35 @@ MAY_INCLUDE = {
     "redis": {"redis", "actors", "web", "net", "auth", "model"},
 }
 
-# The folders in actors/ that a folder in actors/ may include, beside itself.
-# Each may include the files of actors/ itself, and every interface.hpp.
-ROOMS = {"shard": {"conversation", "presence"}}
+# The same inside a folder: each subfolder may include itself and those named
+# here. In actors/, each may also include every interface.hpp and SHARED.
+SUBFOLDERS = {
+    "net": {
+        "encoding": set(),
+        "discovery": set(),
+        "admission": set(),
+        "slack": {"encoding"},
+        "protocol": {"encoding"},
+        "session": {"protocol"},
+        "http": {"admission", "session", "protocol", "encoding"},
+        "socket": {"http", "admission", "session", "protocol", "encoding"},
+    },
+    "storage": {
+        "format": set(),
+        "apply": {"format"},
+        "rocks": {"apply", "format"},
+        "repair": {"rocks", "format"},
+    },
+    "actors": {
+        "runtime": set(),
+        "messages": set(),
+        "reading": {"feed"},
+        "routing": {"reading", "feed"},
+        "outbox": {"reading"},
+        "shard": {"reading", "conversation", "presence"},
+    },
+}
+SHARED = {"runtime", "messages", "services"}
 
 # The folders that may include each library (named by the first part of the
 # include's path, or all of it), and the kinds of files that may. Heavy headers
@@ -40,7 +67,7 @@ NOT_IN_HEADERS = {".cpp", ".ipp", ".c"}
 LIBRARIES = {
     "caf": ({"actors", "node", "redis"}, ANYWHERE),
     "boost": ({"net", "node", "cli", "redis"}, NOT_IN_HEADERS),
-    "boost/pfr.hpp": ({"model"}, ANYWHERE),
+    "boost/pfr.hpp": ({"support"}, ANYWHERE),
     "nlohmann": ({"auth", "net", "push", "node", "cli"}, NOT_IN_HEADERS),
     "nlohmann/json_fwd.hpp": ({"cli"}, ANYWHERE),  # declares only names
     "rocksdb": ({"storage"}, {".cpp"}),
@@ -86,22 +113,27 @@ def heavy_below(root, target, seen):
     return None
 
 
-def room(path):
-    """The folder in actors/ that holds PATH, or "" for actors/ itself."""
-    parts = pathlib.PurePath(path).parts
-    return parts[1] if len(parts) > 2 else ""
+def may_include_within(path, target):
+    """Whether PATH may include TARGET, which is in the same top folder."""
+    (home, *here, _), (_, *there, name) = path.parts, target.split("/")
+    if home not in SUBFOLDERS or not here or here[:1] == there[:1]:
+        return True
+    allowed = SUBFOLDERS[home].get(here[0], set())
+    if home == "actors" and here[0] != "runtime":
+        if name == "interface.hpp":
+            return True
+        allowed = allowed | SHARED
+    return bool(there) and there[0] in allowed
 
 
 def problem(root, path, target):
     """Says what is wrong with one include, or None."""
     home = path.relative_to(root).parts[0]
     top = target.split("/")[0]
-    if top in MAY_INCLUDE and top not in MAY_INCLUDE[home]:
+    if top in MAY_INCLUDE and top not in MAY_INCLUDE[home] | {"support"}:
         return f"{home}/ may not include {top}/"
-    if home == top == "actors" and not target.endswith("/interface.hpp"):
-        here, there = room(path.relative_to(root)), room(target)
-        if there not in {"", here} | ROOMS.get(here, set()):
-            return f"actors/{here} may not include actors/{there}/"
+    if home == top and not may_include_within(path.relative_to(root), target):
+        return f"{path.relative_to(root).parent}/ may not include {target}"
     if home == "actors" and top in OUTER:
         heavy = heavy_below(root, target, set())
         if heavy:
@@ -111,7 +143,8 @@ def problem(root, path, target):
         homes, kinds = LIBRARIES[library]
         if home not in homes:
             return f"{home}/ may not include {library}"
-        if path.suffix not in kinds:
+        # Only source files of net/socket/ use its headers that have Asio.
+        if path.suffix not in kinds and path.parent != root / "net/socket":
             return f"{library} may not be included by a {path.suffix} file"
     return None
 

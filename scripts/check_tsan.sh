@@ -21,6 +21,6 @@ TSAN_OPTIONS="ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_e
 CAUCUSD="$root/build/tsan/caucusd"
 export TSAN_OPTIONS CAUCUSD
 (cd "$root/tests/process" && timeout --foreground 600 "${fixed[@]}" node \
-  --test-reporter=spec cluster_test.mjs) \
+  --test-reporter=spec cluster/cluster_test.mjs) \
   || fail "a test failed or took more than 10 minutes, or the thread sanitizer found a race; see above"
 say "all tests passed and the thread sanitizer found no race"

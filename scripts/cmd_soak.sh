@@ -38,7 +38,7 @@ export CAUCUSD CAUCUS_TEST_LOGS
 use_node
 install_test_packages "$root/tests/process"
 code=0
-(cd "$root/tests/process" && exec node soak.mjs "$minutes" ${seed:+"$seed"}) || code=$?
+(cd "$root/tests/process" && exec node faults/soak.mjs "$minutes" ${seed:+"$seed"}) || code=$?
 if [ "$code" = 0 ]; then
   rm -rf "$CAUCUS_TEST_LOGS"
 else

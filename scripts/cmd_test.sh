@@ -44,12 +44,12 @@ with_unit=
 node_tests=()
 words=()
 for choice in "$@"; do
-  # tests/process/talk_test.mjs becomes process/talk.
+  # tests/process/messages/talk_test.mjs becomes process/messages/talk.
   if [[ -f "$choice" && "$choice" == *_test.mjs ]]; then
     choice="$(realpath --relative-to="$root/tests" "$choice")"
     choice="${choice%_test.mjs}"
   elif [[ "$choice" == */* ]]; then
-    fail "there is no test file '$choice'; name one such as tests/process/talk_test.mjs"
+    fail "there is no test file '$choice'; name one such as tests/process/messages/talk_test.mjs"
   fi
   case "${choice%%/*}" in
     unit) with_unit=1 ;;

@@ -2,8 +2,8 @@
 # Runs the tests that need a real caucusd: tests/process, and tests/browser with
 # Chromium. The last line has the numbers of passed and failed tests.
 #
-# Usage: process_tests.sh [CAUCUSD] [KIND[/NAME]]...
-# KIND is process or browser. process/talk is the file talk_test.mjs alone.
+# Usage: process_tests.sh [CAUCUSD] [KIND[/FOLDER[/NAME]]]...
+# KIND is process or browser. process/messages/talk is talk_test.mjs alone.
 # CAUCUSD is the path of the program; it can also be an environment variable.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
@@ -11,17 +11,17 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 . "$root/scripts/deps_node.sh"
 
 # These take longest, so they start first and no core is idle at the end.
-first=(browser/{chat,groups,changes} process/{partition,replace,grow,copy}
-  process/{failover,hand_over,backup,purge,stuck_readers,feed_cluster,presence}
-  process/reconnect browser/{page_written,own_account,page,friends})
+first=(browser/page/{chat,groups,changes} process/'*'/{partition,replace,grow,copy}
+  process/'*'/{failover,hand_over,backup,purge,stuck_readers,feed_cluster,presence}
+  process/'*'/reconnect browser/page/{page_written,own_account,page,friends})
 
 # Prints the chosen test files, in the order in which they start.
-# Usage: test_files KIND[/NAME]...
+# Usage: test_files KIND[/FOLDER[/NAME]]...
 test_files() {
   local name IFS='|'
-  for name in "${first[@]}" {process,browser}/'*'; do
+  for name in "${first[@]}" {process,browser}/'*/*'; do
     compgen -G "$root/tests/${name}_test.mjs" | sort
-  done | awk '!seen[$0]++' | grep -E "/tests/($*)(/[^/]*)?_test\.mjs\$"
+  done | awk '!seen[$0]++' | grep -E "/tests/($*)(/.*)?_test\.mjs\$"
 }
 
 # Runs one file, and prints its times and its report in one piece. The time limit
@@ -31,7 +31,7 @@ run_file() {
   cd "$(dirname "$1")"
   # Chromium aborts all requests when an interface of the machine changes. So a
   # test that creates interfaces gets a network of its own.
-  if grep -q lib/network.mjs "$1" && unshare --net true 2>/dev/null; then
+  if grep -q lib/faults/network.mjs "$1" && unshare --net true 2>/dev/null; then
     wrap=(unshare --net sh -c 'ip link set lo up && exec "$@"' sh)
   fi
   # `node --test` would start a second process, and extra certificates would
@@ -64,7 +64,7 @@ use_node
 [ $# -gt 0 ] || set -- process browser
 for choice in "$@"; do
   [[ "$choice" =~ ^(process|browser)(/|$) && -n "$(test_files "$choice")" ]] \
-    || fail "there are no tests '$choice'; use process, browser, or one file such as process/talk"
+    || fail "there are no tests '$choice'; use process, browser, a folder such as process/messages, or a file such as process/messages/talk"
   install_test_packages "$root/tests/${choice%%/*}"
 done
 install_test_packages "$root/tests/process" # browser tests use its lib/, too

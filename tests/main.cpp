@@ -5,7 +5,7 @@
 #include <doctest/doctest.h>
 
 #ifdef CAUCUS_TEST_WITH_CAF
-#  include "actors/type_ids.hpp"
+#  include "actors/messages/type_ids.hpp"
 #endif
 
 #include <cstdint>

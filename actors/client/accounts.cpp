@@ -1,16 +1,16 @@
 // Registers users and logs them in, and issues and revokes their tokens.
 #include "actors/client/accounts.hpp"
 
-#include "actors/actor_clock.hpp"
-#include "actors/blocking.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
 #include "actors/client/retry_policy.hpp"
 #include "actors/client/wrong_passwords.hpp"
-#include "actors/fair_queue.hpp"
-#include "actors/fresh_seed.hpp"
-#include "actors/messaging.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/runtime/fair_queue.hpp"
+#include "actors/runtime/fresh_seed.hpp"
+#include "actors/services/messaging.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "auth/password.hpp"
-#include "model/command.hpp"
+#include "model/log/command.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>

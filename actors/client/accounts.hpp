@@ -1,7 +1,7 @@
 // The actors behind registration, login, and users' tokens.
 #pragma once
 
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 #include "auth/token.hpp"
 #include "model/registration.hpp"
 

@@ -1,9 +1,9 @@
 // Sends a client's commands on, retries them, and writes their answers.
 #include "actors/client/client_calls.hpp"
 
-#include "actors/fresh_seed.hpp"
-#include "actors/messaging.hpp"
-#include "net/frame_codec.hpp"
+#include "actors/runtime/fresh_seed.hpp"
+#include "actors/services/messaging.hpp"
+#include "net/protocol/frame_codec.hpp"
 
 namespace caucus {
 

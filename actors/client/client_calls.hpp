@@ -2,11 +2,11 @@
 // no leader, and writes their answers.
 #pragma once
 
-#include "actors/actor_clock.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "actors/client/connection.hpp"
 #include "actors/client/pending_calls.hpp"
 #include "actors/client/rights.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "model/limits.hpp"
 
 #include <random>

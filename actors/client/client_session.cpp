@@ -1,9 +1,9 @@
 // Begins, renews and ends the session of one client.
 #include "actors/client/client_session.hpp"
 
-#include "actors/messaging.hpp"
+#include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
-#include "net/frame_codec.hpp"
+#include "net/protocol/frame_codec.hpp"
 
 #include <algorithm>
 #include <limits>

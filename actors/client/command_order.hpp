@@ -1,7 +1,7 @@
 // Decides when each command of a connection may start.
 #pragma once
 
-#include "model/declaration.hpp"
+#include "model/frames/declaration.hpp"
 
 #include <cstdint>
 #include <list>

@@ -7,11 +7,11 @@
 #include "actors/client/command_order.hpp"
 #include "actors/client/daily_bytes.hpp"
 #include "actors/client/rights.hpp"
-#include "actors/event_frames.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/services/event_frames.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "model/limits.hpp"
-#include "net/frame_codec.hpp"
-#include "net/outbox.hpp"
+#include "net/protocol/frame_codec.hpp"
+#include "net/session/frame_sink.hpp"
 
 #include <algorithm>
 #include <iterator>

@@ -1,11 +1,11 @@
 // Starts the actor of one client's connection.
 #pragma once
 
-#include "actors/pinned.hpp"
-#include "actors/services.hpp"
+#include "actors/runtime/pinned.hpp"
+#include "actors/services/services.hpp"
 #include "auth/token.hpp"
-#include "net/quota_table.hpp"
-#include "net/session_events.hpp"
+#include "net/admission/quota_table.hpp"
+#include "net/session/session_events.hpp"
 
 #include <functional>
 #include <memory>

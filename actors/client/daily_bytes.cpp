@@ -1,7 +1,7 @@
 // Counts the bytes that a user writes in a day.
 #include "actors/client/daily_bytes.hpp"
 
-#include "actors/messaging.hpp"
+#include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 // The messages of the actors that serve clients and their accounts.
 #pragma once
 
-#include "actors/client_messages.hpp"
-#include "actors/cluster_messages.hpp"
+#include "actors/messages/client_messages.hpp"
+#include "actors/messages/cluster_messages.hpp"
 
 #include <caf/all.hpp>
 

@@ -1,7 +1,7 @@
 // Whether, and when, a command is tried again.
 #pragma once
 
-#include "actors/backoff.hpp"
+#include "actors/runtime/backoff.hpp"
 #include "model/error.hpp"
 #include "model/limits.hpp"
 #include "model/time.hpp"

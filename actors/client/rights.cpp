@@ -1,7 +1,7 @@
 // Decides whether a role may send a command, and what the audit log says.
 #include "actors/client/rights.hpp"
 
-#include "model/host_port.hpp"
+#include "support/host_port.hpp"
 
 namespace caucus {
 

@@ -2,7 +2,7 @@
 // audit log says about it. docs/reference/rights.md has the result as a table.
 #pragma once
 
-#include "model/frame.hpp"
+#include "model/frames/frame.hpp"
 
 #include <string>
 

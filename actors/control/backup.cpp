@@ -1,8 +1,8 @@
 // Copies the stores of all nodes when an operator asks for a backup.
 #include "actors/control/backup.hpp"
 
-#include "actors/blocking.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/runtime/blocking.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "model/limits.hpp"
 
 namespace caucus {

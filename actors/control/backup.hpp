@@ -1,7 +1,7 @@
 // Copies the stores of all nodes when an operator asks for a backup.
 #pragma once
 
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 
 #include <functional>
 

@@ -2,11 +2,11 @@
 // long: one actor, whose duties all read and change the cluster map.
 #include "actors/control/controller.hpp"
 
-#include "actors/actor_clock.hpp"
-#include "actors/blocking.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
 #include "actors/control/node_reports.hpp"
-#include "actors/messaging.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/services/messaging.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "cluster/client_drain.hpp"
 #include "cluster/join_memory.hpp"
 #include "cluster/key_rules.hpp"

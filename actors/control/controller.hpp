@@ -1,9 +1,9 @@
 // Manages the cluster's nodes and the placement of shards.
 #pragma once
 
-#include "actors/fatal.hpp"
-#include "actors/services.hpp"
-#include "auth/key_book.hpp"
+#include "actors/runtime/fatal.hpp"
+#include "actors/services/services.hpp"
+#include "auth/key_registry.hpp"
 #include "cluster/control_duty.hpp"
 
 #include <functional>

@@ -1,7 +1,7 @@
 // The messages of the actors that keep the cluster in shape.
 #pragma once
 
-#include "actors/cluster_messages.hpp"
+#include "actors/messages/cluster_messages.hpp"
 
 #include <caf/all.hpp>
 

@@ -2,8 +2,8 @@
 // into accounts.
 #include "actors/control/key_trace.hpp"
 
-#include "actors/messaging.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/services/messaging.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>

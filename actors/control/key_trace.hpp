@@ -1,7 +1,7 @@
 // Finds what a service key has made, and revokes it.
 #pragma once
 
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 #include "model/webhook.hpp"
 
 #include <functional>

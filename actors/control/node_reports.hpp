@@ -1,7 +1,7 @@
 // What the reports of all nodes say about the shards.
 #pragma once
 
-#include "actors/cluster_messages.hpp"
+#include "actors/messages/cluster_messages.hpp"
 #include "model/limits.hpp"
 #include "model/time.hpp"
 

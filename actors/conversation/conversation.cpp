@@ -3,19 +3,19 @@
 // long: one class, with a part for each kind of command.
 #include "actors/conversation/conversation.hpp"
 
-#include "actors/actor_clock.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "actors/conversation/call_deadlines.hpp"
 #include "actors/conversation/conversation_log.hpp"
 #include "actors/conversation/entries.hpp"
 #include "actors/conversation/id_pool.hpp"
-#include "actors/messaging.hpp"
-#include "actors/type_ids.hpp"
-#include "model/command.hpp"
+#include "actors/services/messaging.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "model/log/command.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
-#include "net/frame_codec.hpp"
-#include "net/outbox.hpp"
+#include "net/protocol/frame_codec.hpp"
+#include "net/session/frame_sink.hpp"
 
 #include <algorithm>
 #include <unordered_map>

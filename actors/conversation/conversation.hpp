@@ -1,7 +1,7 @@
 // The actor of one conversation while it is active.
 #pragma once
 
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 
 namespace caucus {
 

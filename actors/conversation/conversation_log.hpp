@@ -2,7 +2,7 @@
 // how far each member has read.
 #pragma once
 
-#include "model/frame.hpp"
+#include "model/frames/frame.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/message.hpp"

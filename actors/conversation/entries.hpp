@@ -1,7 +1,7 @@
 // What a command of a member adds to the log, and what members are told.
 #pragma once
 
-#include "actors/client_messages.hpp"
+#include "actors/messages/client_messages.hpp"
 
 namespace caucus {
 

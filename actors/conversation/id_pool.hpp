@@ -1,7 +1,7 @@
 // Ids that the sequencer leased to one conversation.
 #pragma once
 
-#include "actors/client_messages.hpp"
+#include "actors/messages/client_messages.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>

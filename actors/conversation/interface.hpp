@@ -1,8 +1,8 @@
 // The messages of the actors that put messages in order.
 #pragma once
 
-#include "actors/client_messages.hpp"
-#include "actors/disk_messages.hpp"
+#include "actors/messages/client_messages.hpp"
+#include "actors/messages/disk_messages.hpp"
 
 #include <caf/all.hpp>
 

@@ -1,11 +1,11 @@
 // The node's only source of message ids.
 #include "actors/conversation/sequencer.hpp"
 
-#include "actors/actor_clock.hpp"
-#include "actors/blocking.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
 #include "actors/conversation/sequencer_logic.hpp"
 #include "model/limits.hpp"
-#include "model/text.hpp"
+#include "support/text.hpp"
 
 namespace caucus {
 

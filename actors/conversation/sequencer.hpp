@@ -2,11 +2,11 @@
 #pragma once
 
 #include "actors/conversation/interface.hpp"
-#include "actors/event_log.hpp"
-#include "actors/fatal.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/runtime/event_log.hpp"
+#include "actors/runtime/fatal.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "model/snowflake.hpp"
-#include "storage/database.hpp"
+#include "storage/rocks/database.hpp"
 
 namespace caucus {
 

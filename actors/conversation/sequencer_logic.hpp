@@ -1,7 +1,7 @@
 // Chooses the next message ids. Time is an argument.
 #pragma once
 
-#include "actors/client_messages.hpp"
+#include "actors/messages/client_messages.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 

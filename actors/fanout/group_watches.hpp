@@ -1,7 +1,7 @@
 // Remembers who watches the members of a group.
 #pragma once
 
-#include "model/frame.hpp"
+#include "model/frames/frame.hpp"
 #include "model/limits.hpp"
 #include "model/time.hpp"
 

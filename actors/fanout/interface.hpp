@@ -2,8 +2,8 @@
 #pragma once
 
 #include "actors/client/interface.hpp"
-#include "actors/client_messages.hpp"
-#include "actors/cluster_messages.hpp"
+#include "actors/messages/client_messages.hpp"
+#include "actors/messages/cluster_messages.hpp"
 
 #include <caf/all.hpp>
 

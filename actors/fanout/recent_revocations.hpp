@@ -1,7 +1,7 @@
 // Remembers revocations that a session may have missed.
 #pragma once
 
-#include "actors/client_messages.hpp"
+#include "actors/messages/client_messages.hpp"
 #include "model/limits.hpp"
 
 #include <deque>

@@ -1,13 +1,13 @@
 // Passes frames to the sessions of one I/O thread.
 #include "actors/fanout/relay.hpp"
 
-#include "actors/actor_clock.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "actors/fanout/group_watches.hpp"
 #include "actors/fanout/local_members.hpp"
 #include "actors/fanout/recent_revocations.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "model/limits.hpp"
-#include "net/frame_codec.hpp"
+#include "net/protocol/frame_codec.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,8 +1,8 @@
 // Passes frames to the sessions of one I/O thread.
 #pragma once
 
-#include "actors/pinned.hpp"
-#include "actors/services.hpp"
+#include "actors/runtime/pinned.hpp"
+#include "actors/services/services.hpp"
 
 namespace caucus {
 

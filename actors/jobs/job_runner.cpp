@@ -1,10 +1,10 @@
 // Runs the long jobs of the shards that this node leads.
 #include "actors/jobs/job_runner.hpp"
 
-#include "actors/actor_clock.hpp"
-#include "actors/blocking.hpp"
-#include "actors/messaging.hpp"
-#include "model/job_limits.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
+#include "actors/services/messaging.hpp"
+#include "model/limits/jobs.hpp"
 
 #include <set>
 

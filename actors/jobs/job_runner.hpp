@@ -1,9 +1,9 @@
 // Runs the long jobs of the shards that this node leads.
 #pragma once
 
-#include "actors/services.hpp"
-#include "storage/purge_store.hpp"
-#include "storage/state_store.hpp"
+#include "actors/services/services.hpp"
+#include "storage/rocks/purge_store.hpp"
+#include "storage/rocks/state_store.hpp"
 
 #include <chrono>
 

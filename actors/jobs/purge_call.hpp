@@ -1,8 +1,8 @@
 // Decides when an operator's purge is done.
 #pragma once
 
-#include "actors/cluster_messages.hpp"
-#include "model/job_limits.hpp"
+#include "actors/messages/cluster_messages.hpp"
+#include "model/limits/jobs.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>

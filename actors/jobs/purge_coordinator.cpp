@@ -1,9 +1,9 @@
 // Purges all shards now, when an operator asks for it.
 #include "actors/jobs/purge_coordinator.hpp"
 
-#include "actors/actor_clock.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "actors/jobs/purge_call.hpp"
-#include "actors/messaging.hpp"
+#include "actors/services/messaging.hpp"
 
 #include <list>
 

@@ -1,7 +1,7 @@
 // Purges all shards now, when an operator asks for it.
 #pragma once
 
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 
 namespace caucus {
 

@@ -1,10 +1,10 @@
 // Takes removed text out of this node's files.
 #include "actors/jobs/purger.hpp"
 
-#include "actors/actor_clock.hpp"
-#include "actors/blocking.hpp"
-#include "actors/type_ids.hpp"
-#include "model/job_limits.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "model/limits/jobs.hpp"
 
 namespace caucus {
 

@@ -1,8 +1,8 @@
 // Takes removed text out of this node's files.
 #pragma once
 
-#include "actors/services.hpp"
-#include "storage/purge_store.hpp"
+#include "actors/services/services.hpp"
+#include "storage/rocks/purge_store.hpp"
 
 namespace caucus {
 

@@ -1,9 +1,9 @@
 // The messages of the actors that connect two nodes.
 #pragma once
 
-#include "actors/client_messages.hpp"
-#include "actors/cluster_messages.hpp"
-#include "actors/disk_messages.hpp"
+#include "actors/messages/client_messages.hpp"
+#include "actors/messages/cluster_messages.hpp"
+#include "actors/messages/disk_messages.hpp"
 #include "model/webhook.hpp"
 
 #include <caf/all.hpp>

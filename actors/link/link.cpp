@@ -2,15 +2,15 @@
 // long: one actor, whose parts all work on the state of the current epoch.
 #include "actors/link/link.hpp"
 
-#include "actors/actor_clock.hpp"
-#include "actors/backoff.hpp"
-#include "actors/fresh_seed.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/backoff.hpp"
+#include "actors/runtime/fresh_seed.hpp"
 #include "actors/link/link_heads.hpp"
 #include "actors/link/link_items.hpp"
 #include "actors/link/link_session.hpp"
 #include "actors/link/link_target.hpp"
 #include "actors/link/list_slots.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 
 #include <caf/all.hpp>
 

@@ -1,7 +1,7 @@
 // The link, which carries messages to another node.
 #pragma once
 
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 
 namespace caucus {
 

@@ -3,8 +3,8 @@
 // lack.
 #pragma once
 
-#include "actors/client_messages.hpp"
-#include "actors/event_frames.hpp"
+#include "actors/messages/client_messages.hpp"
+#include "actors/services/event_frames.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>

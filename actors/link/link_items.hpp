@@ -3,7 +3,7 @@
 // item ends only the link.
 #pragma once
 
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "model/error.hpp"
 #include "model/limits.hpp"
 

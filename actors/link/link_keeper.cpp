@@ -3,7 +3,7 @@
 
 #include "actors/link/link.hpp"
 #include "actors/link/link_session.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 
 #include <map>
 #include <set>

@@ -2,7 +2,7 @@
 // connect.
 #pragma once
 
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 
 #include <functional>
 

@@ -1,7 +1,7 @@
 // Finds the local actor for an item. Has a case for each message of link_actor.
 #include "actors/link/link_target.hpp"
 
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 
 namespace caucus {
 

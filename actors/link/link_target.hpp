@@ -1,7 +1,7 @@
 // Finds the local actor for an item from another node.
 #pragma once
 
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 
 #include <optional>
 

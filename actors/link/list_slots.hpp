@@ -2,7 +2,7 @@
 // message.
 #pragma once
 
-#include "actors/client_messages.hpp"
+#include "actors/messages/client_messages.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>

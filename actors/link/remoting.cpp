@@ -13,10 +13,10 @@
 #include "actors/link/remoting.hpp"
 
 #include "actors/link/middleman.hpp"
-#include "actors/type_ids.hpp"
-#include "model/host_port.hpp"
-#include "net/client_address.hpp"
-#include "net/probe.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "support/host_port.hpp"
+#include "net/admission/client_address.hpp"
+#include "net/discovery/probe.hpp"
 
 #include <caf/io/all.hpp>
 

@@ -1,7 +1,7 @@
 // Loads the certificates for TLS between nodes.
 #include "actors/link/tls_context.hpp"
 
-#include "net/tls_keys.hpp"
+#include "net/socket/tls_keys.hpp"
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>

@@ -1,7 +1,7 @@
 // The messages of the actor that knows whether a user is online.
 #pragma once
 
-#include "actors/client_messages.hpp"
+#include "actors/messages/client_messages.hpp"
 
 #include <caf/all.hpp>
 

@@ -1,13 +1,13 @@
 // The actor of one user who is online.
 #include "actors/presence/presence.hpp"
 
-#include "actors/event_frames.hpp"
-#include "actors/fresh_seed.hpp"
-#include "actors/messaging.hpp"
+#include "actors/services/event_frames.hpp"
+#include "actors/runtime/fresh_seed.hpp"
+#include "actors/services/messaging.hpp"
 #include "actors/presence/presence_logic.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "model/limits.hpp"
-#include "net/outbox.hpp"
+#include "net/session/frame_sink.hpp"
 
 #include <algorithm>
 #include <iterator>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/presence/interface.hpp"
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 
 namespace caucus {
 

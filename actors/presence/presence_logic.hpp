@@ -1,7 +1,7 @@
 // Computes a user's presence from its sessions and the status that it chose.
 #pragma once
 
-#include "model/frame.hpp"
+#include "model/frames/frame.hpp"
 #include "model/ids.hpp"
 #include "model/time.hpp"
 

@@ -2,7 +2,7 @@
 // presence actor each one has.
 #pragma once
 
-#include "model/frame.hpp"
+#include "model/frames/frame.hpp"
 #include "model/ids.hpp"
 #include "model/time.hpp"
 

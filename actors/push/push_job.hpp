@@ -1,7 +1,7 @@
 // One push, until it is sent or given up.
 #pragma once
 
-#include "actors/backoff.hpp"
+#include "actors/runtime/backoff.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/time.hpp"

@@ -1,11 +1,11 @@
 // Notifies the devices of users who are away that there is something new.
 #include "actors/push/pusher.hpp"
 
-#include "actors/actor_clock.hpp"
-#include "actors/blocking.hpp"
-#include "actors/messaging.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
+#include "actors/services/messaging.hpp"
 #include "actors/push/push_job.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 
 #include <random>
 

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "actors/push/push_stats.hpp"
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 #include "push/request_maker.hpp"
-#include "storage/state_store.hpp"
+#include "storage/rocks/state_store.hpp"
 
 namespace caucus {
 

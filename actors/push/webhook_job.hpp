@@ -1,13 +1,13 @@
 // Decides what to do next for one webhook. Pure logic.
 #pragma once
 
-#include "actors/backoff.hpp"
+#include "actors/runtime/backoff.hpp"
 #include "model/error.hpp"
-#include "model/feed_limits.hpp"
-#include "model/frame.hpp"
+#include "model/limits/feed.hpp"
+#include "model/frames/frame.hpp"
 #include "model/webhook.hpp"
-#include "net/json_reader.hpp"
-#include "net/json_writer.hpp"
+#include "net/encoding/json_reader.hpp"
+#include "net/encoding/json_writer.hpp"
 #include "push/sender.hpp"
 #include "push/webhook_signature.hpp"
 

@@ -1,11 +1,11 @@
 // Sends the event feed to the webhooks.
 #include "actors/push/webhooks.hpp"
 
-#include "actors/actor_clock.hpp"
-#include "actors/messaging.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/services/messaging.hpp"
 #include "actors/push/webhook_job.hpp"
-#include "actors/type_ids.hpp"
-#include "model/codec.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "support/codec.hpp"
 #include "push/webhook_signature.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // Sends the event feed to the webhooks.
 #pragma once
 
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 
 namespace caucus {
 

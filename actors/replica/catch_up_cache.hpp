@@ -3,7 +3,7 @@
 #pragma once
 
 #include "model/limits.hpp"
-#include "model/log.hpp"
+#include "model/log/log.hpp"
 #include "model/time.hpp"
 
 #include <algorithm>

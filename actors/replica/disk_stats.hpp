@@ -1,7 +1,7 @@
 // Statistics of the log writer and the applier, for /metrics and disk_guard.
 #pragma once
 
-#include "actors/actor_clock.hpp"
+#include "actors/runtime/actor_clock.hpp"
 
 #include <caf/actor_clock.hpp>
 

@@ -1,9 +1,9 @@
 // Writes the log and the tables of all shards, and watches the disk.
 #include "actors/replica/disk_writers.hpp"
 
-#include "actors/actor_clock.hpp"
-#include "actors/blocking.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "cluster/disk_judge.hpp"
 #include "model/limits.hpp"
 #include "replication/invariant.hpp"

@@ -2,11 +2,11 @@
 // that watches their disk. All three block, so each has a thread of its own.
 #pragma once
 
-#include "actors/fatal.hpp"
+#include "actors/runtime/fatal.hpp"
 #include "actors/replica/disk_stats.hpp"
-#include "actors/services.hpp"
-#include "storage/log_store.hpp"
-#include "storage/state_store.hpp"
+#include "actors/services/services.hpp"
+#include "storage/rocks/log_store.hpp"
+#include "storage/rocks/state_store.hpp"
 
 #include <functional>
 #include <memory>

@@ -1,7 +1,7 @@
 // The newest entries of a shard's log, in memory.
 #pragma once
 
-#include "model/log.hpp"
+#include "model/log/log.hpp"
 #include "replication/invariant.hpp"
 
 #include <cstddef>

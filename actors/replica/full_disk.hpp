@@ -1,9 +1,9 @@
 // Decides what a leader still accepts when disks are nearly full.
 #pragma once
 
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "cluster/disk_judge.hpp"
-#include "model/command.hpp"
+#include "model/log/command.hpp"
 #include "model/limits.hpp"
 #include "model/time.hpp"
 

@@ -2,12 +2,12 @@
 // long: one class, whose parts all drive the same Raft server.
 #include "actors/replica/live_replica.hpp"
 
-#include "actors/actor_clock.hpp"
-#include "actors/type_ids.hpp"
-#include "model/job_limits.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "model/limits/jobs.hpp"
 #include "model/limits.hpp"
 #include "replication/guards.hpp"
-#include "storage/snapshot_store.hpp"
+#include "storage/rocks/snapshot_store.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,9 +1,9 @@
 // Puts commands of a shard into shared log entries.
 #pragma once
 
-#include "model/command.hpp"
+#include "model/log/command.hpp"
 #include "model/limits.hpp"
-#include "model/log.hpp"
+#include "model/log/log.hpp"
 #include "replication/invariant.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 #include "actors/replica/replica.hpp"
 
 #include "actors/replica/live_replica.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 
 #include <memory>
 #include <random>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/replica/log_retention.hpp"
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 #include "replication/raft_peer.hpp"
 
 namespace caucus {

@@ -1,10 +1,10 @@
 // Decides which chunk of a snapshot to ask for next, and when to give it up.
 #pragma once
 
-#include "actors/disk_messages.hpp"
+#include "actors/messages/disk_messages.hpp"
 #include "model/limits.hpp"
 #include "model/time.hpp"
-#include "storage/checksum.hpp"
+#include "storage/format/checksum.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,12 +1,12 @@
 // Copies a shard's tables from one node to another.
 #include "actors/replica/snapshot_transfer.hpp"
 
-#include "actors/actor_clock.hpp"
-#include "actors/blocking.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
 #include "actors/replica/snapshot_pull.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "model/limits.hpp"
-#include "storage/checksum.hpp"
+#include "storage/format/checksum.hpp"
 
 #include <algorithm>
 #include <deque>

@@ -2,9 +2,9 @@
 // or too far behind. Both actors block, so each has a thread of its own.
 #pragma once
 
-#include "actors/fatal.hpp"
-#include "actors/services.hpp"
-#include "storage/snapshot_store.hpp"
+#include "actors/runtime/fatal.hpp"
+#include "actors/services/services.hpp"
+#include "storage/rocks/snapshot_store.hpp"
 
 namespace caucus {
 

@@ -1,7 +1,7 @@
 // How far the tables of a replica are, and which snapshot replaces them.
 #pragma once
 
-#include "model/log.hpp"
+#include "model/log/log.hpp"
 #include "replication/invariant.hpp"
 
 #include <cstdint>

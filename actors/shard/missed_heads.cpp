@@ -2,9 +2,9 @@
 // leaders.
 #include "actors/shard/missed_heads.hpp"
 
-#include "actors/event_frames.hpp"
-#include "actors/messaging.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/services/event_frames.hpp"
+#include "actors/services/messaging.hpp"
+#include "actors/messages/type_ids.hpp"
 
 #include <algorithm>
 

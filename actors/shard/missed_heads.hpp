@@ -2,8 +2,8 @@
 // leaders: the last one may have died after a commit, before it told them.
 #pragma once
 
-#include "actors/services.hpp"
-#include "model/command.hpp"
+#include "actors/services/services.hpp"
+#include "model/log/command.hpp"
 #include "model/limits.hpp"
 
 #include <functional>

@@ -2,16 +2,16 @@
 // replaces their actors.
 #include "actors/shard/shard.hpp"
 
-#include "actors/actor_clock.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "actors/conversation/call_deadlines.hpp"
 #include "actors/conversation/conversation.hpp"
-#include "actors/messaging.hpp"
+#include "actors/services/messaging.hpp"
 #include "actors/presence/presence.hpp"
 #include "actors/presence/presence_table.hpp"
 #include "actors/shard/child_table.hpp"
 #include "actors/shard/missed_heads.hpp"
 #include "actors/shard/user_commands.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "model/limits.hpp"
 
 #include <chrono>

@@ -1,7 +1,7 @@
 // Passes calls to the conversations and users of one shard.
 #pragma once
 
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 
 namespace caucus {
 

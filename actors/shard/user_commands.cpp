@@ -1,9 +1,9 @@
 // Answers the commands about one user, in the user's shard.
 #include "actors/shard/user_commands.hpp"
 
-#include "actors/actor_clock.hpp"
-#include "actors/messaging.hpp"
-#include "actors/shard/user_lists.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/services/messaging.hpp"
+#include "actors/reading/user_lists.hpp"
 #include "push/sender.hpp"
 
 #include <algorithm>

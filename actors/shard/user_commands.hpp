@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/conversation/call_deadlines.hpp"
-#include "actors/services.hpp"
+#include "actors/services/services.hpp"
 
 #include <functional>
 

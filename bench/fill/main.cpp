@@ -1,14 +1,14 @@
 // caucus_fill: writes conversations and messages into the data folder of a
 // stopped node, much faster than a client could. With --pages, it measures how
 // fast pages of history are read. For benchmarks only.
-#include "actors/shard/reader_queries.hpp"
+#include "actors/reading/reader_queries.hpp"
 #include "auth/password.hpp"
 #include "cli/load/histogram.hpp"
-#include "model/command.hpp"
+#include "model/log/command.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
-#include "net/frame_codec.hpp"
-#include "storage/database.hpp"
+#include "net/protocol/frame_codec.hpp"
+#include "storage/rocks/database.hpp"
 
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>

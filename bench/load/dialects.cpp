@@ -1,7 +1,7 @@
 // The protocols of Caucus and of the servers in bench/peers.
 #include "bench/load/dialect.hpp"
 #include "cli/load/client.hpp"
-#include "model/text.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 #include <unistd.h>

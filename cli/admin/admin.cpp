@@ -7,10 +7,10 @@
 #include "cli/commands.hpp"
 #include "cli/http_client.hpp"
 #include "model/ids.hpp"
-#include "model/job_limits.hpp"
+#include "model/limits/jobs.hpp"
 #include "model/limits.hpp"
 #include "node/clock.hpp"
-#include "node/restore.hpp"
+#include "node/data_folder/restore.hpp"
 
 #include <nlohmann/json.hpp>
 

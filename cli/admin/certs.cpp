@@ -1,7 +1,7 @@
 // `caucus admin certs`: makes the cluster's certificates, as files for caucusd.
 #include "auth/certificates.hpp"
 #include "cli/admin/admin.hpp"
-#include "model/file.hpp"
+#include "support/file.hpp"
 #include "node/clock.hpp"
 
 #include <algorithm>

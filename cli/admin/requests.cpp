@@ -2,7 +2,7 @@
 #include "cli/admin/requests.hpp"
 
 #include "cli/commands.hpp"
-#include "node/address_file.hpp"
+#include "node/data_folder/address_file.hpp"
 #include "node/clock.hpp"
 
 #include <nlohmann/json.hpp>

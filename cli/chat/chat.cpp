@@ -11,7 +11,7 @@
 #include "cli/http_client.hpp"
 #include "cli/target.hpp"
 #include "cli/ws_session.hpp"
-#include "model/file.hpp"
+#include "support/file.hpp"
 #include "model/ids.hpp"
 
 #include <boost/asio/error.hpp>

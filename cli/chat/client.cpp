@@ -3,7 +3,7 @@
 
 #include "cli/chat/line_command.hpp"
 #include "model/limits.hpp"
-#include "net/close_code.hpp"
+#include "net/protocol/close_code.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,9 +1,9 @@
 // The chat client: speaks the protocol and stores what it learns.
 #pragma once
 
-#include "cli/agenda.hpp"
-#include "cli/chat/book.hpp"
-#include "cli/chat/outbox.hpp"
+#include "cli/timer_queue.hpp"
+#include "cli/chat/conversation_registry.hpp"
+#include "cli/chat/send_queue.hpp"
 #include "cli/chat/packet.hpp"
 
 #include <algorithm>

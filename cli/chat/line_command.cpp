@@ -3,7 +3,7 @@
 
 #include "model/ids.hpp"
 #include "model/limits.hpp"
-#include "model/text.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 #include <utility>

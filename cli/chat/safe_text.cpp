@@ -1,7 +1,7 @@
 // Makes text safe to print, and fits it to the terminal.
 #include "cli/chat/safe_text.hpp"
 
-#include "net/utf8.hpp"
+#include "net/encoding/utf8.hpp"
 
 #include <algorithm>
 #include <clocale>

@@ -2,7 +2,7 @@
 // lines, and how it writes them. screen/screen_view.hpp has the other view.
 #pragma once
 
-#include "cli/chat/book.hpp"
+#include "cli/chat/conversation_registry.hpp"
 #include "cli/chat/client.hpp"
 #include "cli/chat/packet.hpp"
 

@@ -1,8 +1,8 @@
 // What the readers of all kinds of exports share.
 #include "cli/import/chat_export.hpp"
 
-#include "model/import_limits.hpp"
-#include "net/utf8.hpp"
+#include "model/limits/imports.hpp"
+#include "net/encoding/utf8.hpp"
 
 namespace caucus::cli {
 

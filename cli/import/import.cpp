@@ -5,7 +5,7 @@
 #include "cli/import/importer.hpp"
 #include "cli/load/progress.hpp"
 #include "model/ids.hpp"
-#include "net/json_view.hpp"
+#include "net/encoding/json_view.hpp"
 
 #include <fstream>
 #include <iostream>

@@ -6,8 +6,8 @@
 #include "cli/import/room_plan.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
-#include "net/json_view.hpp"
-#include "net/json_writer.hpp"
+#include "net/encoding/json_view.hpp"
+#include "net/encoding/json_writer.hpp"
 
 #include <algorithm>
 #include <span>

@@ -1,9 +1,9 @@
 // Reads a bulk export of Mattermost: a file with a JSON object on each line.
 #include "cli/import/chat_export.hpp"
 #include "model/ids.hpp"
-#include "model/import_limits.hpp"
-#include "net/emoji_codes.hpp"
-#include "net/slack_text.hpp"
+#include "model/limits/imports.hpp"
+#include "net/slack/emoji_codes.hpp"
+#include "net/slack/slack_text.hpp"
 
 #include <algorithm>
 #include <istream>

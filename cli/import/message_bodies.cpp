@@ -2,9 +2,9 @@
 #include "cli/import/message_bodies.hpp"
 
 #include "model/limits.hpp"
-#include "net/json_reader.hpp"
-#include "net/json_writer.hpp"
-#include "net/utf8.hpp"
+#include "net/encoding/json_reader.hpp"
+#include "net/encoding/json_writer.hpp"
+#include "net/encoding/utf8.hpp"
 
 namespace caucus::cli {
 

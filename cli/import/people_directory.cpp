@@ -2,7 +2,7 @@
 #include "cli/import/people_directory.hpp"
 
 #include "model/ids.hpp"
-#include "model/text.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 #include <set>

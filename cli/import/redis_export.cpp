@@ -3,9 +3,9 @@
 #include "auth/password.hpp"
 #include "cli/import/chat_export.hpp"
 #include "model/ids.hpp"
-#include "model/import_limits.hpp"
-#include "model/text.hpp"
-#include "net/json_view.hpp"
+#include "model/limits/imports.hpp"
+#include "support/text.hpp"
+#include "net/encoding/json_view.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -3,10 +3,10 @@
 // day. The lists may be in any folder: people pack exports again, and
 // Enterprise Grid has a folder for each workspace.
 #include "cli/import/chat_export.hpp"
-#include "model/import_limits.hpp"
+#include "model/limits/imports.hpp"
 #include "model/limits.hpp"
-#include "model/text.hpp"
-#include "net/slack_text.hpp"
+#include "support/text.hpp"
+#include "net/slack/slack_text.hpp"
 
 #include <algorithm>
 #include <stdexcept>

@@ -1,7 +1,7 @@
 // Reads the files in a zip archive, with libzip. A small archive can contain
 // files that would fill the memory, so their sizes are checked first.
 #include "cli/import/chat_export.hpp"
-#include "model/import_limits.hpp"
+#include "model/limits/imports.hpp"
 #include "model/limits.hpp"
 
 #include <filesystem>

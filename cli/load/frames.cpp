@@ -1,8 +1,8 @@
 // Reads and writes WebSocket frames, and reads the JSON in them.
 #include "cli/load/frames.hpp"
 
-#include "model/bytes.hpp"
-#include "model/text.hpp"
+#include "support/bytes.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // A fast WebSocket client for load generators, with its own event loop.
 #include "cli/load/lean_session.hpp"
 
-#include "model/bytes.hpp"
+#include "support/bytes.hpp"
 #include "model/limits.hpp"
 
 #include <netinet/in.h>

@@ -2,10 +2,10 @@
 // recv() takes everything that has arrived, and frames are parsed in place.
 #pragma once
 
-#include "cli/agenda.hpp"
+#include "cli/timer_queue.hpp"
 #include "cli/load/frames.hpp"
 #include "cli/ws_session.hpp"
-#include "model/file.hpp"
+#include "support/file.hpp"
 
 #include <sys/socket.h>
 

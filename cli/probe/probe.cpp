@@ -1,10 +1,10 @@
 // `caucus probe`: measures how long one fdatasync takes, and what it costs to
 // send a frame to a socket. Compare the results of `caucus load` with these
 // limits.
-#include "cli/agenda.hpp"
+#include "cli/timer_queue.hpp"
 #include "cli/commands.hpp"
 #include "cli/load/histogram.hpp"
-#include "model/file.hpp"
+#include "support/file.hpp"
 #include "node/file_limit.hpp"
 
 #include <boost/asio/buffer.hpp>

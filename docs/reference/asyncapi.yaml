@@ -1,7 +1,7 @@
 # The WebSocket side of Caucus, for programs: AsyncAPI 3.0. For people:
 # protocol.md, which is the truth where the two differ. Tests hold every frame
-# against this file (tests/process/lib/contract.mjs), and this file against the
-# code (tests/process/contract_test.mjs).
+# against this file (tests/process/lib/contract/contract.mjs), and this file against the
+# code (tests/process/protocol/contract_test.mjs).
 #
 # Schemas use only what drafts 07 and 2020-12 of JSON Schema have in common.
 asyncapi: 3.0.0

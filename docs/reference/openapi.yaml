@@ -1,7 +1,7 @@
 # The HTTP side of Caucus, for programs: OpenAPI 3.1. For people: protocol.md.
 # Tests hold every request and answer against this file
-# (tests/process/lib/contract_http.mjs), and this file against the code
-# (tests/process/contract_test.mjs).
+# (tests/process/lib/contract/contract_http.mjs), and this file against the code
+# (tests/process/protocol/contract_test.mjs).
 openapi: 3.1.0
 info:
   title: Caucus over HTTP

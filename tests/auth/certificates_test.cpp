@@ -1,6 +1,6 @@
 // Tests the certificates of a cluster's CA and of its nodes.
 #include "auth/certificates.hpp"
-#include "x509.hpp"
+#include "tests/fixtures/x509.hpp"
 
 #include <doctest/doctest.h>
 

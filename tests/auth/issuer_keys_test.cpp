@@ -1,6 +1,6 @@
 // Tests the options and keys of external issuers.
-#include "issuer_rig.hpp"
-#include "support/temp_dir.hpp"
+#include "tests/auth/issuer_rig.hpp"
+#include "tests/fixtures/temp_dir.hpp"
 
 #include <sys/stat.h>
 

@@ -1,5 +1,5 @@
 // Tests the tokens of external issuers.
-#include "issuer_rig.hpp"
+#include "tests/auth/issuer_rig.hpp"
 
 namespace issuer_test {
 

@@ -1,7 +1,7 @@
 // Tests the cluster's tokens and its secret.
 #include "auth/password.hpp"
 #include "auth/token.hpp"
-#include "support/temp_dir.hpp"
+#include "tests/fixtures/temp_dir.hpp"
 
 #include <doctest/doctest.h>
 #include <sys/stat.h>

@@ -1,5 +1,5 @@
 // Behaviour of cli/app.hpp: flags and exit codes.
-#include "caught.hpp"
+#include "tests/fixtures/caught.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // Behaviour of cli/admin/certs.cpp, through the program's flags.
-#include "caught.hpp"
-#include "temp_dir.hpp"
-#include "x509.hpp"
+#include "tests/fixtures/caught.hpp"
+#include "tests/fixtures/temp_dir.hpp"
+#include "tests/fixtures/x509.hpp"
 
 #include <doctest/doctest.h>
 

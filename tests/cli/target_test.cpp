@@ -1,6 +1,6 @@
 // Behaviour of cli/target.hpp.
 #include "cli/target.hpp"
-#include "net/client_address.hpp"
+#include "net/admission/client_address.hpp"
 
 #include <doctest/doctest.h>
 

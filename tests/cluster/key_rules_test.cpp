@@ -1,7 +1,7 @@
 // Tests when service keys may be added and removed, and their last use.
 #include "cluster/control_duty.hpp"
 #include "cluster/key_rules.hpp"
-#include "model/codec.hpp"
+#include "support/codec.hpp"
 #include "model/limits.hpp"
 
 #include <doctest/doctest.h>

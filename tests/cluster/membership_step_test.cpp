@@ -1,6 +1,6 @@
 // Tests the steps from a group's members to the wanted ones.
 #include "cluster/membership_step.hpp"
-#include "toy_cluster.hpp"
+#include "tests/fixtures/simulator/toy_cluster.hpp"
 
 #include <doctest/doctest.h>
 

@@ -4,7 +4,7 @@
 #include "cluster/map_rules.hpp"
 #include "cluster/placement_planner.hpp"
 #include "cluster/slots.hpp"
-#include "model/codec.hpp"
+#include "support/codec.hpp"
 #include "model/limits.hpp"
 
 #include <doctest/doctest.h>

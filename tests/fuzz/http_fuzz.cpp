@@ -2,12 +2,12 @@
 // accepted as a command, the frame codec must be able to handle it. The router
 // must answer every request once.
 #include "model/limits.hpp"
-#include "net/client_address.hpp"
-#include "net/frame_codec.hpp"
-#include "net/http_call.hpp"
-#include "net/http_router.hpp"
-#include "net/json_reader.hpp"
-#include "tests/net/fake_service.hpp"
+#include "net/admission/client_address.hpp"
+#include "net/protocol/frame_codec.hpp"
+#include "net/http/http_call.hpp"
+#include "net/http/http_router.hpp"
+#include "net/encoding/json_reader.hpp"
+#include "tests/net/http/fake_service.hpp"
 
 #include <algorithm>
 #include <cstddef>

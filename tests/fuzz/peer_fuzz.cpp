@@ -2,8 +2,8 @@
 // the network can send one), a message between replicas, or a cluster map.
 // Input that can be decoded must survive a round trip.
 #include "model/cluster.hpp"
-#include "model/codec.hpp"
-#include "net/discovery_text.hpp"
+#include "support/codec.hpp"
+#include "net/discovery/discovery_text.hpp"
 #include "replication/message.hpp"
 #include "replication/raft_peer.hpp"
 

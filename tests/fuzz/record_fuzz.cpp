@@ -1,9 +1,9 @@
 // Treats any bytes as a row, a key or a command of the log. Whatever can be
 // decoded must survive a round trip.
-#include "model/command.hpp"
-#include "storage/checksum.hpp"
-#include "storage/keys.hpp"
-#include "storage/records.hpp"
+#include "model/log/command.hpp"
+#include "storage/format/checksum.hpp"
+#include "storage/format/keys.hpp"
+#include "storage/format/records.hpp"
 
 #include <cstddef>
 #include <cstdint>

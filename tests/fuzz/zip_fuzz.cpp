@@ -1,6 +1,6 @@
 // Treats any bytes as a zip archive. Its files must stay within the limit.
 #include "cli/import/chat_export.hpp"
-#include "model/import_limits.hpp"
+#include "model/limits/imports.hpp"
 
 #include <sys/mman.h>
 

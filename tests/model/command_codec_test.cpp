@@ -1,5 +1,5 @@
 // Tests how commands are written to the log.
-#include "model/command.hpp"
+#include "model/log/command.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Tests the declarations and prices of commands, and makes the table in
 // docs/reference/rights.md from them.
-#include "model/frame.hpp"
+#include "model/frames/frame.hpp"
 
 #include <doctest/doctest.h>
 

@@ -2,9 +2,9 @@
 // in on purpose.
 #pragma once
 
-#include "bad_seed.hpp"
+#include "tests/fixtures/bad_seed.hpp"
 #include "replication/mutants.hpp"
-#include "sim_scenarios.hpp"
+#include "tests/fixtures/simulator/sim_scenarios.hpp"
 
 #include <cstdint>
 #include <optional>

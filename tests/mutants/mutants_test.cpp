@@ -2,7 +2,7 @@
 // we put in on purpose. If the simulation changes, a seed may no longer detect
 // its fault. So we try more seeds than needed today; the test prints the first
 // good one.
-#include "hunt.hpp"
+#include "tests/mutants/hunt.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Random runs hardly ever detect these faults, so each has a script that leads
 // to it. The script runs twice: without the fault and with it.
-#include "hunt.hpp"
+#include "tests/mutants/hunt.hpp"
 #include "model/limits.hpp"
 #include "replication/message.hpp"
 

@@ -1,6 +1,6 @@
-// Behaviour of node/address_file.hpp.
-#include "node/address_file.hpp"
-#include "support/temp_dir.hpp"
+// Behaviour of node/data_folder/address_file.hpp.
+#include "node/data_folder/address_file.hpp"
+#include "tests/fixtures/temp_dir.hpp"
 
 #include <doctest/doctest.h>
 

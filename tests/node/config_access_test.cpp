@@ -1,5 +1,5 @@
 // The options of a node for clients: how they connect and log in.
-#include "config_rig.hpp"
+#include "tests/node/config_rig.hpp"
 
 #include <doctest/doctest.h>
 

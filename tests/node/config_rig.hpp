@@ -1,7 +1,7 @@
 // Parses options as a node does.
 #pragma once
 
-#include "node/config.hpp"
+#include "node/config/config.hpp"
 
 #include <iostream>
 #include <map>

@@ -1,6 +1,6 @@
 // How a node reads its options from flags, the environment and a file.
-#include "node/config.hpp"
-#include "support/temp_dir.hpp"
+#include "node/config/config.hpp"
+#include "tests/fixtures/temp_dir.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,9 +1,9 @@
 // Behaviour of node/http_frontend.hpp.
-#include "actors/type_ids.hpp"
-#include "auth/key_book.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "auth/key_registry.hpp"
 #include "model/limits.hpp"
 #include "node/http_frontend.hpp"
-#include "support/deterministic.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

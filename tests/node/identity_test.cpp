@@ -1,6 +1,6 @@
-// Behaviour of node/identity.hpp.
+// Behaviour of node/data_folder/identity.hpp.
 #include "model/limits.hpp"
-#include "node/identity.hpp"
+#include "node/data_folder/identity.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Behaviour of node/metrics.hpp.
 #include "node/metrics.hpp"
-#include "support/deterministic.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
 
 #include <doctest/doctest.h>
 

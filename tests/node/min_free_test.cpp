@@ -1,5 +1,5 @@
 // Tests the option --min-free.
-#include "node/config_checks.hpp"
+#include "node/config/config_checks.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Tests the encryption of messages to browsers.
-#include "model/base64url.hpp"
+#include "support/base64url.hpp"
 #include "push/keys.hpp"
 #include "push/web_push.hpp"
 

@@ -1,5 +1,5 @@
 // Tests the encoding of messages between replicas.
-#include "model/bytes.hpp"
+#include "support/bytes.hpp"
 #include "replication/message.hpp"
 #include "replication/raft_peer.hpp"
 

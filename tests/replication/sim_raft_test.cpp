@@ -1,5 +1,5 @@
 // Runs several simulated voters and checks the rules of Raft.
-#include "sim_scenarios.hpp"
+#include "tests/fixtures/simulator/sim_scenarios.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // Runs the simulator many times on all cores: ./dev check sim. The seed also
 // chooses the scenario, so the seed alone is enough to repeat a run.
-#include "bad_seed.hpp"
-#include "sim_scenarios.hpp"
+#include "tests/fixtures/bad_seed.hpp"
+#include "tests/fixtures/simulator/sim_scenarios.hpp"
 
 #include <algorithm>
 #include <atomic>

@@ -1,9 +1,9 @@
 // A data folder that tests can open, close and damage.
 #pragma once
 
-#include "storage/database.hpp"
-#include "storage/rocks_handles.hpp"
-#include "temp_dir.hpp"
+#include "storage/rocks/database.hpp"
+#include "storage/rocks/rocks_handles.hpp"
+#include "tests/fixtures/temp_dir.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
 // Helpers for tests of the store: entries, batches, a database in memory.
 #pragma once
 
-#include "model/command.hpp"
-#include "storage/database.hpp"
+#include "model/log/command.hpp"
+#include "storage/rocks/database.hpp"
 
 #include <doctest/doctest.h>
 

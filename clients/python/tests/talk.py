@@ -1,7 +1,7 @@
 """Two clients talk while their server is killed again and again.
 
 Usage: talk.py URL SPEAKER_TOKEN LISTENER_TOKEN LISTENER COUNT. Prints each number
-that was sent, and at the end "all COUNT arrived". tests/process/clients_test.mjs
+that was sent, and at the end "all COUNT arrived". tests/process/clients/clients_test.mjs
 kills the server.
 """
 

@@ -1,8 +1,8 @@
 // Tests who may register.
 #include "actors/client/accounts.hpp"
 #include "auth/password.hpp"
-#include "model/command.hpp"
-#include "support/connection_fixture.hpp"
+#include "model/log/command.hpp"
+#include "tests/fixtures/actors/connection_fixture.hpp"
 
 namespace accounts_test {
 

@@ -1,6 +1,6 @@
 // Tests the order in which passwords are checked.
 #include "actors/client/accounts.hpp"
-#include "support/connection_fixture.hpp"
+#include "tests/fixtures/actors/connection_fixture.hpp"
 
 #include <map>
 

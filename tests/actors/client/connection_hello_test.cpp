@@ -1,8 +1,8 @@
 // Tests that an ended token opens no session and closes its open ones.
-#include "actors/event_frames.hpp"
+#include "actors/services/event_frames.hpp"
 #include "actors/fanout/recent_revocations.hpp"
 #include "model/limits.hpp"
-#include "support/connection_fixture.hpp"
+#include "tests/fixtures/actors/connection_fixture.hpp"
 
 namespace connection_hello_test {
 

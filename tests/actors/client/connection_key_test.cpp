@@ -1,6 +1,6 @@
 // Tests sessions whose token is a service key.
-#include "auth/key_book.hpp"
-#include "support/connection_fixture.hpp"
+#include "auth/key_registry.hpp"
+#include "tests/fixtures/actors/connection_fixture.hpp"
 
 namespace connection_key_test {
 

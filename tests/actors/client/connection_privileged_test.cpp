@@ -1,7 +1,7 @@
 // Tests what services and admins may do on a connection, and that others may
 // not.
 #include "model/limits.hpp"
-#include "support/connection_fixture.hpp"
+#include "tests/fixtures/actors/connection_fixture.hpp"
 
 namespace connection_privileged_test {
 

@@ -1,6 +1,6 @@
 // Tests how much of a user's quota the commands cost.
-#include "model/command.hpp"
-#include "support/connection_fixture.hpp"
+#include "model/log/command.hpp"
+#include "tests/fixtures/actors/connection_fixture.hpp"
 
 #include <cstdlib>
 

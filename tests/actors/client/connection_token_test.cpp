@@ -1,6 +1,6 @@
 // Tests that a session lasts as long as its token or a renewed one, and that
 // all connections of a user share their limits.
-#include "support/connection_fixture.hpp"
+#include "tests/fixtures/actors/connection_fixture.hpp"
 
 namespace connection_token_test {
 

@@ -1,5 +1,5 @@
 #include "model/limits.hpp"
-#include "support/connection_fixture.hpp"
+#include "tests/fixtures/actors/connection_fixture.hpp"
 
 namespace connection_watch_test {
 

@@ -1,8 +1,8 @@
 // Tests how a node copies its store and asks the other nodes to do the same.
 #include "actors/control/backup.hpp"
 #include "model/limits.hpp"
-#include "support/deterministic.hpp"
-#include "support/link_nodes.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
+#include "tests/fixtures/cluster/link_nodes.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Tests how nodes join, and that a node that repeats its address writes no new
 // entries.
-#include "controller_node.hpp"
+#include "tests/fixtures/cluster/controller_node.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Tests how the controller adds and removes service keys.
-#include "auth/key_book.hpp"
-#include "controller_node.hpp"
+#include "auth/key_registry.hpp"
+#include "tests/fixtures/cluster/controller_node.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Tests how a node learns that it was removed from the cluster.
-#include "controller_node.hpp"
+#include "tests/fixtures/cluster/controller_node.hpp"
 
 #include <doctest/doctest.h>
 

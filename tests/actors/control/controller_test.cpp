@@ -1,5 +1,5 @@
 // Tests a node's controller: its map, its reports and its duties.
-#include "controller_node.hpp"
+#include "tests/fixtures/cluster/controller_node.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Tests which users get the events of entries that are not messages.
-#include "support/fake_node.hpp"
+#include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Tests the conversation actor's side of what services and admins may do.
-#include "support/fake_node.hpp"
+#include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 #include "actors/conversation/sequencer.hpp"
-#include "deterministic.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
 #include "model/limits.hpp"
-#include "shard_disk.hpp"
+#include "tests/fixtures/actors/shard_disk.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Tests commits that take longer than the caller waits.
 #include "actors/client/accounts.hpp"
-#include "support/fake_node.hpp"
+#include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "support/connection_fixture.hpp"
+#include "tests/fixtures/actors/connection_fixture.hpp"
 
 namespace relay_test {
 

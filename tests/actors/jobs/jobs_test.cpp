@@ -1,9 +1,9 @@
 // Tests jobs and the cut of the log with the replicas of three nodes.
 #include "actors/jobs/job_runner.hpp"
-#include "actors/messaging.hpp"
-#include "model/job_limits.hpp"
+#include "actors/services/messaging.hpp"
+#include "model/limits/jobs.hpp"
 #include "model/snowflake.hpp"
-#include "replica_cluster.hpp"
+#include "tests/fixtures/cluster/replica_cluster.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Tests a link whose peer sends anything, or nothing.
 #include "actors/link/link_items.hpp"
-#include "link_pair.hpp"
+#include "tests/fixtures/cluster/link_pair.hpp"
 
 #include <doctest/doctest.h>
 

@@ -2,7 +2,7 @@
 #include "actors/link/link_items.hpp"
 #include "actors/link/link_session.hpp"
 #include "actors/link/link_target.hpp"
-#include "link_pair.hpp"
+#include "tests/fixtures/cluster/link_pair.hpp"
 
 #include <doctest/doctest.h>
 

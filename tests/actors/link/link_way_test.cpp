@@ -1,6 +1,6 @@
 // Tests two nodes that can reach each other only through a third one.
 #include "actors/link/link_session.hpp"
-#include "link_pair.hpp"
+#include "tests/fixtures/cluster/link_pair.hpp"
 
 #include <doctest/doctest.h>
 

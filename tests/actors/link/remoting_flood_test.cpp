@@ -1,8 +1,8 @@
 // Tests the cluster's port with very many strangers, and with nodes of the
 // cluster that send wrong messages.
-#include "gate_node.hpp"
+#include "tests/fixtures/cluster/gate_node.hpp"
 #include "model/limits.hpp"
-#include "stranger.hpp"
+#include "tests/fixtures/cluster/stranger.hpp"
 
 #include <caf/io/all.hpp>
 #include <caf/io/basp/header.hpp>

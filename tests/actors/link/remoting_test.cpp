@@ -1,8 +1,8 @@
 // Tests actors/link/remoting.hpp with strangers, who have no certificate of the
 // cluster. Uses real sockets and CAF's own threads.
 #include "actors/link/middleman.hpp"
-#include "gate_node.hpp"
-#include "stranger.hpp"
+#include "tests/fixtures/cluster/gate_node.hpp"
+#include "tests/fixtures/cluster/stranger.hpp"
 
 #include <caf/io/middleman.hpp>
 #include <doctest/doctest.h>

@@ -1,6 +1,6 @@
 // Tests actors/link/tls_context.hpp: the node detects unusable files when it
 // starts, and its message names the file.
-#include "gate_node.hpp"
+#include "tests/fixtures/cluster/gate_node.hpp"
 
 #include <doctest/doctest.h>
 

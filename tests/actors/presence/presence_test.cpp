@@ -1,4 +1,4 @@
-#include "support/fake_node.hpp"
+#include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
 

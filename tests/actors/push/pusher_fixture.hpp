@@ -2,9 +2,9 @@
 #pragma once
 
 #include "actors/push/pusher.hpp"
-#include "actors/shard/courier.hpp"
-#include "fake_actors.hpp"
-#include "replica_node.hpp"
+#include "actors/outbox/outbox_worker.hpp"
+#include "tests/fixtures/actors/fake_actors.hpp"
+#include "tests/fixtures/cluster/replica_node.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Tests pushes when there are many, or when a service does not answer.
-#include "pusher_fixture.hpp"
+#include "tests/actors/push/pusher_fixture.hpp"
 
 namespace pusher_load_test {
 

@@ -1,5 +1,5 @@
 // Tests that users who are offline get pushes.
-#include "pusher_fixture.hpp"
+#include "tests/actors/push/pusher_fixture.hpp"
 
 namespace pusher_test {
 

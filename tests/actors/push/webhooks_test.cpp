@@ -1,7 +1,7 @@
 // Tests the actor that sends the event feed to webhooks, with a real replica of
 // the control group.
 #include "actors/push/webhooks.hpp"
-#include "support/replica_node.hpp"
+#include "tests/fixtures/cluster/replica_node.hpp"
 
 #include <doctest/doctest.h>
 

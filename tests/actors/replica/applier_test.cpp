@@ -1,11 +1,11 @@
 // Tests how the applier batches jobs, and what it does after a failure.
 #include "actors/replica/disk_writers.hpp"
-#include "actors/type_ids.hpp"
-#include "deterministic.hpp"
-#include "model/command.hpp"
-#include "no_members.hpp"
-#include "shard_disk.hpp"
-#include "shard_names.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
+#include "model/log/command.hpp"
+#include "tests/fixtures/actors/no_members.hpp"
+#include "tests/fixtures/actors/shard_disk.hpp"
+#include "tests/fixtures/shard_names.hpp"
 
 #include <doctest/doctest.h>
 

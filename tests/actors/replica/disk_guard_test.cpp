@@ -1,8 +1,8 @@
 // Tests which actors learn that a disk is slow or full.
-#include "actors/actor_clock.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "actors/replica/disk_writers.hpp"
-#include "deterministic.hpp"
-#include "link_nodes.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
+#include "tests/fixtures/cluster/link_nodes.hpp"
 #include "model/limits.hpp"
 
 #include <doctest/doctest.h>

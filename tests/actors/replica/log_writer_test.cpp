@@ -1,9 +1,9 @@
 // Tests how the log writer batches writes and syncs.
 #include "actors/replica/disk_writers.hpp"
-#include "actors/type_ids.hpp"
-#include "deterministic.hpp"
-#include "no_members.hpp"
-#include "shard_disk.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
+#include "tests/fixtures/actors/no_members.hpp"
+#include "tests/fixtures/actors/shard_disk.hpp"
 
 #include <doctest/doctest.h>
 

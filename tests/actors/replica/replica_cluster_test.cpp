@@ -1,6 +1,6 @@
 // Tests three nodes with a replica each, while nodes join, leave and fail.
-#include "actors/messaging.hpp"
-#include "replica_cluster.hpp"
+#include "actors/services/messaging.hpp"
+#include "tests/fixtures/cluster/replica_cluster.hpp"
 
 #include <doctest/doctest.h>
 

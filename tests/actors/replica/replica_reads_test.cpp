@@ -1,6 +1,6 @@
 // Tests when the tables of three replicas may be read, and what a barrier
 // guarantees.
-#include "replica_cluster.hpp"
+#include "tests/fixtures/cluster/replica_cluster.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Tests how a replica restarts, takes snapshots and compacts its log.
-#include "replica_node.hpp"
-#include "shard_names.hpp"
+#include "tests/fixtures/cluster/replica_node.hpp"
+#include "tests/fixtures/shard_names.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Tests snapshots between nodes, for replicas that lack deleted entries.
-#include "replica_cluster.hpp"
+#include "tests/fixtures/cluster/replica_cluster.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // Tests a replica on a single node.
 #include "actors/replica/replica.hpp"
-#include "replica_node.hpp"
-#include "shard_names.hpp"
+#include "tests/fixtures/cluster/replica_node.hpp"
+#include "tests/fixtures/shard_names.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,10 +1,10 @@
 // Tests how a node fetches the tables of another one.
 #include "actors/replica/snapshot_transfer.hpp"
-#include "deterministic.hpp"
-#include "link_nodes.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
+#include "tests/fixtures/cluster/link_nodes.hpp"
 #include "model/limits.hpp"
-#include "state_filler.hpp"
-#include "storage/checksum.hpp"
+#include "tests/fixtures/state_filler.hpp"
+#include "storage/format/checksum.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // Tests which chunk of a snapshot is requested next.
 #include "actors/replica/snapshot_pull.hpp"
 #include "model/limits.hpp"
-#include "storage/checksum.hpp"
+#include "storage/format/checksum.hpp"
 
 #include <doctest/doctest.h>
 

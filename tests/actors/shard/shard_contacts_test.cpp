@@ -1,5 +1,5 @@
 // Tests the commands about a user's contacts.
-#include "support/fake_node.hpp"
+#include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Tests how a shard starts and ends its actors, and follows leadership.
 #include "actors/shard/missed_heads.hpp"
-#include "support/fake_node.hpp"
+#include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
 

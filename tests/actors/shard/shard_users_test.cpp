@@ -1,6 +1,6 @@
 // Tests the commands of back ends about one user.
-#include "link_nodes.hpp"
-#include "support/fake_node.hpp"
+#include "tests/fixtures/cluster/link_nodes.hpp"
+#include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
 

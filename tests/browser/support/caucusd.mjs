@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
-import { preload } from "../../process/lib/preload.mjs";
+import { preload } from "../../process/lib/faults/preload.mjs";
 
 const READY_WITHIN_MS = 120_000;
 const POLL_MS = 25;

@@ -1,5 +1,5 @@
 // Behaviour of cli/chat/client.hpp, without a socket: the test is the node.
-#include "chat_rig.hpp"
+#include "tests/fixtures/cli/chat_rig.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Imports the exports in tests/exports/cases into a fake node. Its README.md
 // says what each is about.
-#include "fake_import_node.hpp"
+#include "tests/fixtures/cli/fake_import_node.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Imports a small history into a fake node.
-#include "fake_import_node.hpp"
+#include "tests/fixtures/cli/fake_import_node.hpp"
 
 #include <doctest/doctest.h>
 

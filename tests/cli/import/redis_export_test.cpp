@@ -1,5 +1,5 @@
 // Imports small chats from a fake Redis into a fake node.
-#include "fake_import_node.hpp"
+#include "tests/fixtures/cli/fake_import_node.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 

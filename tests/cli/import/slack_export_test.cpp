@@ -1,5 +1,5 @@
 // Imports small exports of Slack into a fake node.
-#include "fake_import_node.hpp"
+#include "tests/fixtures/cli/fake_import_node.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // HTTP requests of a back end, and the keys that it needs for them.
 import assert from "node:assert/strict";
-import { fetch } from "./contract_http.mjs";
+import { fetch } from "./contract/contract_http.mjs";
 import { adminToken } from "./token.mjs";
 import { until } from "./wait.mjs";
 

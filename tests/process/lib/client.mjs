@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { decode, encode } from "cborg";
 import WebSocket from "ws";
-import { broken, closeFault, commandFault, serverFault } from "./contract.mjs";
+import { broken, closeFault, commandFault, serverFault } from "./contract/contract.mjs";
 import { longMs, parallel, within } from "./wait.mjs";
 
 /// The node answered a command with an error.

@@ -3,7 +3,7 @@
 // A command without a case here makes all these tests fail.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { readText } from "./contract_files.mjs";
+import { readText } from "./contract/contract_files.mjs";
 
 const text = (scene) => ({ text: scene.text ?? "hello" });
 

@@ -7,8 +7,8 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "n
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fetch } from "./contract_http.mjs";
-import { preload } from "./preload.mjs";
+import { fetch } from "./contract/contract_http.mjs";
+import { preload } from "./faults/preload.mjs";
 import { longMs, parallel, until, within } from "./wait.mjs";
 
 export const binary = process.env.CAUCUSD ?? "";

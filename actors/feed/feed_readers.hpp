@@ -1,0 +1,48 @@
+// Reads pages of the event feed, and lets readers wait for the next event.
+#pragma once
+
+#include "actors/services/services.hpp"
+#include "actors/services/leader_table.hpp"
+
+namespace caucus {
+
+/// The part of the router that answers `event.list`. A waiting reader costs
+/// nothing until something happens in the cluster. All frames for clients pass
+/// this node's relays, which tell the router.
+class feed_readers {
+public:
+  /// The arguments must outlive this object.
+  feed_readers(router_actor::pointer self, services& world,
+               const leader_table& leaders)
+    : self_(self), world_(world), leaders_(leaders) {}
+
+  /// Fails with errc::overloaded beyond the key's share of
+  /// limits::feed_readers.
+  caf::result<frame::reply> read(const list_events& query);
+  /// A relay has seen this frame.
+  void on_news(const delivery& news);
+  /// The feed may have an event that the readers have not seen.
+  void note_event();
+
+private:
+  struct feed_job;
+  using feed_job_ptr = std::shared_ptr<feed_job>;
+
+  bool has_room_for(const user_id& user);
+  void add_waiting_reader(const feed_job_ptr& job);
+  void read_feeds(const feed_job_ptr& job);
+  void finish_feeds(const feed_job_ptr& job);
+  void answer_reader(feed_job_ptr job);
+  void wake_readers();
+
+  router_actor::pointer self_;
+  services& world_;
+  const leader_table& leaders_;
+  std::vector<feed_job_ptr> waiting_; // those that may wait for events
+  std::uint64_t news_ = 0;            // events noted while readers waited
+  mono_ms next_wake_ = 0;
+  bool wake_planned_ = false;
+  bool retry_planned_ = false;
+};
+
+} // namespace caucus

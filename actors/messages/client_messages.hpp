@@ -1,0 +1,319 @@
+// Messages that a client causes: its commands, the frames that it gets, and the
+// work on its account. They pass between connections, relays, shards,
+// conversations and users. Some go to other nodes, so the rule of
+// support/codec.hpp holds: new fields go at the end and have a default.
+#pragma once
+
+#include "support/cancel_token.hpp"
+#include "model/log/command.hpp"
+#include "model/frames/frame.hpp"
+#include "model/limits.hpp"
+#include "model/token_rule.hpp"
+#include "net/http/http_service.hpp"
+#include "net/session/frame_sink.hpp"
+#include "push/sender.hpp"
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace caucus {
+
+// -- commands of clients, on their way to the owner ---------------------------
+
+/// A client's command about one conversation. Routed by `conv`. Ops: all msg_*,
+/// all conv_* except conv_list, mark_set, typing_set, and presence_watch for a
+/// group (asks for permission).
+struct conv_call {
+  conv_id conv;
+  user_id user;
+  session_id session;
+  frame::op op;
+  asker by{};
+  /// The user is invisible, so others do not see typing and marks.
+  bool hidden = false;
+  /// A service or an admin does this: may do what an owner may do, and need not
+  /// be a member.
+  bool privileged = false;
+  std::optional<message_key> follows{}; // as in `append_message`
+};
+
+/// A client's command about its own user. Routed by `user`. Ops: presence_set,
+/// presence_watch for users (answers their presence), contact_set,
+/// contact_list, push_set, conv_list, sync. From a back end, about the user who
+/// is meant: user_put, user_info (both answer user_reply), user_token.
+struct user_call {
+  user_id user;
+  session_id session;
+  frame::op op;
+  asker by{};
+  key_list makers{}; // the keys behind the sender
+};
+
+/// A session of `user` on `node` began or ended. Routed by `user`.
+struct session_up {
+  user_id user;
+  session_id session;
+  node_id node;
+  /// Sent before, to an earlier leader of the shard. So the client already
+  /// knows which of its friends are online.
+  bool again = false;
+  /// Only the relay hears of this session, so nobody sees the user online.
+  bool quiet = false;
+};
+struct session_down {
+  user_id user;
+  session_id session;
+  node_id node;
+};
+
+/// Does the user's shard still accept this token? Answers the user's row, with
+/// status and role (user_reply), or bad_token, forbidden or user_not_found. The
+/// last also means that the token's issuer may claim the account.
+struct check_token {
+  user_id user;
+  token_facts token;
+};
+
+/// Some of the user's tokens were revoked. Sessions end if `rule` does not
+/// allow their token.
+struct revoke_sessions {
+  user_id user;
+  token_rule rule;
+};
+
+/// Puts one encoded command into a shard's log; answered after apply.
+struct propose {
+  shard_id shard;
+  shared_bytes command; // see `encode_command`
+  /// Only if the replica leads in this term. 0: in any term.
+  log_term term{};
+};
+
+/// Which of these users do not exist? errc::too_large: `adder` may not put one
+/// of them into another conversation of this kind.
+struct find_users {
+  std::vector<user_id> users;
+  user_id adder{}; // empty: there is no limit
+  conv_kind kind = conv_kind::group;
+};
+
+/// A page of all users, by name. Answers frame::user_page.
+struct list_users {
+  frame::user_list request;
+};
+
+/// A page of the event feed of all shards. Answers frame::event_page, after up
+/// to `wait_s` if there is no event yet.
+/// errc::cursor_expired: events after the cursor were deleted. errc::forbidden:
+/// the operator has turned the feed off.
+struct list_events {
+  frame::event_list request;
+  user_id user{}; // whose turn it is at a reader. Empty: webhooks
+  asker by{};
+};
+
+/// Answers a row for each of these users that is or ever was online.
+struct presence_query {
+  std::vector<user_id> users;
+};
+
+// -- frames for clients -------------------------------------------------------
+
+/// One encoded frame for one connection. All receivers share its bytes.
+struct delivery {
+  net::outgoing outgoing;
+  /// The status that the receiving user has chosen. `offline`: no news of it.
+  presence_status own = presence_status::offline;
+};
+
+/// The leader that sent a frame: its shard and its term. Term 0: the frame does
+/// not come from a leader, and its order does not matter.
+struct frame_origin {
+  shard_id shard;
+  log_term term;
+};
+
+/// The user whose presence a frame reports, for sessions that watch the user.
+struct presence_news {
+  frame::presence_row row;     // no user: not about presence
+  std::vector<conv_id> groups; // the user's groups
+};
+
+/// A frame for every session of these users on the relay's thread.
+struct fan_out {
+  std::shared_ptr<const std::vector<user_id>> users{};
+  delivery content;
+  /// Skips this user's sessions (for typing). Empty: skips nobody.
+  user_id except{};
+  /// INTERNAL, between links: the number of the `users` list. A peer that has
+  /// the list gets only this number (actors/link/list_slots.hpp). 0: none.
+  std::uint16_t list = 0;
+  frame_origin by = {};
+  /// Sessions that watch this user get the frame, too. `users` is sorted then.
+  presence_news about = {};
+  /// `users` have left the frame's conversation, so they stop watching it.
+  bool leaves = false;
+
+  /// Whether `users` are the members of a large group. Then the list is sorted,
+  /// and the next frame has the same one, so relays cache its sessions.
+  [[nodiscard]] bool is_for_large_group() const noexcept {
+    return users && users->size() > limits::small_group_members_max
+           && !content.outgoing.conv.value().empty() && except.value().empty();
+  }
+};
+
+/// For one new session: the presence of the people whom its user knows. Goes to
+/// the relays of the session's node, and from there to the connection.
+struct session_greeting {
+  user_id user;
+  session_id session;
+  std::vector<frame::presence_row> rows;
+};
+
+/// The users whose presence a connection watches from now on, besides those
+/// whom it hears of anyway. Null: nobody.
+struct watch_list {
+  std::shared_ptr<const std::vector<user_id>> users;
+};
+
+/// A connection wants to watch the presence of a group's members. It asks the
+/// relay first, then the conversation for permission. So a user who is removed
+/// from the group between the two answers hears nothing.
+struct watch_group {
+  enum class step : std::uint8_t { ask, grant, drop, last = drop };
+  conv_id conv; // empty in `drop`: all groups
+  step stage = step::ask;
+};
+
+/// All clients of the node may have missed something, so they get `resync`.
+struct resync_clients {};
+
+/// A connection asks its relay for a caf::tick_atom after this time. So there
+/// is one timer for each thread, not one for each client.
+struct wake_me {
+  std::uint32_t after_ms = 0;
+};
+
+/// A text frame that the socket bridge hands to its connection.
+struct frame_in {
+  std::string text;
+};
+
+struct socket_closed {};
+
+/// The client must leave this node: tell it so, then close the connection.
+struct go_away {
+  std::uint32_t delay_ms = 0;
+  std::string url;
+  /// For relays: how many clients to send away. 0: all, and all later ones.
+  std::uint32_t clients = 0;
+};
+
+// -- the shard and its actors -------------------------------------------------
+
+/// An idle conversation asks its shard whether it may end. It may if no call is
+/// on its way: the shard has forwarded `handled` calls and no more.
+struct retire {
+  conv_id conv;
+  std::uint64_t handled = 0;
+};
+
+/// From a presence actor to its shard: what others see of the user. With `gone`
+/// the actor asks to end, as with `retire`.
+struct presence_changed {
+  frame::presence_row row;
+  /// The status that the user chose. A new presence actor starts with it.
+  presence_status chosen = presence_status::offline;
+  bool gone = false;
+  std::uint64_t handled = 0;
+};
+
+/// The shard's outbox has rows, or its feed has events that no client is sent.
+struct outbox_ready {
+  shard_id shard;
+  std::uint32_t rows = 0; // new ones
+  bool untold = false;
+
+  void add(const apply_result& result) {
+    rows += result.outbox_rows;
+    untold |= result.untold;
+  }
+};
+
+/// The result of one request to a push service. `job` is the pusher's number.
+struct push_done {
+  std::uint64_t job = 0;
+  push::answer answer;
+};
+
+/// Asks for `count` message ids above `floor`, all of one millisecond.
+struct lease_ids {
+  std::uint32_t count = 1;
+  message_id floor;
+};
+
+/// Ids first, first+1, ..., first+count-1. They share one `ts`.
+struct id_lease {
+  message_id first;
+  std::uint32_t count = 0;
+};
+
+// -- accounts -----------------------------------------------------------------
+
+/// Asks for the password's hash. The answer is empty if memory is short.
+struct make_hash {
+  std::string password;
+};
+
+/// Checks a password. An empty hash takes as long, and never matches.
+struct check_hash {
+  std::string hash;
+  std::string password;
+};
+
+struct register_account {
+  net::credentials who;
+};
+
+struct login_account {
+  net::credentials who;
+};
+
+/// Ends this token, or all tokens of its user.
+struct logout_account {
+  std::string token;
+  bool everywhere = false;
+};
+
+/// Exchanges a valid token for a new one.
+struct refresh_token {
+  std::string token;
+};
+
+/// Also ends all tokens of the user, and answers with a new one.
+struct change_password {
+  std::string token;
+  std::string password;
+  std::string new_password;
+  net::caller from{};
+};
+
+/// Takes the answer to an account request, on any thread. If all copies are
+/// destroyed without a call, because their actor has ended, the HTTP session
+/// that waits gets errc::shutting_down.
+class account_callback {
+public:
+  account_callback() = default; // CAF makes empty messages
+  explicit account_callback(net::http_service::on_account call);
+
+  /// Only the first call has an effect.
+  void operator()(net::account_answer answer) const;
+
+private:
+  struct slot;
+  std::shared_ptr<slot> slot_;
+};
+
+} // namespace caucus

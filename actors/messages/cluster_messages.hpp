@@ -1,0 +1,424 @@
+// Messages that keep the cluster together: between replicas, links, controllers
+// and stewards, and about who leads. Most go to other nodes, so the rule of
+// support/codec.hpp holds: new fields go at the end and have a default.
+#pragma once
+
+#include "cluster/best_copies.hpp"
+#include "cluster/disk_judge.hpp"
+#include "cluster/membership_step.hpp"
+#include "cluster/operator_rules.hpp"
+#include "model/cluster.hpp"
+#include "replication/raft_peer.hpp"
+#include "storage/rocks/purge_store.hpp"
+
+#include <caf/message.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace caucus {
+
+// -- replicas -----------------------------------------------------------------
+
+/// A Raft message to a replica of the same shard on another node.
+struct raft_mail {
+  shard_id shard;
+  replica_id from;
+  replica_id to;
+  std::string bytes;
+};
+
+/// Answered with an empty result once a log entry that is newer than this
+/// request is committed and applied. The tables then show everything that was
+/// acknowledged before the request. Never leaves its node.
+struct read_barrier {
+  shard_id shard;
+};
+
+/// How far into a shard's log somebody may have seen.
+struct log_position {
+  shard_id shard;
+  log_index index;
+};
+
+/// Asks for replica_status.
+struct read_status {
+  shard_id shard;
+};
+
+struct replica_status {
+  shard_id shard;
+  replica_id self; // 0: this node has no replica of the shard
+  replication::role role = replication::role::follower;
+  log_term term;
+  replica_id leader; // 0: unknown
+  log_index last;
+  log_index commit;
+  log_index applied;
+  std::vector<cluster::group_member> members;
+  /// It leads, and has applied all that earlier leaders acknowledged.
+  bool serves = false;
+
+  [[nodiscard]] bool leads() const noexcept {
+    return self != replica_id{} && role == replication::role::leader;
+  }
+};
+
+/// Creates an empty replica on the receiving node, unless it has one. Answers
+/// the replica's id. Next, the leader adds the replica as a standby.
+struct open_replica {
+  shard_id shard;
+};
+
+/// Ends the replica and deletes its log and tables. Does nothing if the replica
+/// is gone or has another id. Only for a replica that is in no configuration
+/// any more. errc::conflict: it knows a newer term, so the sender may no longer
+/// lead, and the new leader may have taken the replica back.
+struct close_replica {
+  shard_id shard;
+  replica_id replica;
+  log_term term; // the term in which the sender leads
+};
+
+/// One change of membership, sent to the leader. Answered after the commit.
+/// errc::unavailable: not now, because the replica does not lead, another
+/// change is under way, or a standby lacks too many entries.
+struct change_members {
+  shard_id shard;
+  std::vector<replication::member> members;
+};
+
+/// Hands leadership to a voter. Answered when the transfer has begun.
+struct transfer_leader {
+  shard_id shard;
+  replica_id to;
+};
+
+/// Asks a replica to delete its log up to `through`, which it has applied.
+/// Never leaves its node.
+struct cut_log {
+  log_index through;
+};
+
+// -- who leads ----------------------------------------------------------------
+
+/// A replica's role changed, or it became ready. `applied_all`: it leads, and
+/// has applied all that was in its log when it became the leader.
+struct leadership {
+  shard_id shard;
+  bool leading = false;
+  bool applied_all = false;
+  log_term term;
+};
+
+/// Whether `node` leads a shard. The node sends this to all others on each
+/// change. When a link comes up it sends a leader_report instead.
+struct leader_news {
+  shard_id shard;
+  log_term term;
+  node_id node;
+  /// False: the node no longer leads the shard, or does not serve it yet.
+  bool serving = false;
+};
+
+/// All shards that a node leads and serves, sent when a link comes up. The node
+/// does not serve any shard that is missing here.
+struct leader_report {
+  node_id node;
+  std::vector<leader_news> led;
+};
+
+/// A peer became reachable or unreachable.
+struct link_changed {
+  node_id peer;
+  boot_id boot;
+  bool up = false;
+};
+
+/// Whether a node should lead now. Goes to the node's own steward, which tells
+/// the other stewards on each change and when a link comes up. A node with an
+/// obstacle is given no leadership.
+struct node_fitness {
+  node_id node;
+  lead_obstacle obstacle = lead_obstacle::none;
+};
+
+/// To relays: another node now serves this shard. Tell it the sessions of the
+/// shard's users.
+struct announce_sessions {
+  shard_id shard;
+  log_term term; // the leader's
+};
+
+/// Another node now serves this shard. The link to the former node answers
+/// clients' commands that wait there, so that they are retried.
+struct shard_moved {
+  shard_id shard;
+};
+
+/// `node` has told the leader of `term` all sessions of the shard's users.
+/// Arrives after them, because messages stay in order. Relays tell their
+/// router, which tells the leader once all relays are done.
+struct sessions_told {
+  shard_id shard;
+  node_id node;
+  log_term term;
+};
+
+// -- links --------------------------------------------------------------------
+
+/// A new node asks to join, or a known one reports its address.
+struct join_request {
+  std::string cluster_name;
+  std::string cluster_address; // HOST:PORT of its gate
+  std::string client_url;
+  /// The number that the node wants. errc::node_taken: another node got it.
+  std::optional<node_id> wanted;
+  /// Random, not 0, and the same in all tries of one node. So a try whose
+  /// answer was lost does not use up another number.
+  std::uint64_t attempt = 0;
+  /// INTERNAL: another controller sent this, so it is not forwarded again.
+  bool forwarded = false;
+};
+
+/// What the new node stores on disk before it starts.
+struct join_answer {
+  node_id node;
+  cluster_id cluster;
+  std::string token_secret;
+  cluster_map map;
+};
+
+/// Asks the link keeper for one link_report per other node.
+struct read_links_status {};
+
+/// The state of a link. Never sent to another node.
+struct link_report {
+  node_id peer;
+  bool up = false;
+  boot_id boot;
+  std::uint64_t epoch = 0;
+  std::string problem; // why the last try failed or the link broke; for people
+  /// The peer says that this node was removed from the cluster.
+  bool removed = false;
+  /// The third node that forwards, if the two cannot reach each other.
+  std::optional<node_id> via{};
+};
+
+/// The dialer's first message. Refused if version, cluster or node is wrong.
+struct link_hello {
+  std::uint32_t version = 0;
+  cluster_id cluster;
+  node_id from;
+  node_id to;
+  boot_id boot;
+  /// The number of the dialer's try. Both sides count batches from 1 again.
+  std::uint64_t epoch = 0;
+};
+
+struct link_welcome {
+  boot_id boot;
+};
+
+/// Items in the order in which they were given (actors/link/link_items.hpp).
+struct link_batch {
+  std::uint64_t epoch = 0;
+  std::uint64_t seq = 0; // 1, 2, 3, ...
+  std::string items;
+  /// How far into the logs the items may refer, if that is further than earlier
+  /// batches said (actors/services/read_floor.hpp).
+  std::vector<log_position> seen{};
+};
+
+/// The peer has taken batches up to `seq`, so their bytes are free again.
+struct link_ack {
+  std::uint64_t epoch = 0;
+  std::uint64_t seq = 0;
+};
+
+/// Shows that the sender is alive.
+struct link_ping {
+  std::uint64_t epoch = 0;
+};
+
+/// The sender considers the link broken, or shuts down.
+struct link_bye {
+  std::uint64_t epoch = 0;
+};
+
+/// A message from the link of `from` to the link of `to`. A third node forwards
+/// it, because the two cannot reach each other.
+struct link_relay {
+  node_id from;
+  node_id to;
+  node_id via;
+  std::string words; // one message, as actors/link/link_items.hpp writes it
+};
+
+/// A local actor's answer to request `number` of the peer.
+struct link_answer {
+  std::uint64_t number = 0;
+  caf::message message;
+};
+
+// -- long jobs and purges -----------------------------------------------------
+
+/// The oldest job of a shard.
+struct job_brief {
+  shard_id shard;
+  std::string kind;
+  std::uint64_t done = 0;
+  std::uint64_t total = 0;
+  std::uint64_t waiting = 0; // jobs behind it
+};
+
+/// Asks a job runner for node_jobs.
+struct read_jobs {};
+
+/// The jobs and purges of one node's replicas.
+struct node_jobs {
+  std::vector<job_brief> jobs{};
+  std::vector<storage::purge_state> purges{};
+  /// Why the node's last purge failed, for people. Empty: it did not.
+  std::string problem{};
+
+  /// How many shards the node has yet to purge.
+  [[nodiscard]] std::uint16_t purging() const {
+    return static_cast<std::uint16_t>(
+      std::ranges::count(purges, true, &storage::purge_state::pending));
+  }
+};
+
+/// From an operator to the purge coordinator of any node. Never crosses a link.
+struct purge_now {};
+
+enum class purge_outcome : std::uint8_t {
+  done,
+  away, // cannot be reached; it purges when it returns
+  working,
+  failed,
+  last = failed,
+};
+
+/// One node's part of an operator's purge.
+struct node_purge {
+  node_id node;
+  purge_outcome outcome = purge_outcome::done;
+  std::string problem{}; // why it has `failed`, for people
+};
+
+struct purge_report {
+  std::vector<node_purge> nodes{};
+  /// Shards whose purge could not be started.
+  std::vector<shard_id> missing{};
+};
+
+// -- controllers, stewards and operators --------------------------------------
+
+/// One replica, as its node sees it.
+struct replica_brief {
+  shard_id shard;
+  replica_id self;
+  bool leads = false;
+  /// Leader only: the members match the map, and all of them vote.
+  bool settled = false;
+  log_index commit;
+  log_index applied;
+};
+
+/// What a node reports to the leading controller, every
+/// limits::control_interval while a link is up.
+struct node_report {
+  node_id node;
+  std::uint64_t version = 0; // the version of the newest map that the node has
+  std::string cluster_address;
+  std::string client_url;
+  std::uint32_t connections = 0;
+  /// Draining: all clients have left, or have had enough time to leave.
+  bool clients_gone = false;
+  std::vector<replica_brief> replicas;
+  /// Keys that were used on a later day than this node's map says.
+  std::vector<service_key> used_keys{};
+  std::vector<job_brief> jobs{}; // of its replicas
+  std::uint16_t purging = 0;     // shards that it has yet to purge
+};
+
+/// Any controller takes this; the leading one answers. errc::node_not_found,
+/// errc::conflict and the errors of keys: with a text for people.
+/// errc::unavailable: no controller leads, or another operation is under way,
+/// and nothing was done.
+struct admin_call {
+  admin_op op = admin_op::list;
+  node_id node; // not for `list`
+  /// Came from another controller: do not pass it on again.
+  bool forwarded = false;
+  service_key key{}; // for `add_key`; `remove_key` needs only its name
+};
+
+/// A node, as an operator sees it.
+struct admin_node {
+  node_row row;
+  /// The leading controller can reach the node. Always true for itself.
+  bool up = false;
+  std::uint32_t connections = 0;
+  std::uint16_t leaders = 0;
+  std::uint16_t replicas = 0;
+  std::uint16_t placed = 0; // groups that the map places on this node
+  /// Committed entries that its replicas have not applied yet, in total.
+  std::uint64_t lag = 0;
+  std::uint16_t purging = 0; // shards that it has yet to purge
+};
+
+struct admin_answer {
+  cluster_id cluster;
+  std::uint64_t version = 0;
+  node_id controller; // the node of the leading controller
+  std::vector<admin_node> nodes;
+  std::uint16_t unsettled = 0; // groups whose replicas do not match the map yet
+  std::vector<service_key> keys{};
+  std::vector<job_brief> jobs{}; // by shard, as their leaders see them
+};
+
+/// To a backup actor: copies its node's store into the new folder `dir`/node-N.
+/// Only `dir` itself may exist before.
+struct copy_store {
+  std::string dir; // an absolute path
+};
+
+/// The groups in the copy of one node's store.
+struct store_copy {
+  std::vector<cluster::group_copy> groups;
+};
+
+/// From an operator to the backup actor of any node: copies the stores of all
+/// reachable nodes, each into `dir` on its own machine. Never crosses a link.
+struct back_up {
+  std::string dir; // an absolute path
+};
+
+/// One node's part of a backup.
+struct node_copy {
+  node_id node;
+  /// Why the copy failed, for people. Empty: it succeeded.
+  std::string problem{};
+  std::vector<cluster::group_copy> groups{};
+};
+
+/// The result of a backup, with a row for each node.
+struct backup_report {
+  std::string dir;
+  std::vector<node_copy> nodes;
+};
+
+/// Asks a steward for a replica_brief of each replica on its node.
+struct read_replicas {};
+
+/// To the steward of a node that stops: hands over all that is led here.
+/// Answers how many groups are still led here when nothing more can be done, at
+/// the latest after limits::quiesce_time.
+struct quiesce {};
+
+} // namespace caucus

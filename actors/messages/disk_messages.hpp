@@ -1,0 +1,233 @@
+// Messages to the actors that read and write the disk, and their answers. Some
+// go to other nodes, so the rule of support/codec.hpp holds: new fields go at the
+// end and have a default.
+#pragma once
+
+#include "support/cancel_token.hpp"
+#include "model/feed.hpp"
+#include "model/frames/frame.hpp"
+#include "model/limits.hpp"
+#include "model/log/log.hpp"
+#include "storage/rocks/state_store.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace caucus {
+
+// -- reads from disk ----------------------------------------------------------
+// Lists are in the order of ids or names, and begin after `after`.
+
+/// A conversation as it is on disk; `row` empty: it does not exist.
+struct conv_snapshot {
+  std::optional<conversation_row> row;
+  std::vector<member_row> members; // all, in name order
+};
+
+struct read_conversation {
+  conv_id conv;
+  bool only_few = false; // leaves out the members if the group is large
+};
+
+/// Answers frame::history_page. errc::conv_not_found: also if the user is not
+/// in it, unless the call is `privileged`. errc::unavailable: the user has
+/// `seen` more than these tables have.
+struct read_history {
+  user_id user;
+  frame::msg_history request;
+  asker by{};
+  bool privileged = false; // as in conv_call
+};
+
+/// Answers the conversations that the user is in.
+struct read_links {
+  user_id user;
+  std::string after;
+  std::size_t limit = 0;
+  /// Instead of a page: answers those of them that the user has left.
+  std::vector<conv_id> left_among{};
+};
+
+/// Answers one frame::conv_summary per link whose conversation exists here, in
+/// order; ends with the first row that exceeds limits::page_bytes_max. Leaves
+/// out those that the user is not in, unless the call is `privileged`.
+struct read_summaries {
+  user_id user;
+  std::vector<conversation_link> links;
+  asker by{};
+  bool privileged = false; // as in conv_call
+};
+
+/// Answers one frame::sync_row per link with news, within the page bounds.
+struct read_sync {
+  user_id user;
+  std::vector<conversation_link> links;
+  frame::since_list since;
+  asker by{};
+};
+
+/// The rows of a frame::sync_page, and whether a limit cut them short.
+struct sync_rows {
+  std::vector<frame::sync_row> rows;
+  bool more = false;
+  reading work{}; // also for conversations without news
+};
+
+/// Answers the rows of those users that exist.
+struct read_users {
+  std::vector<user_id> users;
+  /// For `find_users`, which explains the other two fields. The rows have only
+  /// `user`: thousands of whole rows would be too large for a link.
+  bool only_ids = false;
+  user_id adder{};
+  conv_kind kind = conv_kind::group;
+};
+
+/// Answers the rows of the first users in these shards.
+struct read_user_page {
+  std::vector<shard_id> shards;
+  std::string after;
+  std::size_t limit = 0;
+};
+
+/// Answers the user's credentials, or errc::user_not_found.
+struct read_credentials {
+  user_id user;
+};
+
+/// Answers the members of the small ones among these conversations: sorted,
+/// without duplicates, at most limits::presence_peers_max.
+struct read_members {
+  std::vector<conv_id> convs;
+};
+
+/// Answers the user's contacts.
+struct read_contacts {
+  user_id user;
+  std::string after;
+  std::size_t limit = 0;
+};
+
+/// Answers who watches the user: at most limits::presence_peers_max.
+struct read_watchers {
+  user_id user;
+};
+
+/// Answers the users of the shard who are not `offline`.
+struct read_online {
+  shard_id shard;
+  std::string after;
+  std::size_t limit = 0;
+};
+
+/// Answers the cluster_map as of this node's replica of the control group.
+struct read_cluster {};
+
+/// Answers a setting_value from the same replica.
+struct read_setting {
+  std::string name;
+};
+
+struct setting_value {
+  std::optional<std::string> value;
+};
+
+/// Where to begin in a shard's event feed: at a place, at its end, or at a
+/// time.
+struct feed_start {
+  shard_id shard{};
+  feed_place place = feed_end;
+  std::optional<unix_ms> since{}; // instead of `place`: this time and later
+  /// Instead of both: the first event that is not older, in the shard's own
+  /// time. So a wrong clock cannot make events old.
+  std::optional<std::uint32_t> age_s{};
+};
+
+/// Answers a feed_part: at most `limit` events, the oldest first, and at most
+/// about limits::feed_page_bytes_max. `types`: names of events; empty: all.
+struct read_feed {
+  user_id user; // whose turn it is. Empty: all webhooks take turns as one user
+  std::vector<feed_start> from;
+  std::size_t limit = 0;
+  std::vector<std::string> types{};
+  asker by{};
+};
+
+struct feed_item {
+  shard_id shard;
+  feed_place place = 0;
+  unix_ms at_ms = 0;
+  std::string json; // the event as clients get it
+};
+
+/// How far a shard's feed was read.
+struct feed_progress {
+  shard_id shard;
+  feed_place begin = 0; // where the reader began
+  feed_place next = 0;  // every event before it is in `events`, or has no type
+                        // that was asked for
+  feed_bounds bounds{};
+};
+
+struct feed_part {
+  std::vector<feed_item> events; // those of one shard in their order
+  std::vector<feed_progress> shards;
+  bool more = false; // the reader stopped at a limit
+};
+
+struct read_outbox {
+  shard_id shard;
+  std::uint64_t after = 0;
+  std::size_t limit = 0;
+};
+
+/// Reads a shard's log, for recovery and for slow followers. Answers about
+/// `bytes_max` bytes at most, but at least one entry if there is any.
+struct read_log {
+  shard_id shard;
+  log_index from;
+  log_index to; // inclusive
+  std::size_t bytes_max = limits::log_read_bytes_max;
+};
+
+// -- writes to disk -----------------------------------------------------------
+
+/// From the log writer after its sync.
+struct log_written {
+  std::uint64_t ticket = 0; // the job's
+};
+
+struct entries_applied {
+  std::vector<storage::applied_entry> entries;
+};
+
+// -- snapshots for other nodes ------------------------------------------------
+
+/// Fetches the tables of a snapshot that `from` has offered, and stages them.
+/// Answered when everything is staged. errc::unavailable: it gave up, so wait
+/// for the next offer.
+struct fetch_snapshot {
+  shard_id shard;
+  replica_id from;
+  snapshot_meta meta;
+};
+
+/// Asks for rows of the snapshot at `index`, with keys above `after`.
+struct snapshot_chunk_request {
+  shard_id shard;
+  log_index index;
+  std::string after; // empty: from the first row on
+};
+
+struct snapshot_chunk {
+  /// The node no longer holds this snapshot. No other field is set.
+  bool gone = false;
+  std::string rows;      // storage/rocks/snapshot_store.hpp
+  std::uint32_t crc = 0; // CRC-32C of `rows`
+  std::string last;      // the last row's key: `after` of the next request
+  bool complete = false; // there are no more rows
+};
+
+} // namespace caucus

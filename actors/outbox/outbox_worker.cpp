@@ -1,0 +1,440 @@
+// Does the work in the outboxes on disk: tells other shards what has changed.
+#include "actors/outbox/outbox_worker.hpp"
+
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/backoff.hpp"
+#include "actors/services/event_frames.hpp"
+#include "actors/services/messaging.hpp"
+#include "actors/outbox/outbox_sweep.hpp"
+#include "actors/reading/reader_queries.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "model/log/command.hpp"
+#include "model/limits/feed.hpp"
+#include "model/ids.hpp"
+#include "model/limits.hpp"
+
+#include <algorithm>
+#include <map>
+#include <random>
+#include <unordered_map>
+
+namespace caucus {
+
+namespace {
+
+class courier_state {
+public:
+  static inline const char* name = "courier";
+
+  courier_state(courier_actor::pointer self, services_ptr world,
+                std::uint32_t seed)
+    : self_(self), world_(std::move(world)), rng_(seed) {}
+
+  courier_actor::behavior_type make_behavior() {
+    return {[this](const outbox_ready& ready) {
+              if (ready.untold)
+                wake_feed_readers();
+              wake(ready.shard);
+            },
+            [this](const leadership& leadership) { on_leadership(leadership); },
+            [this](caf::tick_atom) { retry(); }};
+  }
+
+private:
+  /// A shard that is led here.
+  struct led_shard {
+    /// Numbers this leadership. Late results of earlier ones are ignored.
+    std::uint64_t epoch = 0;
+    outbox_sweep sweep{};
+    backoff delay{limits::courier_retry_min, limits::courier_retry_max};
+    std::optional<mono_ms> retry_at{};
+    /// New members by conversation, from the current window.
+    std::map<conv_id, std::vector<user_id>> fresh{};
+    mono_ms trim_at = 0; // when to look for old events in the feed
+  };
+  /// Identifies a led shard in a callback.
+  struct shard_epoch {
+    shard_id shard;
+    std::uint64_t epoch = 0;
+  };
+
+  // -- shards that are led here -----------------------------------------------
+
+  void on_leadership(const leadership& leadership) {
+    if (leadership.shard == control_shard && world_->webhooks)
+      self_->send(world_->webhooks, leadership);
+    if (!leadership.leading) {
+      led_.erase(leadership.shard);
+    } else if (leadership.applied_all) {
+      led_.try_emplace(leadership.shard, led_shard{++last_epoch_});
+      wake(leadership.shard); // rows that a crash or another leader left
+      trim_feeds(mono_now(self_));
+    }
+  }
+
+  void wake(shard_id shard) {
+    if (const auto it = led_.find(shard); it != led_.end())
+      take_step({shard, it->second.epoch}, it->second.sweep.wake());
+  }
+
+  void retry() {
+    const auto now = mono_now(self_);
+    timer_.ticked(now);
+    trim_feeds(now);
+    for (auto& [shard, work] : led_) {
+      if (!work.retry_at)
+        continue;
+      if (*work.retry_at > now) {
+        timer_.arm(self_, *work.retry_at);
+      } else {
+        work.retry_at.reset();
+        take_step({shard, work.epoch}, work.sweep.retry_due());
+      }
+    }
+  }
+
+  void trim_feeds(mono_ms now) {
+    for (auto& [shard, work] : led_) {
+      if (work.trim_at <= now) {
+        work.trim_at = now + in_ms(limits::feed_trim_interval);
+        trim_one_feed({shard, work.epoch});
+      }
+    }
+    if (next_trim_ > now)
+      return;
+    next_trim_ = now + in_ms(limits::feed_trim_interval);
+    self_->delayed_send(self_, limits::feed_trim_interval, caf::tick_atom_v);
+  }
+
+  /// Deletes old events from the shard's feed, or turns the feed on or off as
+  /// the operator wants. After a failure it waits for the next interval.
+  ///
+  /// The log's time decides how old an event is. So a node whose clock is days
+  /// ahead does not delete events that back ends have not read.
+  void trim_one_feed(shard_epoch at) {
+    const bool off = world_->feed_ms == 0;
+    const feed_start oldest{
+      .shard = at.shard,
+      .age_s = static_cast<std::uint32_t>(world_->feed_ms / 1000)};
+    self_
+      ->request(world_->background(), caf::infinite,
+                read_feed{.user = {}, .from = {oldest}, .limit = 0})
+      .then(
+        [this, at, off](const feed_part& found) {
+          if (find(at) == nullptr || found.shards.empty()) // the control group
+            return;
+          const auto& feed = found.shards.front();
+          if (feed.bounds.off != off
+              || (!off && feed.begin > feed.bounds.begin))
+            propose_command(self_, *world_, at.shard,
+                            trim_feed{feed.begin, off},
+                            [](const apply_result&) {});
+        },
+        [](const caf::error&) {});
+  }
+
+  /// Readers of the event feed wake up on frames for clients. For an event
+  /// without a frame, this sends an empty one to nobody. The frame names a
+  /// conversation, so that a slow link may drop it.
+  void wake_feed_readers() {
+    const net::outgoing frame{std::make_shared<const std::string>(),
+                              net::traffic::message,
+                              conv_id{"feed"},
+                              {}};
+    send_to_users(
+      self_, *world_,
+      fan_out{std::make_shared<const std::vector<user_id>>(), {frame}, {}});
+  }
+
+  [[nodiscard]] led_shard* find(shard_epoch at) {
+    const auto it = led_.find(at.shard);
+    return it != led_.end() && it->second.epoch == at.epoch ? &it->second
+                                                            : nullptr;
+  }
+
+  // -- one step after the other -----------------------------------------------
+
+  void take_step(shard_epoch at, sweep_step step) {
+    auto* shard = find(at);
+    if (shard == nullptr)
+      return;
+    switch (step.action) {
+      case sweep_step::kind::wait: break;
+      case sweep_step::kind::rest: shard->delay.reset(); break;
+      case sweep_step::kind::read: read_rows(at, step.after); break;
+      case sweep_step::kind::work: work_on_all(at, step.rows); break;
+      case sweep_step::kind::finish: finish(at, std::move(step.done)); break;
+      case sweep_step::kind::retry: retry_later(*shard); break;
+    }
+  }
+
+  /// How many rows a busy shard may have in work at a time.
+  [[nodiscard]] std::size_t window() const {
+    const auto busy = std::ranges::count_if(
+      led_, [](const auto& one) { return one.second.sweep.is_busy(); });
+    return std::clamp(limits::courier_rows_max / static_cast<std::size_t>(busy),
+                      limits::courier_window_min, limits::courier_window);
+  }
+
+  void read_rows(shard_epoch at, std::uint64_t after) {
+    const auto limit = window();
+    self_
+      ->request(world_->background(), caf::infinite,
+                read_outbox{at.shard, after, limit})
+      .then(
+        [this, at, limit](const std::vector<outbox_row>& rows) {
+          if (auto* shard = find(at))
+            take_step(at, shard->sweep.found(rows, limit));
+        },
+        [this, at](const caf::error&) {
+          if (auto* shard = find(at))
+            take_step(at, shard->sweep.read_failed());
+        });
+  }
+
+  /// Sends a request that is part of the work on a row. Without an answer the
+  /// row is tried again.
+  template <class Whom, class Request, class Then>
+  void ask(shard_epoch at, const outbox_row& row, const Whom& whom,
+           Request request, Then then) {
+    self_->request(whom, caf::infinite, std::move(request))
+      .then(std::move(then), [this, at, id = row.row](const caf::error&) {
+        row_done(at, id, false);
+      });
+  }
+
+  /// A user who registers and removes a device in turns leaves many rows, each
+  /// of which concerns all the user's conversations. Only the newest one
+  /// counts.
+  void work_on_all(shard_epoch at, const std::vector<outbox_row>& rows) {
+    const auto concerns_all = [](const outbox_row& row) {
+      return row.reach && row.reach->conv.value().empty();
+    };
+    std::unordered_map<user_id, std::uint64_t> newest;
+    for (const auto& row : rows)
+      if (concerns_all(row))
+        newest[row.user] = row.row;
+    for (const auto& row : rows)
+      if (concerns_all(row) && newest[row.user] != row.row)
+        row_done(at, row.row, true);
+      else
+        work_on(at, row);
+  }
+
+  void work_on(shard_epoch at, const outbox_row& row) {
+    if (row.watcher)
+      return put_watcher(at, row);
+    if (row.reach)
+      return put_reach(at, row);
+    ask(
+      at, row, world_->router,
+      make_proposal(shard_of(row.user), link_conversation{row.user, row.link}),
+      [this, at, row](const apply_result& result) {
+        link_done(at, row, result);
+      });
+  }
+
+  void put_watcher(shard_epoch at, const outbox_row& row) {
+    watcher_row watcher = *row.watcher;
+    watcher.version = row.row;
+    ask(at, row, world_->router,
+        make_proposal(shard_of(row.user),
+                      note_watcher{row.user, std::move(watcher)}),
+        [this, at, row](const apply_result& result) {
+          if (row.watcher->gone || result.error != errc::none)
+            row_done(at, row.row, true);
+          else
+            show_presence(at, row);
+        });
+  }
+
+  /// Tells a new watcher the user's presence now. Later changes follow.
+  void show_presence(shard_epoch at, const outbox_row& row) {
+    ask(at, row, world_->router, presence_query{{row.user}},
+        [this, at, row](const std::vector<frame::presence_row>& found) {
+          const auto watcher = std::make_shared<const std::vector<user_id>>(
+            1, row.watcher->watcher);
+          for (const auto& one : found)
+            send_to_users(self_, *world_,
+                          fan_out{watcher, {presence_frame(one)}, {}});
+          row_done(at, row.row, true);
+        });
+  }
+
+  void link_done(shard_epoch at, const outbox_row& row,
+                 const apply_result& result) {
+    auto* shard = find(at);
+    if (shard == nullptr)
+      return;
+    const bool linked = result.error == errc::none;
+    if (linked && row.link.gone) {
+      if (const auto i = shard->fresh.find(row.link.conv);
+          i != shard->fresh.end())
+        std::erase(i->second, row.user); // added and removed at once
+      return tell_gone(at, row);
+    }
+    // An earlier try may have updated the list, and told nobody. Then a session
+    // whose `sync` came before that does not know the conversation.
+    if (linked && (result.fresh || result.seq == row.link.version))
+      shard->fresh[row.link.conv].push_back(row.user);
+    // A refusal by apply is final: another try would be refused as well.
+    row_done(at, row.row, true);
+  }
+
+  void row_done(shard_epoch at, std::uint64_t row, bool ok) {
+    auto* shard = find(at);
+    if (shard == nullptr)
+      return;
+    auto step = shard->sweep.row_done(row, ok);
+    if (step.action != sweep_step::kind::wait)
+      tell_fresh(*shard);
+    take_step(at, std::move(step));
+  }
+
+  void finish(shard_epoch at, std::vector<std::uint64_t> rows) {
+    propose_command(
+      self_, *world_, at.shard, finish_outbox{std::move(rows)},
+      [this, at](const apply_result& result) {
+        if (auto* shard = find(at))
+          take_step(at, shard->sweep.finished(result.error == errc::none));
+      });
+  }
+
+  void retry_later(led_shard& shard) {
+    if (shard.retry_at)
+      return;
+    shard.retry_at = mono_now(self_) + shard.delay.next(rng_).count();
+    world_->events.add(log_level::info, "outbox_delayed", {},
+                       "what other shards must know (new conversations, "
+                       "contacts) did not reach them; it is tried again");
+    timer_.arm(self_, *shard.retry_at);
+  }
+
+  // -- telling users ----------------------------------------------------------
+
+  void tell_fresh(led_shard& shard) {
+    for (auto& [conv, users] : std::exchange(shard.fresh, {})) {
+      auto whom
+        = std::make_shared<const std::vector<user_id>>(std::move(users));
+      self_
+        ->request(world_->background(), caf::infinite,
+                  read_conversation{conv, true})
+        .then(
+          [this, whom](const conv_snapshot& found) { tell_added(found, whom); },
+          [](const caf::error&) {
+            // The list row is durable: the client learns it from `sync`.
+          });
+    }
+  }
+
+  /// Tells the user even if the list was up to date: the node that updated it
+  /// may have crashed before it told the user. Skips a user who has joined
+  /// again.
+  void tell_gone(shard_epoch at, const outbox_row& row) {
+    ask(at, row, world_->background(), read_summaries{row.user, {row.link}},
+        [this, at, row](const std::vector<frame::conv_summary>& found) {
+          if (find(at) == nullptr)
+            return; // the next leader does it
+          if (found.empty())
+            tell_removed(row);
+          row_done(at, row.row, true);
+        });
+  }
+
+  void tell_removed(const outbox_row& row) {
+    const frame::conv_removed_event news{row.link.conv};
+    auto frame = ordered_frame(news, row.link.conv, row.link.version);
+    fan_out broadcast{std::make_shared<const std::vector<user_id>>(1, row.user),
+                      {std::move(frame)},
+                      {}};
+    broadcast.leaves = true;
+    send_to_users(self_, *world_, broadcast);
+  }
+
+  void tell_added(const conv_snapshot& conv,
+                  std::shared_ptr<const std::vector<user_id>> users) {
+    // Not for a direct conversation before its first message: its creator was
+    // told already, and `row` names whoever created it first.
+    if (!conv.row || conv.row->unannounced)
+      return;
+    const auto frame
+      = ordered_frame(added_event(conv), conv.row->conv, conv.row->head);
+    send_to_users(self_, *world_, fan_out{std::move(users), {frame}, {}});
+  }
+
+  // -- who can be reached by push ---------------------------------------------
+  // Tells a user's conversations whether the user has a device for pushes.
+  // Conversations without such members do no work for pushes.
+
+  /// Work on one outbox row: one conversation of the user, or all, in pages.
+  struct reach_job {
+    shard_epoch at;
+    outbox_row row;
+    std::string after{};
+    std::size_t open = 0; // conversations without an answer
+    bool last = false;    // there is no further page
+    bool failed = false;
+  };
+
+  void put_reach(shard_epoch at, const outbox_row& row) {
+    auto job = std::make_shared<reach_job>(at, row);
+    if (row.reach->conv.value().empty())
+      return read_reached(job);
+    job->last = true;
+    tell_reached(job, {{.conv = row.reach->conv}});
+  }
+
+  void read_reached(const std::shared_ptr<reach_job>& job) {
+    ask(job->at, job->row, world_->background(),
+        read_links{job->row.user, job->after, limits::list_page_max},
+        [this, job](const std::vector<conversation_link>& found) {
+          job->last = found.size() < limits::list_page_max;
+          if (!found.empty())
+            job->after = found.back().conv.value();
+          tell_reached(job, found);
+        });
+  }
+
+  void tell_reached(const std::shared_ptr<reach_job>& job,
+                    const std::vector<conversation_link>& where) {
+    job->open = 1; // for the page itself, until the loop ends
+    for (const auto& link : where) {
+      ++job->open;
+      propose_command(
+        self_, *world_, shard_of(link.conv),
+        note_reach{link.conv, job->row.user, job->row.row, job->row.reach->on},
+        [this, job](const apply_result& result) {
+          count_reach_answer(job, result.error == errc::none);
+        });
+    }
+    count_reach_answer(job, true);
+  }
+
+  void count_reach_answer(const std::shared_ptr<reach_job>& job, bool ok) {
+    job->failed |= !ok;
+    if (--job->open > 0)
+      return;
+    if (job->failed || job->last)
+      row_done(job->at, job->row.row, !job->failed);
+    else
+      read_reached(job);
+  }
+
+  courier_actor::pointer self_;
+  services_ptr world_;
+  std::minstd_rand rng_;
+  std::uint64_t last_epoch_ = 0;
+  std::unordered_map<shard_id, led_shard> led_;
+  tick_timer timer_;
+  mono_ms next_trim_ = 0; // has a timer of its own: one for each interval
+};
+
+} // namespace
+
+courier_actor spawn_courier(caf::actor_system& system, services_ptr world,
+                            std::uint32_t seed) {
+  return system.spawn<courier_actor::stateful_impl<courier_state>>(
+    std::move(world), seed);
+}
+
+} // namespace caucus

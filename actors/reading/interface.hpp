@@ -1,0 +1,36 @@
+// The messages of the readers.
+#pragma once
+
+#include "actors/messages/disk_messages.hpp"
+
+#include <caf/all.hpp>
+
+namespace caucus {
+
+/// READER: reads from disk and blocks. A few per node, each with a thread.
+/// disk_messages.hpp says what each query answers.
+using reader_actor
+  = caf::typed_actor<caf::result<conv_snapshot>(read_conversation),
+                     caf::result<frame::reply>(read_history),
+                     caf::result<std::vector<conversation_link>>(read_links),
+                     caf::result<std::vector<frame::conv_summary>>(
+                       read_summaries),
+                     caf::result<sync_rows>(read_sync),
+                     caf::result<std::vector<user_row>>(read_users),
+                     caf::result<storage::credentials_row>(read_credentials),
+                     caf::result<frame::reply>(check_token),
+                     caf::result<std::vector<user_id>>(read_members),
+                     caf::result<feed_part>(read_feed),
+                     caf::result<std::vector<outbox_row>>(read_outbox),
+                     caf::result<std::vector<log_entry>>(read_log),
+                     caf::result<std::vector<user_id>>(read_online),
+                     caf::result<std::vector<user_row>>(read_user_page),
+                     caf::result<std::vector<user_id>>(read_contacts),
+                     caf::result<std::vector<user_id>>(read_watchers),
+                     caf::result<cluster_map>(read_cluster),
+                     caf::result<setting_value>(read_setting),
+                     // INTERNAL: all earlier messages are answered or queued:
+                     // reads the next client's page.
+                     caf::result<void>(caf::flush_atom)>;
+
+} // namespace caucus

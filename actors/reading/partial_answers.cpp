@@ -1,0 +1,101 @@
+// Merges the answers of several nodes into one.
+#include "actors/reading/partial_answers.hpp"
+
+#include "actors/reading/page_budget.hpp"
+#include "model/limits.hpp"
+#include "net/protocol/frame_codec.hpp"
+
+#include <iterator>
+#include <unordered_set>
+
+namespace caucus {
+
+std::vector<user_id>
+missing_users(std::vector<user_id> asked,
+              const std::vector<std::vector<user_row>>& parts) {
+  std::unordered_set<user_id> found;
+  for (const auto& part : parts)
+    for (const auto& row : part)
+      found.insert(row.user);
+  std::erase_if(asked, [&](const auto& x) { return found.contains(x); });
+  return asked;
+}
+
+std::vector<user_id> merge_members(std::vector<std::vector<user_id>> parts) {
+  std::vector<user_id> out;
+  for (auto& part : parts)
+    std::ranges::move(part, std::back_inserter(out));
+  out = sorted_unique(std::move(out));
+  if (out.size() > limits::presence_peers_max)
+    out.resize(limits::presence_peers_max);
+  return out;
+}
+
+void add_users(std::vector<user_row>& page, std::vector<user_row> more,
+               std::size_t limit) {
+  std::ranges::move(more, std::back_inserter(page));
+  std::ranges::sort(page, {}, &user_row::user);
+  if (page.size() > limit)
+    page.resize(limit);
+}
+
+frame::user_page make_user_page(std::vector<std::vector<user_row>> parts,
+                                std::size_t limit) {
+  frame::user_page page;
+  auto& users = page.users;
+  for (auto& part : parts)
+    add_users(users, std::move(part), limit + 1);
+  std::size_t fit = 0;
+  page_budget budget;
+  while (fit < std::min(users.size(), limit)
+         && budget.take(net::encoded_size(users[fit])))
+    ++fit;
+  if (fit < users.size()) {
+    users.resize(fit);
+    page.next = users.back().user.value();
+  }
+  return page;
+}
+
+std::vector<frame::conv_summary>
+merge_summaries(const shares<conversation_link>& asked,
+                const std::vector<conversation_link>& links,
+                std::vector<std::vector<frame::conv_summary>> parts) {
+  std::vector<std::size_t> next(parts.size(), 0);
+  std::vector<frame::conv_summary> out;
+  page_budget budget;
+  for (std::size_t i = 0; i < links.size(); ++i) {
+    const auto at = asked.part_of[i];
+    auto& part = parts[at];
+    if (next[at] == part.size() || part[next[at]].conv.conv != links[i].conv)
+      continue; // that node has no row for it
+    auto& row = part[next[at]++];
+    if (!budget.take(net::encoded_size(row)))
+      break;
+    out.push_back(std::move(row));
+  }
+  return out;
+}
+
+sync_rows merge_sync(const shares<conversation_link>& asked,
+                     const std::vector<conversation_link>& links,
+                     std::vector<sync_rows> parts) {
+  std::vector<std::size_t> next(parts.size(), 0);
+  sync_rows out;
+  for (const auto& part : parts)
+    out.work += part.work;
+  for (std::size_t i = 0; i < links.size(); ++i) {
+    auto& part = parts[asked.part_of[i]];
+    auto& at = next[asked.part_of[i]];
+    if (at == part.rows.size() && part.more) {
+      out.more = true;
+      break;
+    }
+    if (at < part.rows.size()
+        && part.rows[at].summary.conv.conv == links[i].conv)
+      out.rows.push_back(std::move(part.rows[at++]));
+  }
+  return out;
+}
+
+} // namespace caucus

@@ -1,0 +1,271 @@
+// Answers reads that may wait for the disk.
+#include "actors/reading/reader.hpp"
+
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
+#include "actors/runtime/fair_queue.hpp"
+#include "actors/reading/feed_queries.hpp"
+#include "actors/reading/reader_queries.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "model/limits.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <type_traits>
+
+namespace caucus {
+
+namespace {
+
+caf::expected<frame::reply> answer_history(storage::state_store& store,
+                                           const read_history& query) {
+  const auto row = store.conversation(query.request.conv);
+  // Others must not learn that the conversation exists.
+  if (!row || (!query.privileged && !store.member(row->conv, query.user)))
+    return caf::make_error(errc::conv_not_found);
+  if (query.request.seen > row->head)
+    return caf::make_error(errc::unavailable);
+  auto page = load_history(store, query.request);
+  const auto units = reading_of(page.messages).units();
+  return frame::with_units(std::move(page), units);
+}
+
+caf::error no_room_for(const user_id& user, const user_id& adder) {
+  return caf::make_error(
+    errc::too_large, user == adder
+                       ? "the limit is "
+                           + std::to_string(limits::own_conversations_max)
+                           + " conversations of a user; leave some groups first"
+                       : user.value()
+                           + " was added to too many groups, and must leave "
+                             "some or add you as a contact");
+}
+
+caf::result<std::vector<user_row>> load_users(storage::state_store& store,
+                                              const read_users& query,
+                                              pending_adds* adds, mono_ms now) {
+  const auto may_add = [&](const user_row& row) {
+    const auto& adder = query.adder;
+    if (adds == nullptr || adder == row.user)
+      return store.may_add(adder, row);
+    return adds->admit(
+      row.user, adder, store.added_by(adder, row), now,
+      [&](std::size_t pending) { return store.may_add(adder, row, pending); });
+  };
+  std::vector<user_row> out;
+  for (const auto& user : query.users) {
+    auto row = store.user(user);
+    if (!row)
+      continue;
+    // Each person can start only one direct conversation with a user.
+    const bool is_limited
+      = !query.adder.value().empty()
+        && (query.kind == conv_kind::group || user == query.adder);
+    if (is_limited && !may_add(*row))
+      return no_room_for(user, query.adder);
+    out.push_back(query.only_ids ? user_row{.user = user} : std::move(*row));
+  }
+  return out;
+}
+
+std::vector<conversation_link> load_links(storage::state_store& store,
+                                          const read_links& query) {
+  if (query.left_among.empty())
+    return store.conversations_of(query.user, query.after, query.limit);
+  std::vector<conversation_link> out;
+  for (const auto& conv : query.left_among)
+    if (auto link = store.left(query.user, conv))
+      out.push_back(std::move(*link));
+  return out;
+}
+
+caf::result<frame::reply> judge_token(storage::state_store& store,
+                                      const check_token& request) {
+  const auto row = store.credentials(request.user);
+  if (!row)
+    return caf::make_error(errc::user_not_found);
+  auto user = store.user(request.user).value_or(user_row{.user = request.user});
+  if (request.token.issuer != row->tokens.issuer) {
+    const bool may_claim = user.unclaimed && !user.disabled;
+    return caf::make_error(may_claim ? errc::user_not_found : errc::forbidden);
+  }
+  if (!row->tokens.allows(request.token))
+    return caf::make_error(errc::bad_token);
+  user.data.clear(); // not for the user
+  return frame::reply{frame::user_reply{std::move(user)}};
+}
+
+class reader_state {
+public:
+  static inline const char* name = "reader";
+
+  reader_state(reader_actor::pointer self, storage::state_store* state,
+               storage::log_store* log, fatal_handler fatal,
+               const read_floor* floor, pending_adds* adds)
+    : self_(self), state_(state), log_(log), fatal_(std::move(fatal)),
+      floor_(floor), adds_(adds) {}
+
+  reader_actor::behavior_type make_behavior() {
+    return {
+      [this](const read_conversation& query) {
+        return load_conversation(*state_, query);
+      },
+      [this](const read_history& query) {
+        return in_turn<frame::reply>(query, answer_history);
+      },
+      [this](const read_links& query)
+        -> caf::result<std::vector<conversation_link>> {
+        if (is_outdated(query))
+          return caf::make_error(errc::unavailable);
+        return load_links(*state_, query);
+      },
+      [this](const read_summaries& query) {
+        return in_turn<std::vector<frame::conv_summary>>(query, load_summaries);
+      },
+      [this](const read_sync& query) {
+        return in_turn<sync_rows>(query, load_sync);
+      },
+      [this](const read_users& query) {
+        return load_users(*state_, query, adds_, mono_now(self_));
+      },
+      [this](const read_credentials& query)
+        -> caf::result<storage::credentials_row> {
+        if (auto row = state_->credentials(query.user))
+          return std::move(*row);
+        return caf::make_error(errc::user_not_found);
+      },
+      [this](const check_token& request) -> caf::result<frame::reply> {
+        if (is_outdated(request))
+          return caf::make_error(errc::unavailable);
+        return judge_token(*state_, request);
+      },
+      [this](const read_members& query) {
+        return load_members(*state_, query.convs);
+      },
+      [this](const read_feed& query) {
+        return in_turn<feed_part>(query, load_feed);
+      },
+      [this](const read_outbox& query) {
+        return state_->outbox(query.shard, query.after, query.limit);
+      },
+      [this](const read_log& query) { return entries(query); },
+      [this](const read_user_page& query) {
+        return load_user_page(*state_, query);
+      },
+      [this](const read_online& query) {
+        return state_->online_users(query.shard, query.after, query.limit);
+      },
+      [this](const read_contacts& query) {
+        return state_->contacts_of(query.user, query.after, query.limit);
+      },
+      [this](const read_watchers& query) {
+        return state_->watchers_of(query.user, limits::presence_peers_max);
+      },
+      [this](const read_cluster&) { return state_->cluster(); },
+      [this](const read_setting& query) {
+        return setting_value{state_->setting(query.name)};
+      },
+      [this](caf::flush_atom) { next_turn(); },
+    };
+  }
+
+private:
+  /// A page that a client waits for.
+  struct page {
+    std::function<void(errc)> finish; // errc::none: reads and answers
+    asker by;
+    mono_ms until = 0; // after this nobody waits for it
+  };
+
+  template <class Query>
+  bool is_outdated(const Query& query) const {
+    if (floor_ == nullptr)
+      return false;
+    if constexpr (requires { query.links; })
+      return std::ranges::any_of(query.links, [this](const auto& link) {
+        return floor_->lacks(shard_of(link.conv));
+      });
+    else if constexpr (requires { query.from; })
+      return std::ranges::any_of(query.from, [this](const feed_start& start) {
+        return floor_->lacks(start.shard);
+      });
+    else if constexpr (requires { query.request.conv; })
+      return floor_->lacks(shard_of(query.request.conv));
+    else
+      return floor_->lacks(shard_of(query.user));
+  }
+
+  // -- clients' pages ---------------------------------------------------------
+
+  /// Answers with the result of `read`, when it is the user's turn.
+  template <class R, class Query, class Found>
+  caf::result<R> in_turn(const Query& query,
+                         Found (*read)(storage::state_store&, const Query&)) {
+    auto to = self_->make_response_promise<R>();
+    const auto asked = self_->current_mailbox_element()->payload; // shared
+    page job{[this, to, asked, read](errc why) mutable {
+               const auto& query = asked.template get_as<Query>(0);
+               if (why == errc::none && is_outdated(query))
+                 why = errc::unavailable;
+               if (why != errc::none)
+                 return to.deliver(caf::make_error(why));
+               auto found = read(*state_, query);
+               // If the replica has ended in the meantime, rows were missing.
+               // The router checks this for histories, which followers answer
+               // too.
+               if (!std::is_same_v<Query, read_history> && is_outdated(query))
+                 return to.deliver(caf::make_error(errc::unavailable));
+               to.deliver(std::move(found));
+             },
+             query.by, mono_now(self_) + in_ms(limits::read_wait_max)};
+    if (pages_.empty())
+      self_->send(self_, caf::flush_atom_v);
+    if (const auto dropped = pages_.push(query.user, std::move(job)))
+      dropped->finish(errc::overloaded);
+    return to;
+  }
+
+  /// Reads one page. Then messages that have arrived meanwhile have their turn.
+  void next_turn() {
+    while (const auto job = pages_.pop()) {
+      const bool waits = !job->by.has_left() && mono_now(self_) < job->until;
+      job->finish(waits ? errc::none : errc::overloaded);
+      if (waits)
+        break;
+    }
+    if (!pages_.empty())
+      self_->send(self_, caf::flush_atom_v);
+  }
+
+  caf::result<std::vector<log_entry>> entries(const read_log& query) {
+    std::vector<log_entry> out;
+    auto status
+      = log_->read(query.shard, query.from, query.to, query.bytes_max, out);
+    if (!status.ok()) {
+      fatal_("what=log_read_failed error=\"" + status.error + "\"",
+             status.damaged);
+      return caf::make_error(errc::internal);
+    }
+    return out;
+  }
+
+  reader_actor::pointer self_;
+  fair_queue<user_id, page> pages_{limits::reads_waiting_max};
+  storage::state_store* state_;
+  storage::log_store* log_;
+  fatal_handler fatal_;
+  const read_floor* floor_; // null in some tests
+  pending_adds* adds_;
+};
+
+} // namespace
+
+reader_actor spawn_reader(caf::actor_system& system,
+                          storage::state_store* state, storage::log_store* log,
+                          fatal_handler fatal, const read_floor* floor,
+                          pending_adds* adds) {
+  return spawn_blocking<reader_actor::stateful_impl<reader_state>>(
+    system, state, log, std::move(fatal), floor, adds);
+}
+
+} // namespace caucus

@@ -1,0 +1,62 @@
+// Reads a user's list of conversations, and what is new in them, from disk.
+#pragma once
+
+#include "actors/services/services.hpp"
+#include "actors/reading/page_budget.hpp"
+#include "actors/reading/reader_queries.hpp"
+#include "model/limits.hpp"
+#include "net/protocol/frame_codec.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+/// How many rows a page may have if the client wants `limit`. 0: the default.
+[[nodiscard]] constexpr std::size_t page_rows(std::size_t limit) noexcept {
+  return limit == 0 ? limits::list_page_max
+                    : std::min(limit, limits::list_page_max);
+}
+
+/// Answers `conv.list`: a page of the user's conversations. The shard's actor
+/// `self` waits for the readers.
+[[nodiscard]] caf::result<frame::reply>
+list_conversations(shard_actor::pointer self, const services_ptr& world,
+                   const user_call& call, const frame::conv_list& request);
+
+/// Answers `sync`: everything that is new for this client, until the page is
+/// full.
+[[nodiscard]] caf::result<frame::reply>
+sync_conversations(shard_actor::pointer self, const services_ptr& world,
+                   const user_call& call, const frame::sync& request);
+
+/// Collects rows for an answer to `sync` until it is full.
+class sync_budget {
+public:
+  /// Takes what fits, in order. Answers whether there is room for more.
+  bool add(sync_rows&& part) {
+    for (auto& row : part.rows) {
+      if (!budget_.take(net::encoded_size(row), row.messages.size())) {
+        page_.more = true;
+        return false;
+      }
+      page_.conversations.push_back(std::move(row));
+    }
+    page_.more = page_.more || part.more;
+    return !page_.more;
+  }
+
+  /// The answer. Call it once, at the end. `next` names the last row of the
+  /// page. Pages follow the order of conversation ids, so a client gets to the
+  /// end even if its `since` names few conversations.
+  frame::sync_page take() {
+    if (page_.more && !page_.conversations.empty())
+      page_.next = page_.conversations.back().summary.conv.conv.value();
+    return std::move(page_);
+  }
+
+private:
+  frame::sync_page page_;
+  page_budget budget_ = page_budget::of_sync();
+};
+
+} // namespace caucus

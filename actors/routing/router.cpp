@@ -1,0 +1,321 @@
+// Sends each command to the node and the actor that own its conversation or
+// user.
+#include "actors/routing/router.hpp"
+
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/services/messaging.hpp"
+#include "actors/feed/feed_readers.hpp"
+#include "actors/routing/scatter_gather.hpp"
+#include "actors/services/leader_table.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "model/limits.hpp"
+
+#include <cstdlib>
+#include <map>
+#include <set>
+
+namespace caucus {
+
+namespace {
+
+class router_state {
+  using promise = caf::typed_response_promise<frame::reply>;
+
+  // Receivers on this node are functions that are called only if the message
+  // stays here. `reader()` is round robin: an unused call would skip a reader.
+  [[nodiscard]] auto shard_here(shard_id shard) const {
+    return [this, shard]() -> const shard_actor& {
+      return world_->shards.at(shard.value());
+    };
+  }
+  [[nodiscard]] auto reader_here() const {
+    return [this]() -> const reader_actor& { return world_->reader(); };
+  }
+
+public:
+  static inline const char* name = "router";
+
+  router_state(router_actor::pointer self, services_ptr world)
+    : self_(self), world_(std::move(world)) {
+    if (world_->shards.size() != limits::group_count
+        || world_->replicas.size() != limits::group_count)
+      std::abort(); // a bug in the node's wiring
+  }
+
+  router_actor::behavior_type make_behavior() {
+    return {
+      [this](const conv_call& call) { return on_conversation(call); },
+      [this](const user_call& call) {
+        const auto shard = shard_of(call.user);
+        return forward_to_leader<frame::reply>(call, shard, shard_here(shard));
+      },
+      [this](const session_up& session) { forward_session(session); },
+      [this](const session_down& session) { forward_session(session); },
+      [this](const propose& proposal) {
+        const auto shard = proposal.shard;
+        return forward_to_leader<apply_result>(
+          proposal, shard, [this, shard]() -> const replica_actor& {
+            return world_->replicas.at(shard.value());
+          });
+      },
+      [this](const find_users& query) { return gatherer_.ask(query); },
+      [this](const list_users& query) { return gatherer_.ask(query); },
+      [this](const presence_query& query) { return gatherer_.ask(query); },
+      [this](const read_summaries& query) { return gatherer_.ask(query); },
+      [this](const read_sync& query) { return gatherer_.ask(query); },
+      [this](const read_members& query) { return gatherer_.ask(query); },
+      [this](const list_events& query) { return feed_.read(query); },
+      [this](const webhook_call& call) {
+        return forward_to_leader<webhook_answer>(
+          call, control_shard,
+          [this]() -> const webhooks_actor& { return world_->webhooks; });
+      },
+      [this](const read_credentials& query) {
+        return forward_to_leader<storage::credentials_row>(
+          query, shard_of(query.user), reader_here());
+      },
+      [this](const check_token& request) {
+        return forward_to_leader<frame::reply>(request, shard_of(request.user),
+                                               reader_here());
+      },
+      [this](const leadership& leadership) { on_leadership(leadership); },
+      [this](const leader_news& news) { on_news(news); },
+      [this](const leader_report& report) { on_report(report); },
+      [this](const link_changed& change) { on_link(change); },
+      [this](const sessions_told& told) { count_finished_relay(told); },
+      [this](const delivery& news) { feed_.on_news(news); },
+    };
+  }
+
+private:
+  // -- requests to one owner --------------------------------------------------
+
+  /// Forwards the message to the node that leads the shard. If that is this
+  /// one, to `local()`.
+  template <class R, class Message, class Local>
+  caf::result<R> forward_to_leader(const Message& message, shard_id shard,
+                                   Local local) {
+    const auto target
+      = find_receiver<R, Message>(*world_, leaders_.server(shard), local);
+    if (!target)
+      return caf::make_error(errc::unavailable);
+    return forward(self_, target, message);
+  }
+
+  /// Dropped if the shard has no leader: the next one is told of all sessions.
+  template <class Message>
+  void forward_session(const Message& message) {
+    const auto shard = shard_of(message.user);
+    if (const auto target = find_receiver<void, Message>(
+          *world_, leaders_.server(shard), shard_here(shard)))
+      forward(self_, target, message);
+  }
+
+  /// A history is read on this node if its tables have all that its clients may
+  /// know of. Otherwise the leader answers, as for all other calls.
+  caf::result<frame::reply> on_conversation(const conv_call& call) {
+    const auto shard = shard_of(call.conv);
+    const auto* page = std::get_if<frame::msg_history>(&call.op);
+    if (page == nullptr)
+      return forward_to_leader<frame::reply>(call, shard, shard_here(shard));
+    const auto admitted
+      = page->linearizable ? std::nullopt : world_->reads.admit(shard);
+    if (!admitted) {
+      ++world_->histories.passed;
+      return forward_to_leader<frame::reply>(call, shard, shard_here(shard));
+    }
+    auto to = self_->make_response_promise<frame::reply>();
+    self_
+      ->request(world_->reader(), caf::infinite,
+                read_history{call.user, *page, call.by, call.privileged})
+      .then(
+        [this, to, call, shard, life = *admitted](frame::reply& found) mutable {
+          if (!world_->reads.intact(shard, life))
+            return forward_history(std::move(to), call);
+          ++world_->histories.here;
+          to.deliver(std::move(found));
+        },
+        [this, to, call](const caf::error& why) mutable {
+          if (to_errc(why) == errc::overloaded)
+            to.deliver(why); // do not load the leader as well
+          else
+            forward_history(to, call); // the leader may know of newer changes
+        });
+    return to;
+  }
+
+  void forward_history(promise to, const conv_call& call) {
+    ++world_->histories.passed;
+    const auto shard = shard_of(call.conv);
+    if (const auto target = find_receiver<frame::reply, conv_call>(
+          *world_, leaders_.server(shard), shard_here(shard)))
+      to.delegate(target, call);
+    else
+      to.deliver(caf::make_error(errc::unavailable));
+  }
+
+  // -- who leads --------------------------------------------------------------
+
+  void on_leadership(const leadership& leadership) {
+    const bool serving = leadership.leading && leadership.applied_all;
+    // The term in which this node led: a later one may belong to another node.
+    const auto term
+      = serving ? leadership.term : leaders_.term(leadership.shard);
+    const leader_news news{leadership.shard, term, world_->node, serving};
+    if (!serving && leaders_.server(leadership.shard) != world_->node)
+      return;
+    learn(news);
+    world_->links.each([this, &news](node_id, const link_actor& link) {
+      self_->send(link, news);
+    });
+  }
+
+  void on_news(const leader_news& news) {
+    if (news.node != world_->node && news.shard.value() < limits::group_count)
+      learn(news);
+  }
+
+  void on_report(const leader_report& report) {
+    if (report.node == world_->node)
+      return;
+    if (missed_.contains(report.node)) { // clients resync below, once is enough
+      unserved_.clear();
+      cut_off_ = false;
+    }
+    std::set<shard_id> led;
+    for (const auto& news : report.led)
+      led.insert(news.shard);
+    for (const auto& news : leaders_.led_by(report.node))
+      if (!led.contains(news.shard))
+        leaders_.forget(news.shard, report.node);
+    for (const auto& news : report.led)
+      on_news(news);
+    count_served();
+    // We did not know this peer, but it led shards before. Clients may have
+    // come to us before its link was up, and have missed its frames.
+    const bool first = known_.insert(report.node).second;
+    if (missed_.erase(report.node) > 0 || (first && !report.led.empty()))
+      resync();
+  }
+
+  /// Tells all clients of this node to sync.
+  void resync() {
+    for (const auto& relay : world_->relays)
+      self_->send(relay, resync_clients{});
+  }
+
+  /// Stores who leads a shard.
+  void learn(const leader_news& news) {
+    const auto before = leaders_.server(news.shard);
+    const bool changed = leaders_.learn(news);
+    count_served();
+    if (!changed)
+      return;
+    request_sessions(news.shard, news.term);
+    feed_.note_event(); // we may have missed the old leader's last frames
+    if (before && *before != news.node)
+      if (const auto link = world_->links.find(*before))
+        self_->send(caf::actor_cast<link_core_actor>(link),
+                    shard_moved{news.shard});
+  }
+
+  /// Counts the served shards. After a crash, a new leader comes soon and sends
+  /// the newest heads again. After a longer gap our clients resync: the old
+  /// leader may have gone on working while we could not reach it.
+  void count_served() {
+    world_->shards_ready.store(leaders_.served(), std::memory_order_relaxed);
+    constexpr auto soon = in_ms(2 * limits::link_timeout);
+    const auto now = mono_now(self_);
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+      if (const shard_id shard{i}; !leaders_.server(shard))
+        unserved_.try_emplace(shard, now);
+      else if (const auto gap = unserved_.extract(shard); !gap.empty())
+        cut_off_ |= now - gap.mapped() > soon;
+    if (unserved_.empty() && std::exchange(cut_off_, false))
+      resync();
+  }
+
+  // -- who can be reached -----------------------------------------------------
+
+  void on_link(const link_changed& change) {
+    leaders_.forget(change.peer); // until it reports them again
+    count_served();
+    if (!change.up && known_.contains(change.peer))
+      missed_.insert(change.peer);
+    for (const auto& shard : world_->shards)
+      self_->send(shard, change);
+    if (world_->controller)
+      self_->send(world_->controller, change);
+    if (world_->steward)
+      self_->send(world_->steward, change);
+    if (!change.up)
+      return;
+    // Send this after the shards have heard of the link: the peer answers with
+    // its sessions, and by then the shards must know that the link is up.
+    if (const auto link = world_->links.find(change.peer))
+      self_->send(link,
+                  leader_report{world_->node, leaders_.led_by(world_->node)});
+  }
+
+  // -- who has told its sessions ----------------------------------------------
+
+  /// Asks the relays to tell a new leader their sessions.
+  void request_sessions(shard_id shard, log_term term) {
+    if (shard == control_shard)
+      return; // has no users
+    // After a broken link, the same leader gets a second round in one term.
+    // The answers to both rounds look alike, so wait for all of them.
+    auto& round = session_rounds_[shard];
+    if (round.term != term)
+      round = {term};
+    round.missing += world_->relays.size();
+    if (world_->relays.empty())
+      confirm_sessions(shard, term);
+    for (const auto& relay : world_->relays)
+      self_->send(relay, announce_sessions{shard, term});
+  }
+
+  void count_finished_relay(const sessions_told& told) {
+    const auto i = session_rounds_.find(told.shard);
+    if (i == session_rounds_.end() || i->second.term != told.term)
+      return;
+    if (--i->second.missing == 0)
+      confirm_sessions(told.shard, told.term);
+  }
+
+  /// Tells the leader that all relays have reported their sessions.
+  void confirm_sessions(shard_id shard, log_term term) {
+    session_rounds_.erase(shard);
+    if (const auto leader = find_receiver<void, sessions_told>(
+          *world_, leaders_.server(shard), shard_here(shard)))
+      self_->send(leader, sessions_told{shard, world_->node, term});
+  }
+
+  router_actor::pointer self_;
+  services_ptr world_;
+  leader_table leaders_;
+  gatherer gatherer_{self_, *world_, leaders_};
+  feed_readers feed_{self_, *world_, leaders_};
+  /// How many relays have not told a new leader their sessions yet.
+  struct session_round {
+    log_term term;
+    std::size_t missing = 0;
+  };
+  std::map<shard_id, session_round> session_rounds_;
+  std::set<node_id> known_; // peers that have reported which shards they lead
+  /// Peers whose frames for our clients may have been lost.
+  std::set<node_id> missed_;
+  /// Shards that nobody is known to serve, and since when.
+  std::map<shard_id, mono_ms> unserved_;
+  /// One of them had no server for so long that clients may have missed events.
+  bool cut_off_ = false;
+};
+
+} // namespace
+
+router_actor spawn_router(caf::actor_system& system, services_ptr world) {
+  return system.spawn<router_actor::stateful_impl<router_state>>(
+    std::move(world));
+}
+
+} // namespace caucus

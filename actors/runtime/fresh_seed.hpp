@@ -1,0 +1,28 @@
+// Random seeds for delays, so that actors that failed together do not retry
+// together.
+#pragma once
+
+#include "actors/runtime/backoff.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <random>
+
+namespace caucus {
+
+/// A seed for the jitter of one actor. Do not use ids or clocks instead: actors
+/// that were created together have similar ones, and would draw nearly the same
+/// waits. Thread safe. Only a thread's first call may ask the system.
+[[nodiscard]] inline std::uint32_t fresh_seed() {
+  thread_local std::mt19937 source{std::random_device{}()};
+  return static_cast<std::uint32_t>(source());
+}
+
+/// A random time between half of `wait` and all of it.
+[[nodiscard]] inline std::chrono::milliseconds
+with_jitter(std::chrono::milliseconds wait) {
+  std::minstd_rand rng{fresh_seed()};
+  return backoff{wait, wait}.next(rng);
+}
+
+} // namespace caucus

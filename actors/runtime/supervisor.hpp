@@ -1,0 +1,49 @@
+// Stops the node when an essential actor dies.
+#pragma once
+
+#include "actors/runtime/fatal.hpp"
+
+#include <caf/all.hpp>
+
+#include <map>
+#include <string>
+#include <utility>
+
+namespace caucus {
+
+/// SUPERVISOR: watches the actors that live as long as the node. If one fails,
+/// nobody knows what it left undone, so the process ends and recovers by
+/// replay.
+using supervisor_actor = caf::typed_actor<
+  // An actor that must not end, and its name for the log.
+  caf::result<void>(caf::monitor_atom, caf::strong_actor_ptr, std::string)>;
+
+class supervisor_state {
+public:
+  static inline const char* name = "supervisor";
+
+  supervisor_state(supervisor_actor::pointer self, fatal_handler fatal)
+    : self_(self), fatal_(std::move(fatal)) {}
+
+  supervisor_actor::behavior_type make_behavior() {
+    self_->set_down_handler([this](const caf::down_msg& down) {
+      fatal_("what=actor_failed actor=" + names_[down.source.id()]
+               + " why=" + caf::to_string(down.reason),
+             false);
+    });
+    return {[this](caf::monitor_atom, const caf::strong_actor_ptr& actor,
+                   const std::string& called) {
+      names_.emplace(actor->id(), called);
+      self_->monitor(actor); // reports at once if it is down already
+    }};
+  }
+
+private:
+  supervisor_actor::pointer self_;
+  fatal_handler fatal_;
+  std::map<caf::actor_id, std::string> names_;
+};
+
+using supervisor_impl = supervisor_actor::stateful_impl<supervisor_state>;
+
+} // namespace caucus

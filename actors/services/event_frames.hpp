@@ -1,0 +1,31 @@
+// Encodes events for clients, and says how a slow reader gets them.
+#pragma once
+
+#include "net/protocol/frame_codec.hpp"
+#include "net/session/frame_sink.hpp"
+
+#include <memory>
+#include <string>
+
+namespace caucus {
+
+/// An event at `seq` of a conversation. A slow reader gets only the head of the
+/// conversation instead.
+[[nodiscard]] inline net::outgoing
+ordered_frame(const frame::event& event, const conv_id& conv, message_seq seq) {
+  return {std::make_shared<const std::string>(net::encode_event(event)),
+          net::traffic::message, conv, seq};
+}
+
+/// A slow reader gets only the newest of these frames for each user.
+[[nodiscard]] inline net::outgoing
+presence_frame(const frame::presence_row& row) {
+  return {std::make_shared<const std::string>(
+            net::encode_event(frame::presence_event{row})),
+          net::traffic::ephemeral,
+          {},
+          {},
+          net::topic_of("presence", {}, row.user.value())};
+}
+
+} // namespace caucus

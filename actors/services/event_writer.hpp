@@ -1,0 +1,45 @@
+// Writes the events that actors report to the node's log.
+#pragma once
+
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/services/services.hpp"
+
+#include <functional>
+
+namespace caucus {
+
+/// EVENT WRITER: asks the event log every second for the lines that are due.
+using event_writer_actor = caf::typed_actor<
+  // INTERNAL: time for the next look.
+  caf::result<void>(caf::tick_atom)>;
+
+class event_writer_state {
+public:
+  using sink = std::function<void(const event_log::line&)>;
+
+  static inline const char* name = "event_writer";
+
+  event_writer_state(event_writer_actor::pointer self, services_ptr world,
+                     sink write)
+    : self_(self), world_(std::move(world)), write_(std::move(write)) {}
+
+  event_writer_actor::behavior_type make_behavior() {
+    write_due_lines();
+    return {[this](caf::tick_atom) { write_due_lines(); }};
+  }
+
+private:
+  void write_due_lines() {
+    for (const auto& line : world_->events.take(mono_now(self_)))
+      write_(line);
+    self_->delayed_send(self_, std::chrono::seconds{1}, caf::tick_atom_v);
+  }
+
+  event_writer_actor::pointer self_;
+  services_ptr world_;
+  sink write_;
+};
+
+using event_writer_impl = event_writer_actor::stateful_impl<event_writer_state>;
+
+} // namespace caucus

@@ -1,0 +1,79 @@
+// Records which node leads and serves each shard.
+#pragma once
+
+#include "actors/messages/cluster_messages.hpp"
+#include "model/limits.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace caucus {
+
+/// Believes what the nodes report. If two nodes claim a shard, the higher term
+/// wins, because only that node can commit. A node that cannot be reached
+/// serves nothing. Not thread safe.
+class leader_table {
+public:
+  /// Takes a node's news about itself. Returns true if it starts to serve the
+  /// shard, even if not for the first time: it must be told all sessions.
+  bool learn(const leader_news& news) {
+    auto& row = rows_.at(news.shard.value());
+    if (!news.serving) {
+      if (row.node == news.node && row.term <= news.term)
+        row.serving = false;
+      return false;
+    }
+    if (news.term < row.term || (news.term == row.term && row.serving))
+      return false;
+    row = {news.term, news.node, true};
+    return true;
+  }
+
+  /// The node no longer serves any shard, whatever the term.
+  void forget(node_id node) {
+    for (std::uint16_t i = 0; i < limits::group_count; ++i)
+      forget(shard_id{i}, node);
+  }
+  void forget(shard_id shard, node_id node) {
+    if (auto& row = rows_.at(shard.value()); row.node == node)
+      row.serving = false;
+  }
+
+  /// The node that serves the shard. Empty if none is known.
+  [[nodiscard]] std::optional<node_id> server(shard_id shard) const {
+    const auto& row = rows_.at(shard.value());
+    return row.serving ? std::optional{row.node} : std::nullopt;
+  }
+
+  /// The term of the last known leader.
+  [[nodiscard]] log_term term(shard_id shard) const {
+    return rows_.at(shard.value()).term;
+  }
+
+  /// The shards that `node` serves.
+  [[nodiscard]] std::vector<leader_news> led_by(node_id node) const {
+    std::vector<leader_news> out;
+    for (std::uint16_t i = 0; i < limits::group_count; ++i)
+      if (rows_[i].serving && rows_[i].node == node)
+        out.push_back({shard_id{i}, rows_[i].term, node, true});
+    return out;
+  }
+
+  /// How many shards have a known server, without the control group.
+  [[nodiscard]] std::uint32_t served() const {
+    return static_cast<std::uint32_t>(
+      std::count_if(rows_.begin(), rows_.begin() + limits::shard_count,
+                    [](const row& one) { return one.serving; }));
+  }
+
+private:
+  struct row {
+    log_term term{};
+    node_id node{};
+    bool serving = false;
+  };
+
+  std::array<row, limits::group_count> rows_{};
+};
+
+} // namespace caucus

@@ -1,0 +1,161 @@
+// How an actor reaches another actor, a shard's log, or the sessions of users.
+#pragma once
+
+#include "actors/services/services.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "model/log/command.hpp"
+
+#include <caf/all.hpp>
+
+#include <functional>
+
+namespace caucus {
+
+// -- to another actor ---------------------------------------------------------
+
+/// Sends `message` on to `dest`, which answers the original sender. If
+/// `message` is the argument of the current handler, both messages share one
+/// payload, while CAF's `delegate` would copy it. So a message's body passes
+/// the router and the shard without a copy.
+template <class Self, class Handle, class Message>
+auto forward(Self* self, const Handle& dest, const Message& message) ->
+  typename caf::response_type<typename Handle::signatures,
+                              Message>::delegated_type {
+  auto* work = self->current_mailbox_element();
+  if (!work->payload.template match_elements<Message>()
+      || &work->payload.template get_as<Message>(0) != &message)
+    return self->delegate(dest, message);
+  caf::actor_cast<caf::abstract_actor*>(dest)->enqueue(
+    caf::make_mailbox_element(std::move(work->sender), work->mid,
+                              std::move(work->stages), work->payload),
+    self->context());
+  work->mid.mark_as_answered();
+  return {};
+}
+
+/// Like `request`, but shares the payload of `message`, which the caller keeps
+/// for a retry. `R` is the type of the answer.
+template <class R, class Self, class Handle>
+auto request_shared(Self* self, const Handle& dest,
+                    const caf::message& message) {
+  const auto id = self->new_request_id(caf::message_priority::normal);
+  caf::actor_cast<caf::abstract_actor*>(dest)->enqueue(
+    caf::make_mailbox_element(self->ctrl(), id, {}, message), self->context());
+  using answer = caf::policy::single_response<caf::detail::type_list<R>>;
+  return caf::response_handle<Self, answer>{self, id.response_id(),
+                                            caf::disposable{}};
+}
+
+/// Handles the error of a request: passes its code and text on to `to`.
+template <class T>
+auto pass_error_to(caf::typed_response_promise<T> to) {
+  return [to](const caf::error& why) mutable {
+    to.deliver(caf::make_error(to_errc(why), text_of(why)));
+  };
+}
+
+// -- to a shard's log ---------------------------------------------------------
+
+/// What an error of a proposal means. A replica that crashed may have committed
+/// the command all the same: the outcome is unknown (`timeout`).
+[[nodiscard]] inline errc outcome_of(const caf::error& why) noexcept {
+  if (why == caf::sec::broken_promise)
+    return errc::timeout;
+  return to_errc(why);
+}
+
+[[nodiscard]] inline propose
+make_proposal(shard_id shard, const command& command, log_term term = {}) {
+  return {shard, std::make_shared<const std::string>(encode_command(command)),
+          term};
+}
+
+/// Sends a proposal to the router or to a replica, and calls `f` as
+/// `propose_command` does. It saves the allocations of a std::function, but
+/// each caller takes long to compile.
+template <class Self, class Handle, class F>
+void propose_to(Self* self, const Handle& receiver, propose proposal, F f) {
+  self->request(receiver, caf::infinite, std::move(proposal))
+    .then([f](const apply_result& result) mutable { f(result); },
+          [f](const caf::error& why) mutable {
+            apply_result result;
+            result.error = outcome_of(why);
+            result.reason = text_of(why);
+            f(result);
+          });
+}
+
+/// Asks the leader of `shard` to commit `command`, then calls `then` with
+/// the result. If none came, it gets one whose `error` is `timeout` if the
+/// outcome is unknown, or another code if nothing was done. There is no time
+/// limit: a caller that answers a client must set its own.
+template <class Self>
+void propose_command(Self* self, const services& world, shard_id shard,
+                     const command& command,
+                     std::function<void(const apply_result&)> then) {
+  propose_to(self, world.router, make_proposal(shard, command),
+             std::move(then));
+}
+
+// -- to sessions --------------------------------------------------------------
+
+/// Sends a message to all relays of all nodes that can be reached. `Self` is
+/// the sending actor.
+template <class Self>
+void send_to_relays(Self* self, const services& world,
+                    const caf::message& message) { // one allocation for all
+  const auto give = [self, &message](const auto& whom) {
+    caf::actor_cast<caf::abstract_actor*>(whom)->enqueue(
+      nullptr, caf::make_message_id(), message, self->context());
+  };
+  for (const auto& relay : world.relays)
+    give(relay);
+  world.links.each([&give](node_id, const auto& link) { give(link); });
+}
+
+/// Ends the sessions whose tokens this user's row no longer allows.
+template <class Self>
+void end_sessions(Self* self, const services& world,
+                  const storage::credentials_row& row) {
+  send_to_relays(self, world,
+                 caf::make_message(revoke_sessions{row.user, row.tokens}));
+}
+
+/// Sends one frame to every session of `users`, on all threads of all nodes
+/// that can be reached.
+template <class Self>
+void send_to_users(Self* self, const services& world,
+                   const fan_out& broadcast) {
+  send_to_relays(self, world, caf::make_message(broadcast));
+}
+
+/// Sends to one session on `node`. Lost if the session or the node is gone.
+template <class Self>
+void send_to_session(Self* self, const services& world, node_id node,
+                     const session_greeting& greeting) {
+  if (node != world.node) {
+    if (const auto link = world.links.find(node))
+      self->send(link, greeting);
+    return;
+  }
+  for (const auto& relay : world.relays)
+    self->send(relay, greeting);
+}
+
+/// An actor that answers `Message` with `R`.
+template <class R, class Message>
+using receiver = caf::typed_actor<caf::result<R>(Message)>;
+
+/// Returns `local()` if `node` is this node, otherwise the link to it. Returns
+/// null if the node is unknown or unreachable.
+template <class R, class Message, class Local>
+receiver<R, Message> find_receiver(const services& world,
+                                   std::optional<node_id> node, Local local) {
+  if (!node)
+    return {};
+  if (*node == world.node)
+    return local();
+  return world.links.find(*node);
+}
+
+} // namespace caucus

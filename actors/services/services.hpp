@@ -1,0 +1,195 @@
+// What all actors of a node share.
+#pragma once
+
+#include "actors/runtime/audit_log.hpp"
+#include "actors/control/interface.hpp"
+#include "actors/conversation/interface.hpp"
+#include "actors/runtime/event_log.hpp"
+#include "actors/fanout/interface.hpp"
+#include "actors/services/job_board.hpp"
+#include "actors/jobs/interface.hpp"
+#include "actors/services/link_table.hpp"
+#include "actors/services/pending_adds.hpp"
+#include "actors/push/interface.hpp"
+#include "actors/services/read_floor.hpp"
+#include "actors/replica/interface.hpp"
+#include "actors/outbox/interface.hpp"
+#include "actors/reading/interface.hpp"
+#include "actors/routing/interface.hpp"
+#include "actors/shard/interface.hpp"
+#include "model/limits/feed.hpp"
+#include "model/message.hpp"
+#include "model/time.hpp"
+
+#include <atomic>
+#include <mutex>
+#include <set>
+
+namespace caucus::storage {
+class snapshot_store;
+} // namespace caucus::storage
+
+namespace caucus {
+
+/// The nodes in reach whose disks are nearly full, for any thread. The steward
+/// sets them.
+class low_disk_nodes {
+public:
+  [[nodiscard]] std::set<node_id> get() const {
+    if (is_empty_.load(std::memory_order_relaxed)) // read for each proposal
+      return {};
+    std::lock_guard lock{mutex_};
+    return nodes_;
+  }
+
+  void put(node_id node, bool is_low) {
+    std::lock_guard lock{mutex_};
+    if (is_low)
+      nodes_.insert(node);
+    else
+      nodes_.erase(node);
+    is_empty_ = nodes_.empty();
+  }
+
+private:
+  mutable std::mutex mutex_;
+  std::set<node_id> nodes_;
+  std::atomic<bool> is_empty_{true};
+};
+
+/// The newest cluster map, for any thread. The controller sets it.
+class published_map {
+public:
+  /// Null if there is no map yet.
+  [[nodiscard]] std::shared_ptr<const cluster_map> get() const {
+    std::lock_guard lock{mutex_};
+    return map_;
+  }
+
+  void put(cluster_map map) {
+    std::lock_guard lock{mutex_};
+    map_ = std::make_shared<const cluster_map>(std::move(map));
+  }
+
+private:
+  mutable std::mutex mutex_;
+  std::shared_ptr<const cluster_map> map_; // guarded by mutex_
+};
+
+/// What this node did for webhooks, while it led the control group.
+struct webhook_counts {
+  std::atomic<std::uint64_t> events{0}; // that receivers took
+  /// Requests that failed: the receiver refused them, or did not answer.
+  std::atomic<std::uint64_t> refused{0};
+  std::atomic<std::uint64_t> unanswered{0};
+  /// Times that events were deleted before the receiver took them.
+  std::atomic<std::uint64_t> expired{0};
+  /// When all webhooks had everything. 0: this node sends to none.
+  std::atomic<unix_ms> caught_up_ms{0};
+};
+
+/// The node's long-lived actors, and the store of snapshots.
+struct node_actors {
+  router_actor router;
+  sequencer_actor sequencer;
+  log_writer_actor log_writer;
+  applier_actor applier;
+  courier_actor courier;
+  pusher_actor pusher;     // null in most tests
+  webhooks_actor webhooks; // null in most tests
+  snapshot_source_actor snapshot_source;
+  snapshot_fetch_actor snapshot_fetch;
+  controller_actor controller;
+  steward_actor steward;
+  backup_actor backup;
+  job_runner_actor job_runner;
+  purger_actor purger;
+  purge_coordinator_actor purge_coordinator;
+  std::vector<reader_actor> readers;
+  /// Reads for recovery and for work that no client waits for.
+  /// Null in most tests: see `background`.
+  reader_actor recovery;
+  std::vector<relay_actor> relays;
+  /// By shard id; the control group is the last one.
+  std::vector<shard_actor> shards;
+  std::vector<replica_actor> replicas;
+  /// Replicas call it directly, to offer their state to other replicas.
+  storage::snapshot_store* snapshots = nullptr;
+};
+
+/// The node's long-lived actors, its clock, and shared state. The node fills it
+/// before any message flows. Then it is constant, unless a member says
+/// otherwise.
+struct services : node_actors {
+  node_id node;
+  wall_clock now;
+  /// Push services without an operator account: their devices are refused.
+  std::vector<push_kind> unreachable;
+  /// Whether pushes and webhooks may go to private addresses, and without TLS.
+  bool push_private = false;
+  /// How long the event feed keeps an event. 0: there is no feed.
+  unix_ms feed_ms = in_ms(std::chrono::days{limits::feed_days_default});
+  /// The peers that can be reached now. Changes while messages flow.
+  link_table links;
+  /// The newest map, from the controller. Changes while messages flow.
+  published_map map;
+
+  /// How many shards some node is known to serve, without the control group.
+  /// The router updates the number, and /readyz waits for all.
+  std::atomic<std::uint32_t> shards_ready{0};
+
+  /// Flags that say what readers of the event feed wait for: a stored event, or
+  /// a live one such as typing. The router sets them. The relays see all
+  /// frames, and tell the router when such an event passes.
+  static constexpr unsigned stored_event = 1;
+  static constexpr unsigned live_event = 2;
+  std::atomic<unsigned> feed_awaited{0};
+
+  read_floor reads; // whether histories can be read from this node's own tables
+  read_counts histories;
+  std::atomic<std::uint64_t> units_paid{0}; // see `quota_cost`
+  webhook_counts hooks;
+  job_board jobs;
+
+  /// How much room the disk of this node has. The disk guard updates it.
+  std::atomic<disk_room> room{disk_room::enough};
+  low_disk_nodes low_disks;
+  pending_adds adds;
+
+  /// Events for the operator. Actors report here and never write to the log.
+  event_log events;
+  audit_log audit;
+
+  /// The node is stopping. Links no longer dial, because a try blocks for
+  /// seconds if the other node is gone, and a purge ends its compaction.
+  std::atomic<bool> stopping{false};
+
+  /// The next reader, round robin. Thread safe.
+  [[nodiscard]] const reader_actor& reader() const noexcept {
+    auto n = next_reader_.fetch_add(1, std::memory_order_relaxed);
+    return readers[n % readers.size()];
+  }
+
+  /// For reads that must not wait behind those of clients.
+  [[nodiscard]] const reader_actor& background() const noexcept {
+    return recovery ? recovery : reader();
+  }
+
+  /// Whether the node answers now. True for this node.
+  [[nodiscard]] bool reaches(node_id other) const {
+    return other == node || links.find(other) != nullptr;
+  }
+
+  /// Handles keep actors alive: call this when all actors have quit.
+  void clear() {
+    static_cast<node_actors&>(*this) = {};
+    links.clear();
+  }
+
+private:
+  mutable std::atomic<std::size_t> next_reader_{0};
+};
+
+using services_ptr = std::shared_ptr<services>;
+
+} // namespace caucus

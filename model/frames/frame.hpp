@@ -1,0 +1,263 @@
+// The client protocol (protocol.md) as structs: replies and events are here,
+// commands in frame_ops.hpp. `net/frame_codec` turns them into bytes and back.
+#pragma once
+
+#include "model/frames/frame_ops.hpp"
+#include "support/large_variant.hpp"
+#include "model/limits.hpp"
+
+namespace caucus::frame {
+
+// -- replies: server to client, `{"re":rid,"ok":{...}}` -----------------------
+
+/// `{}`.
+struct done {};
+
+struct hello_ok {
+  user_id user;
+  session_id session;
+  node_id node;
+  std::uint32_t ping_s = 0;
+  bool resumed = false; // a `sync` event follows
+  /// Seconds until the session's token expires.
+  std::uint32_t token_s = 0;
+  client_limits limits{};
+  /// The status that the user chose, on this or another device.
+  presence_status status = presence_status::online;
+};
+
+/// The answer to `token.renew`.
+struct token_renewed {
+  std::uint32_t token_s = 0;
+};
+
+struct conv_created {
+  conv_id conv;
+  bool created = false;
+};
+
+struct msg_sent {
+  conv_id conv;
+  message_seq seq;
+  message_id id;
+  unix_ms ts = 0; // 0: the id's time
+};
+
+/// The answer to a command that adds an entry other than a message. `seq` 0:
+/// there was nothing to change.
+struct entry_made {
+  conv_id conv;
+  message_seq seq;
+  message_id id;
+  unix_ms ts = 0; // 0: the id's time
+};
+
+struct history_page {
+  conv_id conv;
+  std::vector<stored_message> messages; // rising seq; pins: the newest first
+  bool more = false; // further messages in the asked direction
+};
+
+/// A row of `conv.list`.
+struct conv_summary {
+  conversation_row conv;
+  user_id peer; // direct: the other user
+  message_seq delivered;
+  message_seq read;
+  std::uint64_t unread = 0;               // messages above `read`
+  member_role role = member_role::member; // the caller's
+  std::optional<stored_message> last;
+};
+
+struct conv_page {
+  std::vector<conv_summary> conversations;
+  std::string next; // empty: the end
+};
+
+struct presence_row {
+  user_id user;
+  presence_status status = presence_status::offline;
+  unix_ms last_seen_ms = 0; // 0: never
+};
+
+/// Of `presence.watch`.
+struct presence_list {
+  std::vector<presence_row> rows;
+};
+
+struct contact_page {
+  std::vector<presence_row> contacts;
+  std::string next;
+};
+
+/// A row of `conv.members`: the member and how present it is.
+struct member_info {
+  member_row member;
+  presence_row presence;
+};
+
+struct member_page {
+  conv_id conv;
+  std::vector<member_info> members;
+  std::string next;
+};
+
+/// A row of `sync`. `complete`: `messages` has everything in (since, head].
+struct sync_row {
+  conv_summary summary; // `last` unused
+  std::vector<stored_message> messages;
+  bool complete = false;
+};
+
+struct sync_page {
+  std::vector<sync_row> conversations;
+  /// The page is full; conversations after `next` were not looked at.
+  bool more = false;
+  std::string next; // the last one that was looked at; empty: no `more`
+  /// Conversations of `since` that the user is no longer in.
+  std::vector<conv_id> gone{};
+};
+
+/// The answer to `user.put` and `user.info`.
+struct user_reply {
+  user_row row;
+  bool created = false; // by this `user.put`
+};
+
+struct user_page {
+  std::vector<user_row> users;
+  std::string next;
+};
+
+struct token_made {
+  user_id user;
+  std::string token;
+  unix_ms expires_ms = 0;
+  /// INTERNAL: the user's shard answers only this, and the connection signs.
+  std::uint64_t epoch = 0;
+};
+
+/// A row of the event feed.
+struct feed_event {
+  std::string json; // the event as clients get it
+  std::string cursor;
+};
+
+struct event_page {
+  std::vector<feed_event> events;
+  std::string next;  // the cursor for the next page
+  bool more = false; // for webhooks: the page may lack events that exist
+};
+
+/// The answer to `msg.import`.
+struct import_done {
+  conv_id conv;
+  std::uint32_t added = 0; // messages that were new
+};
+
+using reply_content = large_variant<
+  std::variant<done, hello_ok, conv_created, msg_sent, history_page, conv_page,
+               member_page, sync_page, entry_made, conv_summary, presence_row,
+               presence_list, contact_page, token_renewed, user_reply,
+               user_page, token_made, event_page, import_done>>;
+
+struct reply : reply_content {
+  using reply_content::reply_content;
+
+  /// Work beyond the command's `cost()` that depends on the stored data, in the
+  /// same units. The connection charges it to the user; no client sees it.
+  std::uint32_t units = 0;
+};
+
+[[nodiscard]] inline reply with_units(reply answer, std::size_t units) {
+  answer.units += static_cast<std::uint32_t>(units);
+  return answer;
+}
+
+/// Why a command failed: `{"re":rid,"err":{...}}`.
+struct failure {
+  errc code = errc::internal;
+  std::string text;
+  std::uint32_t retry_after_ms = 0;
+};
+
+// -- events: server to client, `{"ev":...}` -----------------------------------
+
+/// An entry of the log, of any kind: `message`, `message.edited`, ...
+struct message_event {
+  conv_id conv;
+  stored_message message;
+};
+
+struct mark_event {
+  conv_id conv;
+  user_id user;
+  message_seq delivered;
+  message_seq read;
+};
+
+struct presence_event {
+  presence_row row;
+};
+
+/// For sessions that watch the group: members whose presence has changed.
+struct presence_batch_event {
+  conv_id conv;
+  std::vector<presence_row> rows;
+};
+
+struct typing_event {
+  conv_id conv;
+  user_id user;
+  bool on = false;
+};
+
+/// The user was added to a conversation.
+struct conv_added_event {
+  conversation_row conv;
+  /// All members of a direct conversation or small group. Else empty.
+  std::vector<user_id> members;
+};
+
+/// The user is no longer in this conversation.
+struct conv_removed_event {
+  conv_id conv;
+};
+
+/// For back ends: a user is new or has changed.
+struct user_changed_event {
+  user_row row;
+};
+
+struct heads_event {
+  std::vector<std::pair<conv_id, message_seq>> heads;
+};
+
+/// The first page of changes after the `since` of `hello`.
+struct sync_event {
+  sync_page page;
+};
+
+/// The client may have missed something. It should call `sync` at a random
+/// moment within this time.
+struct resync_event {
+  std::uint32_t within_ms = 0;
+};
+
+/// The client must leave and return after `delay_ms`, to `url` if it is set.
+struct goaway_event {
+  std::uint32_t delay_ms = 0;
+  std::string url;
+};
+
+/// The error of a command that had no `rid`.
+struct error_event {
+  failure why;
+};
+
+using event = large_variant<std::variant<
+  message_event, mark_event, presence_event, typing_event, conv_added_event,
+  heads_event, resync_event, goaway_event, error_event, conv_removed_event,
+  sync_event, presence_batch_event, user_changed_event>>;
+
+} // namespace caucus::frame

@@ -1,0 +1,44 @@
+// Finds the declaration and the price of any command.
+#include "model/frames/frame_ops.hpp"
+
+#include <algorithm>
+
+namespace caucus::frame {
+
+namespace {
+
+template <declared_command... Commands>
+std::vector<declaration> collect(const std::variant<Commands...>*) {
+  std::vector<declaration> all;
+  (all.insert(all.end(), std::begin(Commands::declarations),
+              std::end(Commands::declarations)),
+   ...);
+  return all;
+}
+
+} // namespace
+
+const declaration& declaration_of(const op& command) {
+  return std::visit(
+    [](const auto& one) -> const declaration& {
+      return caucus::declaration_of(one);
+    },
+    command);
+}
+
+quota_cost cost_of(const op& command) {
+  return std::visit([](const auto& one) { return one.cost(); }, command);
+}
+
+std::span<const declaration> all_declarations() noexcept {
+  static const auto all = collect(static_cast<const op::base*>(nullptr));
+  return all;
+}
+
+const declaration* find_declaration(std::string_view name) noexcept {
+  const auto all = all_declarations();
+  const auto found = std::ranges::find(all, name, &declaration::name);
+  return found == all.end() ? nullptr : &*found;
+}
+
+} // namespace caucus::frame

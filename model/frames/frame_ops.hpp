@@ -1,0 +1,607 @@
+// The commands that clients send (protocol.md), as structs.
+// long: one list, in which each command has its fields, rules and price.
+//
+// Each struct says what its commands are (model/frames/declaration.hpp) and what they
+// cost (model/frames/cost.hpp). Without both it does not compile.
+#pragma once
+
+#include "model/frames/cost.hpp"
+#include "model/frames/declaration.hpp"
+#include "model/error.hpp"
+#include "model/limits/feed.hpp"
+#include "model/ids.hpp"
+#include "support/large_variant.hpp"
+#include "model/message.hpp"
+
+#include <span>
+#include <variant>
+
+namespace caucus::frame {
+
+// -- commands: client to server -----------------------------------------------
+
+using since_list = std::vector<std::pair<conv_id, message_seq>>;
+
+struct hello {
+  std::string token;
+  std::string device;
+  std::string agent;
+  /// Absent: the client starts afresh and does not resume.
+  std::optional<since_list> since;
+  /// The session does not make its user appear online.
+  bool quiet = false;
+  /// Sets the status, as `presence_set` does, before others see the session.
+  std::optional<presence_status> status{};
+
+  static constexpr declaration declarations[] = {
+    {"hello", runs_at::session, user_role::member, needs::nothing,
+     effect::signals, answers::once, overlaps::with_reads,
+     audited::unless_service},
+  };
+
+  /// The session adds `presence_units`, which depend on the user.
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+/// Replaces the session's token by a newer one of the same user.
+struct token_renew {
+  std::string token;
+
+  static constexpr declaration declarations[] = {
+    {"token.renew", runs_at::session, user_role::member, needs::nothing,
+     effect::signals, answers::once, overlaps::with_reads,
+     audited::unless_service},
+  };
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct msg_send {
+  conv_id conv;
+  std::string cid;
+  std::string body; // a JSON object, as the client's own bytes
+  std::vector<user_id> mentions;
+  /// A service writes in this user's name, member or not. Empty: the sender's.
+  user_id from{};
+
+  static constexpr declaration declarations[] = {
+    {"msg.send", runs_at::conversation, user_role::member, needs::member,
+     effect::stores, answers::once, overlaps::with_sends,
+     audited::unless_service},
+  };
+
+  [[nodiscard]] quota_cost cost() const {
+    return {1 + body.size() / bytes_per_unit + mentions.size() / rows_per_unit,
+            entry_bytes(conv) + cid.size() + body.size()
+              + name_bytes(mentions)};
+  }
+
+  [[nodiscard]] std::string_view field_for_services() const noexcept {
+    return from.value().empty() ? "" : "`from`";
+  }
+};
+
+/// `msg.edit`, or `msg.delete` if `body` is empty.
+struct msg_edit {
+  conv_id conv;
+  message_seq seq;
+  std::string body;
+  std::string cid{}; // empty: none
+
+  static constexpr declaration declarations[] = {
+    {"msg.edit", runs_at::conversation, user_role::member, needs::author,
+     effect::stores, answers::once, overlaps::never, audited::unless_service},
+    {"msg.delete", runs_at::conversation, user_role::member,
+     needs::author_or_admin, effect::takes_away, answers::once, overlaps::never,
+     audited::always},
+  };
+  [[nodiscard]] int form() const noexcept { return body.empty() ? 1 : 0; }
+
+  [[nodiscard]] quota_cost cost() const {
+    return {1 + body.size() / bytes_per_unit,
+            body.empty() ? 0 : entry_bytes(conv) + cid.size() + body.size()};
+  }
+};
+
+struct msg_react {
+  conv_id conv;
+  message_seq seq;
+  std::string text;
+  bool on = true;
+  std::string cid{}; // empty: none
+
+  static constexpr declaration declarations[] = {
+    {"msg.react", runs_at::conversation, user_role::member, needs::member,
+     effect::stores, answers::once, overlaps::never, audited::unless_service},
+  };
+
+  /// A `cid` is stored even if there is no reaction to take off.
+  [[nodiscard]] quota_cost cost() const {
+    const bool stores = on || !cid.empty();
+    return {1, stores ? entry_bytes(conv) + cid.size() + text.size() : 0};
+  }
+};
+
+/// Pins a message in its conversation, or takes the pin off.
+struct msg_pin {
+  conv_id conv;
+  message_seq seq;
+  bool on = true;
+
+  static constexpr declaration declarations[] = {
+    {"msg.pin", runs_at::conversation, user_role::member,
+     needs::admin_unless_open, effect::stores, answers::once, overlaps::never,
+     audited::always},
+  };
+
+  [[nodiscard]] quota_cost cost() const {
+    return {1, on ? entry_bytes(conv) : 0};
+  }
+};
+
+/// `msg.history`, or `conv.pins` if `pinned` is true.
+struct msg_history {
+  conv_id conv;
+  std::optional<message_seq> before; // at most one of the two;
+  std::optional<message_seq> after;  // none: the newest page
+  std::uint32_t limit = 0;           // 0: the default
+  /// The page must come from a replica that has at least this message.
+  std::optional<message_seq> seen{};
+  /// The page must have everything that was acknowledged before this command.
+  bool linearizable = false;
+  /// Only the pinned messages, the newest pin first. `before`: only messages
+  /// that were pinned before that one.
+  bool pinned = false;
+
+  static constexpr declaration declarations[] = {
+    {"msg.history", runs_at::conversation, user_role::member, needs::member,
+     effect::reads, answers::in_pages, overlaps::with_reads,
+     audited::unless_service},
+    {"conv.pins", runs_at::conversation, user_role::member, needs::member,
+     effect::reads, answers::in_pages, overlaps::with_reads,
+     audited::unless_service},
+  };
+  [[nodiscard]] int form() const noexcept { return pinned ? 1 : 0; }
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+/// `mark.delivered` and `mark.read`.
+struct mark_set {
+  conv_id conv;
+  message_seq seq;
+  bool read = false;
+
+  static constexpr declaration declarations[] = {
+    {"mark.delivered", runs_at::conversation, user_role::member, needs::member,
+     effect::signals, answers::once, overlaps::with_sends,
+     audited::unless_service},
+    {"mark.read", runs_at::conversation, user_role::member, needs::member,
+     effect::signals, answers::once, overlaps::with_sends,
+     audited::unless_service},
+  };
+  [[nodiscard]] int form() const noexcept { return read ? 1 : 0; }
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct typing_set {
+  conv_id conv;
+  bool on = false;
+
+  static constexpr declaration declarations[] = {
+    {"typing", runs_at::conversation, user_role::member, needs::member,
+     effect::signals, answers::once, overlaps::with_sends,
+     audited::unless_service},
+  };
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct conv_create {
+  conv_kind kind = conv_kind::group;
+  std::vector<user_id> members; // the caller may be left out
+  std::string title;
+  bool open = false;
+  /// A retry with the same `cid` gets the same group. Empty: always a new one.
+  std::string cid{};
+  std::string data{}; // a JSON object of the product's own; empty: none
+
+  static constexpr declaration declarations[] = {
+    {"conv.create", runs_at::conversation, user_role::member, needs::nothing,
+     effect::stores, answers::once, overlaps::never, audited::always},
+  };
+
+  [[nodiscard]] quota_cost cost() const {
+    return {1 + members.size(), row_bytes + title.size() + data.size()
+                                  + member_bytes * (1 + members.size())};
+  }
+};
+
+/// `conv.add`, `conv.remove`; without `members`: `conv.join`, `conv.leave`.
+struct conv_people {
+  conv_id conv;
+  std::vector<user_id> members;
+  bool add = true;
+
+  static constexpr declaration declarations[] = {
+    {"conv.add", runs_at::conversation, user_role::member,
+     needs::admin_unless_open, effect::stores, answers::once, overlaps::never,
+     audited::always},
+    {"conv.remove", runs_at::conversation, user_role::member, needs::admin,
+     effect::takes_away, answers::once, overlaps::never, audited::always},
+    {"conv.join", runs_at::conversation, user_role::member, needs::open_group,
+     effect::stores, answers::once, overlaps::never, audited::always},
+    {"conv.leave", runs_at::conversation, user_role::member, needs::member,
+     effect::takes_away, answers::once, overlaps::never, audited::always},
+  };
+  [[nodiscard]] int form() const noexcept {
+    return (members.empty() ? 2 : 0) + (add ? 0 : 1);
+  }
+
+  [[nodiscard]] quota_cost cost() const {
+    return {2 + members.size(),
+            add ? row_bytes + member_bytes * (1 + members.size()) : 0};
+  }
+};
+
+/// `conv.update` becomes one of two structs: this one, or `conv_roles`.
+struct conv_update {
+  conv_id conv;
+  std::optional<std::string> title;
+  std::optional<bool> open;
+  std::optional<std::string> data{};
+
+  static constexpr declaration declarations[] = {
+    {"conv.update", runs_at::conversation, user_role::member, needs::admin,
+     effect::stores, answers::once, overlaps::never, audited::always},
+  };
+
+  /// The entry repeats the group's title and data, even if the command does
+  /// not. Closing a group was paid for when it was opened.
+  [[nodiscard]] quota_cost cost() const {
+    if (!title && !data && open == false)
+      return {};
+    return {1, entry_bytes(conv)
+                 + (title ? title->size() : limits::title_bytes_max)
+                 + (data ? data->size() : limits::data_bytes_max)};
+  }
+};
+struct conv_roles {
+  conv_id conv;
+  std::vector<user_id> members;
+  member_role role = member_role::member;
+
+  static constexpr declaration declarations[] = {
+    {"conv.update", runs_at::conversation, user_role::member, needs::owner,
+     effect::stores, answers::once, overlaps::never, audited::always},
+  };
+
+  [[nodiscard]] quota_cost cost() const {
+    return {1 + members.size() / rows_per_unit,
+            role == member_role::member
+              ? 0
+              : entry_bytes(conv) + name_bytes(members)};
+  }
+};
+
+struct conv_info {
+  conv_id conv;
+
+  static constexpr declaration declarations[] = {
+    {"conv.info", runs_at::conversation, user_role::member, needs::member,
+     effect::reads, answers::once, overlaps::with_reads,
+     audited::unless_service},
+  };
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct conv_list {
+  std::string after; // the `next` of the page before; empty: from the start
+  std::uint32_t limit = 0;
+
+  static constexpr declaration declarations[] = {
+    {"conv.list", runs_at::own_user, user_role::member, needs::nothing,
+     effect::reads, answers::in_pages, overlaps::with_reads,
+     audited::unless_service},
+  };
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct conv_members {
+  conv_id conv;
+  std::string after;
+  std::uint32_t limit = 0;
+
+  static constexpr declaration declarations[] = {
+    {"conv.members", runs_at::conversation, user_role::member, needs::member,
+     effect::reads, answers::in_pages, overlaps::with_reads,
+     audited::unless_service},
+  };
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct presence_set {
+  presence_status status = presence_status::online;
+
+  static constexpr declaration declarations[] = {
+    {"presence.set", runs_at::own_user, user_role::member, needs::nothing,
+     effect::signals, answers::once, overlaps::never, audited::always},
+  };
+
+  /// The answer adds `presence_units`, which depend on the user.
+  [[nodiscard]] static quota_cost cost() { return {10, 0}; }
+};
+
+/// `presence.watch` and `presence.unwatch`, for users or for a group's members.
+/// `presence.unwatch` without either ends all watches.
+struct presence_watch {
+  std::vector<user_id> users;
+  bool on = true;
+  conv_id conv = {};
+
+  static constexpr declaration declarations[] = {
+    {"presence.watch", runs_at::session, user_role::member, needs::member,
+     effect::reads, answers::once, overlaps::never, audited::unless_service},
+    {"presence.unwatch", runs_at::session, user_role::member, needs::nothing,
+     effect::signals, answers::once, overlaps::never, audited::unless_service},
+  };
+  [[nodiscard]] int form() const noexcept { return on ? 0 : 1; }
+
+  [[nodiscard]] quota_cost cost() const {
+    return {1 + users.size() / rows_per_unit, 0};
+  }
+};
+
+/// `contact.add` and `contact.remove`.
+struct contact_set {
+  user_id user;
+  bool on = true;
+
+  static constexpr declaration declarations[] = {
+    {"contact.add", runs_at::own_user, user_role::member, needs::nothing,
+     effect::stores, answers::once, overlaps::never, audited::always},
+    {"contact.remove", runs_at::own_user, user_role::member, needs::nothing,
+     effect::takes_away, answers::once, overlaps::never, audited::always},
+  };
+  [[nodiscard]] int form() const noexcept { return on ? 0 : 1; }
+
+  [[nodiscard]] quota_cost cost() const { return {2, on ? row_bytes : 0}; }
+};
+
+struct contact_list {
+  std::string after; // the `next` of the page before; empty: from the start
+  std::uint32_t limit = 0;
+
+  static constexpr declaration declarations[] = {
+    {"contact.list", runs_at::own_user, user_role::member, needs::nothing,
+     effect::reads, answers::in_pages, overlaps::with_reads,
+     audited::unless_service},
+  };
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct sync {
+  since_list since;
+  std::string after; // the `next` of the page before; empty: from the start
+
+  static constexpr declaration declarations[] = {
+    {"sync", runs_at::own_user, user_role::member, needs::nothing,
+     effect::reads, answers::in_pages, overlaps::with_reads,
+     audited::unless_service},
+  };
+
+  [[nodiscard]] quota_cost cost() const {
+    return {1 + since.size() / rows_per_unit, 0};
+  }
+};
+
+/// `push.register`, or `push.unregister`, which only sets `device.device`.
+struct push_set {
+  push_device device;
+  bool on = true;
+
+  static constexpr declaration declarations[] = {
+    {"push.register", runs_at::own_user, user_role::member, needs::nothing,
+     effect::stores, answers::once, overlaps::never, audited::always},
+    {"push.unregister", runs_at::own_user, user_role::member, needs::nothing,
+     effect::takes_away, answers::once, overlaps::never, audited::always},
+  };
+  [[nodiscard]] int form() const noexcept { return on ? 0 : 1; }
+
+  /// All devices of a user share a row. The answer adds a unit for each of the
+  /// user's conversations that must be told.
+  [[nodiscard]] static quota_cost cost() { return {10, 0}; }
+};
+
+// -- commands of back ends, for services and admins only ----------------------
+
+/// Creates a user, or changes the fields that are set.
+struct user_put {
+  user_id user;
+  std::optional<std::string> name{};
+  std::optional<std::string> data{};
+  std::optional<user_role> role{};
+  std::optional<bool> disabled{};
+  /// Ends all tokens of the user. Empty: the user has no password any more.
+  std::optional<std::string> password_hash{};
+  /// Only creates the user, or changes one that has this origin. Empty: any.
+  std::string origin{};
+
+  static constexpr declaration declarations[] = {
+    {"user.put", runs_at::named_user, user_role::admin, needs::nothing,
+     effect::stores, answers::once, overlaps::never, audited::always},
+  };
+
+  [[nodiscard]] quota_cost cost() const {
+    // An admin beyond the daily limit can still lock somebody out.
+    const bool locks_out = !name && !data && disabled == true;
+    return {2, locks_out ? 0
+                         : 2 * row_bytes + (name ? name->size() : 0)
+                             + (data ? data->size() : 0)};
+  }
+
+  /// With these, an admin could become somebody else.
+  [[nodiscard]] std::string_view field_for_services() const noexcept {
+    if (password_hash)
+      return "`password_hash`";
+    if (!origin.empty())
+      return "`origin`";
+    return role == user_role::service ? "the role `service`" : "";
+  }
+};
+
+struct user_info {
+  user_id user;
+
+  static constexpr declaration declarations[] = {
+    {"user.info", runs_at::named_user, user_role::admin, needs::nothing,
+     effect::reads, answers::once, overlaps::with_reads,
+     audited::unless_service},
+  };
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct user_list {
+  std::string after; // the `next` of the page before; empty: from the start
+  std::uint32_t limit = 0;
+
+  static constexpr declaration declarations[] = {
+    {"user.list", runs_at::all_shards, user_role::admin, needs::nothing,
+     effect::reads, answers::in_pages, overlaps::with_reads,
+     audited::unless_service},
+  };
+
+  /// Every shard reads a few users.
+  [[nodiscard]] static quota_cost cost() { return {limits::shard_count}; }
+};
+
+/// Makes a token with which this user's front end logs in.
+struct user_token {
+  user_id user;
+  std::uint32_t ttl_s = 0; // 0: limits::token_lifetime
+
+  static constexpr declaration declarations[] = {
+    {"user.token", runs_at::named_user, user_role::service, needs::nothing,
+     effect::signals, answers::once, overlaps::never, audited::always},
+  };
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+/// Creates the group with this id, or changes what is set. Everybody in
+/// `members` becomes a member; nobody is removed.
+struct conv_put {
+  conv_id conv;
+  std::optional<std::string> title{};
+  std::vector<user_id> members{};
+  std::optional<bool> open{};
+  std::optional<std::string> data{};
+
+  static constexpr declaration declarations[] = {
+    {"conv.put", runs_at::conversation, user_role::admin, needs::nothing,
+     effect::stores, answers::once, overlaps::never, audited::always},
+  };
+  static constexpr bool is_compound = true;
+
+  [[nodiscard]] quota_cost cost() const {
+    return {2 + members.size(), entry_bytes(conv) + (title ? title->size() : 0)
+                                  + limits::data_bytes_max
+                                  + member_bytes * members.size()};
+  }
+};
+
+struct conv_delete {
+  conv_id conv;
+
+  static constexpr declaration declarations[] = {
+    {"conv.delete", runs_at::conversation, user_role::admin, needs::nothing,
+     effect::takes_away, answers::once, overlaps::never, audited::always},
+  };
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+/// A page of the event feed.
+struct event_list {
+  std::string after{}; // a cursor; empty: only what happens from now on
+  std::uint32_t limit = 0;
+  std::vector<std::string> types{}; // names of events; empty: all
+  std::uint32_t wait_s = 0;         // how long to wait for an event
+
+  static constexpr declaration declarations[] = {
+    {"event.list", runs_at::all_shards, user_role::service, needs::nothing,
+     effect::reads, answers::in_pages, overlaps::with_reads,
+     audited::unless_service},
+  };
+
+  /// Every shard reads a page of its feed, whose rows lie side by side.
+  [[nodiscard]] quota_cost cost() const {
+    const auto rows = std::clamp<std::size_t>(limit, limits::feed_page_default,
+                                              limits::feed_page_max);
+    return {limits::shard_count * rows / members_per_unit};
+  }
+};
+
+/// Adds messages of the past, with their authors and times.
+struct msg_import {
+  conv_id conv;
+  /// Only `from`, `ts`, `cid`, `body` and `mentions` are set.
+  std::vector<stored_message> messages{};
+
+  static constexpr declaration declarations[] = {
+    {"msg.import", runs_at::conversation, user_role::service, needs::nothing,
+     effect::stores, answers::once, overlaps::never, audited::always},
+  };
+
+  [[nodiscard]] quota_cost cost() const {
+    std::size_t bytes = 0;
+    for (const auto& one : messages)
+      bytes += row_bytes + one.cid.size() + one.body.size()
+               + name_bytes(one.mentions);
+    return {1 + bytes / bytes_per_unit, bytes};
+  }
+};
+
+using op = large_variant<std::variant<
+  hello, msg_send, msg_history, mark_set, typing_set, conv_create, conv_list,
+  conv_members, presence_set, sync, msg_edit, msg_react, conv_people,
+  conv_update, conv_roles, conv_info, presence_watch, contact_set, contact_list,
+  token_renew, push_set, msg_pin, user_put, user_info, user_list, user_token,
+  conv_put, conv_delete, event_list, msg_import>>;
+
+[[nodiscard]] const declaration& declaration_of(const op& command);
+[[nodiscard]] quota_cost cost_of(const op& command);
+
+/// The declarations of all commands. `conv.update` has two.
+[[nodiscard]] std::span<const declaration> all_declarations() noexcept;
+
+/// The first declaration with this name. Null: there is no such command.
+[[nodiscard]] const declaration*
+find_declaration(std::string_view name) noexcept;
+
+/// One command. Without `rid` there is no reply; an error is an event then.
+struct command {
+  std::optional<std::uint64_t> rid;
+  frame::op op;
+  user_id as{}; // for whom a service acts; empty: for itself
+};
+
+/// A command that could not be understood.
+struct bad_command {
+  std::optional<std::uint64_t> rid;
+  errc code = errc::bad_request;
+  std::string text;
+  /// The frame is neither JSON nor CBOR, so that none of its commands was read.
+  bool whole_frame = false;
+};
+
+/// One decoded WebSocket message: one or many commands, good or bad.
+using incoming = std::vector<std::variant<command, bad_command>>;
+
+} // namespace caucus::frame

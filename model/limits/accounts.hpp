@@ -1,0 +1,49 @@
+// Limits of passwords, tokens and invitations.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+
+namespace caucus::limits {
+
+using namespace std::chrono_literals;
+
+/// How long a token is valid.
+inline constexpr auto token_lifetime = std::chrono::hours{24 * 7};
+/// Revocations that an I/O thread remembers, for a `hello` whose token was
+/// checked just before it was revoked. Beyond: the oldest is forgotten.
+inline constexpr std::size_t revocations_kept_max = 1024;
+/// Tokens of one user that were revoked one by one. Beyond: all are revoked.
+/// Never change this once data exists: all replicas must count alike.
+inline constexpr std::size_t ended_tokens_max = 64;
+/// Passwords of strangers, and of logged-in users, that wait to be hashed.
+/// Beyond: whoever has most of them gets `unavailable` for the newest one.
+inline constexpr std::size_t passwords_waiting_max = 256;
+/// How long a password waits at most. Beyond: `unavailable`.
+inline constexpr auto password_turn_time = 15s;
+/// Bytes of a password as it was typed. The form that is hashed can be up to
+/// four times shorter. Beyond: the password is wrong, or refused.
+inline constexpr std::size_t password_typed_bytes_max = 1024;
+/// Wrong passwords for one user that an address may send without a pause. Each
+/// further one doubles the pause; a try during the pause is `rate_limited`.
+inline constexpr std::uint32_t wrong_passwords_free = 5;
+inline constexpr auto wrong_password_pause_min = 1s;
+inline constexpr auto wrong_password_pause_max = 60s;
+/// The same for all addresses together. Beyond: one for each address.
+inline constexpr std::uint32_t wrong_passwords_crowd = 50;
+/// Wrong passwords are forgotten this long after the last one.
+inline constexpr auto wrong_passwords_kept = 15min;
+/// Pairs of user and address that are counted. Beyond: some pair is forgotten.
+inline constexpr std::size_t wrong_passwords_max = 64 * 1024;
+/// How long an invitation is valid: the default, and the longest time.
+inline constexpr auto invitation_default = std::chrono::days{7};
+inline constexpr auto invitation_max = std::chrono::days{365};
+/// External issuers, the keys of each, and a file's bytes. Beyond: no start.
+inline constexpr std::size_t jwt_issuers_max = 16;
+inline constexpr std::size_t jwt_keys_max = 16;
+inline constexpr std::size_t jwt_file_bytes_max = 256 * 1024;
+/// How far an external issuer's clock may be ahead of ours.
+inline constexpr auto jwt_clock_skew = 60s;
+
+} // namespace caucus::limits

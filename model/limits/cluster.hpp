@@ -1,0 +1,83 @@
+// Limits of the shape of the cluster, placement and discovery.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+
+namespace caucus::limits {
+
+using namespace std::chrono_literals;
+
+// -- the shape of the cluster: never change once data exists -----------------
+
+/// Shards: partitions of conversations and of users.
+inline constexpr std::uint16_t shard_count = 64;
+/// The shards and the control group.
+inline constexpr std::uint16_t group_count = shard_count + 1;
+/// Nodes that a Snowflake's 10 bits can tell apart.
+inline constexpr std::uint16_t node_count_max = 1024;
+
+// -- placement: which nodes have a shard, and which one leads it --------------
+
+/// Replicas of a shard, or fewer if the cluster has fewer nodes.
+inline constexpr std::size_t replicas_wanted = 3;
+/// Replicas of the control group; more from `control_nodes_large` nodes on.
+inline constexpr std::size_t control_replicas = 3;
+inline constexpr std::size_t control_replicas_large = 5;
+inline constexpr std::size_t control_nodes_large = 5;
+/// Nodes that an operator names for one shard. Beyond: `bad_request`.
+inline constexpr std::size_t placement_nodes_max = 16;
+/// How often a controller checks whether there is work for it.
+inline constexpr auto control_tick = 250ms;
+/// How often the leading controller sends its map and plans, and nodes report.
+inline constexpr auto control_interval = 2s;
+/// How often a steward checks the groups that its node leads.
+inline constexpr auto steward_tick = 250ms;
+/// Shards whose replicas one node's steward moves at a time.
+inline constexpr std::size_t moves_at_a_time = 2;
+/// After this long without progress, a move lets another shard go first.
+inline constexpr auto move_patience = 30s;
+/// Waits after a step that failed (doubled, with jitter).
+inline constexpr auto move_retry_min = 250ms;
+inline constexpr auto move_retry_max = 5s;
+/// How often a steward looks for replicas that their group has removed.
+inline constexpr auto orphan_interval = 10s;
+/// Groups that one node hands over at a time. It leads the others until then.
+inline constexpr std::size_t hand_overs_at_a_time = 4;
+/// Time for the successor to be elected, and how often the node checks it.
+inline constexpr auto hand_over_time = 2s;
+inline constexpr auto hand_over_look = 20ms;
+/// Before a leader hands over only because another node is preferred, it has
+/// led for this long, and its successor has been reachable for this long.
+inline constexpr auto leader_settle = 10s;
+/// Shortest time between two such hand-overs by one node.
+inline constexpr auto leader_move_interval = 250ms;
+/// How long a stopping node waits for other nodes to lead its groups.
+inline constexpr auto quiesce_time = 3s;
+/// A draining node sends its clients away within this time, a few at a time.
+/// Clients that stay beyond the second time do not hold up the drain.
+inline constexpr auto drain_spread = 10s;
+inline constexpr auto drain_patience = 30s;
+
+// -- discovery: beyond a limit, the values that came last are ignored ---------
+
+inline constexpr std::size_t cluster_name_bytes_max = 64;
+/// HOST:PORT of a node, or the URL of its clients.
+inline constexpr std::size_t address_bytes_max = 256;
+inline constexpr std::size_t discovery_addresses_max = 256;
+inline constexpr std::size_t discovery_datagram_bytes_max = 512;
+/// How often a node asks by multicast, and how often it asks the name server.
+inline constexpr auto discovery_ask_interval = 1s;
+inline constexpr auto discovery_dns_interval = 5s;
+/// Shortest time between two answers. Each one goes to all nodes that ask.
+inline constexpr auto discovery_answer_interval = 200ms;
+/// Pause between two tries to join at one address.
+inline constexpr auto discovery_retry_min = 200ms;
+inline constexpr auto discovery_retry_max = 5s;
+/// How long a node that may start a cluster looks for an existing one first.
+inline constexpr auto discovery_bootstrap_listen = 1500ms;
+/// How often a node that waits for a cluster says so in its log.
+inline constexpr auto discovery_say_interval = 10s;
+
+} // namespace caucus::limits

@@ -1,0 +1,77 @@
+// Limits of what one command may contain and return.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+
+namespace caucus::limits {
+
+using namespace std::chrono_literals;
+
+// -- strings and lists from clients. Beyond: `bad_request`, or as stated ------
+
+inline constexpr std::size_t user_bytes_max = 64;
+inline constexpr std::size_t name_bytes_max = 128; // display name
+inline constexpr std::size_t password_bytes_min = 8;
+inline constexpr std::size_t password_bytes_max = 256;
+inline constexpr std::size_t conv_bytes_max = 160;
+inline constexpr std::size_t cid_bytes_max = 64;
+inline constexpr std::size_t title_bytes_max = 256;
+inline constexpr std::size_t device_bytes_max = 64;
+inline constexpr std::size_t agent_bytes_max = 128;
+inline constexpr std::size_t token_bytes_max = 4096;
+inline constexpr std::size_t mentions_max = 50;
+/// Enough for every emoji: the longest one, two people who kiss, has 35.
+inline constexpr std::size_t reaction_bytes_max = 48;
+/// People whom one command adds to a group, removes, or gives a role.
+inline constexpr std::size_t people_change_max = 100;
+/// Contacts of one user. Beyond: `too_large`.
+inline constexpr std::size_t contacts_max = 1000;
+/// Users and groups whose presence a session watches. Beyond: `too_large`.
+inline constexpr std::size_t watches_max = 100;
+inline constexpr std::size_t group_watches_max = 20;
+/// Bytes of a message's body. Beyond: `too_large`.
+inline constexpr std::size_t body_bytes_max = 16 * 1024;
+/// Different reactions on a message, and people who react. Beyond: `too_large`.
+inline constexpr std::size_t reactions_max = 20;
+inline constexpr std::size_t reaction_users_max = 500;
+/// Pinned messages of one conversation. Beyond: `too_large`.
+inline constexpr std::size_t pins_max = 50;
+/// People in one group. Beyond: `too_many_members`.
+inline constexpr std::size_t members_max = 5000;
+/// Above this a group is large: no read receipts, presence in batches.
+inline constexpr std::size_t small_group_members_max = 100;
+/// New members of a large group who are kept in a second list, and frames sent
+/// to both lists. Beyond: the group makes one new list of everybody.
+inline constexpr std::size_t latecomers_max = 100;
+/// Large groups whose sessions a relay remembers. Beyond: it looks again later.
+inline constexpr std::size_t relay_groups_max = 64;
+/// Conversations in the `since` of one `hello` or `sync`.
+inline constexpr std::size_t since_max = 1000;
+
+// -- pages: a larger `limit` is lowered to these values -----------------------
+
+inline constexpr std::size_t history_page_max = 100;
+inline constexpr std::size_t history_page_default = 50;
+inline constexpr std::size_t list_page_max = 100;
+/// Bytes of the rows of one page, as JSON. Beyond: the page ends early, but it
+/// has at least one row.
+inline constexpr std::size_t page_bytes_max = 256 * 1024;
+inline constexpr std::size_t sync_messages_max = 500;
+inline constexpr std::size_t sync_bytes_max = 512 * 1024;
+/// Conversations that one `sync` looks at. Beyond: the page ends, even if it is
+/// empty. Only back ends can put a user into so many.
+inline constexpr std::size_t sync_conversations_max = 10'000;
+/// Newest messages that `sync` sends of a conversation that is not in `since`.
+inline constexpr std::size_t sync_unknown_messages_max = 50;
+/// Pages that wait for one reader. Beyond: `unavailable` for the busiest user.
+inline constexpr std::size_t reads_waiting_max = 4096;
+/// How long a page waits for its turn. Beyond: `unavailable`, and no read.
+inline constexpr auto read_wait_max = 5s;
+/// After `unavailable` a client returns after a random time between these two,
+/// so that clients that were refused together do not return together.
+inline constexpr auto unavailable_wait_min = 500ms;
+inline constexpr auto unavailable_wait_max = 1500ms;
+
+} // namespace caucus::limits

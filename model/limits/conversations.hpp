@@ -1,0 +1,46 @@
+// Limits of conversations, the sequencer and the outbox.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+
+namespace caucus::limits {
+
+using namespace std::chrono_literals;
+
+// -- one conversation --------------------------------------------------------
+
+/// Commands that wait for a commit. Beyond: `unavailable`, retry.
+inline constexpr std::size_t conversation_pending_max = 4096;
+/// Idle time after which a conversation leaves memory.
+inline constexpr auto conversation_idle_timeout = 60s;
+/// Age at which a `cid` may be used again, by the clock of the shard's log.
+/// That clock is never faster than real time, and slower if little is written.
+inline constexpr auto dedupe_age_max = std::chrono::hours{24 * 7};
+/// Age at which a `cid` may leave the disk. Far above `dedupe_age_max`, so that
+/// replicas that drop it at different times still agree.
+inline constexpr auto dedupe_disk_age_max = std::chrono::hours{24 * 30};
+/// One entry advances the clock of a log by at most this much, so that a system
+/// clock that jumps by days does not make every `cid` old.
+inline constexpr auto log_step_max = std::chrono::minutes{1};
+
+// -- the sequencer and the courier --------------------------------------------
+
+/// Ids in one lease.
+inline constexpr std::uint32_t lease_ids_max = 64;
+/// Age at which unused ids of a lease are dropped, so that `ts` stays true.
+inline constexpr auto lease_age_max = 5ms;
+/// How far the durable limit of ids is ahead of the clock. A restart waits at
+/// most this long, so that its ids do not lie in the future.
+inline constexpr auto sequencer_horizon = 1s;
+/// Outbox rows of one shard that the courier works on at a time.
+inline constexpr std::size_t courier_window = 512;
+/// The same for all shards together. Each busy shard may have at least
+/// `courier_window_min`, even beyond this.
+inline constexpr std::size_t courier_rows_max = 1024;
+inline constexpr std::size_t courier_window_min = 32;
+inline constexpr auto courier_retry_min = 50ms;
+inline constexpr auto courier_retry_max = 5s;
+
+} // namespace caucus::limits

@@ -1,0 +1,87 @@
+// Limits of one node, its disk and its operators.
+#pragma once
+
+#include "model/limits/clients.hpp"
+#include "model/limits/cluster.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+
+namespace caucus::limits {
+
+using namespace std::chrono_literals;
+
+// -- one node ----------------------------------------------------------------
+
+/// Open connections, or fewer if the process has too few files. Beyond: 503.
+inline constexpr std::size_t connections_max = 200'000;
+/// Open files that clients' sockets must leave free, mainly for the store.
+inline constexpr std::size_t files_reserve = 512;
+/// If the process may open fewer files than this, the node does not start.
+inline constexpr std::size_t files_min = 256;
+/// Tables that RocksDB keeps open at most. Beyond: the least used are closed.
+inline constexpr std::size_t store_files_max = 4096;
+/// TLS handshakes under way on one I/O thread. Beyond: the oldest is cut.
+inline constexpr std::size_t tls_handshakes_max = 256;
+/// Bytes of an HTTP request's body. Beyond: 413.
+inline constexpr std::size_t http_body_bytes_max = 64 * 1024;
+/// Bytes of its header, with the cookies of the whole host. Beyond: 431.
+inline constexpr std::size_t http_header_bytes_max = 32 * 1024;
+/// Time for one HTTP request to arrive. Beyond: the socket is closed.
+inline constexpr auto http_timeout = 30s;
+/// Pause before the listener tries again when the process has no file left.
+inline constexpr auto accept_backoff = 100ms;
+/// Messages that an actor handles before others have their turn.
+inline constexpr std::size_t actor_messages_per_turn = 64;
+/// Actors that one I/O thread runs before it writes to its sockets.
+inline constexpr std::size_t actors_per_burst = 64;
+/// How long a log line waits for more events of its kind, and the shortest time
+/// between two such lines. Events in between go into the next line.
+inline constexpr auto event_gather = 2s;
+inline constexpr auto event_repeat_min = 10s;
+/// Shortest time between two warnings that the clock is behind message ids.
+inline constexpr auto clock_warning_interval = 10min;
+
+// -- the disk -----------------------------------------------------------------
+
+/// How often the node checks its disk.
+inline constexpr auto disk_look_interval = 250ms;
+/// If a write takes this long, the node hands over the groups that it leads.
+inline constexpr std::chrono::milliseconds disk_slow = 1s;
+/// Such a node leads again after its writes have taken less than `disk_well`
+/// for `disk_recovery_min`. That time doubles, up to the maximum, each time the
+/// disk is slow again within `disk_relapse_time`.
+inline constexpr std::chrono::milliseconds disk_well = 250ms;
+inline constexpr std::chrono::milliseconds disk_recovery_min = 2s;
+inline constexpr std::chrono::milliseconds disk_recovery_max = 5min;
+inline constexpr std::chrono::milliseconds disk_relapse_time = 10min;
+/// The default of --min-free: this share of the disk or this many bytes,
+/// whichever is less. Below it, clients' writes are refused (`unavailable`).
+inline constexpr std::uint64_t min_free_percent = 5;
+inline constexpr std::uint64_t min_free_bytes = 2ULL << 30;
+/// With less than this, or than a quarter of --min-free, the node writes
+/// nothing, not even to take something away: a failed write would end it.
+inline constexpr std::uint64_t free_bytes_min = 256 * 1024 * 1024;
+
+// -- operators ----------------------------------------------------------------
+
+/// How long an operator's token is valid: the default, and the longest time.
+inline constexpr std::chrono::minutes admin_token_default{10};
+inline constexpr std::chrono::minutes admin_token_max{24 * 60};
+/// Time for the controller to answer. Beyond: `timeout`, outcome unknown.
+inline constexpr auto admin_timeout = command_timeout;
+/// How often `caucus admin` asks again while it waits.
+inline constexpr std::chrono::seconds admin_poll{1};
+/// How old the store's sizes in /metrics may be.
+inline constexpr std::chrono::seconds store_sizes_interval{2};
+/// Time for a node to copy its store for a backup. Beyond: the copy failed.
+inline constexpr std::chrono::minutes backup_time{10};
+/// Copies of stores in one restore. Beyond: it is refused.
+inline constexpr std::size_t restore_copies_max = node_count_max;
+/// Bytes of a folder's name, a setting's name and value. Beyond: refused.
+inline constexpr std::size_t admin_dir_bytes_max = 4096;
+inline constexpr std::size_t setting_name_bytes_max = 80;
+inline constexpr std::size_t setting_value_bytes_max = 64 * 1024;
+
+} // namespace caucus::limits

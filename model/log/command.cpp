@@ -1,0 +1,52 @@
+// Converts commands to bytes and back.
+#include "model/log/command.hpp"
+
+#include "support/codec.hpp"
+
+namespace caucus {
+
+namespace {
+
+constexpr char batch_version = 2;
+
+/// Refuses fields that only a newer program knows. A replica that ignored them
+/// would end up with different tables than the others.
+template <class T>
+std::optional<T> read(std::string_view bytes) {
+  T result;
+  decoder from{bytes, true};
+  from.get(result);
+  if (!from.done())
+    return std::nullopt;
+  return result;
+}
+
+} // namespace
+
+std::string encode_command(const command& command) {
+  return to_bytes(command);
+}
+
+std::optional<command> decode_command(std::string_view bytes) {
+  return read<command>(bytes);
+}
+
+std::string encode_batch(std::span<const std::string> commands) {
+  std::size_t size = 0;
+  for (const auto& one : commands)
+    size += one.size();
+  std::string out(1, batch_version);
+  out.reserve(out.size() + encoder::number_bytes_max + size);
+  encoder{out}.put_number(commands.size());
+  for (const auto& one : commands)
+    out += one;
+  return out;
+}
+
+std::optional<std::vector<command>> decode_batch(std::string_view payload) {
+  if (payload.empty() || payload.front() != batch_version)
+    return std::nullopt;
+  return read<std::vector<command>>(payload.substr(1));
+}
+
+} // namespace caucus

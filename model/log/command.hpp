@@ -1,0 +1,495 @@
+// Commands: what an entry of the replicated log tells every replica to do.
+// Commands are deterministic: the proposer has chosen their times and ids. Only
+// `seq` is assigned when a command is applied.
+//
+// They are on disk. So new fields go at the end and have a default, and no
+// field is ever removed, reordered or given another meaning (support/codec.hpp).
+#pragma once
+
+#include "model/cluster.hpp"
+#include "model/error.hpp"
+#include "model/feed.hpp"
+#include "model/ids.hpp"
+#include "support/large_variant.hpp"
+#include "model/message.hpp"
+
+#include <span>
+#include <variant>
+
+namespace caucus {
+
+/// Creates an account in the user's shard. `user_exists`: there is one, and the
+/// command cannot claim it.
+struct create_user {
+  user_id user{};
+  std::string name{};
+  std::string password_hash{}; // argon2id, libsodium's string form
+  unix_ms now_ms = 0;
+  std::uint64_t issuer = 0; // who makes the user's tokens, as in token_rule
+  user_role role = user_role::member;
+  /// An identity provider or an invitation vouches for the user, who may then
+  /// have an unclaimed account.
+  bool claims = false;
+  unix_ms invited_ms = 0; // when the invitation was made; 0: there is none
+};
+
+/// Creates a user, or changes the fields that are set, in the user's shard.
+/// `fresh` is false if nothing changes. A user who becomes `disabled`, or gets
+/// another password or none, loses all tokens and devices. `conflict`: a person
+/// cannot become a `service`, nor a service a person; or the user has another
+/// `origin`. `forbidden`: the user belongs to a key, or has a token issuer and
+/// so no password.
+struct put_user {
+  user_id user{};
+  std::optional<std::string> name{};
+  std::optional<std::string> data{};
+  std::optional<user_role> role{};
+  std::optional<bool> disabled{};
+  unix_ms now_ms = 0;
+  std::optional<std::string> password_hash{}; // empty: no password
+  /// With an origin, only a new user or an unclaimed member gets the password.
+  std::string origin{};
+  key_list makers{};
+};
+
+/// Moves `last_seen_ms` forward, in the user's shard, or back by more than a
+/// minute if a clock was wrong. `status` only says `offline` or not.
+struct set_last_seen {
+  user_id user{};
+  unix_ms last_seen_ms = 0;
+  presence_status status = presence_status::offline;
+};
+
+/// Changes the user's own list, in the user's shard. Comes from the outbox.
+/// `fresh` is false if the row there is at least as new.
+struct link_conversation {
+  user_id user{};
+  conversation_link link{};
+};
+
+/// Creates a conversation, in its own shard, with one outbox row per member. If
+/// it exists, `fresh` is false and the other fields are ignored. A direct
+/// conversation starts with its creator only. The other user joins with the
+/// first message, or by creating it too (then `fresh` is true again).
+struct create_conversation {
+  conv_id conv{};
+  conv_kind kind = conv_kind::group;
+  user_id creator{};
+  std::string title{};
+  /// Sorted, without duplicates, with the creator. In older logs a direct
+  /// conversation starts with both members, who hear of it at once.
+  std::vector<user_id> members{};
+  unix_ms now_ms = 0;
+  bool open = false;
+  std::string data{};
+  /// A back end creates a group: `creator` is a member only if `members` says
+  /// so, and there is no owner.
+  bool privileged = false;
+  user_id adder{}; // as in conversation_link
+};
+
+/// Names a message before it has a `seq`.
+struct message_key {
+  user_id from{};
+  std::string cid{};
+};
+
+/// Stores a message in the conversation's shard and gives it a `seq`. A known
+/// `cid` gives the first answer (`fresh` false) or `conflict`. The sender's
+/// marks move to `seq`. The first direct message makes both users members:
+/// `users` are the new ones. `conv_not_found`: also if the sender is not in it.
+struct append_message {
+  conv_id conv{};
+  user_id from{};
+  std::string cid{};
+  std::string body{};
+  std::vector<user_id> mentions{};
+  message_id id{};
+  unix_ms ts = 0; // wall clock; 0: the id's time (`snowflake::told_time`)
+  bool privileged = false;
+  /// The connection sent this message before, and had no answer yet. If it is
+  /// not stored, the result is `unavailable`: no message overtakes a retry.
+  std::optional<message_key> follows{};
+};
+
+/// Moves a member's marks forward, at most to the head. `fresh`: something
+/// changed. A read mark moves the `delivered` mark too.
+struct advance_mark {
+  conv_id conv{};
+  user_id user{};
+  message_seq delivered{};
+  message_seq read{};
+  /// The user is invisible: others keep seeing the old marks.
+  bool hidden = false;
+};
+
+/// Deletes outbox rows of any shard, because their work is done.
+struct finish_outbox {
+  std::vector<std::uint64_t> rows{};
+};
+
+// -- more entries of a conversation's log. Each gets a `seq`, and has an `id`
+// as a message does. If nothing changes, `fresh` is false and there is no
+// `seq`. `conv_not_found`: also if `from` is not in it. `forbidden`: the
+// member's role does not allow it. `message_not_found`: there is no `target`.
+// `privileged`, here and in `append_message`: a service or an admin does it,
+// who may do what an owner may do, and need not be a member.
+
+/// Gives a message another body (its author may) or deletes it: then `body` is
+/// empty (its author and admins may). A deleted message cannot be edited:
+/// `message_not_found`. A known `cid`, here and in reactions, changes nothing
+/// and gives the first answer, or `conflict` if it was for something else.
+struct edit_message {
+  conv_id conv{};
+  user_id from{};
+  message_seq target{};
+  std::string body{};
+  message_id id{};
+  std::string cid{}; // empty: none
+  unix_ms ts = 0;
+  bool privileged = false;
+};
+
+/// Adds or removes a reaction. `too_large`: the message has too many.
+struct react_message {
+  conv_id conv{};
+  user_id from{};
+  message_seq target{};
+  std::string text{};
+  bool on = true;
+  message_id id{};
+  std::string cid{}; // empty: none
+  unix_ms ts = 0;
+  bool privileged = false;
+};
+
+/// Pins a message or takes the pin off. In a group that is not open, only
+/// admins may. `too_large`: the conversation has too many pins.
+struct pin_message {
+  conv_id conv{};
+  user_id from{};
+  message_seq target{};
+  bool on = true;
+  message_id id{};
+  unix_ms ts = 0;
+  bool privileged = false;
+};
+
+/// Adds users to a group or removes them. `users` is sorted, without
+/// duplicates. Anybody may join an open group, and leave any group. Admins may
+/// add others, in an open group every member may. Admins may remove members,
+/// only owners may remove admins. `conflict`: no owner would be left.
+struct change_people {
+  conv_id conv{};
+  user_id from{};
+  std::vector<user_id> users{};
+  bool add = true;
+  message_id id{};
+  unix_ms ts = 0;
+  bool privileged = false;
+};
+
+/// Whose share of the new members' lists the command takes.
+[[nodiscard]] inline user_id adder_of(const change_people& command) {
+  return command.add && !command.privileged ? command.from : user_id{};
+}
+
+/// An owner gives members a role. `not_member`: one of `users` is not in the
+/// group. `conflict`: no owner would be left.
+struct set_roles {
+  conv_id conv{};
+  user_id from{};
+  std::vector<user_id> users{};
+  member_role role = member_role::member;
+  message_id id{};
+  unix_ms ts = 0;
+  bool privileged = false;
+};
+
+/// An admin changes the title or who may join. Absent fields stay as they are.
+struct update_conversation {
+  conv_id conv{};
+  user_id from{};
+  std::optional<std::string> title{};
+  std::optional<bool> open{};
+  message_id id{};
+  unix_ms ts = 0;
+  bool privileged = false;
+  std::optional<std::string> data{};
+};
+
+/// Deletes a conversation with all its messages, and takes it off its members'
+/// lists. A job deletes the entries of a large one, but nobody can read them
+/// any more. `seq`: the place of the deletion. If the same id is created again,
+/// its entries continue after it. `conv_not_found`: there is none. `forbidden`:
+/// not privileged.
+struct delete_conversation {
+  conv_id conv{};
+  user_id from{};
+  bool privileged = false;
+  unix_ms now_ms = 0;
+};
+
+/// Stores imported messages, in this order. Each one has a new `id` and its
+/// original `ts`. Skips messages whose `cid` is known. In the result, `added`
+/// counts the new ones, `seq` is that of the last one, and `users` is as in
+/// `append_message`. `forbidden`: not privileged.
+struct import_messages {
+  conv_id conv{};
+  std::vector<stored_message> messages{};
+  bool privileged = false;
+};
+
+// -- contacts
+
+/// Adds a contact to the user's list or removes one, in the user's shard.
+/// `fresh` is false if nothing changes. Writes one outbox row for the
+/// contact's shard. `user_not_found`: there is no such `user`. The proposer
+/// must check that `contact` exists. `too_large`: the user has too many
+/// contacts.
+struct set_contact {
+  user_id user{};
+  user_id contact{};
+  bool on = true;
+};
+
+/// Records who watches `user`, in that user's shard. Comes from the outbox.
+/// `fresh` is false if the row there is at least as new.
+struct note_watcher {
+  user_id user{};
+  watcher_row row{};
+};
+
+// -- tokens and passwords -----------------------------------------------------
+
+/// Revokes a token in the user's shard. Its `hash` is kept until `expires_ms`.
+/// With `hash` 0, or if too many are kept, revokes all tokens made so far and
+/// removes the user's devices. `user_not_found`: there is no such user.
+struct end_tokens {
+  user_id user{};
+  std::uint64_t hash = 0;
+  unix_ms expires_ms = 0;
+  unix_ms now_ms = 0;
+};
+
+/// Changes the password in the user's shard, and revokes all tokens made so
+/// far. `epoch`: the token epoch in which this was allowed; `conflict` if it is
+/// over. `forbidden`: the user belongs to a token issuer.
+struct set_password {
+  user_id user{};
+  std::string password_hash{};
+  std::uint64_t epoch = 0;
+  unix_ms now_ms = 0;
+};
+
+/// Lets a back end make tokens for the user, in the user's shard, and claims
+/// the account. The result has their `epoch`. `forbidden`: the user logs in in
+/// another way, or is disabled.
+struct grant_tokens {
+  user_id user{};
+  key_list makers{};
+  unix_ms now_ms = 0;
+};
+
+// -- after the theft of a key -------------------------------------------------
+
+/// From now on, the shard refuses a command (`forbidden`) if its `makers` have
+/// a key with this name that was created up to `until_ms`.
+struct fence_key {
+  std::string key{};
+  unix_ms until_ms = 0;
+};
+
+/// Takes back what keys with this name have made in the account, in the user's
+/// shard. `fresh` is false if there is nothing.
+struct revoke_grants {
+  user_id user{};
+  std::string key{};
+  unix_ms now_ms = 0;
+};
+
+// -- push notifications: which users have devices, and which messages they have
+// not received yet
+
+/// Registers a device under its name, or removes it, in the user's shard. To
+/// remove: with a `target`, only if the device has it; without a name, all
+/// devices. `fresh` is false if nothing changes. The first and the last device
+/// write an outbox row. `user_not_found`; `too_large`: too many devices.
+struct set_device {
+  user_id user{};
+  push_device device{};
+  bool on = true;
+  key_list makers{};
+  unix_ms now_ms = 0;
+};
+
+/// Records in the conversation's shard whether a member has a device. From the
+/// outbox. `fresh` is false if this is old news or the user is not a member.
+struct note_reach {
+  conv_id conv{};
+  user_id user{};
+  std::uint64_t version = 0;
+  bool on = false;
+};
+
+/// Records in the user's shard that the user lacks messages up to `seq`.
+/// `fresh` is false if that is known, or if the user has no device.
+struct note_news {
+  user_id user{};
+  conv_id conv{};
+  message_seq seq{};
+  unix_ms now_ms = 0;
+};
+
+/// Marks the news up to `seq` as handled, and keeps newer news. Without `user`:
+/// the conversation has told its members' shards. With `user`: the push is
+/// done.
+struct finish_news {
+  user_id user{};
+  conv_id conv{};
+  message_seq seq{};
+};
+
+// -- how much a user may write ------------------------------------------------
+
+/// Adds `bytes` to what the user has written on `day` (days since 1970, UTC),
+/// in the user's shard. A new day starts at 0. The bytes always count.
+/// `quota_exceeded`: the sum has reached `limit`.
+struct count_bytes {
+  user_id user{};
+  std::uint32_t day = 0;
+  std::uint64_t bytes = 0;
+  std::uint64_t limit = 0;
+};
+
+/// Deletes the rows of the shard's event feed before `begin`. `off`: deletes
+/// all rows, and the shard writes no more until the next such command.
+struct trim_feed {
+  feed_place begin = 0;
+  bool off = false;
+};
+
+/// Sets the status that the user wants to show, in the user's shard. `fresh` is
+/// false if nothing changes. `user_not_found`: there is no such user.
+struct choose_status {
+  user_id user{};
+  presence_status status = presence_status::online;
+  unix_ms now_ms = 0;
+};
+
+// -- long jobs (model/log/job.hpp) ------------------------------------------------
+
+/// Takes one step of the shard's oldest job. `fresh` is false if there is none.
+struct advance_job {};
+
+/// Starts a purge of the text that was removed so far, and of the text that the
+/// shard's jobs will remove. `fresh` is false if no new purge is needed.
+struct start_purge {
+  unix_ms now_ms = 0;
+};
+
+// -- commands of the control group. It takes no others, and no other shard
+// takes these.
+
+/// Gives a new node its number: `wanted`, or else the lowest free one. A number
+/// is never reused. `node_taken`: it was used before, or none is left.
+struct admit_node {
+  std::string cluster_address{};
+  std::string client_url{};
+  std::optional<node_id> wanted{};
+  unix_ms now_ms = 0;
+  /// Random, not 0. A second try with the same value gets the same number, so a
+  /// lost answer leaves no unused node behind. 0: always a new number.
+  std::uint64_t attempt = 0;
+};
+
+/// `node_not_found`: there is no such node, or it was removed for good.
+struct set_node_state {
+  node_id node{};
+  node_state state = node_state::active;
+};
+
+/// Changes a node's addresses. `node_not_found` as above.
+struct set_node_address {
+  node_id node{};
+  std::string cluster_address{};
+  std::string client_url{};
+};
+
+/// Sets which nodes should have these shards, for all rows or none.
+/// `bad_request`: no nodes, a node twice, or no such shard. `node_not_found`.
+struct place_shards {
+  std::vector<placement_row> rows{};
+};
+
+/// An empty value removes the setting. `conflict`: the cluster already has
+/// another id, or the setting does not have the value `before`. `too_large`:
+/// there are too many keys.
+struct set_setting {
+  std::string name{};
+  std::string value{};
+  /// Only if the setting has this value now. Empty: only if it does not exist.
+  std::optional<std::string> before{};
+};
+
+/// The index in this variant is on disk: append new kinds at the end only.
+using command = large_variant<std::variant<
+  create_user, set_last_seen, link_conversation, create_conversation,
+  append_message, advance_mark, finish_outbox, admit_node, set_node_state,
+  set_node_address, place_shards, set_setting, edit_message, react_message,
+  change_people, set_roles, update_conversation, set_contact, note_watcher,
+  end_tokens, set_password, set_device, note_reach, note_news, finish_news,
+  count_bytes, choose_status, pin_message, put_user, delete_conversation,
+  trim_feed, import_messages, grant_tokens, fence_key, revoke_grants,
+  advance_job, start_purge>>;
+
+/// The result of applying one command. It is the same on every replica.
+struct apply_result {
+  errc error = errc::none;
+  /// Whether this command changed something (false: a duplicate).
+  bool fresh = false;
+  message_seq seq{};       // append_message and later entries of the log
+  message_id id{};         // append_message: the first one's id for a duplicate
+  message_seq delivered{}; // advance_mark: where the marks stand now
+  message_seq read{};
+  /// New rows with work for the courier or the pusher.
+  std::uint32_t outbox_rows = 0;
+  node_id node{};               // admit_node
+  std::vector<user_id> users{}; // whom the command added, removed or changed
+  unix_ms ts = 0;               // belongs to `id`
+  bool created = false;         // put_user: the user is new
+  std::uint32_t added = 0;      // import_messages: how many were new
+  bool untold = false; // the event feed has an event that no client hears of
+  /// Explains `error` to the client. If empty, the client gets the standard
+  /// text of `error`.
+  std::string reason{};
+  std::uint64_t epoch = 0; // grant_tokens
+  log_index index{};       // start_purge: its log entry
+  /// Work that the command's own price cannot know, in the units of
+  /// `quota_cost`: large rows, and what the courier and the pusher do later.
+  std::uint32_t units = 0;
+
+  bool operator==(const apply_result&) const = default;
+};
+
+/// Whether a replica takes the command although its disk is nearly full. These
+/// take access or data away, or replace a small row.
+[[nodiscard]] bool works_on_full_disk(const command& command);
+
+// -- the bytes of commands. The payload of a log entry is one batch: a version
+// byte, and then a list of commands as support/codec.hpp writes it.
+
+/// One command's bytes, without the batch around it.
+[[nodiscard]] std::string encode_command(const command& command);
+
+/// Reads one command; empty if the bytes are not exactly one command.
+[[nodiscard]] std::optional<command> decode_command(std::string_view bytes);
+
+/// Puts encoded commands into one entry's payload.
+[[nodiscard]] std::string encode_batch(std::span<const std::string> commands);
+
+/// Reads an entry's payload; empty if malformed (disk fault or version skew).
+[[nodiscard]] std::optional<std::vector<command>>
+decode_batch(std::string_view payload);
+
+} // namespace caucus

@@ -1,0 +1,84 @@
+// Says for each command of the log whether it works on a nearly full disk. A
+// command without a line here does not compile.
+#include "model/log/command.hpp"
+
+namespace caucus {
+
+namespace {
+
+template <class T, class... Commands>
+concept one_of = (std::is_same_v<T, Commands> || ...);
+
+/// Nobody may be able to fill the rest of the disk. So a command that adds a
+/// row passes only if it undoes something, which it can do only once.
+struct full_disk_rules {
+  // These add data.
+  bool operator()(const one_of<create_conversation, append_message,
+                               import_messages, note_news> auto&) const {
+    return false;
+  }
+
+  // These delete rows, or replace a small one.
+  bool operator()(
+    const one_of<delete_conversation, end_tokens, set_password, choose_status,
+                 set_last_seen, count_bytes, finish_outbox, finish_news,
+                 trim_feed, grant_tokens, fence_key, revoke_grants, advance_job,
+                 start_purge> auto&) const {
+    return true;
+  }
+
+  // The control group is tiny, and operators need it to revoke keys and to add
+  // nodes with more room.
+  bool operator()(const one_of<admit_node, set_node_state, set_node_address,
+                               place_shards, set_setting> auto&) const {
+    return true;
+  }
+
+  // A key that replaces a revoked one needs a user. Only operators make keys.
+  bool operator()(const create_user& command) const {
+    return command.role != user_role::member;
+  }
+
+  // Marks would fill the Raft log while a client only reads.
+  bool operator()(const advance_mark&) const { return false; }
+
+  bool operator()(const one_of<pin_message, set_contact, set_device,
+                               note_reach> auto& command) const {
+    return !command.on;
+  }
+  bool operator()(const react_message& command) const {
+    return !command.on && command.cid.empty(); // each `cid` is a row
+  }
+  bool operator()(const edit_message& command) const {
+    return command.body.empty();
+  }
+  bool operator()(const change_people& command) const { return !command.add; }
+  bool operator()(const link_conversation& command) const {
+    return command.link.gone;
+  }
+  bool operator()(const note_watcher& command) const {
+    return command.row.gone;
+  }
+  bool operator()(const set_roles& command) const {
+    return command.role == member_role::member;
+  }
+  bool operator()(const update_conversation& command) const {
+    return command.title.value_or("").empty()
+           && command.data.value_or("").empty() && command.open != true;
+  }
+  bool operator()(const put_user& command) const {
+    // A back end that copies its users sends their roles with their profiles.
+    const bool has_profile = command.name || command.data;
+    return command.disabled == true
+           || (!has_profile
+               && (command.role == user_role::member || command.password_hash));
+  }
+};
+
+} // namespace
+
+bool works_on_full_disk(const command& command) {
+  return std::visit(full_disk_rules{}, command);
+}
+
+} // namespace caucus

@@ -1,0 +1,80 @@
+// Finds the address that a client's limits are for. Behind a proxy, the header
+// `X-Forwarded-For` names it.
+#pragma once
+
+#include "support/cancel_token.hpp"
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace caucus::net {
+
+/// An IPv6 address, or an IPv4 address mapped to IPv6.
+using ip_bytes = std::array<std::uint8_t, 16>;
+
+/// The addresses whose first `bits` bits are those of `bytes`.
+struct network {
+  ip_bytes bytes{};
+  unsigned bits = 128;
+
+  [[nodiscard]] bool has(const ip_bytes& address) const noexcept;
+
+  bool operator==(const network&) const = default;
+};
+
+/// Parses `ADDRESS` or `ADDRESS/BITS`. Empty if malformed.
+[[nodiscard]] std::optional<network> parse_network(std::string_view text);
+
+/// Whether `host` is this machine: `localhost`, 127.0.0.0/8 or `::1`. Asks no
+/// resolver.
+[[nodiscard]] bool is_loopback(const std::string& host);
+
+/// Limits count by this key: an IPv4 address, or the first 64 bits of an IPv6
+/// address, since a customer has at least a /64. 0: not counted, no limit.
+using address_key = std::uint64_t;
+
+/// Queues that take turns give one turn to each site: an IPv4 address, or an
+/// IPv6 /48. One customer may have a /48 (RFC 6177), and so 65,536 keys.
+[[nodiscard]] constexpr address_key site_of(address_key key) noexcept {
+  constexpr address_key mapped = 0xffff; // the high half of an IPv4 key
+  return key >> 32 == mapped ? key : key & ~address_key{0xffff};
+}
+
+/// Which addresses are proxies, and which have no limit.
+struct address_rules {
+  /// Proxies whose `X-Forwarded-For` is trusted.
+  std::vector<network> proxies{};
+  std::vector<network> free{};
+
+  /// The key of a connection's peer. 0 for a proxy: only its clients count.
+  [[nodiscard]] address_key key_of(std::string_view peer) const;
+
+  /// The key of the client behind a request. `forwarded`: `X-Forwarded-For`.
+  /// Each proxy appends its peer's address, so this reads from the right and
+  /// takes the first one that is no trusted proxy. A client can forge the rest.
+  [[nodiscard]] address_key key_of(std::string_view peer,
+                                   std::string_view forwarded) const;
+
+  /// As `key_of`, but addresses without a limit have a key, too. So has a proxy
+  /// that sent no `X-Forwarded-For`.
+  [[nodiscard]] address_key origin_of(std::string_view peer,
+                                      std::string_view forwarded) const;
+
+  [[nodiscard]] bool is_proxy(std::string_view peer) const;
+
+private:
+  [[nodiscard]] std::string_view asker_of(std::string_view peer,
+                                          std::string_view forwarded) const;
+};
+
+/// Who sent a request, so that queues can be fair to addresses.
+struct caller {
+  address_key address = 0;
+  asker client{};
+};
+
+} // namespace caucus::net

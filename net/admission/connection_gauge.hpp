@@ -1,0 +1,63 @@
+// Counts open connections: the listener refuses too many, and a clean stop
+// waits until none is left.
+#pragma once
+
+#include "net/admission/address_guard.hpp"
+
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <memory>
+#include <thread>
+#include <utility>
+
+namespace caucus::net {
+
+/// Counts the open connections of all I/O threads. Thread safe.
+class connection_gauge {
+public:
+  /// Counts one more connection. Returns false if `max` are open already.
+  [[nodiscard]] bool enter(std::size_t max) noexcept {
+    if (open_.fetch_add(1, std::memory_order_relaxed) < max)
+      return true;
+    leave();
+    return false;
+  }
+
+  void leave() noexcept { open_.fetch_sub(1, std::memory_order_release); }
+
+  [[nodiscard]] std::size_t open() const noexcept {
+    return open_.load(std::memory_order_acquire);
+  }
+
+  /// Waits up to `grace` until none is open. Returns whether that happened.
+  bool wait_none(std::chrono::milliseconds grace) const {
+    const auto end = std::chrono::steady_clock::now() + grace;
+    while (open() != 0 && std::chrono::steady_clock::now() < end)
+      std::this_thread::sleep_for(std::chrono::milliseconds{5});
+    return open() == 0;
+  }
+
+private:
+  std::atomic<std::size_t> open_{0};
+};
+
+/// One open connection, from accept to the end of HTTP or WebSocket.
+class connection_slot {
+public:
+  connection_slot() = default;
+  /// Call it only after `gauge.enter` has returned true.
+  explicit connection_slot(connection_gauge& gauge) noexcept : gauge_(&gauge) {}
+
+  /// Also counts the connection for its client's address.
+  void count(address_guard::table::pass by) noexcept { by_ = std::move(by); }
+
+private:
+  struct leaver {
+    void operator()(connection_gauge* gauge) const noexcept { gauge->leave(); }
+  };
+  std::unique_ptr<connection_gauge, leaver> gauge_;
+  address_guard::table::pass by_;
+};
+
+} // namespace caucus::net

@@ -1,0 +1,232 @@
+// The thread that looks for other nodes by DNS and multicast.
+#include "net/discovery/discovery.hpp"
+
+#include "model/limits.hpp"
+#include "net/discovery/discovery_text.hpp"
+
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/multicast.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ip/udp.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+
+#include <algorithm>
+#include <array>
+#include <condition_variable>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+namespace caucus::net {
+
+namespace asio = boost::asio;
+using asio::ip::tcp;
+using asio::ip::udp;
+using boost::system::error_code;
+
+/// Once the thread runs, only the thread uses the members, except `found`.
+struct discovery::impl {
+  explicit impl(discovery_options options) : options(std::move(options)) {}
+
+  // -- multicast --------------------------------------------------------------
+
+  [[nodiscard]] std::string open_multicast() {
+    namespace mc = asio::ip::multicast;
+    const auto& [group_text, port] = *options.multicast;
+    try {
+      const auto group = asio::ip::make_address_v4(group_text);
+      const auto local = asio::ip::make_address_v4(options.interface);
+      group_at = {group, port};
+      socket.open(udp::v4());
+      // Several nodes on one machine listen to the same group.
+      socket.set_option(udp::socket::reuse_address{true});
+      socket.bind(group_at);
+      socket.set_option(mc::join_group{group, local});
+      socket.set_option(mc::outbound_interface{local});
+      socket.set_option(mc::enable_loopback{true});
+      socket.set_option(mc::hops{1});
+      socket.non_blocking(true);
+      return {};
+    } catch (const boost::system::system_error& error) {
+      return "multicast " + group_text + ':' + std::to_string(port)
+             + " on interface " + options.interface + ": "
+             + error.code().message();
+    }
+  }
+
+  void receive() {
+    socket.async_receive_from(asio::buffer(datagram), sender,
+                              [this](error_code error, std::size_t size) {
+                                if (error == asio::error::operation_aborted)
+                                  return;
+                                if (!error)
+                                  heard({datagram.data(), size});
+                                receive();
+                              });
+  }
+
+  void heard(std::string_view bytes) {
+    const auto note = parse_note(bytes);
+    if (!note || note->cluster_name != options.cluster_name)
+      return;
+    if (note->type == discovery_note::kind::ask)
+      return answer();
+    if (member != cluster_id{} && note->cluster != member)
+      report_other_cluster(*note);
+    keep({note->address, note->cluster});
+  }
+
+  void report_other_cluster(const discovery_note& note) {
+    const auto now = std::chrono::steady_clock::now();
+    if (!options.on_other || now < next_other)
+      return;
+    next_other = now + limits::discovery_say_interval;
+    options.on_other(note.address, note.cluster);
+  }
+
+  void answer() {
+    const auto now = std::chrono::steady_clock::now();
+    if (member == cluster_id{} || now < next_answer)
+      return;
+    next_answer = now + limits::discovery_answer_interval;
+    send({discovery_note::kind::here, options.cluster_name, member,
+          options.own_address});
+  }
+
+  /// Ignores errors: UDP may lose a datagram anyway, and the other node asks
+  /// again.
+  void send(const discovery_note& note) {
+    error_code ignored;
+    socket.send_to(asio::buffer(encode_note(note)), group_at, 0, ignored);
+  }
+
+  /// Repeats the question until this node is a member. A member asks only once.
+  void ask() {
+    send({discovery_note::kind::ask, options.cluster_name, {}, {}});
+    repeat(&impl::ask, ask_timer, limits::discovery_ask_interval);
+  }
+
+  // -- DNS --------------------------------------------------------------------
+
+  void resolve() {
+    if (std::exchange(resolving, true))
+      return; // one lookup is under way already
+    const auto& [name, port] = *options.dns;
+    resolver.async_resolve(name, std::to_string(port),
+                           [this](error_code error, const auto& results) {
+                             resolving = false;
+                             if (!error)
+                               for (const auto& one : results)
+                                 keep({text_of(one.endpoint()), {}});
+                             repeat(&impl::resolve, dns_timer,
+                                    limits::discovery_dns_interval);
+                           });
+  }
+
+  static std::string text_of(const tcp::endpoint& endpoint) {
+    return join_address({endpoint.address().to_string(), endpoint.port()});
+  }
+
+  // -- both -------------------------------------------------------------------
+
+  /// Searches again after `wait`, unless this node is a member by then.
+  void repeat(void (impl::*search)(), asio::steady_timer& timer,
+              std::chrono::milliseconds wait) {
+    if (member != cluster_id{})
+      return;
+    timer.expires_after(wait);
+    timer.async_wait([this, search](error_code error) {
+      if (!error)
+        (this->*search)();
+    });
+  }
+
+  void keep(sighting sighting) {
+    std::lock_guard guard{mutex};
+    if (sighting.address != options.own_address
+        && found.size() < limits::discovery_addresses_max
+        && std::find(found.begin(), found.end(), sighting) == found.end()) {
+      found.push_back(std::move(sighting));
+      found_more.notify_one();
+    }
+  }
+
+  void look() {
+    for (const auto& seed : options.seeds)
+      keep({seed, {}});
+    if (options.multicast)
+      ask();
+    if (options.dns)
+      resolve();
+  }
+
+  discovery_options options;
+  asio::io_context context{1};
+  asio::executor_work_guard<asio::io_context::executor_type> guard{
+    context.get_executor()};
+  udp::socket socket{context};
+  udp::endpoint group_at;
+  udp::endpoint sender;
+  // One byte more than allowed, to recognize a datagram that is too long.
+  std::array<char, limits::discovery_datagram_bytes_max + 1> datagram{};
+  asio::steady_timer ask_timer{context};
+  asio::steady_timer dns_timer{context};
+  tcp::resolver resolver{context};
+  std::chrono::steady_clock::time_point next_answer{};
+  std::chrono::steady_clock::time_point next_other{};
+  cluster_id member{};
+  bool resolving = false;
+  std::mutex mutex;
+  std::condition_variable found_more;
+  std::vector<sighting> found; // guarded by mutex
+  std::thread thread;
+};
+
+discovery::discovery(discovery_options options)
+  : impl_(std::make_unique<impl>(std::move(options))) {}
+
+discovery::~discovery() {
+  impl_->context.stop();
+  if (impl_->thread.joinable())
+    impl_->thread.join();
+}
+
+std::string discovery::start() {
+  if (impl_->options.multicast) {
+    if (auto error = impl_->open_multicast(); !error.empty())
+      return error;
+    impl_->receive();
+  }
+  impl_->look();
+  impl_->thread = std::thread{[impl = impl_.get()] { impl->context.run(); }};
+  return {};
+}
+
+std::vector<sighting> discovery::found(std::chrono::milliseconds wait) {
+  std::unique_lock guard{impl_->mutex};
+  impl_->found_more.wait_for(guard, wait,
+                             [this] { return !impl_->found.empty(); });
+  return std::exchange(impl_->found, {});
+}
+
+void discovery::announce(cluster_id cluster) {
+  asio::post(impl_->context, [impl = impl_.get(), cluster] {
+    impl->member = cluster;
+    impl->ask_timer.cancel();
+    impl->dns_timer.cancel();
+    if (impl->options.multicast)
+      impl->answer();
+  });
+}
+
+void discovery::fall_silent() {
+  impl_->context.stop();
+}
+
+void discovery::look_again() {
+  asio::post(impl_->context, [impl = impl_.get()] { impl->look(); });
+}
+
+} // namespace caucus::net

@@ -1,0 +1,72 @@
+// Finds the addresses of other nodes by a list, DNS and UDP multicast, and
+// announces this node to them. It does not decide who may join: the links do.
+#pragma once
+
+#include "support/host_port.hpp"
+#include "model/ids.hpp"
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace caucus::net {
+
+struct discovery_options {
+  std::string cluster_name{};
+  std::string own_address{}; // HOST:PORT; `found` never returns it
+  std::vector<std::string> seeds{};
+  /// Host name and port. Every A and AAAA record is an address to try.
+  std::optional<host_port> dns{};
+  /// IPv4 group and port.
+  std::optional<host_port> multicast{};
+  /// The IPv4 address of multicast's interface.
+  std::string interface = "127.0.0.1";
+  /// Called when another cluster with the same name is on this network, on
+  /// discovery's thread, at most once per limits::discovery_say_interval.
+  std::function<void(const std::string& address, cluster_id)> on_other{};
+};
+
+/// An address where a node may be. `cluster` is 0 if it is not known.
+struct sighting {
+  std::string address{};
+  cluster_id cluster{};
+
+  bool operator==(const sighting&) const = default;
+};
+
+/// Looks for nodes until `announce`, and answers other nodes from then on. Its
+/// own thread sleeps until a datagram arrives or a timer is due. Only the main
+/// thread may call `start` and `announce`; any thread may call the others.
+class discovery {
+public:
+  explicit discovery(discovery_options options);
+  /// Joins the thread. This waits for a DNS lookup that is under way, because
+  /// the system cannot cancel it.
+  ~discovery();
+  discovery(const discovery&) = delete;
+  discovery& operator=(const discovery&) = delete;
+
+  /// Returns one line for people if multicast does not work here, else nothing.
+  [[nodiscard]] std::string start();
+
+  /// The addresses found since the last call. Waits for one, at most `wait`.
+  [[nodiscard]] std::vector<sighting> found(std::chrono::milliseconds wait);
+
+  /// Answers other nodes from now on: this node is a member of `cluster`.
+  void announce(cluster_id cluster);
+
+  /// Searches once more, for example because other nodes may have moved.
+  void look_again();
+
+  /// Stops asking and answering. Returns at once.
+  void fall_silent();
+
+private:
+  struct impl;
+  std::unique_ptr<impl> impl_;
+};
+
+} // namespace caucus::net

@@ -1,0 +1,35 @@
+// Tests if something listens at an address.
+#include "net/discovery/probe.hpp"
+
+#include <boost/asio/connect.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/system/system_error.hpp>
+
+namespace caucus::net {
+
+std::string probe(const std::string& host, std::uint16_t port,
+                  std::chrono::milliseconds limit) {
+  using boost::asio::ip::tcp;
+  boost::system::error_code problem;
+  try {
+    boost::asio::io_context loop;
+    const auto found = tcp::resolver{loop}.resolve(
+      host, std::to_string(port), tcp::resolver::numeric_service, problem);
+    if (problem)
+      return problem.message();
+    problem = boost::asio::error::timed_out; // unless connect ends before that
+    tcp::socket socket{loop};
+    boost::asio::async_connect(
+      socket, found,
+      [&problem](const boost::system::error_code& result,
+                 const tcp::endpoint&) { problem = result; });
+    loop.run_for(limit);
+  } catch (const boost::system::system_error& none_left) {
+    // The loop needs file descriptors of its own, and throws without them.
+    problem = none_left.code();
+  }
+  return problem ? problem.message() : std::string{};
+}
+
+} // namespace caucus::net

@@ -1,0 +1,133 @@
+// Checks and normalises characters, with libunistring.
+#include "net/encoding/utf8.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <cstdlib>
+#include <memory>
+#include <unictype.h>
+#include <uninorm.h>
+#include <unistr.h>
+
+namespace caucus::net {
+
+namespace {
+
+const std::uint8_t* bytes_of(std::string_view text) noexcept {
+  return reinterpret_cast<const std::uint8_t*>(text.data());
+}
+
+constexpr char32_t zero_width_joiner = 0x200D;
+constexpr char32_t zero_width_non_joiner = 0x200C;
+constexpr char32_t emoji_selector = 0xFE0F;
+constexpr char32_t keycap = 0x20E3;
+constexpr char32_t black_flag = 0x1F3F4;
+
+/// Returns the code points of the text in the normal form NFC.
+std::u32string points_of(std::string_view text) {
+  std::size_t size = 0;
+  const std::unique_ptr<std::uint8_t, decltype(&std::free)> bytes{
+    u8_normalize(UNINORM_NFC, bytes_of(text), text.size(), nullptr, &size),
+    &std::free};
+  std::u32string points;
+  ucs4_t point = 0;
+  for (std::size_t at = 0; bytes != nullptr && at < size;) {
+    at += static_cast<std::size_t>(
+      u8_mbtouc(&point, bytes.get() + at, size - at));
+    points.push_back(point);
+  }
+  return points;
+}
+
+/// Characters that are visible by their category, but look empty.
+bool is_blank_shape(char32_t point) {
+  return point == 0x2800     // braille pattern blank
+         || point == 0xFFFC  // object replacement
+         || point == 0x1D159 // musical null notehead
+         || point == 0x13441 // Egyptian full and half blank
+         || point == 0x13442 || (point >= 0xFDD0 && point <= 0xFDEF)
+         || (point & 0xFFFE) == 0xFFFE; // never characters
+}
+
+/// Characters that this version of the library does not know count as visible:
+/// most are new emoji.
+bool is_visible(char32_t point) {
+  constexpr std::uint32_t hidden = UC_CATEGORY_MASK_M | UC_CATEGORY_MASK_Z
+                                   | UC_CATEGORY_MASK_Cc | UC_CATEGORY_MASK_Cf;
+  return !uc_is_general_category_withtable(point, hidden)
+         && !uc_is_property_default_ignorable_code_point(point)
+         && !is_blank_shape(point);
+}
+
+bool is_joiner(char32_t point) {
+  return point == zero_width_joiner || point == zero_width_non_joiner;
+}
+
+bool is_blank(char32_t point) {
+  return is_joiner(point)
+         || uc_is_general_category_withtable(point, UC_CATEGORY_MASK_Z);
+}
+
+/// Removes characters that do not change how a text looks. Keeps joiners, which
+/// combine emoji, and tags after a black flag, which make it Scotland's.
+std::u32string without_invisible(const std::u32string& points) {
+  std::u32string kept;
+  bool in_flag = false;
+  for (const auto point : points) {
+    const bool is_tag = point >= 0xE0020 && point <= 0xE007F;
+    in_flag = point == black_flag || (in_flag && is_tag);
+    if ((is_tag && in_flag) || is_joiner(point)
+        || !uc_is_property_default_ignorable_code_point(point))
+      kept.push_back(point);
+  }
+  while (!kept.empty() && is_blank(kept.back()))
+    kept.pop_back();
+  const auto first = std::find_if_not(kept.begin(), kept.end(), is_blank);
+  return {first, kept.end()};
+}
+
+/// Emoji that are shown as plain text unless U+FE0F follows.
+bool wants_selector(char32_t point, char32_t next) {
+  return uc_is_property_emoji(point)
+         && !uc_is_property_emoji_presentation(point)
+         && !uc_is_property_emoji_modifier(next)
+         && (point >= 0x80 || next == keycap); // needs keycap: 0-9, #, *
+}
+
+} // namespace
+
+bool valid_utf8(std::string_view text) noexcept {
+  return u8_check(bytes_of(text), text.size()) == nullptr;
+}
+
+utf8_piece first_piece(std::string_view text) noexcept {
+  ucs4_t point = 0;
+  const auto size
+    = static_cast<std::size_t>(u8_mbtouc(&point, bytes_of(text), text.size()));
+  // The library returns U+FFFD for a broken character.
+  return {size, point != 0xFFFD || valid_utf8(text.substr(0, size)), point};
+}
+
+void append_utf8(std::string& out, char32_t point) {
+  std::array<std::uint8_t, 4> bytes{};
+  const auto size = u8_uctomb(bytes.data(), point, bytes.size());
+  out.append(bytes.begin(), bytes.begin() + size);
+}
+
+bool shows_something(std::string_view text) {
+  return std::ranges::any_of(points_of(text), is_visible);
+}
+
+std::string reaction_form(std::string_view text) {
+  const auto points = without_invisible(points_of(text));
+  std::string result;
+  for (std::size_t i = 0; i < points.size(); ++i) {
+    append_utf8(result, points[i]);
+    if (wants_selector(points[i], i + 1 < points.size() ? points[i + 1] : 0))
+      append_utf8(result, emoji_selector);
+  }
+  return result;
+}
+
+} // namespace caucus::net

@@ -1,0 +1,122 @@
+// Parses the allowed origins, and writes the headers for their pages.
+#include "net/http/allowed_origins.hpp"
+
+#include "support/text.hpp"
+#include "net/http/http_message.hpp"
+#include "net/http/http_router.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+namespace caucus::net {
+
+namespace {
+
+/// Allows only our own files, and forbids plug-ins and embedding in frames.
+constexpr std::string_view closed_policy
+  = "default-src 'self'; img-src 'self' data:; object-src 'none'; "
+    "base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
+/// The end of `closed_policy`, which the allowed origins replace.
+constexpr std::string_view no_frames = "'none'";
+
+bool is_web(std::string_view origin) noexcept {
+  return origin.starts_with("http://") || origin.starts_with("https://");
+}
+
+/// Whether `text` is a port, without zeros in front.
+bool is_port(std::string_view text) noexcept {
+  return parse_number<std::uint16_t>(text) && text.front() != '0';
+}
+
+/// Whether `text` is NAME or NAME:PORT, in lower case.
+bool is_host(std::string_view text) noexcept {
+  const auto colon = std::min(text.find(':'), text.size());
+  const auto name = text.substr(0, colon);
+  return !name.empty()
+         && name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_")
+              == std::string_view::npos
+         && (colon == text.size() || is_port(text.substr(colon + 1)));
+}
+
+/// The origin as browsers write it: in lower case, without the default port.
+/// Empty if `text` is none.
+std::string origin_in(std::string_view text) {
+  std::string origin{text};
+  for (auto& c : origin)
+    if (c >= 'A' && c <= 'Z')
+      c = static_cast<char>(c - 'A' + 'a');
+  if (!is_web(origin) || !is_host(origin.substr(origin.find("//") + 2)))
+    return {};
+  const auto* port = origin.starts_with("https") ? ":443" : ":80";
+  if (origin.ends_with(port))
+    origin.resize(origin.rfind(':'));
+  return origin;
+}
+
+bool is_for_operators(std::string_view target) noexcept {
+  return target.starts_with(admin_prefix)
+         || target.starts_with("/api/v1/webhooks")
+         || path_of(target) == "/metrics";
+}
+
+} // namespace
+
+bool allowed_origins::add(std::string_view text) {
+  auto origin = text == "*" ? "*" : origin_in(text);
+  if (origin.empty())
+    return false;
+  if (embed_policy_.empty())
+    embed_policy_
+      = closed_policy.substr(0, closed_policy.size() - no_frames.size());
+  else
+    embed_policy_ += ' ';
+  embed_policy_ += origin;
+  all_ = all_ || origin == "*";
+  origins_.push_back(std::move(origin));
+  return true;
+}
+
+bool allowed_origins::may_use(std::string_view origin,
+                              std::string_view host) const noexcept {
+  return same_origin(origin, host) || has(origin);
+}
+
+bool allowed_origins::may_read(std::string_view origin,
+                               std::string_view target) const noexcept {
+  return has(origin) && !is_for_operators(target);
+}
+
+bool allowed_origins::has(std::string_view origin) const noexcept {
+  return all_ ? is_web(origin)
+              : std::find(origins_.begin(), origins_.end(), origin)
+                  != origins_.end();
+}
+
+std::vector<http_header> allowed_origins::headers(std::string_view origin,
+                                                  std::string_view target,
+                                                  bool is_preflight) const {
+  std::vector<http_header> result;
+  if (!origins_.empty()) // caches must not give one site's answer to another
+    result.emplace_back("Vary", "Origin");
+  if (!may_read(origin, target))
+    return result;
+  result.emplace_back("Access-Control-Allow-Origin", origin);
+  result.emplace_back("Access-Control-Expose-Headers", "Retry-After");
+  if (is_preflight) {
+    result.emplace_back("Access-Control-Allow-Methods",
+                        "GET, POST, PUT, DELETE");
+    result.emplace_back("Access-Control-Allow-Headers",
+                        "authorization, content-type, caucus-user");
+    // In seconds. Chromium does not remember an answer for longer.
+    result.emplace_back("Access-Control-Max-Age", "7200");
+  }
+  return result;
+}
+
+std::string_view
+allowed_origins::content_policy(std::string_view target) const noexcept {
+  const bool is_embed = path_of(target) == "/embed.html";
+  return is_embed && !embed_policy_.empty() ? embed_policy_ : closed_policy;
+}
+
+} // namespace caucus::net

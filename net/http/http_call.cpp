@@ -1,0 +1,480 @@
+// Maps the paths of the HTTP API to commands, and their replies to responses.
+#include "net/http/http_call.hpp"
+
+#include "model/error.hpp"
+#include "model/limits.hpp"
+#include "support/text.hpp"
+#include "net/protocol/field_reader.hpp"
+#include "net/protocol/frame_codec.hpp"
+#include "net/encoding/json_writer.hpp"
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+#include <vector>
+
+namespace caucus::net {
+
+namespace {
+
+// -- reading a request --------------------------------------------------------
+
+/// The path of a command. The parts in braces become its fields.
+struct resource {
+  http_method method;
+  std::string_view path;
+  std::string_view op; // empty: the body has the commands
+};
+
+constexpr resource resources[] = {
+  {http_method::post, "/api/v1/commands", ""},
+  {http_method::get, "/api/v1/sync", "sync"},
+  {http_method::post, "/api/v1/sync", "sync"},
+  {http_method::get, "/api/v1/events", "event.list"},
+  {http_method::get, "/api/v1/conversations/{conv}/messages", "msg.history"},
+  {http_method::post, "/api/v1/conversations/{conv}/messages", "msg.send"},
+  {http_method::get, "/api/v1/conversations/{conv}", "conv.info"},
+  {http_method::put, "/api/v1/conversations/{conv}", "conv.put"},
+  {http_method::del, "/api/v1/conversations/{conv}", "conv.delete"},
+  {http_method::put, "/api/v1/conversations/{conv}/members/{user}", "conv.add"},
+  {http_method::del, "/api/v1/conversations/{conv}/members/{user}",
+   "conv.remove"},
+  {http_method::get, "/api/v1/users", "user.list"},
+  {http_method::get, "/api/v1/users/{user}", "user.info"},
+  {http_method::put, "/api/v1/users/{user}", "user.put"},
+  {http_method::post, "/api/v1/users/{user}/token", "user.token"},
+};
+
+constexpr std::string_view two_users
+  = "the header `Caucus-User` and the field `as` differ";
+
+/// Whether `object` acts for another user than the header, whose value is `as`.
+/// A back end that passes a user's JSON on must not become somebody else.
+bool contradicts(json_value object, std::string_view as) {
+  for (json_walk walk{object}; !as.empty() && walk.next();)
+    if (json_key_is(walk.key(), "as") && json_string(walk.value()) != as)
+      return true;
+  return false;
+}
+
+/// Begins a command with the fields of `object`. The caller adds the closing
+/// brace. `as`: the user for whom a service acts; empty: none.
+std::string begin_command(std::string_view as, json_value object) {
+  std::string result = "{";
+  json_fields put{result};
+  if (!as.empty())
+    put("as", as);
+  if (json_walk{object}.next())
+    put.inner(object.raw);
+  return result;
+}
+
+/// Adds the parts of the path to a command. Returns false if one is malformed.
+bool write_parts(const resource& wanted, std::string_view path,
+                 json_fields& put) {
+  for (auto pattern = wanted.path; !pattern.empty();) {
+    const auto name = take_part(pattern);
+    const auto part = path_decoded(take_part(path));
+    if (!part)
+      return false;
+    if (name == "{conv}")
+      put("conv", *part);
+    else if (name == "{user}" && wanted.op.starts_with("conv."))
+      put("members", std::vector{*part});
+    else if (name == "{user}")
+      put("user", *part);
+  }
+  return true;
+}
+
+/// Adds a field of a query. In `limit=5` the value is JSON and stays a number.
+/// Other values become strings.
+void write_field(std::string_view name, std::string_view value,
+                 std::string_view op, json_fields& put) {
+  // These may be the name of a user, such as 123.
+  const bool is_text = name == "as" || (name == "after" && op != "msg.history");
+  if (name == "types") {
+    std::vector<std::string_view> types;
+    for (const auto type : std::views::split(value, ','))
+      types.emplace_back(type.begin(), type.end());
+    put("types", types);
+  } else if (!is_text
+             && json_fault(value, limits::json_depth_max - 1).empty()) {
+    put.entry(name, raw_json{value});
+  } else {
+    put.entry(name, value);
+  }
+}
+
+/// Writes a query as a JSON object. Returns false if an escape is malformed.
+bool read_query(std::string_view target, std::string_view op,
+                std::string& out) {
+  out = "{";
+  json_fields put{out};
+  take_part(target, '?');
+  while (!target.empty()) {
+    auto field = take_part(target, '&');
+    const auto name = url_decoded(take_part(field, '='));
+    const auto value = url_decoded(field);
+    if (!name || !value)
+      return false;
+    // An empty value counts as absent, except in `as`. There it must cause an
+    // error, or the service would act as itself.
+    if (!value->empty() || *name == "as")
+      write_field(*name, *value, op, put);
+  }
+  out.push_back('}');
+  return true;
+}
+
+/// Reads a whole number of seconds into `out`, at most `limits::http_wait_max`.
+/// Returns false if it is malformed. Empty or null means no wait.
+bool read_wait(std::string_view seconds, std::chrono::milliseconds& out) {
+  if (seconds.empty() || seconds == "null")
+    return true;
+  if (seconds.find_first_not_of("0123456789") != std::string_view::npos)
+    return false;
+  const std::uint64_t max = std::chrono::seconds{limits::http_wait_max}.count();
+  const auto value = json_uint({json_kind::number, seconds}); // maybe too large
+  out = std::chrono::seconds{std::min(value.value_or(max), max)};
+  return true;
+}
+
+/// Turns the fields of a request into those of its command, without checking
+/// them: `decode_frame` does that later. Returns why the request is refused, or
+/// an empty text.
+std::string_view read_fields(const http_request& request,
+                             const resource& wanted, http_command& command) {
+  std::string fields = request.body.empty() ? "{}" : std::string{request.body};
+  if (request.method == http_method::get
+      && !read_query(request.target, wanted.op, fields))
+    return "the query is malformed";
+  if (!json_fault(fields, limits::json_depth_max).empty()
+      || json_root(fields).kind != json_kind::object)
+    return "the body must be a JSON object";
+  if (contradicts(json_root(fields), request.as))
+    return two_users;
+  auto& text = command.text;
+  text = begin_command(request.as, json_root(fields));
+  // If a name occurs twice, the last value counts. So the request's own fields
+  // cannot override the ones below.
+  json_fields put{text};
+  put("op", wanted.op);
+  put("rid", http_command::rid);
+  if (!write_parts(wanted, path_of(request.target), put))
+    return "the path is malformed";
+  text.push_back('}');
+  if (wanted.op == "sync")
+    for (json_walk walk{json_root(text)}; walk.next();)
+      if (json_key_is(walk.key(), "wait_s")
+          && !read_wait(walk.value().raw, command.wait))
+        return "`wait_s` must be a whole number";
+  return {};
+}
+
+// -- running its command ------------------------------------------------------
+
+constexpr std::uint64_t hello_rid = 1;
+
+errc failure_code(std::string_view err) {
+  errc code = errc::internal;
+  field_reader in{json_root(err)};
+  // An unknown name leaves `internal`.
+  (void)from_string(
+    in.opaque("code", limits::frame_bytes_max, field_reader::need::optional),
+    code);
+  return code;
+}
+
+/// A problem document for the `err` of a reply.
+http_response http_failure(std::string_view err) {
+  using enum field_reader::need;
+  field_reader in{json_root(err)};
+  const auto why = in.opaque("text", limits::frame_bytes_max, optional);
+  const auto after = in.number("retry_after_ms", optional).value_or(0);
+  auto result = http_error(failure_code(err), why);
+  if (after > 0)
+    result.retry_after_s = seconds_of(static_cast<std::uint32_t>(after));
+  return result;
+}
+
+} // namespace
+
+asked_command read_http_command(const http_request& request) {
+  std::string allowed;
+  const auto* found = find_resource(resources, request.method,
+                                    path_of(request.target), allowed);
+  if (found == nullptr)
+    return allowed.empty() ? asked_command{}
+                           : asked_command{.refusal = http_bad_method(allowed)};
+  // Only a GET reads its query. Ignoring `as` would give the service's rights.
+  if (request.method != http_method::get && query_has(request.target, "as"))
+    return {.refusal = http_error(
+              errc::bad_request,
+              "put `as` into the body, or use the header `Caucus-User`")};
+  http_command command{
+    std::string{bearer_token(request.authorization)}, {}, {}};
+  const auto why = found->op.empty()
+                     ? command.batch.emplace().read(request.body, request.as)
+                     : read_fields(request, *found, command);
+  if (!why.empty())
+    return {.refusal = http_error(errc::bad_request, why)};
+  if (command.token.empty())
+    return {.refusal = http_error(errc::bad_token, {})};
+  return {.command = std::move(command)};
+}
+
+bool without_news(std::string_view page) noexcept {
+  for (json_walk walk{json_root(page)}; walk.next();) {
+    const auto value = walk.value();
+    if (walk.key() == "conversations" || walk.key() == "gone") {
+      if (json_walk{value}.next())
+        return false;
+    } else if (walk.key() == "more" && json_bool(value) != false) {
+      return false;
+    }
+  }
+  return true;
+}
+
+reply_view read_reply(std::string_view frame) noexcept {
+  reply_view result;
+  for (json_walk walk{json_root(frame)}; walk.next();) {
+    const auto value = walk.value();
+    if (walk.key() == "re")
+      result.re = json_uint(value);
+    else if (walk.key() == "ok")
+      result.ok = value.raw;
+    else if (walk.key() == "err")
+      result.err = value.raw;
+  }
+  return result;
+}
+
+// -- many commands in one request ---------------------------------------------
+
+std::string_view command_batch::read(std::string_view body,
+                                     std::string_view as) {
+  // `decode_frame` finds flaws that concern only one of the commands.
+  json_flaws flaws;
+  if (!json_fault(body, limits::json_depth_max + 1, flaws).empty())
+    return "the body must be a JSON object or an array of them";
+  const auto root = json_root(body);
+  is_list_ = root.kind == json_kind::array;
+  if (!is_list_) {
+    add(root, as);
+    return {};
+  }
+  for (json_walk walk{root}; walk.next();) {
+    if (items_.size() == limits::frame_commands_max)
+      return "too many commands in one request";
+    add(walk.value(), as);
+  }
+  return items_.empty() ? "no command" : "";
+}
+
+void command_batch::add(json_value command, std::string_view as) {
+  auto& item = items_.emplace_back();
+  item.answer = "{";
+  if (command.kind != json_kind::object)
+    return refuse("a command must be an object");
+  std::string op;
+  json_value rid;
+  for (json_walk walk{command}; walk.next();) {
+    if (json_key_is(walk.key(), "op"))
+      op = json_string(walk.value()).value_or("");
+    else if (json_key_is(walk.key(), "rid"))
+      rid = walk.value();
+  }
+  if (rid.kind != json_kind::null) {
+    if (!json_uint(rid))
+      return refuse("`rid` must be a whole number, 0 or more");
+    json_fields{item.answer}("re", raw_json{rid.raw});
+  }
+  const auto* declared = frame::find_declaration(op);
+  if (declared != nullptr && declared->site == runs_at::session)
+    return refuse("`" + op + "` needs a WebSocket");
+  if (contradicts(command, as))
+    return refuse(two_users);
+  item.is_page = declared != nullptr && declared->is_paged;
+  item.command = begin_command(as, command);
+  // If a name occurs twice, the last value counts.
+  json_fields{item.command}("rid", http_command::rid + items_.size() - 1);
+  item.command.push_back('}');
+}
+
+/// Answers the last command.
+void command_batch::refuse(std::string_view why) {
+  const auto rid = http_command::rid + items_.size() - 1;
+  take(read_reply(encode_failure(rid, {errc::bad_request, std::string{why}})));
+}
+
+bool command_batch::complete() const noexcept {
+  return std::ranges::all_of(
+    items_, [](const item& one) { return one.state == stage::answered; });
+}
+
+std::string command_batch::next_frame() {
+  std::string result;
+  std::size_t pages = 0;
+  for (auto& item : items_) {
+    if (item.state == stage::answered)
+      continue;
+    if (item.is_page && ++pages > limits::pages_in_flight_max)
+      break; // later commands wait too, so that all arrive in order
+    if (std::exchange(item.state, stage::sent) == stage::waiting)
+      result.append(result.empty() ? "[" : ",").append(item.command);
+  }
+  return result.empty() ? result : result + "]";
+}
+
+void command_batch::take(const reply_view& reply) {
+  const auto at = reply.re.value_or(0) - http_command::rid;
+  if (!reply.re || at >= items_.size() || items_[at].state == stage::answered)
+    return;
+  auto& item = items_[at];
+  if (reply.ok.size() > limits::short_answer_bytes_max
+      && bytes_ + reply.ok.size() > limits::answers_bytes_max) {
+    constexpr auto why = "the answers are too long; send fewer commands";
+    return take(read_reply(encode_failure(*reply.re, {errc::too_large, why})));
+  }
+  json_fields put{item.answer};
+  if (reply.err.empty())
+    put("ok", raw_json{reply.ok});
+  else
+    put("err", raw_json{reply.err});
+  item.answer.push_back('}');
+  item.state = stage::answered;
+  bytes_ += item.answer.size();
+}
+
+void command_batch::give_up() {
+  for (std::size_t i = 0; i < items_.size(); ++i)
+    take(
+      read_reply(encode_failure(http_command::rid + i, {errc::timeout, {}})));
+}
+
+http_response command_batch::response() const {
+  if (is_list_) {
+    std::string body;
+    for (const auto& item : items_)
+      body.append(body.empty() ? "[" : ",").append(item.answer);
+    return http_json(body + "]");
+  }
+  const auto& answer = items_.front().answer;
+  const auto err = read_reply(answer).err;
+  if (err.empty())
+    return http_json(answer);
+  auto result = http_failure(err);
+  result.body.back() = ','; // adds the answer's fields to the problem document
+  result.body.append(answer, 1);
+  return result;
+}
+
+// -- the session of a request -------------------------------------------------
+
+http_call::http_call(http_command command, on_response done, defer later)
+  : command_(std::move(command)), done_(std::move(done)),
+    later_(std::move(later)) {}
+
+void http_call::start(std::shared_ptr<session_events> owner) {
+  if (!owner) {
+    finish(http_error(errc::unavailable, "no room, come back later"));
+    return;
+  }
+  owner_ = std::move(owner);
+  owner_->on_open(shared_from_this());
+  std::string hello = "{";
+  json_fields put{hello};
+  put("op", "hello");
+  put("rid", hello_rid);
+  put("quiet", true);
+  put("agent", "http");
+  put("token", command_.token);
+  hello.push_back('}');
+  owner_->on_message(hello);
+}
+
+void http_call::push(const outgoing& outgoing) {
+  if (!owner_)
+    return;
+  const auto reply = read_reply(*outgoing.frame);
+  if (reply.re == hello_rid && !reply.ok.empty()) {
+    news_ = false;
+    ask();
+  } else if (reply.re) {
+    answered(reply);
+  } else if (outgoing.kind != traffic::ephemeral) {
+    news_ = true;
+    if (!asking_)
+      ask();
+  }
+}
+
+void http_call::ask() {
+  asking_ = true;
+  if (!command_.batch)
+    owner_->on_message(command_.text);
+  else if (command_.batch->complete())
+    finish(command_.batch->response());
+  else if (const auto frame = command_.batch->next_frame(); !frame.empty())
+    owner_->on_message(frame);
+}
+
+void http_call::answered(const reply_view& reply) {
+  if (command_.batch && reply.re != hello_rid) {
+    command_.batch->take(reply);
+    ask();
+  } else if (reply.ok.empty()) {
+    finish(http_failure(reply.err));
+  } else {
+    answered_page(reply.ok);
+  }
+}
+
+void http_call::answered_page(std::string_view page) {
+  if (command_.wait.count() == 0 || !without_news(page))
+    return finish(http_json(std::string{page}));
+  page_ = page;
+  asking_ = false;
+  // The answer may lack news that arrived after the command.
+  if (std::exchange(news_, false))
+    ask();
+}
+
+void http_call::time_is_up() {
+  command_.wait = {};
+  if (owner_ && !asking_ && !page_.empty())
+    finish(http_json(std::move(page_)));
+}
+
+void http_call::close(close_code code) {
+  if (!owner_)
+    return;
+  const bool lost_token = code == close_code::unauthorized;
+  if (!command_.batch || !asking_)
+    return finish(
+      http_error(lost_token ? errc::bad_token : errc::unavailable, {}));
+  command_.batch->give_up();
+  finish(command_.batch->response());
+}
+
+void http_call::finish(http_response response) {
+  if (!done_)
+    return;
+  std::exchange(done_, nullptr)(std::move(response));
+  if (!owner_)
+    return;
+  // This runs inside a call of the owner's actor, so end the session later.
+  later_([owner = std::exchange(owner_, nullptr)] {
+    owner->on_closed(close_code::normal);
+  });
+}
+
+bool http_call::abandon() {
+  if (auto owner = std::exchange(owner_, nullptr))
+    owner->on_closed(close_code::normal);
+  return std::exchange(done_, nullptr) != nullptr;
+}
+
+} // namespace caucus::net

@@ -1,0 +1,148 @@
+// Turns HTTP requests into a client's commands (docs/reference/protocol.md),
+// and runs each as a session that ends with the answer.
+#pragma once
+
+#include "net/http/http_message.hpp"
+#include "net/encoding/json_reader.hpp"
+#include "net/session/frame_sink.hpp"
+#include "net/session/session_events.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace caucus::net {
+
+/// The parts of a frame from the node. They are views into the frame.
+struct reply_view {
+  std::optional<std::uint64_t> re; // none: an event
+  std::string_view ok;             // an object; empty: the command failed
+  std::string_view err;
+};
+
+/// `frame` must be valid JSON.
+[[nodiscard]] reply_view read_reply(std::string_view frame) noexcept;
+
+/// The commands of one `POST /api/v1/commands`, and their answers. Clients may
+/// leave out the `rid` or repeat one, so each command gets a new one.
+class command_batch {
+public:
+  /// Returns why the whole request is refused, or nothing (empty).
+  std::string_view read(std::string_view body, std::string_view as);
+
+  /// The next commands to run, as one frame. Empty: there is none, or the next
+  /// one is a page that must wait for an answer to an earlier page.
+  [[nodiscard]] std::string next_frame();
+
+  /// Takes an answer.
+  void take(const reply_view& reply);
+
+  [[nodiscard]] bool complete() const noexcept;
+
+  /// The connection has ended: the other outcomes are unknown.
+  void give_up();
+
+  /// One answer for a single command, an array of them for an array.
+  [[nodiscard]] http_response response() const;
+
+private:
+  enum class stage : std::uint8_t { waiting, sent, answered };
+
+  struct item {
+    std::string command; // empty: refused without asking the node
+    std::string answer;  // begins with the client's own `rid`
+    stage state = stage::waiting;
+    bool is_page = false;
+  };
+
+  void add(json_value command, std::string_view as);
+  void refuse(std::string_view why);
+
+  std::vector<item> items_;
+  std::size_t bytes_ = 0; // of all answers
+  bool is_list_ = false;
+};
+
+/// The command of a request, as a WebSocket client would send it.
+struct http_command {
+  static constexpr std::uint64_t rid = 2;
+
+  std::string token;
+  std::string text; // the command, with `rid`
+  /// Only for `sync`: how long to wait for news before an empty answer.
+  std::chrono::milliseconds wait{0};
+  /// In place of `text`: many commands, whose rids begin with `rid`.
+  std::optional<command_batch> batch{};
+};
+
+/// A command, or the reason for refusing it. Both are empty if the request is
+/// not a command.
+struct asked_command {
+  std::optional<http_command> command{};
+  std::optional<http_response> refusal{};
+};
+
+/// Reads a request for a command: `/api/v1/commands`, or one of the resources
+/// in the table of http_call.cpp.
+[[nodiscard]] asked_command read_http_command(const http_request& request);
+
+/// Whether a page of `sync` has nothing new.
+[[nodiscard]] bool without_news(std::string_view page) noexcept;
+
+/// For the actors this object is a client's socket. It sends `hello`, then the
+/// command, and turns the reply into an HTTP response. A `sync` without news
+/// waits for news if the client asked for it.
+///
+/// Thread: the request's I/O thread. Calls `done` once, unless abandoned.
+class http_call final : public outbox,
+                        public std::enable_shared_from_this<http_call> {
+public:
+  using on_response = std::function<void(http_response)>;
+  /// Runs a function later on the same thread.
+  using defer = std::function<void(std::function<void()>)>;
+
+  http_call(http_command command, on_response done, defer later);
+
+  /// `owner`: the new session's. Null if the node is full or stopping.
+  void start(std::shared_ptr<session_events> owner);
+
+  /// Ends the wait for news: answers with the last page.
+  void time_is_up();
+
+  /// The client has gone. Returns true if `done` will never be called.
+  bool abandon();
+
+  [[nodiscard]] std::chrono::milliseconds wait() const noexcept {
+    return command_.wait;
+  }
+
+  // outbox
+  void push(const outgoing& outgoing) override;
+  void close(close_code code) override;
+  void identified(std::chrono::milliseconds) override {}
+  [[nodiscard]] std::size_t waiting_bytes() const noexcept override {
+    return 0;
+  }
+
+private:
+  void ask();
+  void answered(const reply_view& reply);
+  void answered_page(std::string_view page);
+  void finish(http_response response);
+
+  http_command command_;
+  on_response done_;
+  defer later_;
+  std::shared_ptr<session_events> owner_; // null before and after the session
+  std::string page_;                      // the last page without news
+  bool asking_ = false;                   // the command awaits its reply
+  bool news_ = false;                     // since the command was sent
+};
+
+} // namespace caucus::net

@@ -1,0 +1,259 @@
+// Parses the parts of HTTP requests, and builds responses and their headers.
+#include "net/http/http_message.hpp"
+
+#include "support/text.hpp"
+#include "net/encoding/json_writer.hpp"
+
+#include <boost/beast/core/string.hpp>
+#include <boost/beast/http/status.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace caucus::net {
+
+namespace {
+
+/// Browsers omit the scheme's default port in both headers. Proxies may add it.
+std::string_view without_default_port(std::string_view host,
+                                      std::string_view port) noexcept {
+  if (host.ends_with(port))
+    host.remove_suffix(port.size());
+  return host;
+}
+
+/// Beast has the reason phrases from before RFC 9110.
+std::string_view phrase_of(unsigned status) {
+  namespace http = boost::beast::http;
+  return http::obsolete_reason(http::int_to_status(status));
+}
+
+/// A problem document (RFC 9457). Older clients read its member `error`.
+http_response problem(unsigned status, errc code, std::string_view text) {
+  http_response result{.status = status,
+                       .content_type = "application/problem+json",
+                       .retry_after_s
+                       = status == 503 || status == 429 ? 1U : 0U};
+  if (text.empty())
+    text = describe(code);
+  result.body = "{";
+  json_fields put{result.body};
+  put("type", "about:blank");
+  put("title", status == 413 ? "Content Too Large" : phrase_of(status));
+  put("status", status);
+  put("detail", text);
+  put("code", to_string(code));
+  put.object("error", [&] {
+    put("code", to_string(code));
+    put("text", text);
+  });
+  result.body.push_back('}');
+  return result;
+}
+
+} // namespace
+
+bool same_origin(std::string_view origin, std::string_view host) noexcept {
+  if (origin.empty())
+    return true;
+  for (auto [scheme, port] :
+       {std::pair{"http://", ":80"}, std::pair{"https://", ":443"}}) {
+    if (!origin.starts_with(scheme))
+      continue;
+    origin.remove_prefix(std::string_view{scheme}.size());
+    return !host.empty()
+           && boost::beast::iequals(without_default_port(origin, port),
+                                    without_default_port(host, port));
+  }
+  return false; // "null", a browser extension, or a file
+}
+
+std::optional<std::string_view>
+choose_subprotocol(std::string_view asked) noexcept {
+  if (trimmed(asked).empty())
+    return std::string_view{};
+  while (!asked.empty()) {
+    const auto name = trimmed(take_part(asked, ','));
+    for (auto known : {json_subprotocol, cbor_subprotocol})
+      if (name == known)
+        return known;
+  }
+  return std::nullopt;
+}
+
+std::string_view bearer_token(std::string_view authorization) noexcept {
+  constexpr std::string_view scheme = "bearer ";
+  if (!boost::beast::iequals(authorization.substr(0, scheme.size()), scheme))
+    return {};
+  auto token = authorization.substr(scheme.size());
+  token.remove_prefix(std::min(token.find_first_not_of(' '), token.size()));
+  return token;
+}
+
+std::string_view query_field(std::string_view target,
+                             std::string_view name) noexcept {
+  take_part(target, '?');
+  while (!target.empty()) {
+    const auto field = take_part(target, '&');
+    if (field.starts_with(name) && field.substr(name.size()).starts_with('='))
+      return field.substr(name.size() + 1);
+  }
+  return {};
+}
+
+bool query_has(std::string_view target, std::string_view name) {
+  take_part(target, '?');
+  while (!target.empty())
+    if (auto field = take_part(target, '&');
+        url_decoded(take_part(field, '=')) == name)
+      return true;
+  return false;
+}
+
+std::optional<std::string> path_decoded(std::string_view text) {
+  std::string result;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] != '%') {
+      result.push_back(text[i]);
+      continue;
+    }
+    const auto digits = text.substr(i + 1, 2);
+    const auto byte = parse_number<unsigned char>(digits, 16);
+    if (digits.size() < 2 || !byte)
+      return std::nullopt;
+    result.push_back(static_cast<char>(*byte));
+    i += 2;
+  }
+  return result;
+}
+
+std::optional<std::string> url_decoded(std::string_view text) {
+  std::string spaced{text};
+  std::replace(spaced.begin(), spaced.end(), '+', ' ');
+  return path_decoded(spaced);
+}
+
+std::string_view method_name(http_method method) noexcept {
+  switch (method) {
+    case http_method::get: return "GET";
+    case http_method::post: return "POST";
+    case http_method::put: return "PUT";
+    case http_method::del: return "DELETE";
+    default: return "";
+  }
+}
+
+std::string_view path_of(std::string_view target) noexcept {
+  return take_part(target, '?');
+}
+
+bool fits_path(std::string_view pattern, std::string_view path) noexcept {
+  if (std::ranges::count(pattern, '/') != std::ranges::count(path, '/'))
+    return false;
+  while (!pattern.empty()) {
+    const auto expected = take_part(pattern);
+    const auto part = take_part(path);
+    if (expected.starts_with('{') ? part.empty() : part != expected)
+      return false;
+  }
+  return true;
+}
+
+// -- answers ------------------------------------------------------------------
+
+http_response http_bad_method(std::string_view allow) {
+  auto result = problem(405, errc::bad_request, "the method is not allowed");
+  result.allow = allow;
+  return result;
+}
+
+http_response http_no_endpoint() {
+  return problem(404, errc::bad_request, "no such endpoint");
+}
+
+http_response http_text(unsigned status, std::string text) {
+  return {.status = status,
+          .body = std::move(text),
+          .retry_after_s = status == 503 ? 1U : 0U};
+}
+
+http_response http_json(std::string body) {
+  return {.content_type = "application/json", .body = std::move(body)};
+}
+
+http_response http_error(errc code, std::string_view text) {
+  return problem(http_status_of(code), code, text);
+}
+
+http_response http_limited(std::uint32_t wait_ms) {
+  auto result = http_error(errc::rate_limited, "too much from one address");
+  result.retry_after_s = seconds_of(wait_ms);
+  return result;
+}
+
+unsigned http_status_of(errc code) noexcept {
+  switch (code) {
+    case errc::none: return 200;
+    case errc::bad_request:
+    case errc::unknown_op:
+    case errc::hello_required:
+    case errc::already_hello:
+    case errc::too_many_members: return 400;
+    case errc::bad_token:
+    case errc::token_expired:
+    case errc::bad_credentials: return 401;
+    case errc::not_member:
+    case errc::forbidden: return 403;
+    case errc::user_not_found:
+    case errc::conv_not_found:
+    case errc::message_not_found:
+    case errc::node_not_found: return 404;
+    case errc::user_exists:
+    case errc::conflict:
+    case errc::node_taken:
+    case errc::node_removed: return 409;
+    case errc::cursor_expired: return 410;
+    case errc::too_large: return 413;
+    case errc::rate_limited:
+    case errc::quota_exceeded:
+    case errc::too_many_in_flight: return 429;
+    case errc::unavailable:
+    case errc::overloaded:
+    case errc::not_leader:
+    case errc::shutting_down: return 503;
+    case errc::timeout: return 504;
+    case errc::internal: return 500;
+  }
+  return 500;
+}
+
+std::string head_of(const http_response& answer, bool keep_alive,
+                    const std::vector<http_header>& others) {
+  std::string head = "HTTP/1.1 " + std::to_string(answer.status);
+  head.append(" ").append(phrase_of(answer.status)).append("\r\n");
+  const auto put = [&head](std::string_view name, std::string_view value) {
+    if (!value.empty())
+      head.append(name).append(": ").append(value).append("\r\n");
+  };
+  put("Connection", keep_alive ? "" : "close");
+  put("Server", "caucus");
+  for (const auto& [name, value] : others)
+    put(name, value);
+  put("X-Content-Type-Options", "nosniff");
+  put("Referrer-Policy", "no-referrer");
+  // Browsers may cache a file but must revalidate it. Nothing else is cached.
+  put("Cache-Control", answer.etag.empty() ? "no-store" : "no-cache");
+  put("ETag", answer.etag);
+  put("Allow", answer.allow);
+  if (answer.retry_after_s != 0)
+    put("Retry-After", std::to_string(answer.retry_after_s));
+  put("WWW-Authenticate", answer.status == 401 ? "Bearer" : "");
+  put("Upgrade", answer.status == 426 ? "websocket" : "");
+  if (answer.status != 304) {
+    put("Content-Type", answer.content_type);
+    put("Content-Length", std::to_string(answer.bytes().size()));
+  }
+  return head.append("\r\n");
+}
+
+} // namespace caucus::net

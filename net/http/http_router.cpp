@@ -1,0 +1,492 @@
+// Answers HTTP requests for accounts, operators, webhooks, health and files.
+#include "net/http/http_router.hpp"
+
+#include "model/limits/feed.hpp"
+#include "support/host_port.hpp"
+#include "model/limits.hpp"
+#include "support/text.hpp"
+#include "net/protocol/field_reader.hpp"
+#include "net/encoding/json_writer.hpp"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <utility>
+#include <variant>
+
+namespace caucus::net {
+
+namespace {
+
+using on_response = http_router::on_response;
+
+bool reads(const http_request& request) noexcept {
+  return request.method == http_method::get
+         || request.method == http_method::head;
+}
+
+http_response refusal_of(field_reader& in) {
+  return http_error(in.code(), in.why());
+}
+
+// -- accounts -----------------------------------------------------------------
+
+std::optional<token_request::kind>
+token_kind_of(std::string_view path) noexcept {
+  using kind = token_request::kind;
+  if (path == "/api/v1/logout")
+    return kind::logout;
+  if (path == "/api/v1/token")
+    return kind::refresh;
+  if (path == "/api/v1/password")
+    return kind::password;
+  return std::nullopt;
+}
+
+/// Reads `{"user","password","name"?,"invitation"?}`. `fresh`: a registration,
+/// which gets a precise error. A malformed login fails like a wrong password.
+credentials read_credentials(field_reader& in, bool fresh) {
+  using enum field_reader::need;
+  constexpr auto max = limits::http_body_bytes_max;
+  credentials who{in.opaque("user", max), in.opaque("password", max)};
+  if (fresh) {
+    who.name = in.label("name", limits::name_bytes_max, optional);
+    who.invitation = in.opaque("invitation", limits::token_bytes_max, optional);
+  }
+  // The exact limit is on the normalized password, which the accounts check.
+  const auto size = who.password.size();
+  const bool is_long = size > limits::password_typed_bytes_max;
+  if (!fresh && (!valid_user_id(who.user) || is_long))
+    in.fail(errc::bad_credentials, {});
+  // An invitation may be for any id. The accounts check it.
+  const bool may_be_invited
+    = !who.invitation.empty() && valid_user_id(who.user);
+  if (fresh && !may_be_invited && !valid_own_name(who.user))
+    in.fail(errc::bad_request,
+            "`user` must be 1 to 64 of a-z, 0-9, _ . - and start with "
+            "a letter or digit");
+  if (fresh && (size < limits::password_bytes_min || is_long))
+    in.fail(errc::bad_request, "`password` must be 8 to 256 bytes");
+  return who;
+}
+
+/// Returns the token, if there is one. `status`: the HTTP status of a success.
+http_service::on_account answer_account(unsigned status, on_response done) {
+  return [status, done = std::move(done)](const account_answer& answer) {
+    if (answer.error != errc::none) {
+      auto refusal = http_error(answer.error, answer.text);
+      if (answer.retry_after_ms != 0)
+        refusal.retry_after_s = seconds_of(answer.retry_after_ms);
+      return done(std::move(refusal));
+    }
+    std::string body = "{";
+    json_fields put{body};
+    put("user", answer.user);
+    if (!answer.token.empty()) {
+      put("token", answer.token);
+      put("expires_ms", answer.expires_ms);
+    }
+    body.push_back('}');
+    auto result = http_json(std::move(body));
+    result.status = status;
+    done(std::move(result));
+  };
+}
+
+// -- operators ----------------------------------------------------------------
+
+/// Besides operators. An admin must not read direct conversations, so an
+/// admin's key gets nothing that leads there: no other key, and no backup.
+enum class also_for : std::uint8_t { nobody, admin_keys };
+
+struct operation {
+  http_method method;
+  std::string_view path; // behind `admin_prefix`
+  admin_action action;
+  also_for others;
+  /// For the audit log. Empty: monitors ask all the time, and it names nobody.
+  std::string_view name;
+};
+
+constexpr operation operations[] = {
+  {http_method::get, "cluster", admin_action::list, also_for::admin_keys, ""},
+  {http_method::get, "pushes", admin_action::pushes, also_for::nobody,
+   "push.list"},
+  {http_method::post, "backup", admin_action::backup, also_for::nobody,
+   "backup"},
+  {http_method::post, "purge", admin_action::purge, also_for::nobody, "purge"},
+  {http_method::get, "keys", admin_action::keys, also_for::nobody, "key.list"},
+  {http_method::post, "keys", admin_action::add_key, also_for::nobody,
+   "key.add"},
+  {http_method::del, "keys/{key}", admin_action::remove_key, also_for::nobody,
+   "key.remove"},
+  {http_method::get, "keys/{key}/trace", admin_action::trace_key,
+   also_for::nobody, "key.trace"},
+  {http_method::post, "keys/{key}/revoke", admin_action::revoke_key,
+   also_for::nobody, "key.revoke"},
+  {http_method::post, "nodes/{node}/drain", admin_action::drain,
+   also_for::admin_keys, "node.drain"},
+  {http_method::post, "nodes/{node}/undrain", admin_action::undrain,
+   also_for::admin_keys, "node.undrain"},
+  {http_method::post, "nodes/{node}/remove", admin_action::remove,
+   also_for::admin_keys, "node.remove"},
+  {http_method::post, "nodes/{node}/replace", admin_action::replace,
+   also_for::admin_keys, "node.replace"},
+};
+
+/// Appends ` key=value` to a line of the audit log. Quotes the value if it is
+/// not a plain name, so that no request can forge a field or a line.
+void add_field(std::string& line, std::string_view key,
+               std::string_view value) {
+  line.append(" ").append(key).append("=");
+  if (valid_user_id(value))
+    line.append(value);
+  else
+    append_string(line, value);
+}
+
+std::string audit_text(const operation& found, const admin_request& asked) {
+  auto line = "op=" + std::string{found.name};
+  if (found.path.starts_with("nodes/"))
+    add_field(line, "node", std::to_string(asked.node.value()));
+  if (!asked.key.empty())
+    add_field(line, "key", asked.key);
+  if (asked.action == admin_action::add_key)
+    add_field(line, "new_role", to_string(asked.role));
+  if (!asked.dir.empty())
+    add_field(line, "dir", asked.dir);
+  return line;
+}
+
+/// Refuses a request of another site's page, and one that acts for a user: no
+/// user may do any of this.
+std::optional<http_response> refusal_by_headers(const http_request& request) {
+  if (!same_origin(request.origin, request.host))
+    return http_error(errc::forbidden, "another site's page");
+  if (!request.as.empty() || query_has(request.target, "as"))
+    return http_error(errc::forbidden, "this cannot be done for a user");
+  return std::nullopt;
+}
+
+/// Reads the key or the node in the path. Returns false if that is no node.
+bool read_path(std::string_view path, admin_request& into) {
+  const bool is_node = take_part(path) == "nodes";
+  const auto name = take_part(path);
+  if (!is_node) {
+    into.key = name;
+    return true;
+  }
+  const auto number = parse_number<std::uint16_t>(name);
+  into.node = node_id{number.value_or(0)};
+  return number && *number < limits::node_count_max;
+}
+
+/// Reads the body of a request that has one.
+void read_body(field_reader& in, admin_request& into) {
+  if (into.action == admin_action::backup) {
+    into.dir = in.text("dir", limits::admin_dir_bytes_max);
+    if (!into.dir.starts_with('/'))
+      in.fail(errc::bad_request, "`dir` must be an absolute path");
+    return;
+  }
+  constexpr std::chrono::seconds life_max{limits::key_life_max};
+  into.key = in.text("name", limits::user_bytes_max);
+  if (in.has("role"))
+    into.role = in.choice("role", {user_role::service, user_role::admin});
+  const auto life
+    = in.number("expires_s", field_reader::need::optional).value_or(0);
+  if (life > static_cast<std::uint64_t>(life_max.count()))
+    in.fail(errc::bad_request,
+            "`expires_s` must be at most " + std::to_string(life_max.count()));
+  else
+    into.life = std::chrono::seconds{life};
+}
+
+admin_service::on_answer answer_api(on_response done) {
+  return [done = std::move(done)](const api_answer& answer) {
+    done(answer.error == errc::none ? http_json(answer.json)
+                                    : http_error(answer.error, answer.text));
+  };
+}
+
+// -- webhooks -----------------------------------------------------------------
+
+constexpr std::string_view webhooks_path = "/api/v1/webhooks";
+constexpr std::string_view webhooks_prefix = "/api/v1/webhooks/";
+constexpr std::string_view rewind_suffix = "/rewind";
+
+void read_definition(field_reader& in, webhook& into) {
+  into.url = in.url("url", limits::webhook_url_bytes_max);
+  into.types = in.event_types("types");
+  for (const auto& type : into.types)
+    if (type == "mark" || type == "typing" || type == "presence")
+      in.fail(errc::bad_request,
+              "a webhook gets only stored events, so not `" + type + '`');
+  for (auto& conv :
+       in.texts("conversations", limits::webhook_conversations_max)) {
+    if (!valid_conv_id(conv))
+      in.fail(errc::bad_request, "`conversations` has a malformed id");
+    into.conversations.emplace_back(std::move(conv));
+  }
+}
+
+/// Has only the host of the address, whose path may be a secret.
+std::string audit_text(const webhook_call& call) {
+  auto line
+    = "op=webhook."
+      + std::string{name_in({"list", "put", "remove", "rewind"}, call.op)};
+  if (!call.hook.name.empty())
+    add_field(line, "webhook", call.hook.name);
+  if (!call.hook.url.empty())
+    add_field(line, "host", host_in(call.hook.url));
+  return line;
+}
+
+/// Returns what the request asks for, or the error to answer.
+std::variant<webhook_call, http_response>
+read_webhook_call(std::string_view path, const http_request& request) {
+  webhook_call call;
+  if (path == webhooks_path) {
+    if (request.method != http_method::get)
+      return http_bad_method("GET");
+    return call;
+  }
+  path.remove_prefix(webhooks_prefix.size());
+  const bool rewinds = path.ends_with(rewind_suffix);
+  if (rewinds)
+    path.remove_suffix(rewind_suffix.size());
+  if (!valid_own_name(path) || path.size() > limits::webhook_name_bytes_max)
+    return http_error(errc::bad_request,
+                      "a webhook's name has letters a-z, digits and _ . -");
+  call.hook.name = path;
+  if (rewinds && request.method != http_method::post)
+    return http_bad_method("POST");
+  if (!rewinds && request.method == http_method::del) {
+    call.op = webhook_op::remove;
+    return call;
+  }
+  if (!rewinds && request.method != http_method::put)
+    return http_bad_method("PUT, DELETE");
+  auto in = field_reader::of_body(request.body);
+  if (rewinds) {
+    call.op = webhook_op::rewind;
+    call.to_ms = static_cast<unix_ms>(
+      in.number("to", field_reader::need::required).value_or(0));
+  } else {
+    call.op = webhook_op::put;
+    read_definition(in, call.hook);
+  }
+  if (!in.ok())
+    return refusal_of(in);
+  return call;
+}
+
+} // namespace
+
+bool is_about_account(const http_request& request) noexcept {
+  constexpr std::array<std::string_view, 4> paths{
+    "/api/v1/login", "/api/v1/register", "/api/v1/password", "/api/v1/token"};
+  const auto path = path_of(request.target);
+  return request.method == http_method::post
+         && std::find(paths.begin(), paths.end(), path) != paths.end();
+}
+
+http_router::http_router(http_service& service, admin_service& admin,
+                         static_files files, allowed_origins origins)
+  : service_(service), admin_(admin), files_(std::move(files)),
+    origins_(std::move(origins)) {}
+
+void http_router::route(const http_request& request, on_response done) const {
+  const auto path = path_of(request.target);
+  if (path.starts_with("/api/"))
+    return route_api(path, request, std::move(done));
+  if (!reads(request)) {
+    auto refusal = http_text(405, "method not allowed\n");
+    refusal.allow = "GET, HEAD";
+    return done(std::move(refusal));
+  }
+  if (path == "/healthz")
+    return done(http_text(200, "ok"));
+  if (path == "/readyz")
+    return done(readiness());
+  if (path == "/metrics") {
+    auto metrics = http_text(200, service_.metrics());
+    metrics.content_type = "text/plain; version=0.0.4; charset=utf-8";
+    return done(std::move(metrics));
+  }
+  if (path == "/ws")
+    return done(http_text(426, "a WebSocket lives here\n"));
+  done(page(path, request));
+}
+
+void http_router::route_api(std::string_view path, const http_request& request,
+                            on_response done) const {
+  if (path.starts_with(admin_prefix))
+    return administrate(path.substr(admin_prefix.size()), request,
+                        std::move(done));
+  if (path == webhooks_path || path.starts_with(webhooks_prefix))
+    return manage_webhooks(path, request, std::move(done));
+  if (path == "/api/v1/route")
+    return find_route(request, std::move(done));
+  if (path == "/api/v1/push/key")
+    return done(reads(request)
+                  ? http_json(R"({"key":")" + service_.push_key() + "\"}")
+                  : http_bad_method("GET, HEAD"));
+  const auto fresh = path == "/api/v1/register";
+  if (fresh && reads(request))
+    return done(http_json(R"({"registration":")"
+                          + std::string{name_of(service_.registration_mode())}
+                          + "\"}"));
+  const auto with = token_kind_of(path);
+  if (!fresh && !with && path != "/api/v1/login")
+    return done(http_no_endpoint());
+  if (request.method != http_method::post)
+    return done(http_bad_method(fresh ? "GET, HEAD, POST" : "POST"));
+  // Another site's page must not log its visitor in here (login CSRF).
+  if (!origins_.may_use(request.origin, request.host))
+    return done(http_error(errc::forbidden, "another site's page"));
+  if (with)
+    use_token(*with, request, std::move(done));
+  else
+    log_in(fresh, request, std::move(done));
+}
+
+void http_router::log_in(bool fresh, const http_request& request,
+                         on_response done) const {
+  auto in = field_reader::of_body(request.body);
+  auto who = read_credentials(in, fresh);
+  if (!in.ok())
+    return done(refusal_of(in));
+  who.from = request.from;
+  if (fresh)
+    service_.register_user(std::move(who),
+                           answer_account(201, std::move(done)));
+  else
+    service_.login(std::move(who), answer_account(200, std::move(done)));
+}
+
+/// The body of `logout` is {"everywhere"?}, that of `password` {"password",
+/// "new_password"}. An empty body counts as `{}`.
+void http_router::use_token(token_request::kind action,
+                            const http_request& request,
+                            on_response done) const {
+  const auto token = bearer_token(request.authorization);
+  if (token.empty() || token.size() > limits::token_bytes_max)
+    return done(http_error(errc::bad_token, {}));
+  auto in = field_reader::of_body(request.body.empty() ? "{}" : request.body);
+  token_request asked{action, std::string{token}, false, {}, {}, request.from};
+  if (action == token_request::kind::logout)
+    asked.everywhere = in.flag("everywhere", false);
+  if (action == token_request::kind::password) {
+    asked.password = in.opaque("password", limits::http_body_bytes_max);
+    asked.new_password = in.opaque("new_password", limits::http_body_bytes_max);
+  }
+  if (asked.password.size() > limits::password_typed_bytes_max)
+    in.fail(errc::bad_credentials, {});
+  if (!in.ok())
+    return done(refusal_of(in));
+  service_.with_token(std::move(asked), answer_account(200, std::move(done)));
+}
+
+void http_router::administrate(std::string_view path,
+                               const http_request& request,
+                               on_response done) const {
+  std::string allowed;
+  const auto* found = find_resource(operations, request.method, path, allowed);
+  if (found == nullptr)
+    return done(allowed.empty() ? http_no_endpoint()
+                                : http_bad_method(allowed));
+  admin_request asked{found->action, {}, {}};
+  if (!read_path(path, asked))
+    return done(http_no_endpoint());
+  if (auto refusal = refusal_by_headers(request))
+    return done(std::move(*refusal));
+  const auto token = bearer_token(request.authorization);
+  const auto code = admin_.check_admin(token);
+  if (code != errc::none && code != errc::forbidden)
+    return done(http_error(code, {}));
+  const auto owner = admin_.owner_of(token);
+  if (!owner)
+    return done(http_error(errc::bad_token, {}));
+  const bool is_for_admins = found->others == also_for::admin_keys;
+  if (code == errc::forbidden || (!owner->is_operator() && !is_for_admins))
+    return done(http_error(errc::forbidden,
+                           is_for_admins
+                             ? "only operators and admins' keys may do that"
+                             : "only operators may do that"));
+  if (asked.action == admin_action::backup
+      || asked.action == admin_action::add_key) {
+    auto in = field_reader::of_body(request.body);
+    read_body(in, asked);
+    if (!in.ok())
+      return done(refusal_of(in));
+  }
+  auto after = path_decoded(query_field(request.target, "after"));
+  if (!after || (!after->empty() && !valid_user_id(*after)))
+    return done(http_error(errc::bad_request, "`after` must name a user"));
+  asked.after = std::move(*after);
+  if (!found->name.empty())
+    admin_.audit(*owner, audit_text(*found, asked));
+  admin_.administrate(std::move(asked), answer_api(std::move(done)));
+}
+
+void http_router::manage_webhooks(std::string_view path,
+                                  const http_request& request,
+                                  on_response done) const {
+  if (auto refusal = refusal_by_headers(request))
+    return done(std::move(*refusal));
+  const auto token = bearer_token(request.authorization);
+  const auto code = admin_.check_back_end(token);
+  if (code != errc::none && code != errc::forbidden)
+    return done(http_error(code, {}));
+  const auto owner = admin_.owner_of(token);
+  if (!owner)
+    return done(http_error(errc::bad_token, {}));
+  if (code == errc::forbidden
+      || (!owner->is_operator() && owner->role != user_role::service))
+    return done(
+      http_error(errc::forbidden, "only services and operators may do that"));
+  auto asked = read_webhook_call(path, request);
+  if (auto* refused = std::get_if<http_response>(&asked))
+    return done(std::move(*refused));
+  auto& call = std::get<webhook_call>(asked);
+  call.hook.makers = owner->makers;
+  admin_.audit(*owner, audit_text(call));
+  admin_.manage_webhooks(std::move(call), answer_api(std::move(done)));
+}
+
+void http_router::find_route(const http_request& request,
+                             on_response done) const {
+  if (request.method != http_method::get)
+    return done(http_bad_method("GET"));
+  // An unescaped `+` is the letter, because user ids have no spaces.
+  auto user = path_decoded(query_field(request.target, "user"));
+  if (!user || !valid_user_id(*user))
+    return done(http_error(errc::bad_request, "`user` must name a user"));
+  admin_.find_route(user_id{std::move(*user)}, answer_api(std::move(done)));
+}
+
+http_response http_router::page(std::string_view path,
+                                const http_request& request) const {
+  const auto found = files_ ? files_(path) : std::nullopt;
+  if (!found)
+    return http_text(404, "not found\n");
+  http_response result{.content_type = found->content_type,
+                       .etag = found->etag};
+  if (!found->etag.empty()
+      && (request.if_none_match == "*"
+          || request.if_none_match.find(found->etag) != std::string_view::npos))
+    result.status = 304;
+  else
+    result.file = found->bytes;
+  return result;
+}
+
+http_response http_router::readiness() const {
+  if (!service_.ready())
+    return http_text(503, "not ready");
+  const auto limitation = service_.limitation();
+  return http_text(200, limitation.empty() ? "ready" : "ready; " + limitation);
+}
+
+} // namespace caucus::net

@@ -1,0 +1,60 @@
+// Decides how to answer each HTTP request.
+#pragma once
+
+#include "net/http/allowed_origins.hpp"
+#include "net/http/http_message.hpp"
+#include "net/http/http_service.hpp"
+
+#include <functional>
+#include <string_view>
+
+namespace caucus::net {
+
+inline constexpr std::string_view admin_prefix = "/api/v1/admin/";
+
+/// Whether the request tries a password, or creates a user or a token. Each
+/// address may send only so many of these. Logout has no limit, so strangers at
+/// the same address cannot prevent it: each token can be revoked only once.
+[[nodiscard]] bool is_about_account(const http_request& request) noexcept;
+
+/// Answers requests that are neither an upgrade nor a client's command. Errors
+/// of the API are problem documents (RFC 9457) with `http_status_of` as status.
+///
+/// Thread safe: it has no state. `service` and `admin` must outlive it.
+class http_router {
+public:
+  using on_response = std::function<void(http_response)>;
+
+  http_router(http_service& service, admin_service& admin, static_files files,
+              allowed_origins origins = {});
+
+  [[nodiscard]] const allowed_origins& origins() const noexcept {
+    return origins_;
+  }
+
+  /// Calls `done` exactly once, perhaps later and on another thread. `request`
+  /// need not live longer than the call.
+  void route(const http_request& request, on_response done) const;
+
+private:
+  void route_api(std::string_view path, const http_request& request,
+                 on_response done) const;
+  void log_in(bool fresh, const http_request& request, on_response done) const;
+  void use_token(token_request::kind action, const http_request& request,
+                 on_response done) const;
+  void administrate(std::string_view path, const http_request& request,
+                    on_response done) const;
+  void manage_webhooks(std::string_view path, const http_request& request,
+                       on_response done) const;
+  void find_route(const http_request& request, on_response done) const;
+  [[nodiscard]] http_response page(std::string_view path,
+                                   const http_request& request) const;
+  [[nodiscard]] http_response readiness() const;
+
+  http_service& service_;
+  admin_service& admin_;
+  static_files files_;
+  allowed_origins origins_;
+};
+
+} // namespace caucus::net

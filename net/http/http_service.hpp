@@ -1,0 +1,183 @@
+// The interface through which HTTP requests reach the node. `net` parses and
+// writes HTTP; the node does what a request asks for.
+#pragma once
+
+#include "model/error.hpp"
+#include "model/frames/frame.hpp"
+#include "model/ids.hpp"
+#include "model/registration.hpp"
+#include "model/time.hpp"
+#include "model/webhook.hpp"
+#include "net/admission/client_address.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace caucus::net {
+
+struct credentials {
+  std::string user;
+  std::string password;
+  std::string name{};       // only to register; empty: the user's id
+  std::string invitation{}; // only to register; empty: none
+  caller from{};
+};
+
+/// A request of a user who has a token.
+struct token_request {
+  enum class kind : std::uint8_t { logout, refresh, password };
+
+  kind action = kind::refresh;
+  std::string token;
+  bool everywhere = false;  // only for logout: revoke all tokens of the user
+  std::string password;     // only for password: the current one
+  std::string new_password; // only for password
+  caller from{};
+};
+
+/// The answer to `register_user`, `login` and `with_token`.
+struct account_answer {
+  errc error = errc::none;
+  std::string text; // text of the error
+  user_id user;
+  std::string token; // empty: no new token
+  unix_ms expires_ms = 0;
+  std::uint32_t retry_after_ms = 0; // only of an error; 0: unknown
+};
+
+/// Views that live as long as the program.
+struct static_file {
+  std::string_view content_type;
+  std::string_view etag; // quotes included
+  std::string_view bytes;
+};
+
+/// Returns the file at a URL path (with a leading slash, without a query), or
+/// nothing. Thread safe.
+using static_files
+  = std::function<std::optional<static_file>(std::string_view path)>;
+
+/// Each request calls `done` exactly once, on any thread, even during shutdown.
+class http_service {
+public:
+  virtual ~http_service() = default;
+
+  using on_account = std::function<void(account_answer)>;
+
+  virtual void register_user(credentials who, on_account done) = 0;
+  virtual void login(credentials who, on_account done) = 0;
+  virtual void with_token(token_request request, on_account done) = 0;
+
+  /// Who may create an account. Thread safe.
+  [[nodiscard]] virtual registration registration_mode() const {
+    return registration::open;
+  }
+
+  /// Whether the node can serve: every shard has a leader that has applied its
+  /// log, on any node. Thread safe, cheap.
+  [[nodiscard]] virtual bool ready() const noexcept = 0;
+
+  /// What a ready node cannot do at present, as one line for people. Empty if
+  /// it can do everything. Thread safe, cheap.
+  [[nodiscard]] virtual std::string limitation() const { return {}; }
+
+  /// The public key (VAPID, base64url) with which browsers subscribe to pushes.
+  /// Thread safe.
+  [[nodiscard]] virtual std::string push_key() const { return {}; }
+
+  /// All metrics in Prometheus' text format. Thread safe.
+  [[nodiscard]] virtual std::string metrics() = 0;
+};
+
+// -- operators and routes -----------------------------------------------------
+
+enum class admin_action : std::uint8_t {
+  list,
+  drain,
+  undrain,
+  remove,
+  replace,
+  /// Back up all nodes that can be reached.
+  backup,
+  /// List the push notifications that this node gave up.
+  pushes,
+  /// List, add and remove service keys.
+  keys,
+  add_key,
+  remove_key,
+  /// One page of what a key has made: list it, or revoke it.
+  trace_key,
+  revoke_key,
+  /// Take removed text out of the files of all nodes.
+  purge
+};
+
+struct admin_request {
+  admin_action action = admin_action::list;
+  node_id node{};    // only for drain, undrain, remove and replace
+  std::string dir;   // only for backup: an absolute path
+  std::string key{}; // only for requests about one key: its name
+  // only for add_key
+  user_role role = user_role::service;
+  std::chrono::seconds life{0}; // 0: the key never expires
+  std::string after{};          // only for trace_key and revoke_key
+};
+
+/// Who sends an operator's request.
+struct token_owner {
+  std::string key{}; // the key's name; empty: it is an operator's token
+  user_role role = user_role::member; // of the key
+  key_list makers{};                  // the keys behind it
+
+  [[nodiscard]] bool is_operator() const noexcept { return key.empty(); }
+};
+
+/// The body of an HTTP answer, already JSON, or an error.
+struct api_answer {
+  errc error = errc::none;
+  std::string text; // text of the error; empty: the default of `error`
+  std::string json;
+};
+
+/// Each request calls `done` exactly once, on any thread, even during shutdown.
+class admin_service {
+public:
+  virtual ~admin_service() = default;
+
+  using on_answer = std::function<void(api_answer)>;
+
+  /// errc::none: the token is an operator's, or an admin's key.
+  /// errc::forbidden: it is another one. Any other code says why the token is
+  /// invalid. Thread safe, cheap.
+  [[nodiscard]] virtual errc check_admin(std::string_view token) const = 0;
+
+  /// Call `check_admin` first. Answers with the cluster's state afterwards.
+  /// `backup` and `purge` answer when they are done, and requests about keys
+  /// answer with the keys (docs/reference/protocol.md).
+  virtual void administrate(admin_request request, on_answer done) = 0;
+
+  /// Returns errc::none for an operator's token and for a service key.
+  [[nodiscard]] virtual errc check_back_end(std::string_view token) const = 0;
+
+  /// Who owns a token that was accepted. Empty: its key was removed in the
+  /// meantime.
+  [[nodiscard]] virtual std::optional<token_owner>
+  owner_of(std::string_view /*token*/) const {
+    return token_owner{};
+  }
+
+  /// Writes a line to the audit log. `action`: `op=key.add key=shop`.
+  virtual void audit(const token_owner& /*by*/, std::string_view /*action*/) {}
+
+  /// Call `check_back_end` first. Answers with the webhooks afterwards.
+  virtual void manage_webhooks(webhook_call call, on_answer done) = 0;
+
+  /// Answers `{"url"}`: the node that this user's clients should use. Cheap.
+  virtual void find_route(user_id user, on_answer done) = 0;
+};
+
+} // namespace caucus::net

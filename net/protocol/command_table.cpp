@@ -1,0 +1,520 @@
+// Decodes what clients send. Each command has an entry in a table, with the
+// limits of its fields. A new command needs an entry, a new field a line. Their
+// structs are in model/frames/frame_ops.hpp. `field_reader` writes the texts of
+// `bad_request`.
+#include "model/limits.hpp"
+#include "net/encoding/cbor.hpp"
+#include "net/protocol/field_reader.hpp"
+#include "net/protocol/frame_codec.hpp"
+#include "net/encoding/utf8.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+namespace caucus::net {
+
+namespace {
+
+using enum field_reader::need;
+
+constexpr auto own_statuses
+  = {presence_status::online, presence_status::away, presence_status::busy,
+     presence_status::invisible};
+
+/// Reads `presence.watch` and `presence.unwatch`. Without `users` and `conv`,
+/// the command means everybody.
+frame::op read_watch(field_reader& in, bool on) {
+  frame::presence_watch result{.users = {}, .on = on};
+  if (in.has("users") && in.has("conv"))
+    in.fail(errc::bad_request, "`users` and `conv` exclude each other");
+  if (in.has("users"))
+    result.users
+      = in.users("users", limits::watches_max, required, errc::too_large);
+  if (in.has("conv"))
+    result.conv = in.conv("conv");
+  return result;
+}
+
+/// Older nodes accepted invisible reactions, so removing one must still work.
+std::string read_reaction(field_reader& in, bool on) {
+  auto text = on ? in.label("reaction", limits::reaction_bytes_max)
+                 : in.prose("reaction", limits::reaction_bytes_max);
+  return shows_something(text) ? reaction_form(text) : text;
+}
+
+/// The fields that reach a device depend on its service.
+push_device read_device(field_reader& in) {
+  push_device device{
+    .device = in.text("device", limits::device_bytes_max),
+    .kind = in.choice("kind", {push_kind::webhook, push_kind::webpush,
+                               push_kind::fcm, push_kind::apns})};
+  switch (device.kind) {
+    case push_kind::webhook:
+      device.target = in.url("url", limits::push_target_bytes_max);
+      device.key = in.text("secret", limits::push_secret_bytes_max);
+      if (device.key.size() < limits::push_secret_bytes_min)
+        in.fail(errc::bad_request, "`secret` is too short");
+      break;
+    case push_kind::webpush:
+      device.target = in.url("url", limits::push_target_bytes_max);
+      device.key = in.base64url("p256dh", 65);
+      device.auth = in.base64url("auth", 16);
+      break;
+    case push_kind::fcm:
+      device.target = in.text("token", limits::push_target_bytes_max);
+      break;
+    case push_kind::apns:
+      // It becomes part of a URL.
+      device.target = in.hex("token", limits::push_secret_bytes_max);
+      break;
+  }
+  return device;
+}
+
+/// `conv.update`: changes the group, or gives `members` a `role`.
+frame::op read_update(field_reader& in) {
+  auto data = in.data("data");
+  const bool about_group = in.has("title") || in.has("open") || data;
+  if (about_group && in.has("role"))
+    in.fail(errc::bad_request, "`role` excludes `title`, `open` and `data`");
+  if (!about_group && !in.has("role"))
+    in.fail(errc::bad_request, "`title`, `open`, `data` or `role` is missing");
+  if (!about_group)
+    return frame::conv_roles{
+      .conv = in.conv("conv"),
+      .members = in.users("members", limits::people_change_max, required),
+      .role = in.choice(
+        "role", {member_role::owner, member_role::admin, member_role::member}),
+    };
+  frame::conv_update result{
+    .conv = in.conv("conv"), .title = {}, .open = {}, .data = std::move(data)};
+  if (in.has("title"))
+    result.title = in.label("title", limits::title_bytes_max, optional);
+  if (in.has("open"))
+    result.open = in.flag("open");
+  return result;
+}
+
+// -- commands of back ends ----------------------------------------------------
+
+frame::op read_user(field_reader& in) {
+  frame::user_put result{.user = in.user("user"), .data = in.data("data")};
+  if (in.has("name"))
+    result.name = in.label("name", limits::name_bytes_max, optional);
+  if (in.has("role"))
+    result.role = in.choice(
+      "role", {user_role::member, user_role::admin, user_role::service});
+  if (in.has("disabled"))
+    result.disabled = in.flag("disabled");
+  if (in.has("password_hash"))
+    result.password_hash
+      = in.text("password_hash", limits::hash_bytes_max, optional);
+  if (in.has("origin"))
+    result.origin = in.text("origin", limits::origin_bytes_max);
+  return result;
+}
+
+frame::op read_group(field_reader& in) {
+  frame::conv_put result{
+    .conv = in.conv("conv"),
+    .members = in.users("members", limits::members_max, optional,
+                        errc::too_many_members),
+    .data = in.data("data"),
+  };
+  if (in.has("title"))
+    result.title = in.label("title", limits::title_bytes_max, optional);
+  if (in.has("open"))
+    result.open = in.flag("open");
+  return result;
+}
+
+frame::op read_import(field_reader& in) {
+  frame::msg_import result{in.conv("conv")};
+  in.objects(
+    "messages", limits::import_messages_max, [&](field_reader& message) {
+      const auto ts = message.number("ts", required).value_or(0);
+      if (ts == 0 || ts > limits::import_time_max)
+        message.fail(errc::bad_request, "`ts` must be a time in ms since 1970");
+      result.messages.push_back({
+        .from = message.user("from"),
+        .cid = message.text("cid", limits::cid_bytes_max),
+        .body = message.object("body", limits::body_bytes_max),
+        .mentions = message.users("mentions", limits::mentions_max, optional),
+        .ts = static_cast<unix_ms>(ts),
+      });
+    });
+  return result;
+}
+
+/// Reads a number of seconds and cuts it to `max`. 0 if it is absent.
+std::uint32_t read_seconds(field_reader& in, std::chrono::seconds max) {
+  const std::uint64_t asked = in.number("ttl_s", optional).value_or(0);
+  if (asked == 0 && in.has("ttl_s"))
+    in.fail(errc::bad_request, "`ttl_s` must be at least 1");
+  return static_cast<std::uint32_t>(
+    std::min<std::uint64_t>(asked, static_cast<std::uint64_t>(max.count())));
+}
+
+struct command_entry {
+  std::string_view name;
+  /// Reads the fields. `field_reader` has the first error.
+  frame::op (*read)(field_reader& in);
+};
+
+// The search is linear, so the most frequent commands come first.
+constexpr command_entry commands[] = {
+  {"msg.send",
+   [](field_reader& in) -> frame::op {
+     return frame::msg_send{
+       .conv = in.conv("conv"),
+       .cid = in.text("cid", limits::cid_bytes_max),
+       .body = in.object("body", limits::body_bytes_max),
+       .mentions = in.users("mentions", limits::mentions_max, optional),
+       .from = in.has("from") ? in.user("from") : user_id{},
+     };
+   }},
+  {"mark.delivered",
+   [](field_reader& in) -> frame::op {
+     return frame::mark_set{
+       .conv = in.conv("conv"), .seq = in.seq("seq"), .read = false};
+   }},
+  {"mark.read",
+   [](field_reader& in) -> frame::op {
+     return frame::mark_set{
+       .conv = in.conv("conv"), .seq = in.seq("seq"), .read = true};
+   }},
+  {"typing",
+   [](field_reader& in) -> frame::op {
+     return frame::typing_set{
+       .conv = in.conv("conv"),
+       .on = in.flag("on"),
+     };
+   }},
+  {"msg.history",
+   [](field_reader& in) -> frame::op {
+     if (in.has("before") && in.has("after"))
+       in.fail(errc::bad_request, "`before` and `after` exclude each other");
+     return frame::msg_history{
+       .conv = in.conv("conv"),
+       .before = in.optional_seq("before"),
+       .after = in.optional_seq("after"),
+       .limit = in.page("limit", limits::history_page_max),
+       .seen = in.optional_seq("seen"),
+       .linearizable = in.flag("linearizable", false),
+     };
+   }},
+  {"hello",
+   [](field_reader& in) -> frame::op {
+     frame::hello result{
+       .token = in.opaque("token", limits::token_bytes_max),
+       .device = in.text("device", limits::device_bytes_max, optional),
+       .agent = in.prose("agent", limits::agent_bytes_max, optional),
+       .since = {},
+       .quiet = in.flag("quiet", false),
+     };
+     if (in.has("since"))
+       result.since = in.since("since");
+     if (in.has("status"))
+       result.status = in.choice("status", own_statuses);
+     return result;
+   }},
+  {"conv.create",
+   [](field_reader& in) -> frame::op {
+     return frame::conv_create{
+       .kind = in.choice("kind", {conv_kind::direct, conv_kind::group}),
+       .members = in.users("members", limits::members_max, optional,
+                           errc::too_many_members),
+       .title = in.label("title", limits::title_bytes_max, optional),
+       .open = in.flag("open", false),
+       .cid = in.text("cid", limits::cid_bytes_max, optional),
+       .data = in.data("data").value_or(""),
+     };
+   }},
+  {"conv.list",
+   [](field_reader& in) -> frame::op {
+     return frame::conv_list{
+       .after = in.text("after", limits::conv_bytes_max, optional),
+       .limit = in.page("limit", limits::list_page_max),
+     };
+   }},
+  {"conv.members",
+   [](field_reader& in) -> frame::op {
+     return frame::conv_members{
+       .conv = in.conv("conv"),
+       .after = in.text("after", limits::user_bytes_max, optional),
+       .limit = in.page("limit", limits::list_page_max),
+     };
+   }},
+  {"presence.set",
+   [](field_reader& in) -> frame::op {
+     return frame::presence_set{in.choice("status", own_statuses)};
+   }},
+  {"sync",
+   [](field_reader& in) -> frame::op {
+     return frame::sync{
+       .since = in.since("since"),
+       .after = in.text("after", limits::conv_bytes_max, optional),
+     };
+   }},
+  {"msg.edit",
+   [](field_reader& in) -> frame::op {
+     return frame::msg_edit{
+       .conv = in.conv("conv"),
+       .seq = in.seq("seq", 1),
+       .body = in.object("body", limits::body_bytes_max),
+       .cid = in.text("cid", limits::cid_bytes_max, optional),
+     };
+   }},
+  {"msg.delete",
+   [](field_reader& in) -> frame::op {
+     return frame::msg_edit{
+       .conv = in.conv("conv"), .seq = in.seq("seq", 1), .body = {}};
+   }},
+  {"msg.react",
+   [](field_reader& in) -> frame::op {
+     const bool on = in.flag("on", true);
+     return frame::msg_react{
+       .conv = in.conv("conv"),
+       .seq = in.seq("seq", 1),
+       .text = read_reaction(in, on),
+       .on = on,
+       .cid = in.text("cid", limits::cid_bytes_max, optional),
+     };
+   }},
+  {"msg.pin",
+   [](field_reader& in) -> frame::op {
+     return frame::msg_pin{
+       .conv = in.conv("conv"),
+       .seq = in.seq("seq", 1),
+       .on = in.flag("on", true),
+     };
+   }},
+  {"conv.pins",
+   [](field_reader& in) -> frame::op {
+     return frame::msg_history{
+       .conv = in.conv("conv"),
+       .before = in.optional_seq("before"),
+       .after = {},
+       .seen = in.optional_seq("seen"),
+       .pinned = true,
+     };
+   }},
+  {"conv.join",
+   [](field_reader& in) -> frame::op {
+     return frame::conv_people{
+       .conv = in.conv("conv"), .members = {}, .add = true};
+   }},
+  {"conv.leave",
+   [](field_reader& in) -> frame::op {
+     return frame::conv_people{
+       .conv = in.conv("conv"), .members = {}, .add = false};
+   }},
+  {"conv.add",
+   [](field_reader& in) -> frame::op {
+     return frame::conv_people{
+       .conv = in.conv("conv"),
+       .members = in.users("members", limits::people_change_max, required),
+       .add = true,
+     };
+   }},
+  {"conv.remove",
+   [](field_reader& in) -> frame::op {
+     return frame::conv_people{
+       .conv = in.conv("conv"),
+       .members = in.users("members", limits::people_change_max, required),
+       .add = false,
+     };
+   }},
+  {"conv.update", read_update},
+  {"conv.info",
+   [](field_reader& in) -> frame::op {
+     return frame::conv_info{in.conv("conv")};
+   }},
+  {"presence.watch",
+   [](field_reader& in) -> frame::op {
+     if (!in.has("users") && !in.has("conv"))
+       in.fail(errc::bad_request, "`users` or `conv` is missing");
+     return read_watch(in, true);
+   }},
+  {"presence.unwatch",
+   [](field_reader& in) -> frame::op { return read_watch(in, false); }},
+  {"contact.add",
+   [](field_reader& in) -> frame::op {
+     return frame::contact_set{.user = in.user("user"), .on = true};
+   }},
+  {"contact.remove",
+   [](field_reader& in) -> frame::op {
+     return frame::contact_set{.user = in.user("user"), .on = false};
+   }},
+  {"contact.list",
+   [](field_reader& in) -> frame::op {
+     return frame::contact_list{
+       .after = in.text("after", limits::user_bytes_max, optional),
+       .limit = in.page("limit", limits::list_page_max),
+     };
+   }},
+  {"token.renew",
+   [](field_reader& in) -> frame::op {
+     return frame::token_renew{in.opaque("token", limits::token_bytes_max)};
+   }},
+  {"push.register",
+   [](field_reader& in) -> frame::op {
+     return frame::push_set{.device = read_device(in), .on = true};
+   }},
+  {"push.unregister",
+   [](field_reader& in) -> frame::op {
+     frame::push_set result{.device = {}, .on = false};
+     result.device.device = in.text("device", limits::device_bytes_max);
+     return result;
+   }},
+  {"user.put", read_user},
+  {"user.info",
+   [](field_reader& in) -> frame::op {
+     return frame::user_info{in.user("user")};
+   }},
+  {"user.list",
+   [](field_reader& in) -> frame::op {
+     return frame::user_list{
+       .after = in.text("after", limits::user_bytes_max, optional),
+       .limit = in.page("limit", limits::list_page_max),
+     };
+   }},
+  {"user.token",
+   [](field_reader& in) -> frame::op {
+     return frame::user_token{
+       .user = in.user("user"),
+       .ttl_s = read_seconds(in, limits::token_lifetime),
+     };
+   }},
+  {"conv.put", read_group},
+  {"conv.delete",
+   [](field_reader& in) -> frame::op {
+     return frame::conv_delete{in.conv("conv")};
+   }},
+  {"event.list",
+   [](field_reader& in) -> frame::op {
+     return frame::event_list{
+       .after = in.text("after", limits::cursor_bytes_max, optional),
+       .limit = in.page("limit", UINT32_MAX), // the feed lowers it
+       .types = in.event_types("types"),
+       .wait_s = in.page("wait_s", limits::http_wait_max.count()),
+     };
+   }},
+  {"msg.import", read_import},
+};
+
+template <class... Commands>
+constexpr bool decodes_all(const std::variant<Commands...>*) {
+  const auto has_entry = [](const declaration& declared) {
+    return std::ranges::count(commands, declared.name, &command_entry::name)
+           == 1;
+  };
+  return (std::ranges::all_of(Commands::declarations, has_entry) && ...);
+}
+static_assert(decodes_all(static_cast<const frame::op::base*>(nullptr)),
+              "each declared command needs an entry in the table");
+
+// -- frames -------------------------------------------------------------------
+
+using element = frame::incoming::value_type;
+
+element bad(std::optional<std::uint64_t> rid, errc code, std::string text) {
+  return frame::bad_command{rid, code, std::move(text)};
+}
+
+/// Reads only the `rid`, for the error reply to a command that is refused.
+std::optional<std::uint64_t> rid_of(json_value command) {
+  std::optional<std::uint64_t> rid;
+  for (json_walk walk{command}; walk.next();)
+    if (json_key_is(walk.key(), "rid"))
+      rid = json_uint(walk.value());
+  return rid;
+}
+
+element read_command(json_value command) {
+  if (command.kind != json_kind::object)
+    return bad({}, errc::bad_request, "a command must be an object");
+  field_reader in{command};
+  auto rid = in.ok() ? in.number("rid", field_reader::need::optional)
+                     : rid_of(command);
+  const auto name = in.opaque("op", limits::frame_bytes_max);
+  auto as = in.has("as") ? in.user("as") : user_id{};
+  const auto* entry = std::ranges::find(commands, name, &command_entry::name);
+  if (entry != std::end(commands)) {
+    auto op = entry->read(in);
+    if (in.ok())
+      return frame::command{rid, std::move(op), std::move(as)};
+  } else {
+    in.fail(errc::unknown_op, "no such op"); // unless there was an error before
+  }
+  return bad(rid, in.code(), std::move(in.why()));
+}
+
+/// Whether a frame, JSON or CBOR, is an array of commands.
+bool is_list(std::string_view frame) noexcept {
+  if (is_cbor_frame(frame))
+    return (static_cast<unsigned char>(frame.front()) >> 5) == 4;
+  const auto start = frame.find_first_not_of(" \n\r\t");
+  return start != std::string_view::npos && frame[start] == '[';
+}
+
+/// Returns the first flaw inside `command`, or nothing (empty).
+std::string_view flaw_of(json_value command, std::string_view json,
+                         const json_flaws& flaws) {
+  const auto start = static_cast<std::size_t>(command.raw.data() - json.data());
+  const auto found = std::ranges::lower_bound(flaws, start, {}, &json_flaw::at);
+  return found != flaws.end() && found->at < start + command.raw.size()
+           ? found->why
+           : std::string_view{};
+}
+
+/// Refuses a command beyond the limit. There may be thousands, so all without a
+/// `rid` share one error. Each command with a `rid` gets its own.
+void refuse_further(json_value command, frame::incoming& out) {
+  const auto rid = rid_of(command);
+  const auto* last = std::get_if<frame::bad_command>(&out.back());
+  constexpr auto why = "too many commands in one frame";
+  if (rid || last == nullptr || last->rid || last->text != why)
+    out.push_back(bad(rid, errc::bad_request, why));
+}
+
+} // namespace
+
+frame::incoming decode_frame(std::string_view text) {
+  // Inside an array, a command may nest as deep as on its own.
+  const auto depth_max = limits::json_depth_max + (is_list(text) ? 1 : 0);
+  std::string json;
+  json_flaws flaws;
+  std::string_view fault;
+  if (is_cbor_frame(text)) {
+    fault = cbor_to_json(text, depth_max, json, flaws);
+    text = json;
+  } else {
+    fault = json_fault(text, depth_max, flaws);
+  }
+  if (!fault.empty())
+    return {
+      frame::bad_command{{}, errc::bad_request, std::string{fault}, true}};
+  const auto read = [&](json_value command) {
+    const auto flaw = flaw_of(command, text, flaws);
+    return flaw.empty()
+             ? read_command(command)
+             : bad(rid_of(command), errc::bad_request, std::string{flaw});
+  };
+  const auto root = json_root(text);
+  if (root.kind != json_kind::array)
+    return {read(root)};
+  frame::incoming result;
+  for (json_walk walk{root}; walk.next();) {
+    if (result.size() < limits::frame_commands_max)
+      result.push_back(read(walk.value()));
+    else
+      refuse_further(walk.value(), result);
+  }
+  if (result.empty())
+    result.push_back(bad({}, errc::bad_request, "no command"));
+  return result;
+}
+
+} // namespace caucus::net

@@ -1,0 +1,497 @@
+// Encodes replies and events. For each struct, one function lists its fields.
+// To add a field, add a line.
+#include "model/limits.hpp"
+#include "model/snowflake.hpp"
+#include "net/protocol/frame_codec.hpp"
+#include "net/encoding/json_writer.hpp"
+
+#include <algorithm>
+
+namespace caucus::net {
+
+namespace {
+
+// -- entries of a conversation ------------------------------------------------
+
+std::string_view event_name(message_kind kind) {
+  switch (kind) {
+    case message_kind::message: return "message";
+    case message_kind::edited: return "message.edited";
+    case message_kind::deleted: return "message.deleted";
+    case message_kind::reaction: return "message.reaction";
+    case message_kind::pinned: return "message.pinned";
+    case message_kind::members_added: return "conv.member_added";
+    case message_kind::members_removed: return "conv.member_removed";
+    case message_kind::roles:
+    case message_kind::updated: return "conv.updated";
+  }
+  return "message";
+}
+
+void write_place(json_fields& put, message_seq seq, message_id id, unix_ms ts) {
+  put("seq", seq);
+  put("id", id);
+  put("ts", snowflake::told_time(id, ts));
+}
+
+void write_message(json_fields& put, const stored_message& message) {
+  put("cid", message.cid);
+  if (!message.body.empty())
+    put("body", raw_json{message.body});
+  if (!message.mentions.empty())
+    put("mentions", message.mentions);
+  if (message.on)
+    put("imported", true);
+  if (message.changed != message_id{}) {
+    const auto when = snowflake::told_time(message.changed, message.changed_ts);
+    if (message.body.empty())
+      put("deleted", when);
+    else
+      put("edited", when);
+  }
+  if (!message.reactions.empty())
+    put.object("reactions", [&] {
+      for (const auto& reaction : message.reactions)
+        put.entry(reaction.text, reaction.users);
+    });
+}
+
+/// The product's own object, if there is one.
+void write_data(json_fields& put, std::string_view data) {
+  if (!data.empty())
+    put("data", raw_json{data});
+}
+
+/// The fields of an entry that is not a message.
+void write_change(json_fields& put, const stored_message& entry) {
+  switch (entry.kind) {
+    case message_kind::message: break;
+    case message_kind::edited:
+      put("target", entry.target);
+      if (!entry.body.empty()) // empty: the message was deleted later
+        put("body", raw_json{entry.body});
+      break;
+    case message_kind::deleted: put("target", entry.target); break;
+    case message_kind::reaction:
+      put("target", entry.target);
+      put("reaction", entry.text);
+      put("on", entry.on);
+      break;
+    case message_kind::pinned:
+      put("target", entry.target);
+      put("on", entry.on);
+      break;
+    case message_kind::members_added:
+    case message_kind::members_removed: put("members", entry.users); break;
+    case message_kind::roles:
+      put("role", to_string(entry.role));
+      put("members", entry.users);
+      break;
+    case message_kind::updated:
+      put("title", entry.text);
+      put("open", entry.on);
+      write_data(put, entry.body);
+      break;
+  }
+}
+
+/// In a page, a message has no `ev`.
+void write_entry(json_fields& put, const conv_id& conv,
+                 const stored_message& entry, bool as_event) {
+  if (as_event || !entry.is_message())
+    put("ev", event_name(entry.kind));
+  put("conv", conv);
+  write_place(put, entry.seq, entry.id, entry.ts);
+  put("from", entry.from);
+  if (entry.is_message())
+    write_message(put, entry);
+  else
+    write_change(put, entry);
+}
+
+void write_entries(json_fields& put, const conv_id& conv,
+                   const std::vector<stored_message>& entries) {
+  put.list("messages", entries,
+           [&conv](json_fields& put, const stored_message& entry) {
+             write_entry(put, conv, entry, false);
+           });
+}
+
+// -- parts of several replies and events --------------------------------------
+
+void write_presence(json_fields& put, const frame::presence_row& row) {
+  put("user", row.user);
+  put("status", to_string(row.status));
+  put("last_seen", row.last_seen_ms);
+}
+
+void write_failure(json_fields& put, const frame::failure& failure) {
+  put("code", to_string(failure.code));
+  put("text", failure.text.empty() ? describe(failure.code)
+                                   : std::string_view{failure.text});
+  put("retry", retryable(failure.code));
+  put("retry_after_ms", failure.retry_after_ms);
+}
+
+/// Where the next page starts. Empty at the end of the list.
+void write_next(json_fields& put, std::string_view next) {
+  if (!next.empty())
+    put("next", next);
+}
+
+void write(json_fields& put, const frame::conv_summary& row) {
+  put("conv", row.conv.conv);
+  put("kind", to_string(row.conv.kind));
+  put("title", row.conv.title);
+  if (!row.peer.value().empty())
+    put("peer", row.peer);
+  if (row.conv.kind == conv_kind::group) {
+    put("open", row.conv.open);
+    put("role", to_string(row.role));
+  }
+  put("head", row.conv.head);
+  put("delivered", row.delivered);
+  put("read", row.read);
+  put("unread", row.unread);
+  put("members", row.conv.member_count);
+  put("created", row.conv.created_ms);
+  write_data(put, row.conv.data);
+}
+
+void write_list_row(json_fields& put, const frame::conv_summary& row) {
+  write(put, row);
+  if (row.last)
+    put.object("last",
+               [&] { write_entry(put, row.conv.conv, *row.last, false); });
+}
+
+void write_sync_row(json_fields& put, const frame::sync_row& row) {
+  write(put, row.summary);
+  write_entries(put, row.summary.conv.conv, row.messages);
+  put("complete", row.complete);
+}
+
+// -- replies ------------------------------------------------------------------
+
+void write(json_fields&, const frame::done&) {}
+
+/// The limits that a client needs to know.
+void write_limits(json_fields& put, const client_limits& own) {
+  put("frame_bytes", limits::frame_bytes_max);
+  put("frame_commands", limits::frame_commands_max);
+  put("body_bytes", limits::body_bytes_max);
+  put("cid_bytes", limits::cid_bytes_max);
+  put("title_bytes", limits::title_bytes_max);
+  put("mentions", limits::mentions_max);
+  put("members", limits::members_max);
+  put("since", limits::since_max);
+  put("contacts", limits::contacts_max);
+  put("watches", limits::watches_max);
+  put("history_page", limits::history_page_max);
+  put("list_page", limits::list_page_max);
+  put("in_flight", limits::in_flight_max);
+  put("pages_in_flight", limits::pages_in_flight_max);
+  put("commands_per_s", own.commands_per_second);
+  put("commands_burst", static_cast<std::uint64_t>(own.commands_per_second
+                                                   * limits::burst_seconds));
+  put("user_commands_per_s", own.user_commands_per_second);
+  put("user_connections", own.connections_per_user);
+}
+
+void write(json_fields& put, const frame::hello_ok& reply) {
+  put("user", reply.user);
+  put("session", reply.session);
+  put("node", reply.node);
+  put("ping_s", reply.ping_s);
+  put.object("limits", [&] { write_limits(put, reply.limits); });
+  put("resumed", reply.resumed);
+  put("token_s", reply.token_s);
+  put("status", to_string(reply.status));
+}
+
+void write(json_fields& put, const frame::token_renewed& reply) {
+  put("token_s", reply.token_s);
+}
+
+void write(json_fields& put, const frame::conv_created& reply) {
+  put("conv", reply.conv);
+  put("created", reply.created);
+}
+
+void write(json_fields& put, const frame::msg_sent& reply) {
+  put("conv", reply.conv);
+  write_place(put, reply.seq, reply.id, reply.ts);
+}
+
+void write(json_fields& put, const frame::entry_made& reply) {
+  const bool changed = reply.seq != message_seq{};
+  put("conv", reply.conv);
+  put("changed", changed);
+  if (changed)
+    write_place(put, reply.seq, reply.id, reply.ts);
+}
+
+void write(json_fields& put, const frame::history_page& reply) {
+  put("conv", reply.conv);
+  write_entries(put, reply.conv, reply.messages);
+  put("more", reply.more);
+}
+
+void write(json_fields& put, const frame::conv_page& reply) {
+  put.list("conversations", reply.conversations, write_list_row);
+  write_next(put, reply.next);
+}
+
+void write(json_fields& put, const frame::member_page& reply) {
+  put("conv", reply.conv);
+  put.list("members", reply.members,
+           [](json_fields& put, const frame::member_info& row) {
+             put("role", to_string(row.member.role));
+             put("delivered", row.member.delivered);
+             put("read", row.member.read);
+             put("user", row.member.user);
+             put("status", to_string(row.presence.status));
+             put("last_seen", row.presence.last_seen_ms);
+           });
+  write_next(put, reply.next);
+}
+
+void write(json_fields& put, const frame::presence_row& reply) {
+  write_presence(put, reply);
+}
+
+void write(json_fields& put, const frame::presence_list& reply) {
+  put.list("presence", reply.rows, write_presence);
+}
+
+void write(json_fields& put, const frame::contact_page& reply) {
+  put.list("contacts", reply.contacts, write_presence);
+  write_next(put, reply.next);
+}
+
+void write(json_fields& put, const frame::sync_page& reply) {
+  put.list("conversations", reply.conversations, write_sync_row);
+  put("more", reply.more);
+  write_next(put, reply.next);
+  if (!reply.gone.empty())
+    put("gone", reply.gone);
+}
+
+// -- replies to back ends -----------------------------------------------------
+
+void write_user(json_fields& put, const user_row& row) {
+  put("user", row.user);
+  put("name", row.name);
+  put("role", to_string(row.role));
+  put("disabled", row.disabled);
+  put("claimed", !row.unclaimed);
+  if (!row.origin.empty())
+    put("origin", row.origin);
+  put("created", row.created_ms);
+  put("last_seen", row.last_seen_ms);
+  write_data(put, row.data);
+}
+
+void write(json_fields& put, const frame::user_reply& reply) {
+  write_user(put, reply.row);
+  if (reply.created)
+    put("is_new", true);
+}
+
+void write(json_fields& put, const frame::user_page& reply) {
+  put.list("users", reply.users, write_user);
+  write_next(put, reply.next);
+}
+
+void write(json_fields& put, const frame::token_made& reply) {
+  put("user", reply.user);
+  put("token", reply.token);
+  put("expires_ms", reply.expires_ms);
+}
+
+/// Each event is the object that clients get, and its cursor.
+void write(json_fields& put, const frame::event_page& reply) {
+  put.list("events", reply.events,
+           [](json_fields& put, const frame::feed_event& event) {
+             put.inner(event.json);
+             put("cursor", event.cursor);
+           });
+  put("next", reply.next);
+}
+
+void write(json_fields& put, const frame::import_done& reply) {
+  put("conv", reply.conv);
+  put("added", reply.added);
+}
+
+// -- events -------------------------------------------------------------------
+
+void write(json_fields& put, const frame::message_event& event) {
+  write_entry(put, event.conv, event.message, true);
+}
+
+void write(json_fields& put, const frame::mark_event& event) {
+  put("ev", "mark");
+  put("conv", event.conv);
+  put("user", event.user);
+  put("delivered", event.delivered);
+  put("read", event.read);
+}
+
+void write(json_fields& put, const frame::presence_event& event) {
+  put("ev", "presence");
+  write_presence(put, event.row);
+}
+
+void write(json_fields& put, const frame::presence_batch_event& event) {
+  put("ev", "presence.batch");
+  put("conv", event.conv);
+  put.list("presence", event.rows, write_presence);
+}
+
+void write(json_fields& put, const frame::typing_event& event) {
+  put("ev", "typing");
+  put("conv", event.conv);
+  put("user", event.user);
+  put("on", event.on);
+}
+
+void write(json_fields& put, const frame::conv_added_event& event) {
+  put("ev", "conv.added");
+  put("conv", event.conv.conv);
+  put("kind", to_string(event.conv.kind));
+  put("title", event.conv.title);
+  put("creator", event.conv.creator);
+  put("created", event.conv.created_ms);
+  if (event.conv.kind == conv_kind::group)
+    put("open", event.conv.open);
+  if (!event.members.empty())
+    put("members", event.members);
+  write_data(put, event.conv.data);
+}
+
+void write(json_fields& put, const frame::conv_removed_event& event) {
+  put("ev", "conv.removed");
+  put("conv", event.conv);
+}
+
+void write(json_fields& put, const frame::user_changed_event& event) {
+  put("ev", "user.changed");
+  write_user(put, event.row);
+}
+
+void write(json_fields& put, const frame::heads_event& event) {
+  put("ev", "heads");
+  put.object("heads", [&] {
+    for (const auto& [conv, seq] : event.heads)
+      put.entry(conv.value(), seq);
+  });
+}
+
+void write(json_fields& put, const frame::sync_event& event) {
+  put("ev", "sync");
+  write(put, event.page);
+}
+
+void write(json_fields& put, const frame::resync_event& event) {
+  put("ev", "resync");
+  put("within_ms", event.within_ms);
+}
+
+void write(json_fields& put, const frame::goaway_event& event) {
+  put("ev", "goaway");
+  put("delay_ms", event.delay_ms);
+  if (!event.url.empty())
+    put("url", event.url);
+}
+
+void write(json_fields& put, const frame::error_event& event) {
+  put("ev", "error");
+  write_failure(put, event.why);
+}
+
+/// Room for the fields of a message, so that its event is one allocation.
+std::size_t size_hint(const frame::event& event) {
+  const auto* found = std::get_if<frame::message_event>(&event);
+  if (found == nullptr)
+    return 0;
+  const auto& message = found->message;
+  return message.body.size() + message.cid.size() + found->conv.value().size()
+         + message.from.value().size() + message.mentions.size() * 24 + 176;
+}
+
+/// The size of the object that `write` fills, with a comma behind it.
+template <class Write>
+std::size_t measure(Write write) {
+  thread_local std::string text; // keeps its memory for the next row
+  text = '{';
+  json_fields put{text};
+  write(put);
+  return text.size() + 2;
+}
+
+} // namespace
+
+std::size_t encoded_size(const conv_id& conv, const stored_message& entry) {
+  return measure([&](auto& put) { write_entry(put, conv, entry, false); });
+}
+
+std::size_t encoded_size(const frame::conv_summary& row) {
+  return measure([&](auto& put) { write_list_row(put, row); });
+}
+
+std::size_t encoded_size(const frame::sync_row& row) {
+  return measure([&](auto& put) { write_sync_row(put, row); });
+}
+
+std::size_t encoded_size(const user_row& row) {
+  return measure([&](auto& put) { write_user(put, row); });
+}
+
+std::string encode_event(const frame::event& event) {
+  std::string result;
+  result.reserve(size_hint(event));
+  result.push_back('{');
+  json_fields put{result};
+  std::visit([&put](const auto& event) { write(put, event); }, event);
+  result.push_back('}');
+  return result;
+}
+
+std::string encode_reply(std::uint64_t rid, const frame::reply& reply) {
+  std::string result{'{'};
+  json_fields put{result};
+  put("re", rid);
+  put.object("ok", [&] {
+    std::visit([&put](const auto& reply) { write(put, reply); }, reply);
+  });
+  result.push_back('}');
+  return result;
+}
+
+std::string encode_failure(std::optional<std::uint64_t> rid,
+                           const frame::failure& why) {
+  if (!rid)
+    return encode_event(frame::error_event{why});
+  std::string result{'{'};
+  json_fields put{result};
+  put("re", *rid);
+  put.object("err", [&] { write_failure(put, why); });
+  result.push_back('}');
+  return result;
+}
+
+std::vector<std::string_view> feed_event_names() {
+  std::vector<std::string_view> names;
+  for (auto kind = static_cast<int>(message_kind::first);
+       kind <= static_cast<int>(message_kind::last); ++kind) {
+    const auto name = event_name(static_cast<message_kind>(kind));
+    if (std::ranges::find(names, name) == names.end()) // kinds may share one
+      names.push_back(name);
+  }
+  names.insert(names.end(), {"conv.added", "conv.removed", "user.changed",
+                             "mark", "typing", "presence"});
+  return names;
+}
+
+} // namespace caucus::net

@@ -1,0 +1,342 @@
+// Checks the fields of a command, and writes the texts of `bad_request`.
+#include "net/protocol/field_reader.hpp"
+
+#include "support/base64url.hpp"
+#include "net/protocol/frame_codec.hpp"
+#include "net/encoding/utf8.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace caucus::net {
+
+namespace {
+
+bool printable(std::string_view text) noexcept {
+  return std::ranges::none_of(text, [](char c) {
+    return static_cast<unsigned char>(c) < 0x20 || c == 0x7F;
+  });
+}
+
+/// Fields that decide who may do what. `null` is an error there, not an absent
+/// field: a program with a bug would get or give more rights than it meant to.
+constexpr std::string_view rights[]
+  = {"as",   "conversations", "disabled",      "expires_s", "from",
+     "open", "origin",        "password_hash", "role",      "ttl_s"};
+
+} // namespace
+
+field_reader::field_reader(json_value object) noexcept {
+  for (json_walk walk{object}; walk.next();) {
+    if (count_ == fields_.size()) {
+      code_ = errc::bad_request;
+      why_ = "too many fields";
+      return;
+    }
+    fields_[count_++] = {walk.key(), walk.value()};
+    if (walk.value().kind == json_kind::null)
+      for (const auto name : rights)
+        if (json_key_is(walk.key(), name))
+          wrong(name, "must not be null");
+  }
+}
+
+field_reader field_reader::of_body(std::string_view body) {
+  if (json_fault(body, limits::json_depth_max).empty())
+    if (const auto root = json_root(body); root.kind == json_kind::object)
+      return field_reader{root};
+  field_reader in{json_value{}};
+  in.fail(errc::bad_request, "the body must be a JSON object");
+  return in;
+}
+
+const json_value* field_reader::find_any(std::string_view name) const {
+  for (auto i = count_; i > 0; --i)
+    if (json_key_is(fields_[i - 1].key, name))
+      return &fields_[i - 1].value;
+  return nullptr;
+}
+
+const json_value* field_reader::find(std::string_view name) const {
+  const auto* found = find_any(name);
+  return found != nullptr && found->kind != json_kind::null ? found : nullptr;
+}
+
+const json_value* field_reader::find_or_fail(std::string_view name, need how) {
+  if (!ok())
+    return nullptr;
+  auto found = find(name);
+  if (found == nullptr && how == need::required)
+    wrong(name, "is missing");
+  return found;
+}
+
+json_walk field_reader::elements(std::string_view name, need how,
+                                 json_kind kind, std::string_view why) {
+  const auto* found = find_or_fail(name, how);
+  if (found != nullptr && found->kind != kind)
+    wrong(name, why);
+  return json_walk{found != nullptr ? *found : json_value{}};
+}
+
+void field_reader::fail(errc code, std::string text) {
+  if (!ok())
+    return;
+  code_ = code;
+  why_ = std::move(text);
+}
+
+void field_reader::wrong(std::string_view name, std::string_view why) {
+  auto text = std::string{"`"};
+  text.append(name).append("` ").append(why);
+  fail(errc::bad_request, std::move(text));
+}
+
+void field_reader::must_be_one_of(std::string_view name,
+                                  const std::vector<std::string_view>& words) {
+  std::string why = "must be ";
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (i > 0)
+      why.append(i + 1 < words.size() ? ", " : " or ");
+    why.append(words[i]);
+  }
+  wrong(name, why);
+}
+
+bool field_reader::has(std::string_view name) const {
+  return find(name) != nullptr;
+}
+
+std::string field_reader::opaque(std::string_view name, std::size_t bytes_max,
+                                 need how) {
+  auto found = find_or_fail(name, how);
+  if (found == nullptr)
+    return {};
+  auto result = json_whole(found->raw)
+                  ? json_string(*found)
+                  : json_string({found->kind, json_mended(found->raw)});
+  if (!result)
+    wrong(name, "must be a string");
+  else if (result->size() > bytes_max)
+    wrong(name, "is too long");
+  else if (result->empty() && how == need::required)
+    wrong(name, "is empty");
+  return ok() ? std::move(*result) : std::string{};
+}
+
+std::string field_reader::text(std::string_view name, std::size_t bytes_max,
+                               need how) {
+  // Mending could make two different identifiers equal, so refuse broken ones.
+  if (const auto* found = find(name);
+      found != nullptr && !json_whole(found->raw))
+    wrong(name, "has half a character");
+  return prose(name, bytes_max, how);
+}
+
+std::string field_reader::prose(std::string_view name, std::size_t bytes_max,
+                                need how) {
+  auto result = opaque(name, bytes_max, how);
+  if (!printable(result))
+    wrong(name, "has control characters");
+  return result;
+}
+
+std::string field_reader::label(std::string_view name, std::size_t bytes_max,
+                                need how) {
+  auto result = prose(name, bytes_max, how);
+  if (!result.empty() && !shows_something(result))
+    wrong(name, "shows nothing");
+  return result;
+}
+
+std::optional<std::uint64_t> field_reader::number(std::string_view name,
+                                                  need how) {
+  auto found = find_or_fail(name, how);
+  if (found == nullptr)
+    return std::nullopt;
+  auto result = json_uint(*found);
+  if (!result)
+    wrong(name, "must be a whole number, 0 or more");
+  return result;
+}
+
+message_seq field_reader::seq(std::string_view name, std::uint64_t least) {
+  const auto result = number(name, need::required).value_or(least);
+  if (result < least)
+    wrong(name, "begins at " + std::to_string(least));
+  return message_seq{result};
+}
+
+std::optional<message_seq> field_reader::optional_seq(std::string_view name) {
+  auto result = number(name, need::optional);
+  return result ? std::optional{message_seq{*result}} : std::nullopt;
+}
+
+bool field_reader::flag(std::string_view name) {
+  auto found = find_or_fail(name, need::required);
+  if (found == nullptr)
+    return false;
+  auto result = json_bool(*found);
+  if (!result)
+    wrong(name, "must be true or false");
+  return result.value_or(false);
+}
+
+bool field_reader::flag(std::string_view name, bool absent) {
+  return has(name) ? flag(name) : absent;
+}
+
+std::uint32_t field_reader::page(std::string_view name, std::size_t max) {
+  auto asked = number(name, need::optional).value_or(0);
+  return static_cast<std::uint32_t>(std::min<std::uint64_t>(asked, max));
+}
+
+conv_id field_reader::conv(std::string_view name) {
+  auto result = opaque(name, limits::conv_bytes_max);
+  if (ok() && !valid_conv_id(result))
+    wrong(name, "is not a conversation's id");
+  return conv_id{std::move(result)};
+}
+
+user_id field_reader::user(std::string_view name) {
+  auto result = text(name, limits::user_bytes_max);
+  if (ok() && !valid_user_id(result))
+    wrong(name, "is not a user's name");
+  return user_id{std::move(result)};
+}
+
+std::vector<user_id> field_reader::users(std::string_view name, std::size_t max,
+                                         need how, errc beyond) {
+  std::vector<user_id> result;
+  constexpr auto why = "must be a list of user names";
+  auto walk = elements(name, how, json_kind::array, why);
+  while (ok() && walk.next()) {
+    auto user = json_string(walk.value());
+    if (!user || !valid_user_id(*user))
+      wrong(name, why);
+    else if (result.size() == max)
+      fail(beyond, "`" + std::string{name} + "` has too many names");
+    else
+      result.emplace_back(std::move(*user));
+  }
+  if (result.empty() && how == need::required)
+    wrong(name, "is empty");
+  return ok() ? std::move(result) : std::vector<user_id>{};
+}
+
+frame::since_list field_reader::since(std::string_view name) {
+  std::map<conv_id, message_seq> result;
+  constexpr auto why = "must be an object of numbers";
+  auto walk = elements(name, need::optional, json_kind::object, why);
+  while (ok() && walk.next()) {
+    auto conv = json_unescape(walk.key());
+    auto seq = json_uint(walk.value());
+    if (!valid_conv_id(conv) || !seq)
+      wrong(name, why);
+    else if (result.size() == limits::since_max)
+      wrong(name, "has too many conversations");
+    else
+      result[conv_id{std::move(conv)}] = message_seq{*seq};
+  }
+  return ok() ? frame::since_list{result.begin(), result.end()}
+              : frame::since_list{};
+}
+
+std::string field_reader::object(std::string_view name, std::size_t bytes_max) {
+  auto found = find_or_fail(name, need::required);
+  if (found == nullptr)
+    return {};
+  if (found->kind != json_kind::object) {
+    wrong(name, "must be an object");
+    return {};
+  }
+  auto result = json_mended(found->raw);
+  if (result.size() > bytes_max) {
+    // The web page shows this text to the author of the message.
+    fail(errc::too_large, "This is too long: `" + std::string{name}
+                            + "` may have at most " + std::to_string(bytes_max)
+                            + " bytes.");
+    return {};
+  }
+  return result;
+}
+
+std::optional<std::string> field_reader::data(std::string_view name) {
+  const auto* found = find_any(name);
+  if (found == nullptr)
+    return std::nullopt;
+  const bool is_empty
+    = found->kind == json_kind::null
+      || (found->kind == json_kind::object && !json_walk{*found}.next());
+  return is_empty ? std::string{} : object(name, limits::data_bytes_max);
+}
+
+std::vector<std::string> field_reader::texts(std::string_view name,
+                                             std::size_t max) {
+  std::vector<std::string> result;
+  auto walk = elements(name, need::optional, json_kind::array,
+                       "must be a list of strings");
+  while (ok() && walk.next()) {
+    auto text = json_string(walk.value());
+    if (!text || text->empty() || text->size() > limits::conv_bytes_max)
+      wrong(name, "must be a list of short strings");
+    else if (result.size() == max)
+      wrong(name, "has too many strings");
+    else
+      result.push_back(std::move(*text));
+  }
+  return result;
+}
+
+std::vector<std::string> field_reader::event_types(std::string_view name) {
+  static const auto all = feed_event_names();
+  auto result = texts(name, limits::event_types_max);
+  for (const auto& one : result)
+    if (std::ranges::find(all, one) == all.end())
+      must_be_one_of(name, all);
+  return result;
+}
+
+void field_reader::objects(std::string_view name, std::size_t max,
+                           const std::function<void(field_reader&)>& read) {
+  constexpr auto why = "must be a list of objects";
+  auto walk = elements(name, need::required, json_kind::array, why);
+  std::size_t count = 0;
+  for (; ok() && walk.next(); ++count) {
+    if (walk.value().kind != json_kind::object)
+      return wrong(name, why);
+    if (count == max)
+      return wrong(name, "has too many objects");
+    field_reader object{walk.value()};
+    read(object);
+    if (!object.ok())
+      fail(object.code(), std::move(object.why()));
+  }
+  if (count == 0)
+    wrong(name, "is empty");
+}
+
+std::string field_reader::url(std::string_view name, std::size_t bytes_max) {
+  auto result = text(name, bytes_max);
+  if (!result.starts_with("https://") && !result.starts_with("http://"))
+    wrong(name, "must begin with https://");
+  return result;
+}
+
+std::string field_reader::hex(std::string_view name, std::size_t bytes_max) {
+  auto result = text(name, bytes_max);
+  if (result.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos)
+    wrong(name, "must be hexadecimal");
+  return result;
+}
+
+std::string field_reader::base64url(std::string_view name, std::size_t count) {
+  std::string result;
+  if (!from_base64url(text(name, limits::frame_bytes_max), result)
+      || result.size() != count)
+    wrong(name, "is not " + std::to_string(count) + " bytes in base64url");
+  return result;
+}
+
+} // namespace caucus::net

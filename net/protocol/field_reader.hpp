@@ -1,0 +1,148 @@
+// Reads the fields of one command and checks their types and bounds. Keeps the
+// first error; later reads return empty values.
+#pragma once
+
+#include "model/frames/frame.hpp"
+#include "model/limits.hpp"
+#include "net/encoding/json_reader.hpp"
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <initializer_list>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace caucus::net {
+
+/// Ignores unknown fields. If a name occurs twice, the last value counts.
+/// `null` counts as absent, but is an error in fields that give rights.
+class field_reader {
+public:
+  enum class need : bool { optional, required };
+
+  explicit field_reader(json_value object) noexcept;
+
+  /// For the body of an HTTP request, which may be anything.
+  [[nodiscard]] static field_reader of_body(std::string_view body);
+
+  [[nodiscard]] bool has(std::string_view name) const;
+
+  /// Text chosen by a program, such as an id: at most `bytes_max` bytes, no
+  /// control characters, no broken characters. Empty only if it is optional.
+  std::string text(std::string_view name, std::size_t bytes_max,
+                   need how = need::required);
+
+  /// Text written by people: like `text`, but broken characters become U+FFFD,
+  /// because clients that cut text at a fixed length may split an emoji.
+  std::string prose(std::string_view name, std::size_t bytes_max,
+                    need how = need::required);
+
+  /// Text that others see in a list, such as a title: like `prose`, but it must
+  /// not be invisible.
+  std::string label(std::string_view name, std::size_t bytes_max,
+                    need how = need::required);
+
+  /// Like `prose`, but allows control characters: a token or a password.
+  std::string opaque(std::string_view name, std::size_t bytes_max,
+                     need how = need::required);
+
+  /// One of the values of an enum, by its name: `in.choice("kind", {a, b})`.
+  template <class Enum>
+  Enum choice(std::string_view name, std::initializer_list<Enum> allowed) {
+    const auto word = text(name, limits::cid_bytes_max);
+    for (const auto value : allowed)
+      if (word == to_string(value))
+        return value;
+    std::vector<std::string_view> words;
+    for (const auto value : allowed)
+      words.push_back(to_string(value));
+    must_be_one_of(name, words);
+    return *allowed.begin();
+  }
+
+  std::optional<std::uint64_t> number(std::string_view name, need how);
+
+  /// The place of an entry. `least` is 1 if the entry must exist.
+  message_seq seq(std::string_view name, std::uint64_t least = 0);
+  std::optional<message_seq> optional_seq(std::string_view name);
+
+  bool flag(std::string_view name);
+  /// The same, but `absent` if there is no such field.
+  bool flag(std::string_view name, bool absent);
+
+  /// The size of a page, cut to `max`. 0 if it is absent.
+  std::uint32_t page(std::string_view name, std::size_t max);
+
+  conv_id conv(std::string_view name);
+  user_id user(std::string_view name);
+
+  /// A list of user names. More than `max` fail with the error `beyond`. Empty
+  /// only if it is optional.
+  std::vector<user_id> users(std::string_view name, std::size_t max, need how,
+                             errc beyond = errc::bad_request);
+
+  /// Pairs of conversation and seq, sorted by conversation, without duplicates.
+  frame::since_list since(std::string_view name);
+
+  /// The object's JSON as it was sent, but with U+FFFD for broken characters.
+  std::string object(std::string_view name, std::size_t bytes_max);
+
+  /// The product's own `data`: a JSON object, as it was sent. Empty for `{}`
+  /// and `null`, which remove it.
+  std::optional<std::string> data(std::string_view name);
+
+  /// A list of short texts. An absent list is empty.
+  std::vector<std::string> texts(std::string_view name, std::size_t max);
+
+  /// A list of names of events of the feed. An absent list is empty.
+  std::vector<std::string> event_types(std::string_view name);
+
+  /// Calls `read` with the fields of each object in a list that is not empty.
+  void objects(std::string_view name, std::size_t max,
+               const std::function<void(field_reader&)>& read);
+
+  /// A web address.
+  std::string url(std::string_view name, std::size_t bytes_max);
+
+  /// Text of hexadecimal digits.
+  std::string hex(std::string_view name, std::size_t bytes_max);
+
+  /// Exactly `count` bytes, decoded from base64url without padding.
+  std::string base64url(std::string_view name, std::size_t count);
+
+  void fail(errc code, std::string text);
+
+  [[nodiscard]] bool ok() const noexcept { return code_ == errc::none; }
+  [[nodiscard]] errc code() const noexcept { return code_; }
+  [[nodiscard]] std::string& why() noexcept { return why_; }
+
+private:
+  struct field {
+    std::string_view key;
+    json_value value;
+  };
+
+  /// Null if the field is absent. `find` and `find_or_fail` treat a JSON `null`
+  /// like that, too, and `find_or_fail` every field after an error.
+  [[nodiscard]] const json_value* find_any(std::string_view name) const;
+  [[nodiscard]] const json_value* find(std::string_view name) const;
+  const json_value* find_or_fail(std::string_view name, need how);
+  /// Iterates over a list or an object. Fails with `why` if the field has
+  /// another kind.
+  json_walk elements(std::string_view name, need how, json_kind kind,
+                     std::string_view why);
+  void wrong(std::string_view name, std::string_view why);
+  void must_be_one_of(std::string_view name,
+                      const std::vector<std::string_view>& words);
+
+  std::array<field, limits::json_fields_max> fields_;
+  std::size_t count_ = 0;
+  errc code_ = errc::none;
+  std::string why_;
+};
+
+} // namespace caucus::net

@@ -1,0 +1,75 @@
+// The interface through which actors send frames.
+#pragma once
+
+#include "model/ids.hpp"
+#include "model/message.hpp"
+#include "net/protocol/close_code.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace caucus::net {
+
+/// What happens to a frame when the socket is slow.
+enum class traffic : std::uint8_t {
+  /// Replies and `goaway`: always queued. The client's own commands limit them.
+  control,
+  /// Messages and other log entries. Beyond the byte credit, one `heads` event
+  /// with the newest seq of each conversation replaces them.
+  message,
+  /// Marks, typing and presence. Beyond the byte credit, only the newest frame
+  /// of each topic is kept. A frame without a topic is dropped.
+  ephemeral,
+  last = ephemeral,
+};
+
+/// One encoded frame for one client. All receivers share its bytes.
+struct outgoing {
+  shared_bytes frame;
+  traffic kind = traffic::control;
+  conv_id conv;    // traffic::message only
+  message_seq seq; // traffic::message only
+  /// Only for traffic::ephemeral: a frame replaces waiting ones with the same
+  /// topic (`topic_of`). 0: no other frame can replace this one.
+  std::uint64_t topic = 0;
+};
+
+/// The topic of an ephemeral frame, e.g. one user's typing in one conversation.
+/// Never 0.
+[[nodiscard]] inline std::uint64_t
+topic_of(std::string_view kind, std::string_view about, std::string_view user) {
+  std::string name{kind};
+  name.append(1, '\n').append(about).append(1, '\n').append(user);
+  return stable_hash(name) | 1;
+}
+
+/// The write side of one client's socket.
+///
+/// Thread: only the I/O thread that owns the socket. Frames leave in the order
+/// of `push`. The thread first handles every event that is ready. Then it sends
+/// the waiting frames of each socket together (`write_queue::take`).
+class outbox {
+public:
+  virtual ~outbox() = default;
+
+  /// Queues a frame. `traffic` says what happens beyond
+  /// `limits::outbox_bytes_max`. Does nothing after `close`.
+  virtual void push(const outgoing& outgoing) = 0;
+
+  /// Sends the queued frames and a close frame, and then ends the session. In
+  /// any case, a call of `session_events::on_closed` follows.
+  virtual void close(close_code code) = 0;
+
+  /// Call this when a token was accepted that expires after `left`. Then the
+  /// session closes with `close_code::unauthorized`, unless a newer token came.
+  /// Without any call it closes with `hello_timeout` after that limit.
+  virtual void identified(std::chrono::milliseconds left) = 0;
+
+  /// The number of bytes that wait for the socket.
+  [[nodiscard]] virtual std::size_t waiting_bytes() const noexcept = 0;
+};
+
+} // namespace caucus::net

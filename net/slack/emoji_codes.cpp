@@ -1,0 +1,119 @@
+// Finds emoji codes in a text. The build makes their table from a Debian
+// package (docs/internals/decisions/0038).
+#include "net/slack/emoji_codes.hpp"
+
+#include "support/text.hpp"
+#include "net/encoding/utf8.hpp"
+
+#include <algorithm>
+
+namespace caucus::net {
+
+namespace {
+
+struct emoji_row {
+  std::string_view code;
+  std::string_view emoji;
+};
+
+/// Sorted by code.
+constexpr emoji_row emoji_rows[]{
+#include "emoji_codes.inc"
+};
+
+/// Empty if there is no such emoji.
+std::string find_emoji(std::string_view code) {
+  const auto* row
+    = std::ranges::lower_bound(emoji_rows, code, {}, &emoji_row::code);
+  if (row != std::end(emoji_rows) && row->code == code)
+    return std::string{row->emoji};
+  // `flag-de` is the regional indicators D and E.
+  constexpr std::string_view flag_prefix = "flag-";
+  constexpr char32_t indicator_a = 0x1F1E6;
+  if (!code.starts_with(flag_prefix) || code.size() != flag_prefix.size() + 2)
+    return {};
+  std::string flag;
+  for (const char letter : code.substr(flag_prefix.size())) {
+    if (letter < 'a' || letter > 'z')
+      return {};
+    append_utf8(flag, indicator_a + static_cast<char32_t>(letter - 'a'));
+  }
+  return flag;
+}
+
+struct emoji_match {
+  std::string emoji{};
+  std::size_t size = 0; // of the code with its colons; 0 if there is none
+};
+
+emoji_match match_code(std::string_view text) {
+  const auto end = text.starts_with(':') ? text.find(':', 1) : text.npos;
+  if (end == text.npos)
+    return {};
+  auto emoji = find_emoji(text.substr(1, end - 1));
+  return emoji.empty() ? emoji_match{} : emoji_match{std::move(emoji), end + 1};
+}
+
+/// The code at the start of `text`, together with a skin tone behind it.
+emoji_match match_emoji(std::string_view text) {
+  auto match = match_code(text);
+  text.remove_prefix(match.size);
+  if (match.size == 0 || !text.starts_with(":skin-tone-"))
+    return match;
+  if (const auto tone = match_code(text); tone.size > 0) {
+    // The tone follows the first character, in place of a variation selector.
+    constexpr std::string_view selector = "\uFE0F";
+    const auto place = first_piece(match.emoji).size;
+    const bool has_selector
+      = std::string_view{match.emoji}.substr(place).starts_with(selector);
+    match.emoji.replace(place, has_selector ? selector.size() : 0, tone.emoji);
+    match.size += tone.size;
+  }
+  return match;
+}
+
+/// Whether a code between these texts is part of `10:100:45` or `std::a::b`.
+bool is_inside_word(std::string_view before, std::string_view after) {
+  if (before.empty() || match_code(after).size > 0)
+    return false;
+  if (after.starts_with(':'))
+    after.remove_prefix(1);
+  return (is_letter_or_digit(before.back()) || before.back() == ':')
+         && !after.empty() && is_letter_or_digit(after.front());
+}
+
+/// The size of the text in backticks, or of the rest of a web address, at the
+/// start of `text`. 1 for any other character.
+std::size_t verbatim_size(std::string_view text) {
+  constexpr std::string_view fence = "```";
+  if (text.starts_with(fence)) {
+    const auto end = text.find(fence, fence.size());
+    return end == text.npos ? fence.size() : end + fence.size();
+  }
+  if (text.starts_with('`')) {
+    const auto end = text.find_first_of("`\n", 1);
+    return end != text.npos && text[end] == '`' ? end + 1 : 1;
+  }
+  return text.starts_with("://")
+           ? std::min(text.find_first_of(" \t\n)"), text.size())
+           : 1;
+}
+
+} // namespace
+
+std::string replace_emoji_codes(std::string_view text) {
+  std::string result;
+  while (!text.empty()) {
+    auto [emoji, size] = match_emoji(text);
+    if (size > 0 && !is_inside_word(result, text.substr(size))) {
+      result += emoji;
+    } else {
+      size = verbatim_size(text);
+      result += text.substr(0, size);
+    }
+    text.remove_prefix(size);
+  }
+  return result;
+}
+
+} // namespace caucus::net

@@ -1,0 +1,338 @@
+// Makes plain text of Slack's messages. Blocks first become Slack's own markup,
+// so that one function reads all links, mentions and emoji.
+#include "net/slack/slack_text.hpp"
+
+#include "support/text.hpp"
+#include "net/slack/emoji_codes.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace caucus::net {
+
+namespace {
+
+void append_line(std::string& text, std::string_view line) {
+  if (line.empty())
+    return;
+  if (!text.empty() && !text.ends_with('\n'))
+    text += '\n';
+  text += line;
+}
+
+std::string quote_lines(std::string_view text) {
+  std::string result;
+  while (!text.empty())
+    append_line(result, "> " + std::string{take_part(text, '\n')});
+  return result;
+}
+
+// -- markup: `<@U1>`, `<https://caucus.example|our page>`, `&lt;` -------------
+
+constexpr std::pair<char, std::string_view> slack_entities[]{
+  {'&', "&amp;"}, {'<', "&lt;"}, {'>', "&gt;"}};
+
+std::string escape_markup(std::string_view text) {
+  std::string result;
+  for (const char next : text) {
+    const auto* entity = std::ranges::find_if(
+      slack_entities, [next](const auto& row) { return row.first == next; });
+    if (entity == std::end(slack_entities))
+      result += next;
+    else
+      result += entity->second;
+  }
+  return result;
+}
+
+std::string unescape_markup(std::string_view text) {
+  std::string result;
+  while (!text.empty()) {
+    const auto* entity
+      = std::ranges::find_if(slack_entities, [text](const auto& row) {
+          return text.starts_with(row.second);
+        });
+    const bool is_entity = entity != std::end(slack_entities);
+    result += is_entity ? entity->first : text.front();
+    text.remove_prefix(is_entity ? entity->second.size() : 1);
+  }
+  return result;
+}
+
+/// The label alone never replaces an address, unless it is all of an e-mail
+/// address or a phone number.
+std::string write_link(const std::string& address, const std::string& label) {
+  if (address.empty() || address == "mailto:" + label
+      || address == "tel:" + label)
+    return label;
+  if (label.empty() || address == label || address.ends_with("://" + label))
+    return address;
+  return label + " (" + address + ')';
+}
+
+/// Whether the text between `<` and `>` is markup. Programs often forget to
+/// escape these two characters.
+bool is_slack_tag(std::string_view tag) {
+  if (tag.find_first_of("@#!") == 0)
+    return true;
+  const auto target = take_part(tag, '|');
+  const auto colon = target.find(':');
+  return colon != target.npos && colon > 0
+         && is_plain_name(target.substr(0, colon))
+         && !target.substr(colon).starts_with("::");
+}
+
+// -- blocks -------------------------------------------------------------------
+
+std::string block_markup(json_view block);
+
+std::string joined_markup(json_view elements, std::string_view separator = {}) {
+  std::string result;
+  for (const auto element : elements) {
+    if (!result.empty())
+      result += separator;
+    result += block_markup(element);
+  }
+  return result;
+}
+
+std::string styled_markup(json_view element) {
+  constexpr std::pair<std::string_view, char> styles[]{
+    {"code", '`'}, {"strike", '~'}, {"italic", '_'}, {"bold", '*'}};
+  auto markup = escape_markup(element["text"].text());
+  const auto style = element["style"];
+  for (const auto& [name, sign] : styles)
+    if (style[name].is_true())
+      markup = sign + markup + sign;
+  return markup;
+}
+
+std::string list_markup(json_view list) {
+  const bool is_ordered = list["style"].text() == "ordered";
+  auto number = list["offset"].number().value_or(0);
+  std::string result;
+  for (const auto item : list["elements"])
+    append_line(result,
+                (is_ordered ? std::to_string(++number) + ". " : "\u2022 ")
+                  + block_markup(item));
+  return result;
+}
+
+std::string emoji_markup(json_view element) {
+  const auto tone = element["skin_tone"].text_or_number();
+  return ':' + element["name"].text() + ':'
+         + (tone.empty() ? "" : ":skin-tone-" + tone + ':');
+}
+
+/// Sections, headers, tables, buttons, images, and blocks that Slack will add.
+std::string other_markup(json_view block) {
+  std::string result;
+  for (const auto* name :
+       {"title", "text", "description", "fields", "elements", "accessory"})
+    append_line(result, block_markup(block[name]));
+  for (const auto row : block["rows"])
+    append_line(result, joined_markup(row, " | "));
+  if (result.empty())
+    result = first_text({block["alt_text"], block["fallback"]});
+  return write_link(escape_markup(first_text(
+                      {block["url"], block["image_url"], block["video_url"]})),
+                    result);
+}
+
+std::string block_markup(json_view block) {
+  if (block.is(json_kind::array)) {
+    std::string result;
+    for (const auto element : block)
+      append_line(result, block_markup(element));
+    return result;
+  }
+  if (!block.is(json_kind::object))
+    return block.text();
+  const auto type = block["type"].text();
+  if (type == "text")
+    return styled_markup(block);
+  if (type == "emoji")
+    return emoji_markup(block);
+  if (type == "user")
+    return "<@" + block["user_id"].text() + '>';
+  if (type == "channel")
+    return "<#" + block["channel_id"].text() + '>';
+  if (type == "broadcast" || type == "usergroup")
+    return "<!" + first_text({block["range"], block["usergroup_id"]}) + '>';
+  if (type == "rich_text_section")
+    return joined_markup(block["elements"]);
+  if (type == "rich_text_preformatted")
+    return "```" + joined_markup(block["elements"]) + "```";
+  if (type == "rich_text_quote")
+    return quote_lines(joined_markup(block["elements"]));
+  return type == "rich_text_list" ? list_markup(block) : other_markup(block);
+}
+
+/// Whether `text` has all words and links of a block of rich text, in their
+/// order. Removes them, and what is before them, from `text`.
+bool take_words_of(json_view block, std::string_view& text) {
+  for (const auto element : block["elements"])
+    if (!take_words_of(element, text))
+      return false;
+  auto all = first_text({block["url"], block["text"]});
+  std::ranges::replace(all, '\n', ' ');
+  for (std::string_view words = all; !words.empty();) {
+    const auto word = take_part(words, ' ');
+    const auto place = text.find(word);
+    if (place == text.npos)
+      return false;
+    text.remove_prefix(place + word.size());
+  }
+  return true;
+}
+
+// -- messages -----------------------------------------------------------------
+
+class slack_reader {
+public:
+  explicit slack_reader(const slack_names& names) : names_(names) {}
+
+  slack_text finish(std::string text) {
+    return {std::move(text), {mentions_.begin(), mentions_.end()}, files_};
+  }
+
+  std::string read_message(json_view message) {
+    auto result = read_content(message);
+    append_line(result, read_attachments(message["attachments"]));
+    append_line(result, read_files(message));
+    return result;
+  }
+
+  std::string read_attachments(json_view attachments) {
+    std::string result;
+    for (const auto attachment : attachments)
+      append_line(result, read_attachment(attachment));
+    return result;
+  }
+
+private:
+  /// `text` and `blocks`. Often one repeats the other: Slack adds rich text to
+  /// what people write, and programs add a short `text` for notifications.
+  std::string read_content(json_view message) {
+    const auto markup = message["text"].text();
+    const auto unescaped = unescape_markup(markup);
+    std::string_view unmatched = unescaped;
+    std::string blocks;
+    for (const auto block : message["blocks"]) {
+      if (!unmatched.empty() && block["type"].text() == "rich_text") {
+        if (take_words_of(block, unmatched))
+          continue;
+        unmatched = {};
+      }
+      append_line(blocks, read_markup(block_markup(block)));
+    }
+    auto result = read_markup(markup);
+    if (blocks.starts_with(result))
+      return blocks;
+    append_line(result, blocks);
+    return result;
+  }
+
+  std::string read_attachment(json_view attachment) {
+    const auto field = [&](std::string_view name) {
+      return read_markup(attachment[name].text());
+    };
+    auto content = write_link(field("title_link"), field("title"));
+    append_line(content, read_content(attachment));
+    for (const auto pair : attachment["fields"]) {
+      const auto title = pair["title"].text();
+      const auto value = pair["value"].text_or_number();
+      const auto* separator = title.empty() || value.empty() ? "" : ": ";
+      append_line(content, read_markup(title + separator + value));
+    }
+    append_line(content, read_files(attachment));
+    if (content.empty())
+      for (const auto forwarded : attachment["message_blocks"])
+        append_line(content, read_content(forwarded["message"]));
+    auto result = field("pretext");
+    if (content.empty() && field("fallback") != result)
+      content = field("fallback");
+    if (const auto author = field("author_name"); !author.empty())
+      append_line(result, write_link(field("author_link"), author) + ':');
+    append_line(result, content);
+    append_line(result, read_markup(block_markup(attachment["actions"])));
+    append_line(result, field("image_url"));
+    append_line(result, field("footer"));
+    const bool is_quote = attachment["is_share"].is_true()
+                          || attachment["is_msg_unfurl"].is_true()
+                          || !attachment["from_url"].is_null();
+    return is_quote ? quote_lines(result) : result;
+  }
+
+  /// Slack hides the names of deleted files, and of old ones in its free plan.
+  std::string read_files(json_view message) {
+    std::string result;
+    const auto add = [&](json_view file) {
+      ++files_;
+      const auto name = first_text({file["name"], file["title"]});
+      append_line(result, '[' + (name.empty() ? "a file" : name) + ']');
+    };
+    for (const auto file : message["files"])
+      add(file);
+    if (const auto file = message["file"]; result.empty() && !file.is_null())
+      add(file); // before 2018
+    return result;
+  }
+
+  std::string read_markup(std::string_view markup) {
+    std::string result;
+    while (!markup.empty()) {
+      const auto end
+        = markup.starts_with('<') ? markup.find_first_of("<>", 1) : markup.npos;
+      if (end != markup.npos && markup[end] == '>'
+          && is_slack_tag(markup.substr(1, end - 1))) {
+        result += read_tag(markup.substr(1, end - 1));
+        markup.remove_prefix(end + 1);
+      } else {
+        result += markup.front();
+        markup.remove_prefix(1);
+      }
+    }
+    return replace_emoji_codes(unescape_markup(result));
+  }
+
+  std::string read_tag(std::string_view tag) {
+    const std::string target{take_part(tag, '|')};
+    const std::string label{tag};
+    const auto id = target.substr(1);
+    const auto& fallback = label.empty() ? id : label;
+    if (target.starts_with('@')) {
+      const auto name = names_.user ? names_.user(id) : "";
+      if (!name.empty())
+        mentions_.insert(id);
+      return '@' + (name.empty() ? fallback : name);
+    }
+    if (target.starts_with('#')) {
+      const auto name = names_.channel ? names_.channel(id) : "";
+      return '#' + (name.empty() ? fallback : name);
+    }
+    if (target.starts_with('!')) // `!here`, a group of people, or a date
+      return label.empty() ? '@' + id : label;
+    return write_link(target, label);
+  }
+
+  const slack_names& names_;
+  std::set<std::string> mentions_;
+  std::size_t files_ = 0;
+};
+
+} // namespace
+
+slack_text read_slack_message(json_view message, const slack_names& names) {
+  slack_reader reader{names};
+  return reader.finish(reader.read_message(message));
+}
+
+slack_text read_slack_attachments(json_view attachments,
+                                  const slack_names& names) {
+  slack_reader reader{names};
+  return reader.finish(reader.read_attachments(attachments));
+}
+
+} // namespace caucus::net

@@ -1,0 +1,36 @@
+// Makes plain text of a message in Slack's format: its markup, blocks,
+// attachments and files. Exports have such messages, and so have the requests
+// of programs that post to Slack or Mattermost.
+#pragma once
+
+#include "net/encoding/json_view.hpp"
+
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace caucus::net {
+
+/// Each function returns the name for one of Slack's ids, or an empty text if
+/// it knows none. Both are optional.
+struct slack_names {
+  std::function<std::string(const std::string& id)> user{};
+  std::function<std::string(const std::string& id)> channel{};
+};
+
+struct slack_text {
+  std::string text{};
+  std::vector<std::string> mentions{}; // Slack's ids of known users, each once
+  std::size_t files = 0;               // the text has only their names
+};
+
+/// Each part of the message gets lines of its own. A link keeps its address:
+/// `label (https://...)`. Forwarded messages and previews of links are quoted.
+[[nodiscard]] slack_text read_slack_message(json_view message,
+                                            const slack_names& names = {});
+
+/// The same for a list of attachments alone.
+[[nodiscard]] slack_text read_slack_attachments(json_view attachments,
+                                                const slack_names& names = {});
+
+} // namespace caucus::net

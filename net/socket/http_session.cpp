@@ -1,0 +1,14 @@
+// Compiles the sessions of real clients. Both are in one file, because Beast's
+// headers alone take six seconds.
+#include "net/socket/http_session.ipp"
+
+namespace caucus::net {
+
+void serve_http(client_socket socket, http_context& context,
+                connection_slot slot) {
+  std::make_shared<http_session<client_socket>>(std::move(socket), context,
+                                                std::move(slot))
+    ->start();
+}
+
+} // namespace caucus::net

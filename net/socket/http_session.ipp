@@ -1,0 +1,426 @@
+// A client's connection before it is a WebSocket. Reads and answers HTTP
+// requests one by one. `/ws` hands the socket over.
+#pragma once
+
+#include "model/limits.hpp"
+#include "net/http/http_call.hpp"
+#include "net/socket/http_context.hpp"
+#include "net/http/http_message.hpp"
+#include "net/socket/ws_session.ipp"
+
+#include <boost/asio/write.hpp>
+#include <boost/beast/core/bind_handler.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/core/string.hpp>
+#include <boost/beast/http/error.hpp>
+#include <boost/beast/http/message.hpp>
+#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/read.hpp>
+#include <boost/beast/http/string_body.hpp>
+#include <boost/beast/websocket/rfc6455.hpp>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace caucus::net {
+
+namespace http = boost::beast::http;
+
+/// One HTTP connection.
+///
+/// Lifetime: pending handlers keep it alive. While the service works on an
+/// answer, `self_` does. A request must arrive within
+/// `limits::http_timeout`, and an answer must leave within the same time.
+///
+/// Thread: the lane's. The service's answers are posted to it.
+template <class Stream>
+class http_session final
+  : public timer_entry,
+    public std::enable_shared_from_this<http_session<Stream>> {
+public:
+  using error_code = boost::beast::error_code;
+
+  http_session(Stream&& stream, http_context& context, connection_slot slot);
+
+  void start();
+
+  void on_timer(mono_ms) override {
+    // The service always answers, however long that takes, so wait for it.
+    if (self_) {
+      if (call_)
+        call_->time_is_up();
+      return wake_after(limits::http_timeout);
+    }
+    on_shutdown();
+  }
+
+  void on_drain() override {
+    if (reading_)
+      on_shutdown();
+  }
+
+  void on_shutdown() override {
+    auto keep_alive = this->shared_from_this();
+    cut();
+  }
+
+private:
+  using parser = http::request_parser<http::string_body>;
+
+  template <class Method>
+  auto bound(Method method) {
+    return boost::beast::bind_front_handler(method, this->shared_from_this());
+  }
+
+  void read() {
+    parser_.emplace();
+    parser_->header_limit(limits::http_header_bytes_max);
+    parser_->body_limit(limits::http_body_bytes_max);
+    reading_ = true;
+    wake_after(limits::http_timeout);
+    if (!watching_) // else `on_watched` calls `parse`
+      parse();
+  }
+
+  void parse() {
+    // Frees the memory of earlier requests, because the client may stay idle.
+    buffer_.shrink_to_fit();
+    http::async_read_header(stream_, buffer_, *parser_,
+                            bound(&http_session::on_header));
+  }
+
+  /// With `Expect: 100-continue`, a client such as curl waits for permission
+  /// before it sends the body (RFC 9110, section 10.1.1).
+  void on_header(error_code error, std::size_t) {
+    if (error || over_ || parser_->is_done())
+      return on_request(error, 0);
+    if (parser_->get().version() < 11
+        || !boost::beast::iequals(header(http::field::expect), "100-continue"))
+      return read_body({}, 0);
+    static constexpr std::string_view go_on = "HTTP/1.1 100 Continue\r\n\r\n";
+    asio::async_write(stream_, asio::buffer(go_on),
+                      bound(&http_session::read_body));
+  }
+
+  void read_body(error_code error, std::size_t) {
+    if (error || over_)
+      return on_request(error, 0);
+    http::async_read(stream_, buffer_, *parser_,
+                     bound(&http_session::on_request));
+  }
+
+  /// Reads ahead while the service works on an answer. Only a read can detect
+  /// that the client has disconnected. Then its password need not be hashed,
+  /// and its pages need not be read.
+  ///
+  /// Stops when there is a part of the next request: the client may send
+  /// nothing more before it is answered, and `parse` waits for a pending read.
+  void watch() {
+    if (buffer_.size() != 0)
+      return;
+    watching_ = true;
+    stream_.async_read_some(buffer_.prepare(limits::http_header_bytes_max / 16),
+                            bound(&http_session::on_watched));
+  }
+
+  void on_watched(error_code error, std::size_t size) {
+    watching_ = false;
+    if (over_)
+      return;
+    buffer_.commit(size);
+    const bool waits = client_ || call_;
+    if (error && waits)
+      return cut();
+    // After another error, the next read fails as well and handles it.
+    if (reading_)
+      parse();
+    else if (lingering_)
+      on_lingering({}, 0);
+    else if (waits)
+      watch();
+  }
+
+  void on_request(error_code error, std::size_t) {
+    reading_ = false;
+    if (over_)
+      return;
+    context_.lane.counters().http_requests.add(error ? 0 : 1);
+    if (error)
+      return refuse(error);
+    keep_alive_ = parser_->get().keep_alive() && !context_.lane.draining();
+    is_head_ = parser_->get().method() == http::verb::head;
+    if (boost::beast::websocket::is_upgrade(parser_->get()))
+      return upgrade();
+    route();
+  }
+
+  void refuse(error_code error) {
+    is_head_ = false;
+    if (error == http::error::header_limit
+        || error == http::error::buffer_overflow)
+      return respond_and_end(http_text(431, "header too large\n"));
+    if (error == http::error::body_limit)
+      return respond_and_end(http_error(errc::too_large, "body too large"));
+    if (error == http::error::end_of_stream
+        || error.category() != http::make_error_code(http::error{}).category())
+      return cut();
+    respond_and_end(http_text(400, "not HTTP/1.1\n"));
+  }
+
+  std::string_view header(http::field name) const {
+    return parser_->get()[name];
+  }
+
+  const allowed_origins& origins() const { return context_.router.origins(); }
+
+  void route() {
+    const auto& message = parser_->get();
+    http_request request;
+    switch (message.method()) {
+      case http::verb::get: request.method = http_method::get; break;
+      case http::verb::head: request.method = http_method::head; break;
+      case http::verb::post: request.method = http_method::post; break;
+      case http::verb::options: request.method = http_method::options; break;
+      case http::verb::put: request.method = http_method::put; break;
+      case http::verb::delete_: request.method = http_method::del; break;
+      default: break;
+    }
+    request.target = message.target();
+    request.host = header(http::field::host);
+    request.origin = header(http::field::origin);
+    request.if_none_match = header(http::field::if_none_match);
+    request.authorization = header(http::field::authorization);
+    // No name, or two, must not mean the service or the first of them. `?` is
+    // no user's id.
+    if (const auto as = message.find("Caucus-User"); as != message.end())
+      request.as = as->value().empty() || message.count("Caucus-User") > 1
+                     ? "?"
+                     : as->value();
+    request.body = message.body();
+    // Another thread may build the answer, but must never hold the last
+    // reference to the session. So the session refers to itself until the
+    // answer is back.
+    self_ = this->shared_from_this();
+    auto done = [this,
+                 executor = stream_.get_executor()](http_response response) {
+      asio::post(executor, [this, response = std::move(response)]() mutable {
+        auto self = std::exchange(self_, nullptr);
+        call_ = nullptr;
+        client_ = {};
+        respond(std::move(response));
+      });
+    };
+    // A browser asks whether another site's page may send its request.
+    if (request.method == http_method::options
+        && origins().may_read(request.origin, request.target))
+      return done({});
+    if (is_about_account(request))
+      return change_account(request, std::move(done));
+    auto asked = read_http_command(request);
+    if (asked.refusal)
+      done(std::move(*asked.refusal));
+    else if (asked.command)
+      command(std::move(*asked.command), std::move(done));
+    else
+      context_.router.route(request, std::move(done));
+  }
+
+  /// Counts the request against its address's limit of logins, then routes it.
+  void change_account(http_request& request, http_call::on_response done) {
+    const auto address = stream_.address();
+    const auto forwarded = forwarded_for();
+    const auto wait = context_.guard.login(address, forwarded, now());
+    if (wait != 0) {
+      context_.lane.counters().limited.add();
+      return done(http_limited(wait));
+    }
+    client_ = asker::of_client();
+    request.from = {context_.guard.origin(address, forwarded), client_};
+    context_.router.route(request, std::move(done));
+    watch();
+  }
+
+  void command(http_command command, http_call::on_response done) {
+    call_ = std::make_shared<http_call>(
+      std::move(command), std::move(done),
+      [executor = stream_.get_executor()](std::function<void()> work) {
+        asio::post(executor, std::move(work));
+      });
+    if (call_->wait().count() > 0)
+      wake_after(call_->wait());
+    call_->start(accept());
+    watch();
+  }
+
+  /// The owner of a new session. Null if the node is full or stopping.
+  std::shared_ptr<session_events> accept() {
+    return context_.lane.draining() ? nullptr : context_.acceptor.accept();
+  }
+
+  /// Joins all lines of this header, because each proxy may have added one.
+  std::string forwarded_for() const {
+    std::string result;
+    const auto [first, last] = parser_->get().equal_range("X-Forwarded-For");
+    for (auto i = first; i != last; ++i)
+      result.append(result.empty() ? "" : ",").append(i->value());
+    return result;
+  }
+
+  std::optional<http_response> upgrade_fault() const {
+    if (path_of(parser_->get().target()) != "/ws")
+      return http_text(404, "not found\n");
+    if (!origins().may_use(header(http::field::origin),
+                           header(http::field::host)))
+      return http_text(403, "another site's page\n");
+    if (!choose_subprotocol(header(http::field::sec_websocket_protocol)))
+      return http_text(
+        400, "no known subprotocol; known: caucus.v1.json, caucus.v1.cbor\n");
+    // A client must wait for the answer (RFC 6455, section 4.1).
+    if (buffer_.size() != 0)
+      return http_text(400, "data before the handshake ended\n");
+    return std::nullopt;
+  }
+
+  void upgrade() {
+    if (auto fault = upgrade_fault())
+      return respond_and_end(std::move(*fault));
+    auto admitted
+      = context_.guard.upgrade(stream_.address(), forwarded_for(), now());
+    if (admitted.wait_ms != 0) {
+      context_.lane.counters().limited.add();
+      return respond_and_end(http_limited(admitted.wait_ms));
+    }
+    if (admitted.held) // else it already counts as a connection
+      slot_.count(std::move(admitted.held));
+    if (auto owner = accept())
+      return hand_over(std::move(owner));
+    respond_and_end(http_text(503, "no room, come back later\n"));
+  }
+
+  void hand_over(std::shared_ptr<session_events> owner) {
+    over_ = true;
+    context_.lane.wheel().cancel(*this);
+    const auto asked = header(http::field::sec_websocket_protocol);
+    std::make_shared<ws_session<Stream>>(std::move(stream_), context_.lane,
+                                         std::move(slot_), std::move(owner))
+      ->start(parser_->get(), choose_subprotocol(asked).value_or(""));
+  }
+
+  // -- answers ----------------------------------------------------------------
+
+  void respond_and_end(http_response response) {
+    keep_alive_ = false;
+    respond(std::move(response));
+  }
+
+  void respond(http_response response) {
+    if (over_)
+      return;
+    answer_ = std::move(response);
+    keep_alive_ = keep_alive_ && !context_.lane.draining();
+    const auto& request = parser_->get();
+    const auto target = request.target();
+    auto headers = origins().headers(header(http::field::origin), target,
+                                     request.method() == http::verb::options);
+    headers.emplace_back("Content-Security-Policy",
+                         origins().content_policy(target));
+    head_ = head_of(answer_, keep_alive_, headers);
+    const auto body = is_head_ ? std::string_view{} : answer_.bytes();
+    wake_after(limits::http_timeout);
+    const std::array<asio::const_buffer, 2> all{asio::buffer(*head_),
+                                                asio::buffer(body)};
+    asio::async_write(stream_, all, bound(&http_session::on_written));
+  }
+
+  void on_written(error_code error, std::size_t) {
+    if (over_)
+      return;
+    head_.reset();
+    answer_ = {};
+    if (error)
+      return cut();
+    if (!keep_alive_)
+      return linger();
+    read();
+  }
+
+  /// If a socket closes with unread bytes, the kernel resets the connection and
+  /// the client may lose the answer. So read until the client closes its side.
+  void linger() {
+    stream_.end_output();
+    wake_after(limits::close_timeout);
+    lingering_ = true;
+    if (!watching_) // else `on_watched` calls `on_lingering`
+      on_lingering({}, 0);
+  }
+
+  void on_lingering(error_code error, std::size_t) {
+    if (over_)
+      return;
+    if (error)
+      return cut();
+    buffer_.clear();
+    stream_.async_read_some(buffer_.prepare(2048),
+                            bound(&http_session::on_lingering));
+  }
+
+  std::chrono::milliseconds now() const {
+    return std::chrono::milliseconds{context_.lane.now()};
+  }
+
+  void wake_after(std::chrono::milliseconds time) {
+    context_.lane.wheel().schedule(*this, context_.lane.now() + time.count());
+  }
+
+  void cut() {
+    if (over_)
+      return;
+    over_ = true;
+    client_.leave();
+    // The service will not answer any more, so `self_` must be released here.
+    std::shared_ptr<http_session> self;
+    if (auto call = std::exchange(call_, nullptr); call && call->abandon())
+      self = std::exchange(self_, nullptr);
+    context_.lane.wheel().cancel(*this);
+    stream_.cut();
+    slot_ = {};
+  }
+
+  Stream stream_;
+  http_context& context_;
+  connection_slot slot_;
+  boost::beast::flat_buffer buffer_;
+  std::optional<parser> parser_;
+  http_response answer_;
+  std::optional<std::string> head_;    // set while `answer_` is sent
+  std::shared_ptr<http_session> self_; // set while the service works
+  std::shared_ptr<http_call> call_;    // set while a client's command runs
+  asker client_;                       // set while the accounts work
+  bool reading_ = false;
+  bool watching_ = false; // a read is pending that only detects a disconnect
+  bool lingering_ = false;
+  bool keep_alive_ = false;
+  bool is_head_ = false;
+  bool over_ = false;
+};
+
+// These two are not inline, so that only http_session.cpp compiles the session.
+template <class Stream>
+http_session<Stream>::http_session(Stream&& stream, http_context& context,
+                                   connection_slot slot)
+  : stream_(std::move(stream)), context_(context), slot_(std::move(slot)),
+    buffer_(2 * limits::http_header_bytes_max) {}
+
+template <class Stream>
+void http_session<Stream>::start() {
+  if (context_.lane.stopping())
+    return cut();
+  read();
+}
+
+} // namespace caucus::net

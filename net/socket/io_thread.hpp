@@ -1,0 +1,159 @@
+// Everything that the sockets of one I/O thread share.
+#pragma once
+
+#include "model/message.hpp"
+#include "net/encoding/cbor.hpp"
+#include "net/socket/server_counters.hpp"
+#include "net/socket/timer_wheel.hpp"
+
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <random>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace caucus::net {
+
+namespace asio = boost::asio;
+
+/// Has no type-erased executor, which is slow to compile.
+using lane_timer
+  = asio::basic_waitable_timer<std::chrono::steady_clock,
+                               asio::wait_traits<std::chrono::steady_clock>,
+                               asio::io_context::executor_type>;
+
+/// The buffers of one write in flight. Idle sockets have none: the lane lends
+/// them.
+struct write_state {
+  std::vector<shared_bytes> frames;
+  std::string joined; // small frames, as one array
+  std::vector<std::string_view> pieces;
+  std::vector<asio::const_buffer> buffers; // the pieces, for Asio
+};
+
+/// An object with bytes to send, such as a session.
+class flushable {
+public:
+  virtual ~flushable() = default;
+  virtual void flush() = 0;
+};
+
+/// One thread's io_context and everything its sockets use. Needs no lock and no
+/// strand: only that thread uses it. But any thread may post to `context()`.
+class io_lane {
+public:
+  /// `seed`: for the jitter of pings. `now`: the monotonic clock, in ms.
+  io_lane(std::uint64_t seed, mono_ms now)
+    : context_(1), // 1: a single thread runs it
+      ticker_(context_), wheel_(now),
+      random_(static_cast<std::minstd_rand::result_type>(seed)) {}
+
+  [[nodiscard]] asio::io_context& context() noexcept { return context_; }
+  [[nodiscard]] timer_wheel& wheel() noexcept { return wheel_; }
+  [[nodiscard]] cbor_frames& cbor() noexcept { return cbor_; }
+  [[nodiscard]] server_counters& counters() noexcept { return counters_; }
+
+  /// Milliseconds. Updated only every `timer_wheel::step_ms`.
+  [[nodiscard]] mono_ms now() const noexcept { return wheel_.now(); }
+
+  /// A random time from 0 to `max` ms, both included.
+  [[nodiscard]] mono_ms jitter(mono_ms max) {
+    return std::uniform_int_distribution<mono_ms>{0, max}(random_);
+  }
+
+  /// Calls `flush` after all handlers that are ready now. So each socket is
+  /// written once per burst: the system call is most of a delivery's cost. Call
+  /// this at most once per burst for each object.
+  void flush_later(std::shared_ptr<flushable> dirty) {
+    dirty_.push_back(std::move(dirty));
+    if (dirty_.size() == 1)
+      asio::post(context_, [this] { flush(); });
+  }
+
+  [[nodiscard]] std::unique_ptr<write_state> borrow_write() {
+    if (spare_writes_.empty())
+      return std::make_unique<write_state>();
+    auto result = std::move(spare_writes_.back());
+    spare_writes_.pop_back();
+    return result;
+  }
+
+  void give_back(std::unique_ptr<write_state> state) {
+    constexpr std::size_t spare_max = 64;
+    constexpr std::size_t spare_bytes_max = 32 * 1024;
+    state->frames.clear();
+    state->pieces.clear();
+    state->buffers.clear();
+    if (state->joined.capacity() > spare_bytes_max)
+      state->joined = {};
+    if (spare_writes_.size() < spare_max)
+      spare_writes_.push_back(std::move(state));
+  }
+
+  /// Starts the timer that advances the wheel every `timer_wheel::step_ms`.
+  void start_ticker() {
+    ticker_.expires_after(std::chrono::milliseconds{timer_wheel::step_ms});
+    ticker_.async_wait([this](boost::system::error_code error) {
+      // A tick that was due before the cancellation arrives without an error.
+      if (error || stopping_)
+        return;
+      wheel_.advance(monotonic_ms());
+      start_ticker();
+    });
+  }
+
+  /// Ends HTTP connections: idle ones now, the others after their next answer.
+  void drain() {
+    draining_ = true;
+    wheel_.drain();
+  }
+  [[nodiscard]] bool draining() const noexcept { return draining_; }
+
+  /// True: no new connection may start on this lane.
+  [[nodiscard]] bool stopping() const noexcept { return stopping_; }
+
+  /// Cuts every connection. Their owners are told before this returns.
+  void shutdown() {
+    draining_ = stopping_ = true;
+    ticker_.cancel();
+    wheel_.shutdown();
+    dirty_.clear();
+  }
+
+  [[nodiscard]] static mono_ms monotonic_ms() {
+    using namespace std::chrono;
+    return duration_cast<milliseconds>(steady_clock::now().time_since_epoch())
+      .count();
+  }
+
+private:
+  void flush() {
+    flushing_.swap(dirty_);
+    for (const auto& socket : flushing_)
+      socket->flush();
+    flushing_.clear();
+  }
+
+  // Declared before the context: handlers that it destroys may return some.
+  std::vector<std::unique_ptr<write_state>> spare_writes_;
+  cbor_frames cbor_;
+  server_counters counters_;
+  asio::io_context context_;
+  lane_timer ticker_;
+  std::vector<std::shared_ptr<flushable>> dirty_;
+  std::vector<std::shared_ptr<flushable>> flushing_;
+  timer_wheel wheel_;
+  std::minstd_rand random_;
+  bool draining_ = false;
+  bool stopping_ = false;
+};
+
+} // namespace caucus::net

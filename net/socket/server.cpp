@@ -1,0 +1,329 @@
+// The listener, and the I/O threads that it spreads connections over.
+#include "net/socket/server.hpp"
+
+#include "net/socket/http_context.hpp"
+#include "net/socket/io_thread.hpp"
+#include "net/socket/tls_acceptor.hpp"
+
+#include <boost/asio/basic_socket_acceptor.hpp>
+#include <boost/asio/executor_work_guard.hpp>
+
+#include <future>
+#include <optional>
+#include <pthread.h>
+#include <random>
+#include <thread>
+#include <utility>
+
+namespace caucus::net {
+
+namespace {
+
+using work_guard = asio::executor_work_guard<asio::io_context::executor_type>;
+using tcp = asio::ip::tcp;
+
+/// Runs `fn` on the thread of `lane` and blocks until it has returned.
+template <class Function>
+void run_on(io_lane& lane, Function fn) {
+  std::promise<void> done;
+  asio::post(lane.context(), [&] {
+    fn();
+    done.set_value();
+  });
+  done.get_future().wait();
+}
+
+std::string text_of(const server_options& options,
+                    boost::system::error_code error) {
+  auto place = options.host + ":" + std::to_string(options.port);
+  if (error == asio::error::address_in_use)
+    return "port in use: " + place
+           + "; stop what listens there, or take another one (--listen)";
+  return "cannot listen on " + place + ": " + error.message();
+}
+
+} // namespace
+
+/// An I/O thread: its lane, and the objects that its HTTP sessions share.
+struct io_thread {
+  /// Call it on this thread.
+  void serve(tcp_socket socket, connection_slot slot) {
+    if (tls)
+      return tls->take(std::move(socket), std::move(slot));
+    serve_http(client_socket{std::move(socket)}, *context, std::move(slot));
+  }
+
+  io_lane lane{std::random_device{}(), io_lane::monotonic_ms()};
+  std::shared_ptr<session_acceptor> acceptor;
+  std::optional<http_context> context;
+  std::optional<tls_door> tls; // empty: plain TCP, no TLS
+  std::optional<work_guard> work;
+  std::thread thread;
+};
+
+using io_thread_list = std::vector<std::unique_ptr<io_thread>>;
+
+/// One acceptor on the first lane. It gives sockets to all lanes in turn.
+/// SO_REUSEPORT would choose by a hash: uneven if there are few clients.
+///
+/// Thread: the first lane's. `open` and the first `accept` are called before
+/// that thread runs.
+class listener {
+public:
+  using error_code = boost::system::error_code;
+
+  /// `max`: open connections. Beyond it, a client gets HTTP 503. If its
+  /// address exceeds the limits in `guard`, it gets 429. With TLS, it sees a
+  /// failed handshake instead.
+  listener(const io_thread_list& threads, connection_gauge& gauge,
+           address_guard& guard, std::size_t max)
+    : threads_(threads), lane_(threads.front()->lane), gauge_(gauge),
+      guard_(guard), max_(max), acceptor_(lane_.context()),
+      pause_(lane_.context()) {}
+
+  /// Binds and listens. The kernel queues connections until `accept`.
+  [[nodiscard]] error_code open(const tcp::endpoint& where) {
+    error_code error;
+    acceptor_.open(where.protocol(), error);
+    if (!error)
+      acceptor_.set_option(asio::socket_base::reuse_address{true}, error);
+    if (!error)
+      acceptor_.bind(where, error);
+    if (!error)
+      acceptor_.listen(asio::socket_base::max_listen_connections, error);
+    return error;
+  }
+
+  [[nodiscard]] std::uint16_t port() const {
+    error_code ignored;
+    return acceptor_.local_endpoint(ignored).port();
+  }
+
+  /// Accepts connections until `stop`.
+  void accept() {
+    auto* next = threads_[next_++ % threads_.size()].get();
+    acceptor_.async_accept(next->lane.context().get_executor(),
+                           [this, next](error_code error, tcp_socket socket) {
+                             on_accept(error, *next, std::move(socket));
+                           });
+  }
+
+  void stop() {
+    stopped_ = true;
+    error_code ignored;
+    acceptor_.close(ignored);
+    pause_.cancel();
+  }
+
+private:
+  void on_accept(error_code error, io_thread& thread, tcp_socket socket) {
+    if (stopped_)
+      return;
+    if (error && error != asio::error::connection_aborted)
+      return pause();
+    if (!error)
+      hand_over(thread, std::move(socket));
+    accept();
+  }
+
+  void hand_over(io_thread& thread, tcp_socket socket) {
+    auto& counters = lane_.counters();
+    counters.accepted.add();
+    error_code ignored;
+    if (!gauge_.enter(max_)) {
+      counters.refused.add();
+      return refuse(std::move(socket), "503 Service Unavailable", 5);
+    }
+    connection_slot slot{gauge_};
+    auto admitted = guard_.enter(peer_address(socket),
+                                 std::chrono::milliseconds{lane_.now()});
+    if (admitted.wait_ms != 0) {
+      counters.limited.add();
+      return refuse(std::move(socket), "429 Too Many Requests",
+                    seconds_of(admitted.wait_ms));
+    }
+    slot.count(std::move(admitted.held));
+    // The node already combines frames, so the kernel must not delay writes.
+    socket.set_option(tcp::no_delay{true}, ignored);
+    if (&thread.lane == &lane_)
+      return thread.serve(std::move(socket), std::move(slot));
+    asio::post(thread.lane.context(), [&thread, socket = std::move(socket),
+                                       slot = std::move(slot)]() mutable {
+      thread.serve(std::move(socket), std::move(slot));
+    });
+  }
+
+  /// Does not block: the send buffer of a new socket is empty.
+  static void refuse(tcp_socket socket, std::string_view why, unsigned wait_s) {
+    std::string answer{"HTTP/1.1 "};
+    answer.append(why).append("\r\nRetry-After: ");
+    answer.append(std::to_string(wait_s));
+    answer.append("\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
+    error_code ignored;
+    socket.non_blocking(true, ignored);
+    socket.write_some(asio::buffer(answer.data(), answer.size()), ignored);
+    socket.shutdown(asio::socket_base::shutdown_send, ignored);
+  }
+
+  /// The process is out of files or memory: retrying at once would only spin.
+  void pause() {
+    pause_.expires_after(limits::accept_backoff);
+    pause_.async_wait([this](error_code) {
+      if (!stopped_)
+        accept();
+    });
+  }
+
+  const io_thread_list& threads_;
+  io_lane& lane_; // of the first thread
+  connection_gauge& gauge_;
+  address_guard& guard_;
+  std::size_t max_;
+  asio::basic_socket_acceptor<tcp, asio::io_context::executor_type> acceptor_;
+  lane_timer pause_;
+  std::size_t next_ = 0;
+  bool stopped_ = false;
+};
+
+struct server::impl {
+  impl(server_options asked, http_service& service, admin_service& admin,
+       static_files files)
+    : options(std::move(asked)),
+      router(service, admin, std::move(files), options.origins),
+      guard(options.addresses, options.limits) {
+    for (std::size_t i = 0; i < std::max<std::size_t>(options.io_threads, 1);
+         ++i)
+      threads.push_back(std::make_unique<io_thread>());
+  }
+
+  io_lane& lane(std::size_t index) { return threads.at(index)->lane; }
+
+  bool uses_tls() const { return !options.tls.certificate.empty(); }
+
+  void prepare(io_thread& io, std::shared_ptr<session_acceptor> acceptor) {
+    io.acceptor = std::move(acceptor);
+    io.context.emplace(http_context{router, io.lane, *io.acceptor, guard});
+    if (uses_tls())
+      io.tls.emplace(
+        io.lane, keys, [&io](client_socket stream, connection_slot slot) {
+          serve_http(std::move(stream), *io.context, std::move(slot));
+        });
+  }
+
+  std::string listen() {
+    if (uses_tls())
+      if (auto error = keys.load(options.tls); !error.empty())
+        return error;
+    auto host = options.host;
+    if (host.size() > 2 && host.starts_with('[') && host.ends_with(']'))
+      host = host.substr(1, host.size() - 2);
+    boost::system::error_code error;
+    const auto found = tcp::resolver{lane(0).context()}.resolve(
+      host, std::to_string(options.port), tcp::resolver::passive, error);
+    if (error)
+      return "no address for " + options.host + ": " + error.message();
+    door.emplace(threads, gauge, guard, options.connections_max);
+    error = door->open(found.begin()->endpoint());
+    return error ? text_of(options, error) : std::string{};
+  }
+
+  void launch(std::size_t index) {
+    auto& io = *threads[index];
+    io.work.emplace(io.lane.context().get_executor());
+    // The wheel's time is old if the node was busy since it created the lane.
+    io.lane.wheel().advance(io_lane::monotonic_ms());
+    io.lane.start_ticker();
+    io.thread = std::thread([&lane = io.lane, index] {
+      auto name = "net-io-" + std::to_string(index);
+      pthread_setname_np(pthread_self(), name.c_str());
+      lane.context().run();
+    });
+  }
+
+  server_options options;
+  http_router router;
+  address_guard guard;
+  connection_gauge gauge;
+  tls_keys keys;
+  io_thread_list threads;
+  std::optional<listener> door; // destroyed before the contexts it uses
+  bool running = false;
+  bool accepting = false;
+};
+
+server::server(server_options options, http_service& service,
+               admin_service& admin, static_files files)
+  : impl_(std::make_unique<impl>(std::move(options), service, admin,
+                                 std::move(files))) {}
+
+server::~server() {
+  stop(std::chrono::milliseconds{0});
+}
+
+bind_result server::bind() {
+  auto& in = *impl_;
+  auto error = in.listen();
+  if (!error.empty()) {
+    in.door.reset();
+    return {0, std::move(error)};
+  }
+  return {in.door->port(), {}};
+}
+
+std::string server::reload_tls() {
+  return impl_->keys.load(impl_->options.tls);
+}
+
+void server::start(std::vector<std::shared_ptr<session_acceptor>> acceptors) {
+  auto& in = *impl_;
+  for (std::size_t i = 0; i < acceptors.size(); ++i)
+    in.prepare(*in.threads[i], std::move(acceptors[i]));
+  in.door->accept();
+  for (std::size_t i = 0; i < in.threads.size(); ++i)
+    in.launch(i);
+  in.running = in.accepting = true;
+}
+
+std::size_t server::io_threads() const noexcept {
+  return impl_->threads.size();
+}
+
+void server::stop_accepting() {
+  auto& in = *impl_;
+  if (!std::exchange(in.accepting, false))
+    return;
+  run_on(in.lane(0), [&in] { in.door->stop(); });
+  for (auto& io : in.threads)
+    run_on(io->lane, [&io] { io->lane.drain(); });
+}
+
+void server::stop(std::chrono::milliseconds grace) {
+  auto& in = *impl_;
+  if (!in.running)
+    return;
+  stop_accepting();
+  in.gauge.wait_none(grace);
+  in.running = false;
+  for (auto& io : in.threads) {
+    run_on(io->lane, [&io] { io->lane.shutdown(); });
+    io->work.reset();
+  }
+  for (auto& io : in.threads)
+    io->thread.join();
+  for (auto& io : in.threads)
+    io->acceptor.reset();
+}
+
+server_counts server::counts() const {
+  server_counts result;
+  for (const auto& io : impl_->threads)
+    result += io->lane.counters();
+  result.open = impl_->gauge.open();
+  return result;
+}
+
+boost::asio::io_context& server::context(std::size_t io_index) {
+  return impl_->lane(io_index).context();
+}
+
+} // namespace caucus::net

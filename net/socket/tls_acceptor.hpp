@@ -1,0 +1,97 @@
+// The TLS handshakes of one I/O thread.
+#pragma once
+
+#include "model/limits.hpp"
+#include "net/socket/client_socket.hpp"
+#include "net/admission/connection_gauge.hpp"
+#include "net/socket/io_thread.hpp"
+#include "net/socket/tls_keys.hpp"
+
+#include <functional>
+#include <list>
+#include <memory>
+#include <utility>
+
+namespace caucus::net {
+
+/// Passes on each socket after its TLS handshake. It drops a socket that takes
+/// longer than limits::tls_handshake_timeout, and the oldest one if more than
+/// limits::tls_handshakes_max wait, so silent clients cannot block others.
+///
+/// Thread: the lane's. Must be destroyed before its lane.
+class tls_door {
+public:
+  using on_ready = std::function<void(client_socket, connection_slot)>;
+
+  tls_door(io_lane& lane, const tls_keys& keys, on_ready ready)
+    : lane_(lane), keys_(keys), ready_(std::move(ready)) {}
+
+  void take(tcp_socket socket, connection_slot slot) {
+    if (lane_.stopping())
+      return; // `socket` is closed when it is destroyed
+    if (guests_.size() >= limits::tls_handshakes_max)
+      guests_.front()->on_shutdown();
+    const auto keys = keys_.get();
+    auto newest = std::make_shared<guest>(
+      *this, client_socket{std::move(socket), keys.get()}, std::move(slot));
+    guests_.push_back(newest);
+    newest->start(std::prev(guests_.end()));
+  }
+
+  [[nodiscard]] std::size_t waiting() const noexcept { return guests_.size(); }
+
+private:
+  class guest;
+  using guest_list = std::list<std::shared_ptr<guest>>;
+
+  /// One handshake. The pending operation keeps this object alive.
+  class guest final : public timer_entry,
+                      public std::enable_shared_from_this<guest> {
+  public:
+    guest(tls_door& door, client_socket stream, connection_slot slot)
+      : door_(door), stream_(std::move(stream)), slot_(std::move(slot)) {}
+
+    void start(guest_list::iterator place) {
+      place_ = place;
+      auto& lane = door_.lane_;
+      lane.wheel().schedule(*this,
+                            lane.now() + in_ms(limits::tls_handshake_timeout));
+      stream_.async_handshake(
+        [self = this->shared_from_this()](boost::system::error_code error,
+                                          std::size_t) { self->end(error); });
+    }
+
+    void on_timer(mono_ms) override { on_shutdown(); }
+    void on_drain() override { on_shutdown(); }
+    void on_shutdown() override { end(asio::error::timed_out); }
+
+  private:
+    void end(boost::system::error_code error) {
+      if (std::exchange(over_, true))
+        return;
+      auto self = this->shared_from_this();
+      auto& lane = door_.lane_;
+      lane.wheel().cancel(*this);
+      door_.guests_.erase(place_);
+      auto& counters = lane.counters();
+      (error ? counters.tls_failed : counters.tls_handshakes).add();
+      if (!error)
+        return door_.ready_(std::move(stream_), std::move(slot_));
+      stream_.cut();
+      slot_ = {};
+    }
+
+    tls_door& door_;
+    client_socket stream_;
+    connection_slot slot_;
+    guest_list::iterator place_;
+    bool over_ = false;
+  };
+
+  io_lane& lane_;
+  const tls_keys& keys_;
+  on_ready ready_;
+  guest_list guests_; // the oldest first
+};
+
+} // namespace caucus::net

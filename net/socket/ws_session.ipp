@@ -1,0 +1,423 @@
+// One client's WebSocket. A template over its stream, so that tests can make
+// each operation fail without a network port.
+#pragma once
+
+#include "model/limits.hpp"
+#include "net/encoding/cbor.hpp"
+#include "net/socket/client_socket.hpp"
+#include "net/admission/connection_gauge.hpp"
+#include "net/http/http_message.hpp"
+#include "net/socket/io_thread.hpp"
+#include "net/session/session_events.hpp"
+#include "net/socket/session_timer.hpp"
+#include "net/socket/write_queue.hpp"
+
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/error.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/beast/core/bind_handler.hpp>
+#include <boost/beast/core/error.hpp>
+#include <boost/beast/http/message.hpp>
+#include <boost/beast/http/string_body.hpp>
+#include <boost/beast/websocket/error.hpp>
+#include <boost/beast/websocket/option.hpp>
+#include <boost/beast/websocket/stream.hpp>
+#include <boost/beast/websocket/stream_base.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace caucus::net {
+
+/// One client's socket after the upgrade. Its owner sends through the `outbox`
+/// and receives events through `session_events`.
+///
+/// Lifetime: pending handlers, the flush list and the owner keep it alive; the
+/// timer wheel does not. A session ends only through `finish`, which informs
+/// and releases the owner and cuts the socket. Then all handlers get an error.
+///
+/// At most one read and one write at a time. An idle session has no write
+/// buffer, and no read buffer except `first_`.
+///
+/// Thread: the lane's.
+template <class Stream>
+class ws_session final
+  : public outbox,
+    public flushable,
+    public timer_entry,
+    public std::enable_shared_from_this<ws_session<Stream>> {
+public:
+  using upgrade_request
+    = boost::beast::http::request<boost::beast::http::string_body>;
+  using error_code = boost::beast::error_code;
+
+  ws_session(Stream&& stream, io_lane& lane, connection_slot slot,
+             std::shared_ptr<session_events> owner);
+
+  ~ws_session() override {
+    // The io_context may destroy pending handlers. Then the owner is told here.
+    if (owner_)
+      std::exchange(owner_, nullptr)->on_closed(close_code::internal);
+  }
+
+  /// Answers the upgrade. Then `on_open` or `on_closed` follows. `subprotocol`
+  /// is sent back if it is not empty. It must be a string literal.
+  void start(const upgrade_request& request, std::string_view subprotocol);
+
+  void push(const outgoing& outgoing) override {
+    if (phase_ == phase::closing || phase_ == phase::closed)
+      return;
+    auto before = queue_.degraded();
+    switch (queue_.push(outgoing)) {
+      case write_queue::pushed::queued: break;
+      case write_queue::pushed::dropped: lane_.counters().dropped.add(); break;
+      case write_queue::pushed::overflow: overflowed_ = true; break;
+      case write_queue::pushed::latest:
+      case write_queue::pushed::degraded:
+        if (!before)
+          lane_.counters().degraded.add();
+        break;
+    }
+    mark_dirty();
+  }
+
+  void close(close_code code) override {
+    if (phase_ == phase::closing || phase_ == phase::closed)
+      return;
+    phase_ = phase::closing;
+    close_code_ = code;
+    timer_.close_started(lane_.now());
+    lane_.wheel().schedule(*this, timer_.check(lane_.now(), 0).next);
+    mark_dirty();
+  }
+
+  void identified(std::chrono::milliseconds left) override {
+    if (phase_ == phase::closed)
+      return;
+    timer_.identified(lane_.now() + left.count());
+    lane_.wheel().schedule(*this, lane_.now()); // checks the token's time
+  }
+
+  [[nodiscard]] std::size_t waiting_bytes() const noexcept override {
+    return queue_.waiting_bytes();
+  }
+
+  void flush() override {
+    dirty_ = false;
+    if (overflowed_)
+      return finish(close_code::stalled);
+    write();
+  }
+
+  void on_timer(mono_ms now) override {
+    auto keep_alive = this->shared_from_this();
+    // Reading the socket's counters costs a system call, so only during writes.
+    auto taken = timer_.writing() ? ws_.next_layer().bytes_taken() : 0;
+    auto [action, next] = timer_.check(now, taken);
+    lane_.wheel().schedule(*this, next);
+    if (queue_.empty())
+      queue_.shrink();
+    carry_out(action);
+  }
+
+  void on_shutdown() override {
+    auto keep_alive = this->shared_from_this();
+    finish(phase_ == phase::closing ? close_code_ : close_code::going_away);
+  }
+
+private:
+  enum class phase : std::uint8_t { open, closing, closed };
+
+  template <class Method>
+  auto bound(Method method) {
+    return boost::beast::bind_front_handler(method, this->shared_from_this());
+  }
+
+  // -- reading ----------------------------------------------------------------
+
+  void read() {
+    auto room = large_.empty()
+                  ? asio::buffer(first_) + filled_
+                  : asio::buffer(large_.data(), large_.size()) + filled_;
+    ws_.async_read_some(room, bound(&ws_session::on_read));
+  }
+
+  void on_read(error_code error, std::size_t size) {
+    if (phase_ == phase::closed)
+      return;
+    if (error)
+      return finish(code_of(error));
+    timer_.heard(lane_.now());
+    filled_ += size;
+    lane_.counters().bytes_in.add(size);
+    if (phase_ == phase::closing) {
+      // Ignore messages now. Read on only to find the client's close frame.
+      filled_ = 0;
+      return read();
+    }
+    if (ws_.got_text() == cbor_) {
+      filled_ = 0;
+      close(close_code::unsupported_data);
+      return read();
+    }
+    if (!ws_.is_message_done()) {
+      grow();
+      return read();
+    }
+    deliver();
+  }
+
+  void grow() {
+    auto room = large_.empty() ? first_.size() : large_.size();
+    if (filled_ < room)
+      return;
+    // One byte more than a message may have, so a read always has room.
+    auto bigger = std::min<std::size_t>(std::max<std::size_t>(room * 2, 2048),
+                                        limits::frame_bytes_max + 1);
+    if (large_.empty())
+      large_.assign(first_.data(), filled_);
+    large_.resize(bigger);
+  }
+
+  void deliver() {
+    auto start = large_.empty() ? first_.data() : large_.data();
+    auto size = std::exchange(filled_, 0);
+    lane_.counters().messages_in.add();
+    std::string_view message{start, size};
+    // Binary JSON must not be accepted, so replace it by invalid CBOR.
+    if (cbor_ && !is_cbor_frame(message))
+      message = "\xBF";
+    owner_->on_message(message);
+    // Free the large buffer, because the session may be idle now.
+    std::string{}.swap(large_);
+    if (phase_ == phase::open
+        && queue_.waiting_bytes() > limits::outbox_pause_bytes) {
+      // The client sends but does not read: leave its commands in the socket.
+      paused_ = true;
+      timer_.paused(true);
+      return;
+    }
+    read();
+  }
+
+  void resume_reading() {
+    if (!paused_
+        || (phase_ == phase::open
+            && queue_.waiting_bytes() > limits::outbox_pause_bytes / 2))
+      return;
+    paused_ = false;
+    timer_.paused(false);
+    read();
+  }
+
+  // -- writing ----------------------------------------------------------------
+
+  void mark_dirty() {
+    // When a write ends, `on_write` handles the queue.
+    if (dirty_ || (writing_ && !overflowed_))
+      return;
+    dirty_ = true;
+    lane_.flush_later(this->shared_from_this());
+  }
+
+  void write() {
+    if (writing_ || phase_ == phase::closed)
+      return;
+    if (queue_.empty()) {
+      if (phase_ == phase::closing)
+        begin_close();
+      return;
+    }
+    writing_ = lane_.borrow_write();
+    auto& [frames, joined, pieces, buffers] = *writing_;
+    queue_.take(frames);
+    if (cbor_)
+      for (auto& frame : frames)
+        frame = lane_.cbor().of(frame);
+    join_frames(frames, cbor_, joined, pieces);
+    for (const auto piece : pieces)
+      buffers.emplace_back(piece.data(), piece.size());
+    // A view, because Beast copies buffer sequences often.
+    const std::span<const asio::const_buffer> bytes{buffers};
+    auto& counters = lane_.counters();
+    counters.frames_out.add(frames.size());
+    counters.bytes_out.add(asio::buffer_size(bytes));
+    counters.writes.add();
+    timer_.write_started(lane_.now());
+    ws_.next_layer().end_next_write_at_once();
+    // Must be the last statement: `on_write` may have run when it returns.
+    ws_.async_write(bytes, bound(&ws_session::on_write));
+  }
+
+  void on_write(error_code error, std::size_t) {
+    lane_.give_back(std::move(writing_));
+    timer_.write_ended();
+    if (phase_ == phase::closed)
+      return;
+    if (error)
+      return broken(error);
+    queue_.written();
+    resume_reading();
+    if (!queue_.empty() || phase_ == phase::closing)
+      mark_dirty(); // may be inside `async_write`, so do not write here
+  }
+
+  // -- beginning, timers and end ----------------------------------------------
+
+  void set_options(std::string_view subprotocol) {
+    namespace websocket = boost::beast::websocket;
+    ws_.auto_fragment(false);
+    ws_.write_buffer_bytes(64); // unused: servers do not mask; 8 is the least
+    ws_.read_message_max(limits::frame_bytes_max);
+    cbor_ = subprotocol == cbor_subprotocol;
+    ws_.binary(cbor_);
+    ws_.set_option(websocket::stream_base::timeout{
+      websocket::stream_base::none(), websocket::stream_base::none(), false});
+    ws_.set_option(websocket::stream_base::decorator(
+      [subprotocol](websocket::response_type& response) {
+        response.set(boost::beast::http::field::server, "caucus");
+        if (!subprotocol.empty())
+          response.set(boost::beast::http::field::sec_websocket_protocol,
+                       subprotocol);
+      }));
+    // Runs during a read, whose handler keeps the session alive.
+    ws_.control_callback(
+      [this](websocket::frame_type, auto) { timer_.heard(lane_.now()); });
+  }
+
+  void carry_out(timer_action action) {
+    switch (action) {
+      case timer_action::none: return;
+      case timer_action::ping: return ping();
+      case timer_action::hello_timeout: return close(close_code::hello_timeout);
+      case timer_action::ping_timeout: return close(close_code::ping_timeout);
+      case timer_action::token_expired: return close(close_code::unauthorized);
+      case timer_action::stalled: return finish(close_code::stalled);
+      case timer_action::close_timeout: return finish(close_code_);
+    }
+  }
+
+  void ping() {
+    if (pinging_ || phase_ != phase::open)
+      return;
+    pinging_ = true;
+    ws_.async_ping({}, bound(&ws_session::on_ping));
+  }
+
+  void on_ping(error_code error) {
+    pinging_ = false;
+    if (error)
+      broken(error);
+  }
+
+  void broken(error_code error) {
+    // Aborted: the session is already ending, and the read's error says why.
+    if (error != asio::error::operation_aborted || paused_)
+      finish(close_code::internal);
+  }
+
+  void begin_close() {
+    if (close_sent_ || !ws_.is_open())
+      return;
+    close_sent_ = true;
+    ws_.async_close(
+      {static_cast<boost::beast::websocket::close_code>(close_code_),
+       reason_of(close_code_)},
+      bound(&ws_session::on_close));
+  }
+
+  void on_close(error_code) { finish(close_code_); }
+
+  void finish(close_code code) {
+    if (phase_ == phase::closed)
+      return;
+    if (phase_ == phase::closing)
+      code = close_code_;
+    phase_ = phase::closed;
+    lane_.wheel().cancel(*this);
+    ws_.next_layer().cut();
+    queue_.clear();
+    slot_ = {};
+    if (close_sent_)
+      asio::post(lane_.context(), bound(&ws_session::destroy_stream));
+    if (owner_)
+      std::exchange(owner_, nullptr)->on_closed(code);
+  }
+
+  // A workaround for Boost 1.81 (websocket/impl/read.hpp at `close:`). If Beast
+  // has sent a close frame and a read finds a bad frame, each operation waits
+  // for the other's lock. Cutting the socket wakes neither, and both would keep
+  // the session alive. Destroying their stream ends them. `finish` posts this
+  // call, so that the operations which the cut has aborted run first.
+  void destroy_stream() { const auto last = std::move(ws_); }
+
+  close_code code_of(error_code error) {
+    namespace websocket = boost::beast::websocket;
+    if (error == websocket::error::message_too_big)
+      return close_code::too_big;
+    if (error == websocket::error::bad_frame_payload)
+      return close_code::bad_payload;
+    if (error != websocket::error::closed)
+      return close_code::internal;
+    auto received = ws_.reason().code;
+    // 1005 stands for a close frame without a code.
+    if (received == websocket::close_code::none
+        || received == websocket::close_code::no_status)
+      return close_code::normal;
+    return static_cast<close_code>(received);
+  }
+
+  /// Has no permessage-deflate, which costs hundreds of KB per session.
+  boost::beast::websocket::stream<Stream, false> ws_;
+  io_lane& lane_;
+  connection_slot slot_;
+  std::shared_ptr<session_events> owner_;
+  write_queue queue_;
+  std::unique_ptr<write_state> writing_; // set while a write is in flight
+  session_timer timer_;
+  std::string large_;      // a message that is too long for `first_`
+  std::size_t filled_ = 0; // bytes of the message read so far
+  phase phase_ = phase::open;
+  close_code close_code_ = close_code::internal;
+  bool cbor_ = false; // messages are binary
+  bool dirty_ = false;
+  bool pinging_ = false;
+  bool paused_ = false;     // does not read: too many replies wait
+  bool overflowed_ = false; // `flush` must end the session: `push` cannot
+  bool close_sent_ = false;
+  std::array<char, 128> first_; // large enough for most messages
+};
+
+// These two are not inline, so that only http_session.cpp compiles the session.
+template <class Stream>
+ws_session<Stream>::ws_session(Stream&& stream, io_lane& lane,
+                               connection_slot slot,
+                               std::shared_ptr<session_events> owner)
+  : ws_(std::move(stream)), lane_(lane), slot_(std::move(slot)),
+    owner_(std::move(owner)),
+    timer_(lane.now(), lane.jitter(session_timer::jitter_max)) {}
+
+template <class Stream>
+void ws_session<Stream>::start(const upgrade_request& request,
+                               std::string_view subprotocol) {
+  set_options(subprotocol);
+  lane_.wheel().schedule(*this, timer_.check(lane_.now(), 0).next);
+  // Does not wait: the client has read all earlier answers, so the socket has
+  // room. Beast's `async_accept` would take a third of this file's compile
+  // time.
+  error_code error;
+  ws_.accept(request, error);
+  if (error)
+    return finish(close_code::internal);
+  lane_.counters().upgrades.add();
+  owner_->on_open(this->shared_from_this());
+  read();
+}
+
+} // namespace caucus::net

@@ -1,0 +1,66 @@
+// What a data folder says about its node and its cluster.
+#pragma once
+
+#include "model/cluster.hpp"
+#include "storage/rocks/database.hpp"
+
+#include <optional>
+#include <stdexcept>
+#include <string>
+
+namespace caucus::node {
+
+/// Ends a start, a restore or a repair. The public function catches the
+/// exception and reports `why`, which is one line.
+[[noreturn]] inline void stop_with(const std::string& why) {
+  throw std::runtime_error{why};
+}
+/// The same, unless `error` is empty.
+inline void stop_if(const std::string& error, const std::string& where = {}) {
+  if (!error.empty())
+    stop_with(where + error);
+}
+
+/// Begins an error about a shard.
+inline std::string shard_label(std::uint16_t shard) {
+  return "shard " + std::to_string(shard) + ": ";
+}
+
+/// Stored among the facts that a node keeps about itself.
+struct identity {
+  /// Not set: the folder is new. Never changes, because with another node's
+  /// number this node would repeat that node's message ids.
+  std::optional<node_id> node{};
+  cluster_id cluster{};
+  /// The newest map that this node has heard of; version 0: none.
+  cluster_map map{};
+};
+
+/// Returns a one-line message if a stored fact is damaged.
+[[nodiscard]] std::string load_identity(storage::node_store& facts,
+                                        identity& out);
+
+/// Synced. Writes the number last, so that a folder with a number is complete.
+[[nodiscard]] std::string save_identity(storage::node_store& facts,
+                                        const identity& identity);
+
+[[nodiscard]] std::string save_map(storage::node_store& facts,
+                                   const cluster_map& map);
+
+/// A random number by which the cluster recognises this folder when it tries to
+/// join again. Created and stored by the first call. 0: cannot be stored.
+[[nodiscard]] std::uint64_t join_attempt(storage::node_store& facts);
+
+/// Deletes the groups of a start that was cut short before the folder got its
+/// number. With them the node would lead a cluster of its own within the one
+/// that it joins. Fails if the groups have more than a first entry.
+[[nodiscard]] std::string forget_groups(storage::log_store& log);
+
+/// Creates the first replicas of a cluster: this node is the only voter of
+/// every group. Existing replicas stay. Returns a one-line message if it fails.
+[[nodiscard]] std::string begin_groups(storage::log_store& log, node_id node);
+
+/// Unpredictable 64 bits, not 0. Not for secrets.
+[[nodiscard]] std::uint64_t random_number();
+
+} // namespace caucus::node

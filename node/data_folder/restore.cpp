@@ -1,0 +1,291 @@
+// Creates a data folder from a backup.
+#include "node/data_folder/restore.hpp"
+
+#include "actors/conversation/sequencer.hpp"
+#include "cluster/best_copies.hpp"
+#include "cluster/key_rules.hpp"
+#include "support/codec.hpp"
+#include "model/limits.hpp"
+#include "model/snowflake.hpp"
+#include "model/webhook.hpp"
+#include "node/data_folder/identity.hpp"
+#include "replication/raft_peer.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <stdexcept>
+#include <system_error>
+#include <utility>
+
+namespace caucus::node {
+
+namespace {
+
+using storage::snapshot_store;
+
+/// The fake clock advances by this step for each shard, so that the snapshot of
+/// the previous shard expires.
+constexpr mono_ms clock_step
+  = std::chrono::milliseconds{limits::snapshot_age_max}.count() + 1;
+
+/// Copies the applied state of a shard. It becomes a new Raft group in `to`,
+/// with a replica on `self` as its only voter. Returns a one-line message if it
+/// fails.
+std::string copy_shard(storage::database& from, storage::database& to,
+                       node_id self, shard_id shard) {
+  const auto now = clock_step * shard.value();
+  auto meta = from.snapshots().offer(shard, {}, now);
+  if (meta.index == log_index{})
+    return "it has gone from the copy";
+  const auto replica = make_replica_id(self, random_number());
+  meta.configuration = replication::encode_configuration({{replica, true}});
+  meta.configuration_index = meta.index;
+  if (auto status = to.log().create(shard, replica, nullptr); !status.ok())
+    return status.error;
+  to.snapshots().begin(shard, meta);
+  storage::chunk_rows rows;
+  while (!rows.complete) {
+    const auto after = rows.last;
+    if (!from.snapshots().read(shard, meta.index, after, now, rows))
+      return "the store let it go";
+    snapshot_store::staging how{};
+    if (auto status = to.snapshots().stage(shard, rows.rows, how); !status.ok())
+      return status.error;
+    if (how != snapshot_store::staging::good)
+      return "a row is damaged";
+  }
+  if (!to.snapshots().complete(shard))
+    return "the store gave it up";
+  const std::vector<log_write> job{
+    {.shard = shard, .state = hard_state{meta.term, {}}, .install = meta}};
+  return to.log().write(job).error;
+}
+
+namespace fs = std::filesystem;
+
+/// A copy of a node's store.
+struct copy {
+  fs::path dir;
+  node_id node{};
+  cluster_id cluster{};
+  unix_ms horizon_ms = 0; // of the sequencer
+  std::vector<cluster::group_copy> groups{};
+  std::vector<shard_id> chosen{}; // the shards to restore from here
+  log_index control{};            // what it had applied of the control group
+  std::vector<command> back_ends{};
+};
+
+bool is_copy(const fs::path& dir) {
+  std::error_code error;
+  return fs::is_directory(dir / "db", error);
+}
+
+std::unique_ptr<storage::database> open(const fs::path& dir) {
+  // A low limit is enough, because each row is read only once.
+  constexpr std::size_t files_per_store = 128;
+  auto opened
+    = storage::database::open({.dir = dir, .open_files_max = files_per_store});
+  if (!opened.db)
+    stop_with(opened.text);
+  return std::move(opened.db);
+}
+
+/// Finds copies: `from` itself, or the folders node-N in it.
+void find_copies(const fs::path& from, const restore_progress& progress,
+                 std::vector<copy>& out) {
+  if (is_copy(from)) {
+    out.push_back({from});
+    return;
+  }
+  std::vector<fs::path> found;
+  std::error_code error;
+  for (fs::directory_iterator i{from, error}, end; !error && i != end;
+       i.increment(error)) {
+    if (!i->path().filename().string().starts_with("node-"))
+      continue;
+    if (is_copy(i->path()))
+      found.push_back(i->path());
+    else
+      progress(i->path().string() + " is no whole copy: passed over");
+  }
+  if (error || found.empty())
+    stop_with(from.string() + " is no backup"
+              + (error ? ": " + error.message() : std::string{}));
+  std::sort(found.begin(), found.end());
+  for (auto& dir : found)
+    out.push_back({std::move(dir)});
+}
+
+/// Returns the commands that make the service keys and webhooks again. The rest
+/// of the control group is about nodes that the new cluster does not have.
+std::vector<command> read_back_ends(storage::state_store& from) {
+  std::vector<command> out;
+  for (const auto& key : from.cluster().keys)
+    out.emplace_back(cluster::store_key(key));
+  const auto kept = from.setting(setting_webhooks);
+  std::vector<webhook> hooks;
+  if (!kept || !from_bytes(*kept, hooks))
+    return out;
+  for (const auto& hook : hooks) {
+    const auto name = std::string{setting_webhook_prefix} + hook.name;
+    webhook_progress progress;
+    if (!from_bytes(from.setting(name).value_or(""), progress))
+      continue;
+    // The cursor may be ahead of the other shards' copies, so replace it by a
+    // time. Go back a minute, because a shard stores an event a little after
+    // its timestamp.
+    constexpr unix_ms minute = 60'000;
+    progress.cursor
+      = "@" + std::to_string(std::max(progress.caught_up_ms, minute) - minute);
+    out.emplace_back(set_setting{name, to_bytes(progress)});
+  }
+  out.emplace_back(set_setting{std::string{setting_webhooks}, *kept});
+  return out;
+}
+
+void inspect_copy(copy& one, const restore_progress& progress) {
+  const auto where = one.dir.string() + ": ";
+  const auto db = open(one.dir);
+  identity who;
+  stop_if(load_identity(db->node(), who), where);
+  if (!who.node)
+    stop_with(where + "it belongs to a node that never started");
+  one.node = *who.node;
+  one.cluster = who.cluster;
+  const auto horizon = load_horizon(db->node());
+  if (!horizon)
+    stop_with(where + "the sequencer's mark is damaged");
+  one.horizon_ms = *horizon;
+  for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
+    const shard_id shard{i};
+    shard_log log;
+    stop_if(db->log().load(shard, log).error, where + shard_label(i));
+    if (log.replica != replica_id{})
+      one.groups.push_back({shard, db->state().applied(shard)});
+  }
+  one.control = db->state().applied(control_shard);
+  one.back_ends = read_back_ends(db->state());
+  progress(where + "node " + std::to_string(one.node.value()) + ", "
+           + std::to_string(one.groups.size()) + " shards");
+}
+
+void choose_shards(std::vector<copy>& copies) {
+  std::vector<std::vector<cluster::group_copy>> groups;
+  for (const auto& one : copies) {
+    const auto& first = copies.front();
+    if (one.cluster != first.cluster)
+      stop_with(one.dir.string() + " and " + first.dir.string()
+                + " belong to different clusters");
+    groups.push_back(one.groups);
+  }
+  std::string missing;
+  std::uint16_t shard = 0;
+  for (const auto& best : cluster::best_copies(groups)) {
+    if (best.from)
+      copies[*best.from].chosen.push_back(shard_id{shard});
+    else
+      missing += (missing.empty() ? "" : ", ") + std::to_string(shard);
+    ++shard;
+  }
+  if (!missing.empty())
+    stop_with("no copy contains these shards: " + missing);
+}
+
+/// Appends the commands for keys and webhooks to the new control group's log.
+/// The node applies them when it starts.
+void write_back_ends(const std::vector<copy>& copies, storage::log_store& log,
+                     const restore_progress& progress) {
+  const auto newest = std::ranges::max_element(copies, {}, &copy::control);
+  if (newest->control == log_index{})
+    progress("no copy contains the service keys and webhooks");
+  log_write job{.shard = control_shard};
+  for (const auto& command : newest->back_ends) {
+    const std::vector bytes{encode_command(command)};
+    job.entries.push_back(
+      {log_index{job.entries.size() + 2}, log_term{1}, entry_kind::command,
+       std::make_shared<const std::string>(encode_batch(bytes))});
+  }
+  stop_if(log.write({&job, 1}).error);
+}
+
+/// Writes the chosen shards into the existing folder `to`.
+void write_store(const std::vector<copy>& copies, const fs::path& to,
+                 const restore_progress& progress) {
+  const auto fresh = open(to);
+  const auto self = copies.front().node;
+  // Take the latest horizon, or new ids could repeat old ones.
+  unix_ms horizon_ms = 0;
+  std::size_t done = 0;
+  for (const auto& one : copies) {
+    horizon_ms = std::max(horizon_ms, one.horizon_ms);
+    const auto old = one.chosen.empty() ? nullptr : open(one.dir);
+    for (const auto shard : one.chosen) {
+      stop_if(copy_shard(*old, *fresh, self, shard),
+              one.dir.string() + ": " + shard_label(shard.value()));
+      progress(std::to_string(++done) + " of "
+               + std::to_string(limits::shard_count) + " shards");
+    }
+  }
+  // The control group starts anew with this node only. The identity is written
+  // last: without it the folder does not belong to a node yet.
+  stop_if(begin_groups(fresh->log(), self));
+  write_back_ends(copies, fresh->log(), progress);
+  stop_if(fresh->log().sync().error);
+  if (horizon_ms != 0)
+    stop_if(fresh->node()
+              .put(fact_sequencer_horizon, std::to_string(horizon_ms))
+              .error);
+  stop_if(
+    save_identity(fresh->node(), {self, cluster_id{random_number()}, {}}));
+}
+
+/// Works in a folder with another name, and renames it when it is complete.
+void make_folder(const std::vector<copy>& copies, const fs::path& given,
+                 const restore_progress& progress) {
+  const auto to = given.has_filename() ? given : given.parent_path();
+  const auto part = to.string() + ".part";
+  std::error_code error;
+  if (fs::exists(to, error))
+    stop_with(to.string() + ": this folder exists already");
+  if (!fs::create_directory(part, error))
+    stop_with(
+      part + ": "
+      + (error ? error.message()
+               : "this folder is left from an interrupted restore: remove it"));
+  // As a node does: messages and password hashes are for one user only.
+  fs::permissions(part, fs::perms::owner_all, error);
+  try {
+    write_store(copies, part, progress);
+    fs::rename(part, to, error);
+    if (error)
+      stop_with(to.string() + ": " + error.message());
+  } catch (const std::exception&) {
+    fs::remove_all(part, error);
+    throw;
+  }
+}
+
+} // namespace
+
+std::string restore(const std::vector<std::filesystem::path>& from,
+                    const std::filesystem::path& to,
+                    const restore_progress& progress) {
+  try {
+    std::vector<copy> copies;
+    for (const auto& dir : from)
+      find_copies(dir, progress, copies);
+    if (copies.size() > limits::restore_copies_max)
+      stop_with("these are more than "
+                + std::to_string(limits::restore_copies_max) + " copies");
+    for (auto& one : copies)
+      inspect_copy(one, progress);
+    choose_shards(copies);
+    make_folder(copies, to, progress);
+    return {};
+  } catch (const std::exception& why) {
+    return why.what();
+  }
+}
+
+} // namespace caucus::node

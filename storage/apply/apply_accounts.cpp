@@ -1,0 +1,469 @@
+// Applies the commands that open an account or close it: who claims it, its
+// password, role, tokens and push devices. Each records the keys behind it.
+#include "model/key_grant.hpp"
+#include "model/limits.hpp"
+#include "model/token_rule.hpp"
+#include "storage/format/records.hpp"
+#include "storage/apply/state_machine.hpp"
+
+#include <algorithm>
+
+namespace caucus::storage {
+
+namespace {
+
+/// The rows of a user that say who can log in, and with which rights.
+struct account_rows {
+  user_row row;
+  credentials_row login;
+  /// Set by `end_all_tokens`. The devices go too, because an intruder may have
+  /// registered one.
+  bool loses_devices = false;
+
+  /// Revokes all tokens issued until now. With an external issuer, the list of
+  /// single revoked tokens stays: clocks differ, so one of them may have a
+  /// later time than `now_ms`.
+  void end_all_tokens(unix_ms now_ms) {
+    auto& tokens = login.tokens;
+    ++tokens.epoch;
+    tokens.since_ms = std::max(tokens.since_ms, now_ms);
+    if (tokens.issuer == 0)
+      tokens.ended.clear(); // the epoch has ended them too
+    erase_grants(row.grants, grant_kind::tokens);
+    erase_grants(row.grants, grant_kind::device);
+    loses_devices = true;
+  }
+
+  /// An empty hash removes the password.
+  void replace_password(const std::string& hash, unix_ms now_ms) {
+    login.password_hash = hash;
+    login.reset_ms = hash.empty() ? now_ms : 0;
+    erase_grants(row.grants, grant_kind::password);
+  }
+
+  void set_role(user_role role) {
+    row.role = role;
+    erase_grants(row.grants, grant_kind::role);
+  }
+
+  void set_disabled(bool disabled) {
+    row.disabled = login.tokens.disabled = disabled;
+    erase_grants(row.grants, grant_kind::enabled);
+  }
+
+  void erase_device_grants(const std::string& device) {
+    std::erase_if(row.grants, [&device](const key_grant& grant) {
+      return grant.kind == grant_kind::device && grant.device == device;
+    });
+  }
+
+  /// Records that `makers` have made a login: `tokens` or a `password`. False:
+  /// there are too many records.
+  [[nodiscard]] bool grant_login(const key_list& makers, grant_kind kind,
+                                 unix_ms now_ms) {
+    login.reset_ms = 0;
+    if (std::exchange(row.unclaimed, false)
+        && !add_grants(row.grants, makers, grant_kind::claim, now_ms))
+      return false;
+    return add_grants(row.grants, makers, kind, now_ms);
+  }
+
+  /// An account is claimed once. After the loss of its password, only a newer
+  /// invitation opens it: an old one may have been used, or have leaked.
+  [[nodiscard]] bool is_open_to(const create_user& command) const {
+    const bool is_invited_again
+      = login.reset_ms != 0
+        && command.invited_ms > std::max(login.reset_ms, login.invited_ms);
+    return command.claims && !row.disabled
+           && (row.unclaimed || is_invited_again);
+  }
+};
+
+apply_result no_password_here() {
+  return refused(errc::forbidden,
+                 "this user logs in with a key or through an external "
+                 "issuer, and cannot have a password");
+}
+
+apply_result too_many_grants() {
+  return too_many(limits::key_grants_max,
+                  "records of what keys have made in an account");
+}
+
+apply_result key_is_revoked() {
+  return refused(errc::forbidden,
+                 "this access came from a service key that is revoked");
+}
+
+struct account_commands : state_machine {
+  bool load(const user_id& user, account_rows& account) {
+    return view_.read(keys_.user(user), account.row)
+           && view_.read(keys_.credentials(user), account.login);
+  }
+
+  /// Returns the number of outbox rows.
+  std::uint32_t store(const user_id& user, const account_rows& account) {
+    view_.put(keys_.user(user), account.row);
+    view_.put(keys_.credentials(user), account.login);
+    return account.loses_devices ? store_devices(user, {}) : 0;
+  }
+
+  /// Returns the number of outbox rows: 1 for the first device and the last.
+  std::uint32_t store_devices(const user_id& user, const devices_row& row) {
+    const auto key = keys_.devices(user);
+    const bool had_some = view_.exists(key);
+    if (!row.all.empty())
+      view_.put(key, row);
+    else if (had_some)
+      view_.erase(key);
+    return had_some == !row.all.empty() ? 0 : put_reach(user, {}, !had_some);
+  }
+
+  /// `now_ms` comes from any node, whose clock may be wrong. So it does not
+  /// advance the shard's clock: only the leader's times do.
+  void put_user_event(const user_id& user, unix_ms now_ms) {
+    put_event({.kind = feed_kind::user_changed,
+               .name = user.value(),
+               .at_ms = now_ms,
+               .log_seconds = view_.clock(shard_, keys_).seconds});
+  }
+
+  bool is_fenced(const key_list& makers) {
+    return std::ranges::any_of(makers, [this](const key_ref& key) {
+      fence_row fence;
+      return view_.read(keys_.fence(key.name), fence)
+             && key.created_ms <= fence.until_ms;
+    });
+  }
+
+  // -- creating, claiming and changing ----------------------------------------
+
+  apply_result on(const create_user& command) {
+    const auto& user = command.user;
+    if (!valid_user_id(user.value()))
+      return {.error = errc::bad_request};
+    if (shard_of(user) != shard_)
+      return {.error = errc::internal};
+    account_rows account;
+    if (!load(user, account))
+      account.row = {.name = command.name,
+                     .created_ms = command.now_ms,
+                     .role = command.role};
+    else if (!account.is_open_to(command))
+      return {.error = errc::user_exists};
+    else if (command.name != user.value()) // else the user has chosen no name
+      account.row.name = command.name;
+    account.row.unclaimed = false;
+    erase_grants(account.row.grants, grant_kind::claim);
+    account.login.password_hash = command.password_hash;
+    account.login.tokens.issuer = command.issuer;
+    account.login.reset_ms = 0;
+    account.login.invited_ms = command.invited_ms;
+    store(user, account);
+    put_user_event(user, command.now_ms);
+    return {.fresh = true, .untold = true};
+  }
+
+  apply_result on(const put_user& command) {
+    const auto& user = command.user;
+    if (!valid_user_id(user.value()))
+      return {.error = errc::bad_request};
+    if (shard_of(user) != shard_)
+      return {.error = errc::internal};
+    if (is_fenced(command.makers))
+      return key_is_revoked();
+    account_rows account;
+    const bool created = !load(user, account);
+    if (created)
+      account = new_account(command);
+    else if (!command.origin.empty() && command.origin != account.row.origin)
+      return refused(errc::conflict, "this user has another origin, or none");
+    // An import sets a password only for an unclaimed member.
+    const bool keeps_login
+      = !created && !command.origin.empty()
+        && (!account.row.unclaimed || account.row.role != user_role::member);
+    const auto hash = keeps_login ? std::nullopt : command.password_hash;
+    if (auto verdict = check_put(command, account, hash.has_value());
+        verdict.error != errc::none)
+      return verdict;
+    const auto before = account.row;
+    if (!change_account(command, hash, account))
+      return too_many_grants();
+    if (!created && account.row == before && !account.loses_devices)
+      return {};
+    note_event(feed_kind::user_changed, user.value(), {}, command.now_ms);
+    const auto outbox_rows = store(user, account);
+    return {.fresh = true,
+            .outbox_rows = outbox_rows,
+            .created = created,
+            .untold = true,
+            .units = outbox_rows * account.row.conversations.all};
+  }
+
+  static account_rows new_account(const put_user& command) {
+    account_rows account;
+    account.row = {.name = command.user.value(),
+                   .created_ms = command.now_ms,
+                   .origin = command.origin};
+    if (command.role == user_role::service) {
+      account.row.role = user_role::service;
+      account.login.tokens.issuer = key_issuer(); // its key can come later
+    } else {
+      account.row.unclaimed = true;
+    }
+    return account;
+  }
+
+  static apply_result check_put(const put_user& command,
+                                const account_rows& account,
+                                bool sets_password) {
+    const auto& row = account.row;
+    const auto issuer = account.login.tokens.issuer;
+    const auto role = command.role.value_or(row.role);
+    const bool is_service = role == user_role::service;
+    // The name of a program's key must not become the name of a person.
+    if (is_service != (row.role == user_role::service))
+      return refused(
+        errc::conflict,
+        "a person cannot become a service, nor a service a person");
+    if (sets_password && (issuer != 0 || is_service))
+      return no_password_here();
+    // Only the key decides what its user may do. To stop it, remove the key.
+    const bool other_rights
+      = command.disabled.value_or(false) || role != row.role;
+    if (other_rights && issuer == key_issuer())
+      return refused(errc::forbidden,
+                     "the service key decides what this user may do");
+    return {};
+  }
+
+  /// False: there are too many records of what keys have made.
+  static bool change_account(const put_user& command,
+                             const std::optional<std::string>& hash,
+                             account_rows& account) {
+    auto& row = account.row;
+    const auto now = command.now_ms;
+    const auto grant = [&](grant_kind kind) {
+      return add_grants(row.grants, command.makers, kind, now);
+    };
+    row.name = command.name.value_or(row.name);
+    row.data = command.data.value_or(row.data);
+    const bool has_new_hash = hash && *hash != account.login.password_hash;
+    if (has_new_hash || (command.disabled == true && !row.disabled))
+      account.end_all_tokens(now);
+    if (has_new_hash) {
+      account.replace_password(*hash, now);
+      if (!hash->empty()
+          && !account.grant_login(command.makers, grant_kind::password, now))
+        return false;
+    }
+    if (command.role && *command.role != row.role) {
+      account.set_role(*command.role);
+      if (row.role == user_role::admin && !grant(grant_kind::role))
+        return false;
+    }
+    if (command.disabled && *command.disabled != row.disabled) {
+      account.set_disabled(*command.disabled);
+      return row.disabled || grant(grant_kind::enabled);
+    }
+    return true;
+  }
+
+  // -- tokens and passwords ---------------------------------------------------
+
+  apply_result on(const grant_tokens& command) {
+    account_rows account;
+    if (!load(command.user, account))
+      return {.error = errc::user_not_found};
+    if (is_fenced(command.makers))
+      return key_is_revoked();
+    const auto& rule = account.login.tokens;
+    if (account.row.role == user_role::service)
+      return refused(errc::forbidden,
+                     "this user is a service, which needs a key");
+    // Somebody may have taken the name before the back end did.
+    if (!account.login.password_hash.empty())
+      return refused(errc::forbidden, "this user logs in with a password");
+    if (rule.disabled)
+      return refused(errc::forbidden, "this user is disabled");
+    if (rule.issuer != 0)
+      return refused(errc::forbidden,
+                     "the tokens of this user come from another issuer");
+    if (!account.grant_login(command.makers, grant_kind::tokens,
+                             command.now_ms))
+      return too_many_grants();
+    store(command.user, account);
+    return {.fresh = true, .epoch = rule.epoch};
+  }
+
+  apply_result on(const end_tokens& command) {
+    account_rows account;
+    if (!load(command.user, account))
+      return {.error = errc::user_not_found};
+    auto& tokens = account.login.tokens;
+    std::erase_if(tokens.ended, [&](const ended_token& one) {
+      return one.hash == command.hash;
+    });
+    // Forget expired tokens only when the list is full. If a leader's clock
+    // were days ahead, forgetting them early would let logged-out users in
+    // again.
+    if (tokens.ended.size() >= limits::ended_tokens_max)
+      std::erase_if(tokens.ended, [&](const ended_token& one) {
+        return one.expires_ms <= command.now_ms;
+      });
+    if (command.hash != 0 && tokens.ended.size() < limits::ended_tokens_max)
+      tokens.ended.push_back({command.hash, command.expires_ms});
+    else
+      account.end_all_tokens(command.now_ms);
+    return {.fresh = true, .outbox_rows = store(command.user, account)};
+  }
+
+  /// A key that set the old password stays on record: its thief knew that one.
+  apply_result on(const set_password& command) {
+    account_rows account;
+    if (!load(command.user, account))
+      return {.error = errc::user_not_found};
+    if (account.login.tokens.issuer != 0)
+      return no_password_here();
+    if (account.login.tokens.epoch != command.epoch)
+      return refused(
+        errc::conflict,
+        "the user's tokens were revoked in the meantime; log in again");
+    account.login.password_hash = command.password_hash;
+    account.end_all_tokens(command.now_ms);
+    return {.fresh = true, .outbox_rows = store(command.user, account)};
+  }
+
+  // -- push devices -----------------------------------------------------------
+
+  /// Without a name, `on` = false removes all devices.
+  apply_result on(const set_device& command) {
+    if (shard_of(command.user) != shard_)
+      return {.error = errc::internal};
+    account_rows account;
+    if (!load(command.user, account))
+      return {.error = errc::user_not_found};
+    devices_row devices;
+    view_.read(keys_.devices(command.user), devices);
+    const auto before = devices;
+    const auto& wanted = command.device;
+    std::erase_if(devices.all, [&](const push_device& one) {
+      const bool goes = wanted.device.empty()
+                        || (one.device == wanted.device
+                            && (command.on || wanted.target.empty()
+                                || wanted.target == one.target));
+      if (goes)
+        account.erase_device_grants(one.device);
+      return goes;
+    });
+    if (command.on)
+      if (auto verdict = add_device(command, account, devices);
+          verdict.error != errc::none)
+        return verdict;
+    if (devices == before)
+      return {};
+    store(command.user, account);
+    const auto outbox_rows = store_devices(command.user, devices);
+    // The courier tells each conversation of the first device and of the last.
+    return {.fresh = true,
+            .outbox_rows = outbox_rows,
+            .units = outbox_rows * account.row.conversations.all};
+  }
+
+  apply_result add_device(const set_device& command, account_rows& account,
+                          devices_row& devices) {
+    if (devices.all.size() >= limits::push_devices_max)
+      return too_many(limits::push_devices_max, "push devices of a user");
+    // The user's own session may belong to whoever made the user's login.
+    const auto makers
+      = command.makers.empty()
+          ? keys_behind_login(account.row.grants, command.now_ms)
+          : command.makers;
+    if (is_fenced(makers))
+      return key_is_revoked();
+    if (!add_grants(account.row.grants, makers, grant_kind::device,
+                    command.now_ms, command.device.device))
+      return too_many_grants();
+    devices.all.push_back(command.device);
+    return {};
+  }
+
+  // -- after the theft of a key -----------------------------------------------
+
+  apply_result on(const fence_key& command) {
+    if (!valid_own_name(command.key))
+      return {.error = errc::bad_request};
+    fence_row fence;
+    view_.read(keys_.fence(command.key), fence); // no row: from zero
+    view_.put(keys_.fence(command.key),
+              fence_row{std::max(fence.until_ms, command.until_ms)});
+    return {.fresh = true};
+  }
+
+  apply_result on(const revoke_grants& command) {
+    account_rows account;
+    if (!load(command.user, account))
+      return {.error = errc::user_not_found};
+    const auto before = account.row;
+    devices_row devices;
+    view_.read(keys_.devices(command.user), devices);
+    for (const auto& grant : before.grants)
+      if (grant.key.name == command.key && grant.kind == grant_kind::device) {
+        account.erase_device_grants(grant.device);
+        std::erase_if(devices.all, [&grant](const push_device& one) {
+          return one.device == grant.device;
+        });
+      }
+    revoke_access(command, account);
+    if (account.row == before)
+      return {};
+    put_user_event(command.user, command.now_ms);
+    const auto outbox_rows = store_devices(command.user, devices);
+    return {.fresh = true,
+            .outbox_rows = outbox_rows + store(command.user, account),
+            .untold = true};
+  }
+
+  static void revoke_access(const revoke_grants& command,
+                            account_rows& account) {
+    const auto grants = account.row.grants;
+    const auto made
+      = [&](grant_kind kind) { return has_grant(grants, command.key, kind); };
+    const bool made_login
+      = made(grant_kind::tokens) || made(grant_kind::password);
+    if (made_login || made(grant_kind::enabled))
+      account.end_all_tokens(command.now_ms);
+    if (made(grant_kind::password))
+      account.replace_password({}, command.now_ms);
+    if (made(grant_kind::role))
+      account.set_role(user_role::member);
+    if (made(grant_kind::enabled))
+      account.set_disabled(true);
+    std::erase_if(account.row.grants, [&](const key_grant& grant) {
+      return grant.key.name == command.key;
+    });
+    // Unless another key looks after the user, the rightful owner gets a way
+    // in.
+    const auto is_of_other_key = [&](const key_grant& grant) {
+      return grant.kind == grant_kind::tokens && grant.key.name != command.key;
+    };
+    if (!account.login.password_hash.empty()
+        || std::ranges::any_of(grants, is_of_other_key))
+      return;
+    if (made_login)
+      account.login.reset_ms = command.now_ms;
+    if (made(grant_kind::claim)) {
+      account.row.unclaimed = true;
+      erase_grants(account.row.grants, grant_kind::claim);
+    }
+  }
+};
+
+} // namespace
+
+std::optional<apply_result>
+state_machine::apply_to_account(const command& command) {
+  return apply_with(account_commands{*this}, command);
+}
+
+} // namespace caucus::storage

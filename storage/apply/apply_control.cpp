@@ -1,0 +1,171 @@
+// Applies the commands of the control group, which change the list of nodes,
+// the placement of shards, and the settings of the cluster.
+#include "model/limits.hpp"
+#include "storage/apply/state_machine.hpp"
+
+#include <algorithm>
+
+namespace caucus::storage {
+
+namespace {
+
+bool well_formed(const std::string& address, const std::string& url) {
+  return !address.empty() && address.size() <= limits::address_bytes_max
+         && url.size() <= limits::address_bytes_max;
+}
+
+bool well_formed(const placement_row& row) {
+  auto nodes = row.nodes;
+  std::sort(nodes.begin(), nodes.end());
+  return row.shard.value() < limits::group_count && !nodes.empty()
+         && nodes.size() <= limits::placement_nodes_max
+         && std::adjacent_find(nodes.begin(), nodes.end()) == nodes.end();
+}
+
+struct control_commands : state_machine {
+  [[nodiscard]] control_row control() {
+    control_row row;
+    view_.read(keys_.control(), row);
+    return row;
+  }
+
+  void map_changed(std::int32_t more_keys = 0) {
+    view_.put(keys_.control(), control_row{.version = index_.value(),
+                                           .keys = control().keys + more_keys});
+  }
+
+  apply_result on(const admit_node& command) {
+    if (!well_formed(command.cluster_address, command.client_url)
+        || (command.wanted
+            && command.wanted->value() >= limits::node_count_max))
+      return {.error = errc::bad_request};
+    std::optional<node_id> number;
+    node_record before;
+    for (std::uint16_t i = 0; i < limits::node_count_max; ++i) {
+      if (!view_.read(keys_.node(node_id{i}), before)) {
+        if (!number && (!command.wanted || *command.wanted == node_id{i}))
+          number = node_id{i};
+      } else if (command.attempt != 0 && before.attempt == command.attempt) {
+        return {.node = node_id{i}};
+      }
+    }
+    if (!number)
+      return {.error = errc::node_taken};
+    node_record fresh{.row = {.node = *number,
+                              .state = node_state::active,
+                              .cluster_address = command.cluster_address,
+                              .client_url = command.client_url,
+                              .since_ms = command.now_ms},
+                      .attempt = command.attempt};
+    view_.put(keys_.node(*number), fresh);
+    map_changed();
+    return {.fresh = true, .node = *number};
+  }
+
+  bool find_living(node_id node, node_record& out) {
+    return view_.read(keys_.node(node), out)
+           && out.row.state != node_state::removed;
+  }
+
+  /// Calls `change(node_row&)` and stores the row if that changed it.
+  template <class Change>
+  apply_result change_node(node_id node, Change change) {
+    node_record found;
+    if (!find_living(node, found))
+      return {.error = errc::node_not_found};
+    const auto before = found;
+    change(found.row);
+    if (found == before)
+      return {};
+    view_.put(keys_.node(node), found);
+    map_changed();
+    return {.fresh = true};
+  }
+
+  apply_result on(const set_node_state& command) {
+    return change_node(command.node,
+                       [&](node_row& row) { row.state = command.state; });
+  }
+
+  apply_result on(const set_node_address& command) {
+    if (!well_formed(command.cluster_address, command.client_url))
+      return {.error = errc::bad_request};
+    return change_node(command.node, [&](node_row& row) {
+      row.cluster_address = command.cluster_address;
+      row.client_url = command.client_url;
+    });
+  }
+
+  apply_result on(const place_shards& command) {
+    node_record node;
+    for (const auto& row : command.rows) {
+      if (!well_formed(row))
+        return {.error = errc::bad_request};
+      for (auto one : row.nodes)
+        if (!find_living(one, node))
+          return {.error = errc::node_not_found};
+    }
+    apply_result result;
+    for (const auto& row : command.rows) {
+      auto key = keys_.placement(row.shard);
+      placement_row before;
+      if (view_.read(key, before) && before.nodes == row.nodes)
+        continue;
+      view_.put(key, row);
+      result.fresh = true;
+    }
+    if (result.fresh)
+      map_changed();
+    return result;
+  }
+
+  apply_result on(const set_setting& command) {
+    if (command.name.empty()
+        || command.name.size() > limits::setting_name_bytes_max
+        || command.value.size() > limits::setting_value_bytes_max)
+      return {.error = errc::bad_request};
+    auto key = keys_.setting(command.name);
+    setting_record before;
+    const bool exists = view_.read(key, before);
+    const bool is_key = command.name.starts_with(setting_key_prefix);
+    if (before.value == command.value && (exists || is_key))
+      return {};
+    // A new id would make all nodes refuse each other.
+    if ((exists && command.name == setting_cluster_id)
+        || (command.before && *command.before != before.value))
+      return {.error = errc::conflict};
+    if (is_key)
+      return put_key(std::move(key), exists, command.value);
+    if (command.value.empty())
+      view_.erase(key);
+    else
+      view_.put(key, setting_record{command.value});
+    if (command.name == setting_cluster_id)
+      map_changed(); // the cluster map contains the id
+    return {.fresh = true};
+  }
+
+  /// The cluster map contains the service keys, too. An empty value removes
+  /// one.
+  apply_result put_key(std::string key, bool exists, const std::string& value) {
+    if (value.empty()) {
+      view_.erase(std::move(key));
+      map_changed(-1);
+      return {.fresh = true};
+    }
+    if (!exists && control().keys >= std::int32_t{limits::keys_max})
+      return {.error = errc::too_large};
+    view_.put(std::move(key), setting_record{value});
+    map_changed(exists ? 0 : 1);
+    return {.fresh = true};
+  }
+};
+
+} // namespace
+
+std::optional<apply_result>
+state_machine::apply_to_control(const command& command) {
+  return apply_with(control_commands{*this}, command);
+}
+
+} // namespace caucus::storage

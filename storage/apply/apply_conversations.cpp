@@ -1,0 +1,429 @@
+// Applies the commands that create conversations, or change their members,
+// roles and titles. Outbox rows update the conversation lists of the users.
+// Also deletes finished rows of the outbox, and old rows of the event feed.
+#include "model/ids.hpp"
+#include "model/limits.hpp"
+#include "model/snowflake.hpp"
+#include "storage/apply/state_machine.hpp"
+
+#include <algorithm>
+
+namespace caucus::storage {
+
+namespace {
+
+/// Checks what the proposer guarantees: sorted, no duplicates, valid ids.
+bool well_formed(const std::vector<user_id>& users) {
+  return !users.empty()
+         && std::ranges::all_of(users, valid_user_id, &user_id::value)
+         && std::ranges::adjacent_find(users, std::greater_equal<>{})
+              == users.end();
+}
+
+/// Checks the users of one `change_people` or `set_roles`.
+bool well_formed_change(const std::vector<user_id>& users) {
+  return users.size() <= limits::people_change_max && well_formed(users);
+}
+
+bool well_formed(const create_conversation& command) {
+  const auto& members = command.members;
+  if (command.kind == conv_kind::direct
+      && (members.size() > 2
+          || peer_in(command.conv, command.creator).value().empty()))
+    return false;
+  if (!valid_conv_id(command.conv.value()))
+    return false;
+  if (command.privileged)
+    return command.kind == conv_kind::group
+           && (members.empty() || well_formed(members));
+  return well_formed(members)
+         && std::binary_search(members.begin(), members.end(), command.creator);
+}
+
+/// The other member of a direct conversation. While there is only one member,
+/// this is the user. Empty for a group.
+user_id peer_of(const create_conversation& command, const user_id& user) {
+  if (command.kind != conv_kind::direct)
+    return {};
+  return command.members.front() == user ? command.members.back()
+                                         : command.members.front();
+}
+
+struct conversation_commands : state_machine {
+  apply_result on(const create_conversation& command) {
+    if (command.members.size() > limits::members_max)
+      return {.error = errc::too_many_members};
+    if (!well_formed(command))
+      return {.error = errc::bad_request};
+    if (shard_of(command.conv) != shard_)
+      return {.error = errc::internal};
+    if (const auto* there = view_.conversation(keys_, command.conv);
+        there != nullptr)
+      return there->row.unannounced ? join_unannounced(command)
+                                    : apply_result{};
+    const bool unannounced
+      = command.kind == conv_kind::direct && command.members.size() == 1
+        && peer_in(command.conv, command.creator) != command.creator;
+    const auto members = command.members.size() + (unannounced ? 1 : 0);
+    const bool owned = command.kind == conv_kind::group && !command.privileged;
+    conversation_row row{.conv = command.conv,
+                         .kind = command.kind,
+                         .title = command.title,
+                         .creator = command.creator,
+                         .created_ms = command.now_ms,
+                         .member_count = static_cast<std::uint32_t>(members),
+                         .owner_count = owned ? 1U : 0U,
+                         .open = command.open,
+                         .unannounced = unannounced,
+                         .data = command.data};
+    view_.put(keys_.conversation(command.conv), row);
+    note_event(feed_kind::conv_added, command.conv.value(), {}, command.now_ms);
+    continue_former(command.conv);
+    return put_members(command);
+  }
+
+  /// If a deleted conversation had this id, the new one continues its numbers.
+  /// So late commands and list rows of the old one cannot affect the new one.
+  void continue_former(const conv_id& conv) {
+    const auto key = keys_.former(conv);
+    former_row before;
+    if (!view_.read(key, before))
+      return;
+    view_.erase(key);
+    if (auto* fresh = view_.conversation(keys_, conv)) {
+      fresh->row.last_id = before.last_id;
+      fresh->row.start = message_seq{before.head.value() + 1};
+      fresh->row.head = fresh->row.start;
+      view_.changed(*fresh);
+    }
+  }
+
+  /// Makes `command.members` members and adds the conversation to their lists.
+  apply_result put_members(const create_conversation& command) {
+    const auto* conv = view_.conversation(keys_, command.conv);
+    if (conv == nullptr)
+      return {.error = errc::internal}; // cannot be read
+    std::vector<outbox_row> links;
+    for (const auto& user : command.members) {
+      member_row row{.user = user};
+      if (command.kind == conv_kind::group && !command.privileged
+          && user == command.creator)
+        row.role = member_role::owner;
+      view_.put(keys_.member(command.conv, user.value()), row);
+      links.push_back({.user = user,
+                       .link = {.conv = command.conv,
+                                .kind = command.kind,
+                                .peer = peer_of(command, user),
+                                .since_ms = command.now_ms,
+                                .version = conv->row.start,
+                                .adder = command.adder}});
+    }
+    return {.fresh = true, .outbox_rows = put_outbox(std::move(links))};
+  }
+
+  /// The second user opens a direct conversation without messages. Each of them
+  /// sees it, but not that the other one did.
+  apply_result join_unannounced(const create_conversation& command) {
+    if (peer_in(command.conv, command.creator).value().empty()
+        || view_.member(keys_, command.conv, command.creator) != nullptr)
+      return {};
+    auto joins = command;
+    joins.members = {command.creator};
+    return put_members(joins);
+  }
+
+  apply_result on(const finish_outbox& command) {
+    apply_result result;
+    for (auto row : command.rows) {
+      auto key = keys_.outbox(row);
+      if (view_.exists(key)) {
+        view_.erase(key);
+        result.fresh = true;
+      }
+    }
+    return result;
+  }
+
+  apply_result on(const trim_feed& command) {
+    auto& bounds = view_.feed(shard_, keys_);
+    const auto here = place_of(index_, number_);
+    // While the feed is off, events are missing: no reader may pass them.
+    const auto begin
+      = bounds.off || command.off
+          ? here
+          : std::min(std::max(command.begin, bounds.begin), here);
+    if (command.off == bounds.off && (command.off || begin == bounds.begin))
+      return {};
+    view_.erase_range(keys_.feed(bounds.begin), keys_.feed(begin));
+    bounds = {.begin = begin, .off = command.off};
+    view_.put(keys_.feed_bounds(), bounds);
+    return {.fresh = true};
+  }
+
+  /// Takes the conversation off its members' lists, with the deletion's seq as
+  /// the version. A new conversation with this id could meet the old one's
+  /// other rows, so only the entries are left to a job.
+  apply_result on(const delete_conversation& command) {
+    if (!command.privileged)
+      return {.error = errc::forbidden};
+    auto* conv = view_.conversation(keys_, command.conv);
+    if (conv == nullptr)
+      return {.error = errc::conv_not_found};
+    const message_seq end{conv->row.head.value() + 1};
+    std::vector<outbox_row> links;
+    const auto members = keys_.member(command.conv, {});
+    for (const auto& key : view_.keys_in(members, end_of(members)))
+      links.push_back({.user = user_id{std::string{rest_of(key, members)}},
+                       .link = {.conv = command.conv,
+                                .kind = conv->row.kind,
+                                .version = end,
+                                .gone = true}});
+    view_.put(keys_.former(command.conv), former_row{end, conv->row.last_id});
+    note_event(feed_kind::conv_removed, command.conv.value(), {},
+               command.now_ms);
+    start_job({.work = delete_entries_job{command.conv, conv->row.start},
+               .started_ms = command.now_ms,
+               .total = conv->row.head.value() - conv->row.start.value()});
+    view_.erase(*conv);
+    view_.erase(keys_.news(command.conv.value()));
+    for (const auto table : {data_table::member, data_table::dedupe,
+                             data_table::reach, data_table::deleted}) {
+      const auto begin = keys_.begin_of(table, command.conv);
+      view_.erase_range(begin, end_of(begin));
+    }
+    return {.fresh = true,
+            .seq = end,
+            .outbox_rows = put_outbox(std::move(links)),
+            .untold = true};
+  }
+
+  // -- members ---------------------------------------------------------------
+
+  apply_result on(const change_people& command) {
+    if (!well_formed_change(command.users))
+      return {.error = errc::bad_request};
+    auto at = find_place(command.conv, command.from, command.privileged);
+    if (at.conv == nullptr)
+      return {.error = at.error};
+    if (auto verdict
+        = command.add ? check_add(command, at) : check_remove(command, at);
+        verdict.error != errc::none)
+      return verdict;
+    auto users
+      = command.add ? add_people(command, at) : remove_people(command, at);
+    if (users.empty())
+      return {};
+    auto result
+      = put_entry(at, {.id = command.id,
+                       .from = command.from,
+                       .kind = command.add ? message_kind::members_added
+                                           : message_kind::members_removed,
+                       .users = std::move(users),
+                       .ts = command.ts});
+    std::vector<outbox_row> links;
+    for (const auto& user : result.users)
+      links.push_back(
+        {.user = user,
+         .link = {.conv = command.conv,
+                  .kind = at.conv->row.kind,
+                  .since_ms = snowflake::told_time(command.id, command.ts),
+                  .version = result.seq,
+                  .gone = !command.add,
+                  .adder = adder_of(command)}});
+    result.outbox_rows = put_outbox(std::move(links));
+    return result;
+  }
+
+  apply_result check_add(const change_people& command, const place& at) {
+    const bool joins
+      = command.users.size() == 1 && command.users.front() == command.from;
+    if (!at.is_group())
+      return at.error == errc::none ? not_a_group()
+                                    : apply_result{errc::conv_not_found};
+    if (at.error != errc::none && !(joins && at.conv->row.open))
+      return {.error = errc::conv_not_found};
+    if (at.error == errc::none && !at.is_admin() && !at.conv->row.open)
+      return refused(
+        errc::forbidden,
+        "only owners and admins may add people, unless the group is open");
+    const auto fresh
+      = std::ranges::count_if(command.users, [&](const user_id& user) {
+          return view_.member(keys_, command.conv, user) == nullptr;
+        });
+    if (at.conv->row.member_count + static_cast<std::size_t>(fresh)
+        > limits::members_max)
+      return {.error = errc::too_many_members};
+    return {};
+  }
+
+  /// A group with members keeps an owner, unless a back end removes the last
+  /// one.
+  apply_result check_remove(const change_people& command, const place& at) {
+    if (at.error != errc::none)
+      return {.error = at.error};
+    if (!at.is_group())
+      return not_a_group();
+    std::uint32_t going = 0;
+    std::uint32_t owners = 0;
+    for (const auto& user : command.users) {
+      const auto* member = view_.member(keys_, command.conv, user);
+      if (member == nullptr)
+        continue;
+      const auto role = member->row.role;
+      if (user != command.from && !at.is_admin())
+        return refused(errc::forbidden,
+                       "only owners and admins may remove other people");
+      if (user != command.from && role != member_role::member && !at.is_owner())
+        return refused(errc::forbidden,
+                       "only owners may remove admins and owners");
+      ++going;
+      owners += role == member_role::owner ? 1 : 0;
+    }
+    const auto& row = at.conv->row;
+    const bool leaves = command.users == std::vector{command.from};
+    if ((leaves || !at.privileged) && owners > 0 && owners == row.owner_count
+        && going < row.member_count)
+      return no_owner_left();
+    return {};
+  }
+
+  static apply_result not_a_group() {
+    return refused(errc::forbidden, "that works only in a group");
+  }
+
+  static apply_result no_owner_left() {
+    return refused(errc::conflict,
+                   "the last owner must first make another member an owner");
+  }
+
+  /// New members have nothing unread, and can read all earlier messages.
+  std::vector<user_id> add_people(const change_people& command,
+                                  const place& at) {
+    auto& row = at.conv->row;
+    const message_seq next{row.head.value() + 1};
+    std::vector<user_id> fresh;
+    for (const auto& user : command.users) {
+      if (view_.member(keys_, command.conv, user) != nullptr)
+        continue;
+      member_row member{.user = user, .delivered = next, .read = next};
+      member.read_ordinal = row.ordinal;
+      if (row.member_count == 0 && !is_named(row.conv)) { // all had left
+        member.role = member_role::owner;
+        ++row.owner_count;
+      }
+      view_.put(keys_.member(command.conv, user.value()), member);
+      ++row.member_count;
+      fresh.push_back(user);
+    }
+    return fresh;
+  }
+
+  std::vector<user_id> remove_people(const change_people& command,
+                                     const place& at) {
+    auto& row = at.conv->row;
+    std::vector<user_id> gone;
+    for (const auto& user : command.users) {
+      auto* member = view_.member(keys_, command.conv, user);
+      if (member == nullptr)
+        continue;
+      row.owner_count -= member->row.role == member_role::owner ? 1 : 0;
+      --row.member_count;
+      forget_reach(row, user);
+      view_.erase(*member);
+      gone.push_back(user);
+    }
+    return gone;
+  }
+
+  /// Call it when a user leaves. A late `note_reach` then finds no member.
+  void forget_reach(conversation_row& conv, const user_id& user) {
+    const auto key = keys_.reach(conv.conv, user.value());
+    reach_row row;
+    if (conv.reachable == 0 || !view_.read(key, row))
+      return;
+    view_.erase(key);
+    conv.reachable -= row.on ? 1 : 0;
+  }
+
+  // -- roles and titles ------------------------------------------------------
+
+  apply_result on(const set_roles& command) {
+    if (!well_formed_change(command.users))
+      return {.error = errc::bad_request};
+    auto at = find_place(command.conv, command.from, command.privileged);
+    if (at.error != errc::none)
+      return {.error = at.error};
+    if (!at.is_group())
+      return not_a_group();
+    if (!at.is_owner())
+      return refused(errc::forbidden, "only owners may change roles");
+    std::vector<apply_view::member_entry*> others;
+    std::uint32_t owners = 0;
+    for (const auto& user : command.users) {
+      auto* member = view_.member(keys_, command.conv, user);
+      if (member == nullptr)
+        return refused(errc::not_member,
+                       user.value() + " is not in this group");
+      if (member->row.role == command.role)
+        continue;
+      owners += member->row.role == member_role::owner ? 1 : 0;
+      others.push_back(member);
+    }
+    auto& row = at.conv->row;
+    if (others.empty())
+      return {};
+    if (owners > 0 && owners == row.owner_count)
+      return no_owner_left();
+    row.owner_count -= owners;
+    if (command.role == member_role::owner)
+      row.owner_count += static_cast<std::uint32_t>(others.size());
+    std::vector<user_id> users;
+    for (auto* member : others) {
+      member->row.role = command.role;
+      view_.changed(*member);
+      users.push_back(member->row.user);
+    }
+    return put_entry(at, {.id = command.id,
+                          .from = command.from,
+                          .kind = message_kind::roles,
+                          .users = std::move(users),
+                          .role = command.role,
+                          .ts = command.ts});
+  }
+
+  apply_result on(const update_conversation& command) {
+    auto at = find_place(command.conv, command.from, command.privileged);
+    if (at.error != errc::none)
+      return {.error = at.error};
+    if (!at.is_group())
+      return not_a_group();
+    if (!at.is_admin())
+      return refused(errc::forbidden,
+                     "only owners and admins may change the group");
+    auto& row = at.conv->row;
+    const auto title = command.title.value_or(row.title);
+    const bool open = command.open.value_or(row.open);
+    const auto data = command.data.value_or(row.data);
+    if (title == row.title && open == row.open && data == row.data)
+      return {};
+    row.title = title;
+    row.open = open;
+    row.data = data;
+    return put_entry(at, {.id = command.id,
+                          .from = command.from,
+                          .body = data,
+                          .kind = message_kind::updated,
+                          .text = title,
+                          .on = open,
+                          .ts = command.ts});
+  }
+};
+
+} // namespace
+
+std::optional<apply_result>
+state_machine::apply_to_conversation(const command& command) {
+  return apply_with(conversation_commands{*this}, command);
+}
+
+} // namespace caucus::storage

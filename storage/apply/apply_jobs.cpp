@@ -1,0 +1,105 @@
+// Applies the steps of long jobs (model/log/job.hpp). A new kind of job needs only
+// a function `step` here. The command that causes the job calls `start_job`.
+#include "model/limits/jobs.hpp"
+#include "storage/apply/state_machine.hpp"
+
+#include <algorithm>
+
+namespace caucus::storage {
+
+namespace {
+
+struct job_commands : state_machine {
+  // -- the kinds of jobs -----------------------------------------------------
+  // A step does a bounded amount of work, and adds it to `job.done`. It may
+  // keep its place in `work`. `is_first`: no older job is left.
+
+  void step(delete_entries_job& work, job_row& job, bool /*is_first*/) {
+    const auto key_after = [&](std::uint64_t count) {
+      return keys_.message(work.conv,
+                           message_seq{work.start.value() + count + 1});
+    };
+    const auto end = std::min(job.done + limits::job_step_entries, job.total);
+    if (end > job.done)
+      view_.erase_range(key_after(job.done), key_after(end));
+    job.done = end;
+    note_removed_text(job.started_ms);
+  }
+
+  void step(purge_job&, job_row& job, bool is_first) {
+    if (!is_first)
+      return;
+    auto queue = read_jobs();
+    queue.purge_through = queue.removed;
+    view_.put(keys_.job_queue(), queue);
+    job.done = job.total;
+  }
+
+  // -- the queue -------------------------------------------------------------
+
+  /// Returns whether the job has ended.
+  bool take_step(job_row& job, bool is_first) {
+    std::visit([&](auto& work) { step(work, job, is_first); }, job.work);
+    return job.done >= job.total;
+  }
+
+  apply_result on(const advance_job&) {
+    if (read_jobs().size() == 0)
+      return {};
+    const auto key = keys_.job(read_jobs().finished + 1);
+    job_row job;
+    // A repair may have removed the row.
+    if (view_.read(key, job) && !take_step(job, true)) {
+      view_.put(key, job);
+    } else {
+      view_.erase(key);
+      auto queue = read_jobs(); // the step may have changed it
+      ++queue.finished;
+      view_.put(keys_.job_queue(), queue);
+    }
+    return {.fresh = true};
+  }
+
+  apply_result on(const start_purge& command) {
+    const auto queue = read_jobs();
+    const bool is_needed = queue.size() == 0
+                             ? queue.removed > queue.purge_through
+                             : queue.last_purge != queue.last;
+    if (is_needed)
+      start_job({.work = purge_job{}, .started_ms = command.now_ms});
+    return {.fresh = is_needed, .index = index_};
+  }
+};
+
+} // namespace
+
+job_queue state_machine::read_jobs() {
+  job_queue queue;
+  view_.read(keys_.job_queue(), queue); // no row: no job so far
+  return queue;
+}
+
+void state_machine::start_job(job_row job) {
+  if (job_commands{*this}.take_step(job, read_jobs().size() == 0))
+    return;
+  auto queue = read_jobs();
+  view_.put(keys_.job(++queue.last), job);
+  if (std::holds_alternative<purge_job>(job.work))
+    queue.last_purge = queue.last;
+  view_.put(keys_.job_queue(), queue);
+}
+
+void state_machine::note_removed_text(unix_ms at_ms) {
+  auto queue = read_jobs();
+  if (queue.removed <= queue.purge_through)
+    queue.removed_ms = at_ms;
+  queue.removed = index_;
+  view_.put(keys_.job_queue(), queue);
+}
+
+std::optional<apply_result>
+state_machine::apply_to_jobs(const command& command) {
+  return apply_with(job_commands{*this}, command);
+}
+
+} // namespace caucus::storage

@@ -1,0 +1,251 @@
+// Applies the commands for one user: presence, contacts, lists and pushes.
+#include "model/limits.hpp"
+#include "storage/format/records.hpp"
+#include "storage/apply/state_machine.hpp"
+
+#include <algorithm>
+
+namespace caucus::storage {
+
+namespace {
+
+/// Returns the later time, because commands can overtake each other. If
+/// `before` is far ahead, it came from a wrong clock and does not count.
+unix_ms seen_after(unix_ms before, unix_ms now) {
+  constexpr unix_ms late_max = 60'000; // how long a command may be under way
+  return before - now > late_max ? now : std::max(before, now);
+}
+
+struct user_commands : state_machine {
+  apply_result on(const set_last_seen& command) {
+    auto key = keys_.user(command.user);
+    user_row row;
+    if (!view_.read(key, row))
+      return {.error = errc::user_not_found};
+    const bool online = command.status != presence_status::offline;
+    const auto status = online ? row.chosen : presence_status::offline;
+    const auto seen = seen_after(row.last_seen_ms, command.last_seen_ms);
+    if (seen == row.last_seen_ms && status == row.status)
+      return {};
+    if (online != (row.status != presence_status::offline)) {
+      auto mark = keys_.online(command.user.value());
+      online ? view_.put(mark, online_row{}) : view_.erase(mark);
+    }
+    row.last_seen_ms = seen;
+    row.status = status;
+    view_.put(key, row);
+    return {.fresh = true};
+  }
+
+  /// A user who hides while online gets this moment as the time last seen.
+  apply_result on(const choose_status& command) {
+    auto key = keys_.user(command.user);
+    user_row row;
+    if (!view_.read(key, row))
+      return {.error = errc::user_not_found};
+    if (command.status == presence_status::offline)
+      return {.error = errc::bad_request};
+    if (command.status == row.chosen)
+      return {};
+    row.chosen = command.status;
+    if (row.status != presence_status::offline) {
+      row.status = command.status;
+      row.last_seen_ms = seen_after(row.last_seen_ms, command.now_ms);
+    }
+    view_.put(key, row);
+    return {.fresh = true};
+  }
+
+  apply_result on(const count_bytes& command) {
+    if (!view_.exists(keys_.user(command.user)))
+      return {.error = errc::user_not_found};
+    auto key = keys_.written(command.user);
+    written_row row;
+    view_.read(key, row); // no row: start from zero
+    // A command for the day before counts for the stored day, because its
+    // node's clock is a little behind. An even older day means that the last
+    // leader's clock was days ahead, so start again.
+    if (command.day > row.day || command.day + 1 < row.day)
+      row = {.day = command.day};
+    row.bytes += command.bytes;
+    view_.put(key, row);
+    return {.error
+            = row.bytes >= command.limit ? errc::quota_exceeded : errc::none,
+            .fresh = true};
+  }
+
+  apply_result on(const link_conversation& command) {
+    if (!valid_user_id(command.user.value())
+        || !valid_conv_id(command.link.conv.value()))
+      return {.error = errc::bad_request};
+    if (shard_of(command.user) != shard_)
+      return {.error = errc::internal};
+    const auto& [user, link] = command;
+    const auto listed_key = keys_.user_conversation(user, link.conv.value());
+    const auto left_key = keys_.left_conversation(user, link.conv);
+    conversation_link before;
+    const bool is_listed = view_.read(listed_key, before);
+    const bool had_left = !is_listed && view_.read(left_key, before);
+    if ((is_listed || had_left) && before.version >= link.version)
+      return {.seq = before.version}; // the courier compares it
+    if (link.gone ? is_listed : had_left)
+      view_.erase(link.gone ? listed_key : left_key);
+    view_.put(link.gone ? left_key : listed_key,
+              count_link(user, is_listed ? &before : nullptr, link));
+    // If the user has devices, tell the new conversation about them.
+    const bool reached
+      = !command.link.gone && view_.exists(keys_.devices(command.user));
+    return {.fresh = true,
+            .outbox_rows
+            = reached ? put_reach(command.user, command.link.conv, true) : 0};
+  }
+
+  /// Updates the user's `conversation_counts` for a link that replaces
+  /// `before`, which may be null. Returns the link with the adder whose share
+  /// it takes.
+  conversation_link count_link(const user_id& user,
+                               const conversation_link* before,
+                               conversation_link link) {
+    user_row row;
+    if (!view_.read(keys_.user(user), row))
+      return link;
+    auto& counts = row.conversations;
+    if (before != nullptr)
+      add_to_counts(user, *before, -1, counts);
+    if (before != nullptr && link.kind == conv_kind::direct)
+      link.adder = before->adder; // the first message renews the creator's link
+    else if (counts.own < limits::own_conversations_max
+             && view_.exists(keys_.contact(user, link.adder.value())))
+      link.adder = user;
+    if (!link.gone)
+      add_to_counts(user, link, 1, counts);
+    view_.put(keys_.user(user), row);
+    return link;
+  }
+
+  void add_to_counts(const user_id& user, const conversation_link& link,
+                     int change, conversation_counts& counts) {
+    const auto add = [change](std::uint32_t& count) { // a repair loses rows
+      count = change > 0 ? count + 1 : std::max(count, 1U) - 1;
+    };
+    add(counts.all);
+    if (link.kind == conv_kind::group)
+      add(counts.groups);
+    if (link.adder == user)
+      return add(counts.own);
+    if (link.adder.value().empty())
+      return;
+    add(counts.added);
+    const auto key = keys_.adder(user, link.adder);
+    adder_row share;
+    view_.read(key, share); // no row: none yet
+    add(share.groups);
+    share.groups == 0 ? view_.erase(key) : view_.put(key, share);
+  }
+
+  // -- contacts, and who watches a user --------------------------------------
+
+  apply_result on(const set_contact& command) {
+    if (!valid_user_id(command.contact.value())
+        || command.contact == command.user)
+      return {.error = errc::bad_request};
+    if (shard_of(command.user) != shard_)
+      return {.error = errc::internal};
+    const auto self = keys_.user(command.user);
+    user_row row;
+    if (!view_.read(self, row))
+      return {.error = errc::user_not_found};
+    const auto key = keys_.contact(command.user, command.contact.value());
+    if (view_.exists(key) == command.on)
+      return {};
+    if (command.on && row.contacts >= limits::contacts_max)
+      return too_many(limits::contacts_max, "contacts of a user");
+    if (command.on) {
+      view_.put(key, contact_row{});
+      ++row.contacts;
+    } else {
+      view_.erase(key);
+      --row.contacts;
+    }
+    view_.put(self, row);
+    const watcher_row watcher{.watcher = command.user, .gone = !command.on};
+    outbox_row work{.user = command.contact, .watcher = watcher};
+    return {.fresh = true, .outbox_rows = put_outbox({std::move(work)})};
+  }
+
+  apply_result on(const note_watcher& command) {
+    if (!valid_user_id(command.user.value())
+        || !valid_user_id(command.row.watcher.value()))
+      return {.error = errc::bad_request};
+    if (shard_of(command.user) != shard_)
+      return {.error = errc::internal};
+    const auto key = keys_.watcher(command.user, command.row.watcher.value());
+    watcher_row before;
+    if (view_.read(key, before) && before.version >= command.row.version)
+      return {};
+    view_.put(key, command.row);
+    return {.fresh = true};
+  }
+
+  // -- push notifications ----------------------------------------------------
+
+  apply_result on(const note_reach& command) {
+    if (shard_of(command.conv) != shard_)
+      return {.error = errc::internal};
+    auto* conv = view_.conversation(keys_, command.conv);
+    const auto* member = view_.member(keys_, command.conv, command.user);
+    if (conv == nullptr || member == nullptr)
+      return {};
+    const auto key = keys_.reach(command.conv, command.user.value());
+    reach_row before;
+    if (view_.read(key, before) && before.version >= command.version)
+      return {};
+    view_.put(key, reach_row{command.version, command.on});
+    if (command.on != before.on) {
+      command.on ? ++conv->row.reachable : --conv->row.reachable;
+      view_.changed(*conv);
+    }
+    // A new member's first message may have been applied before this command.
+    const bool lacks = member->row.delivered < conv->row.last_message;
+    return {.fresh = true,
+            .outbox_rows = command.on && lacks ? put_news(*conv) : 0};
+  }
+
+  apply_result on(const note_news& command) {
+    if (shard_of(command.user) != shard_)
+      return {.error = errc::internal};
+    if (!view_.exists(keys_.devices(command.user)))
+      return {};
+    const auto key = keys_.push(command.user.value(), command.conv.value());
+    push_row row;
+    if (!view_.read(key, row))
+      row.since_ms = command.now_ms;
+    if (row.seq >= command.seq)
+      return {};
+    row.seq = command.seq;
+    view_.put(key, row);
+    return {.fresh = true, .outbox_rows = 1};
+  }
+
+  apply_result on(const finish_news& command) {
+    const auto finish = [&]<class Row>(const std::string& key, Row row) {
+      if (!view_.read(key, row) || row.seq > command.seq)
+        return apply_result{};
+      view_.erase(key);
+      return apply_result{.fresh = true};
+    };
+    if (command.user.value().empty())
+      return finish(keys_.news(command.conv.value()), news_row{});
+    return finish(keys_.push(command.user.value(), command.conv.value()),
+                  push_row{});
+  }
+};
+
+} // namespace
+
+std::optional<apply_result>
+state_machine::apply_to_user(const command& command) {
+  return apply_with(user_commands{*this}, command);
+}
+
+} // namespace caucus::storage

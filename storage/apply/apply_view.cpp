@@ -1,0 +1,162 @@
+// Gives the state machine access to the tables.
+#include "storage/apply/apply_view.hpp"
+
+#include "model/limits.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+namespace caucus::storage {
+
+apply_view::apply_view(row_reader reader, key_finder finder)
+  : reader_(std::move(reader)), finder_(std::move(finder)),
+    conversations_(limits::apply_conversations_max),
+    members_(limits::apply_members_max) {}
+
+bool apply_view::get(const std::string& key, std::string& value) {
+  if (!error_.empty())
+    return false;
+  if (const auto mine = changes_.find(key); mine != changes_.end()) {
+    value = mine->second.value_or("");
+    return mine->second.has_value();
+  }
+  if (is_erased(key))
+    return false;
+  const auto found = reader_(key, value);
+  if (found == row_found::failed)
+    error_ = "cannot read a row of the tables";
+  return found == row_found::yes;
+}
+
+void apply_view::damaged(const std::string& key) {
+  auto table
+    = static_cast<unsigned>(table_of(key).value_or(data_table::shard_state));
+  error_ = "damaged row in table " + std::to_string(table);
+}
+
+bool apply_view::exists(const std::string& key) {
+  std::string value;
+  return get(key, value);
+}
+
+apply_view::conversation_entry* apply_view::conversation(const data_keys& keys,
+                                                         const conv_id& conv) {
+  auto key = keys.conversation(conv);
+  if (auto* here = conversations_.find(key))
+    return here;
+  conversation_row row;
+  if (!read(key, row))
+    return nullptr;
+  row.conv = conv;
+  return conversations_.add(std::move(key), std::move(row));
+}
+
+apply_view::member_entry* apply_view::member(const data_keys& keys,
+                                             const conv_id& conv,
+                                             const user_id& user) {
+  auto key = keys.member(conv, user.value());
+  if (auto* here = members_.find(key))
+    return here;
+  member_row row;
+  if (!read(key, row))
+    return nullptr;
+  row.user = user;
+  return members_.add(std::move(key), std::move(row));
+}
+
+log_clock& apply_view::clock(shard_id shard, const data_keys& keys) {
+  const auto [i, fresh] = clocks_.try_emplace(shard);
+  if (fresh)
+    read(keys.log_clock(), i->second); // no row: start from zero
+  return i->second;
+}
+
+feed_bounds& apply_view::feed(shard_id shard, const data_keys& keys) {
+  const auto [i, fresh] = feeds_.try_emplace(shard);
+  if (fresh)
+    read(keys.feed_bounds(), i->second); // no row: nothing was deleted
+  return i->second;
+}
+
+void apply_view::erase(conversation_entry& row) {
+  erase(row.key);
+  conversations_.erase(row);
+}
+
+void apply_view::erase(member_entry& row) {
+  erase(row.key);
+  members_.erase(row);
+}
+
+// -- ranges -------------------------------------------------------------------
+
+bool apply_view::is_erased(const std::string& key) const {
+  const auto next = erased_.upper_bound(key);
+  return next != erased_.begin() && key < std::prev(next)->second;
+}
+
+std::vector<std::string> apply_view::keys_in(const std::string& begin,
+                                             const std::string& end) {
+  std::vector<std::string> keys;
+  if (error_.empty() && !finder_(begin, end, keys))
+    error_ = "cannot read the keys of a table";
+  if (!error_.empty())
+    return {};
+  std::erase_if(keys, [this](const std::string& key) {
+    return is_erased(key) || changes_.contains(key);
+  });
+  const auto last = changes_.lower_bound(end);
+  for (auto i = changes_.lower_bound(begin); i != last; ++i)
+    if (i->second)
+      keys.push_back(i->first);
+  std::sort(keys.begin(), keys.end());
+  return keys;
+}
+
+void apply_view::erase_range(std::string begin, std::string end) {
+  const auto forget = [](auto& cache, const std::string& key) {
+    if (auto* row = cache.find(key))
+      cache.erase(*row);
+  };
+  if (const auto table = table_of(begin);
+      table == data_table::conversation || table == data_table::member)
+    for (const auto& key : keys_in(begin, end)) {
+      forget(conversations_, key);
+      forget(members_, key);
+    }
+  changes_.erase(changes_.lower_bound(begin), changes_.lower_bound(end));
+  // Joins ranges that overlap, so that `is_erased` looks at only one.
+  auto next = erased_.upper_bound(begin);
+  if (next != erased_.begin() && std::prev(next)->second >= begin)
+    begin = (--next)->first;
+  for (; next != erased_.end() && next->first <= end;
+       next = erased_.erase(next))
+    end = std::max(end, next->second);
+  erased_.emplace(std::move(begin), std::move(end));
+}
+
+const row_changes& apply_view::changes() {
+  const auto keep = [this](const auto& key, const auto& row) { put(key, row); };
+  conversations_.flush(keep);
+  members_.flush(keep);
+  return changes_;
+}
+
+void apply_view::done() {
+  changes_.clear();
+  erased_.clear();
+  conversations_.trim();
+  members_.trim();
+}
+
+void apply_view::forget() {
+  changes_.clear();
+  conversations_.clear();
+  members_.clear();
+  clocks_.clear();
+  feeds_.clear();
+  erased_.clear();
+  error_.clear();
+}
+
+} // namespace caucus::storage

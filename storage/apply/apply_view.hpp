@@ -1,0 +1,138 @@
+// Gives the state machine access to the tables. A command sees what earlier
+// commands of the same batch have written.
+#pragma once
+
+#include "storage/format/records.hpp"
+#include "storage/apply/row_cache.hpp"
+
+#include <functional>
+#include <map>
+#include <memory_resource>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace caucus::storage {
+
+/// Reads a row as the last finished batch left it: from RocksDB in a node, from
+/// a map in tests.
+enum class row_found { yes, no, failed };
+using row_reader
+  = std::function<row_found(const std::string& key, std::string& value)>;
+
+/// Appends the keys in [begin, end) of the same rows. False: it failed.
+using key_finder
+  = std::function<bool(const std::string& begin, const std::string& end,
+                       std::vector<std::string>& keys)>;
+
+/// The changes of a batch. No value: the row is deleted. They are sorted,
+/// because RocksDB inserts neighbours faster: that made sending a message an
+/// eighth cheaper.
+using row_changes = std::pmr::map<std::string, std::optional<std::string>>;
+
+/// Ranges of keys without overlap: begin -> end, which is not included.
+using key_ranges = std::map<std::string, std::string, std::less<>>;
+
+/// Lives as long as the state store, because it caches rows. After a failed or
+/// damaged read it reports every row as absent, and the caller must discard the
+/// batch: see `error` and `forget`. For one thread only.
+class apply_view {
+public:
+  using conversation_entry = row_cache<conversation_row>::entry;
+  using member_entry = row_cache<member_row>::entry;
+
+  apply_view(row_reader reader, key_finder finder);
+
+  /// Reads a row; false if it is absent or cannot be read.
+  template <class Row>
+  bool read(const std::string& key, Row& row) {
+    return read_bytes(key, row) != 0;
+  }
+
+  /// The same, but returns the size of the row's value. 0: there is none.
+  template <class Row>
+  std::size_t read_bytes(const std::string& key, Row& row) {
+    std::string value;
+    if (!get(key, value))
+      return 0;
+    if (decode(value, row))
+      return value.size();
+    damaged(key);
+    return 0;
+  }
+
+  [[nodiscard]] bool exists(const std::string& key);
+
+  template <class Row>
+  void put(std::string key, const Row& row) {
+    changes_.insert_or_assign(std::move(key), encode(row));
+  }
+
+  void erase(std::string key) {
+    changes_.insert_or_assign(std::move(key), std::nullopt);
+  }
+
+  /// Deletes all rows of one table with keys in [begin, end), at the same cost
+  /// for one or a million. Entries of cached rows in it are no longer valid.
+  void erase_range(std::string begin, std::string end);
+
+  /// The keys of one table's rows in [begin, end), in order. Empty if they
+  /// cannot be read. Only for ranges that are known to be small.
+  [[nodiscard]] std::vector<std::string> keys_in(const std::string& begin,
+                                                 const std::string& end);
+
+  /// Return cached rows, or null if absent or unreadable. Valid until the batch
+  /// ends. After changing a row, call `changed`.
+  conversation_entry* conversation(const data_keys& keys, const conv_id& conv);
+  member_entry* member(const data_keys& keys, const conv_id& conv,
+                       const user_id& user);
+  void changed(conversation_entry& row) { conversations_.changed(row); }
+  void changed(member_entry& row) { members_.changed(row); }
+  /// Delete the row. Do not use `row` afterwards.
+  void erase(conversation_entry& row);
+  void erase(member_entry& row);
+
+  /// The time of the shard's log, cached. If you change it, also store it with
+  /// `put`.
+  log_clock& clock(shard_id shard, const data_keys& keys);
+
+  /// Which part of its event feed the shard has, cached. If you change it, also
+  /// store it with `put`.
+  feed_bounds& feed(shard_id shard, const data_keys& keys);
+
+  /// The ranges that the batch deletes, and all its changes, also of cached
+  /// rows. Write them in this order, then call `done`.
+  [[nodiscard]] const key_ranges& erased() const noexcept { return erased_; }
+  const row_changes& changes();
+
+  /// Call it when the batch was written.
+  void done();
+
+  /// Call it when the batch was discarded. Drops all cached rows.
+  void forget();
+
+  /// Empty if every read of this batch succeeded.
+  [[nodiscard]] const std::string& error() const noexcept { return error_; }
+
+private:
+  bool get(const std::string& key, std::string& value);
+  void damaged(const std::string& key);
+  [[nodiscard]] bool is_erased(const std::string& key) const;
+
+  row_reader reader_;
+  key_finder finder_;
+  /// Keeps the memory of `changes_` for the next batch.
+  std::pmr::unsynchronized_pool_resource pool_;
+  row_changes changes_{&pool_};
+  /// These are written before `changes_`, so rows in `changes_` survive them.
+  key_ranges erased_;
+  row_cache<conversation_row> conversations_;
+  row_cache<member_row> members_;
+  std::unordered_map<shard_id, log_clock> clocks_;
+  std::unordered_map<shard_id, feed_bounds> feeds_;
+  std::string error_;
+};
+
+} // namespace caucus::storage

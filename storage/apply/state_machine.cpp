@@ -1,0 +1,109 @@
+// Finds the function that applies a command. Contains the steps that several of
+// these functions share.
+#include "storage/apply/state_machine.hpp"
+
+#include "model/limits.hpp"
+#include "model/snowflake.hpp"
+
+#include <algorithm>
+
+namespace caucus::storage {
+
+apply_result state_machine::apply(const command& command, log_index index) {
+  number_ = index == index_ ? number_ + 1 : 0;
+  index_ = index;
+  const apply_result unknown{.error = errc::internal};
+  if (shard_ == control_shard)
+    return apply_to_control(command).value_or(unknown);
+  auto result = apply_to_messages(command); // first, because they are frequent
+  if (!result)
+    result = apply_to_conversation(command);
+  if (!result)
+    result = apply_to_user(command);
+  if (!result)
+    result = apply_to_account(command);
+  if (!result)
+    result = apply_to_jobs(command);
+  return std::move(result).value_or(unknown);
+}
+
+state_machine::place state_machine::find_place(const conv_id& conv,
+                                               const user_id& from,
+                                               bool privileged) {
+  place at{.conv = view_.conversation(keys_, conv), .privileged = privileged};
+  if (at.conv != nullptr)
+    at.self = view_.member(keys_, conv, from);
+  if (at.conv == nullptr || (at.self == nullptr && !privileged))
+    at.error = errc::conv_not_found;
+  return at;
+}
+
+message_seq state_machine::next_seq(apply_view::conversation_entry& conv,
+                                    message_id id) {
+  conv.row.head = message_seq{conv.row.head.value() + 1};
+  conv.row.last_id = std::max(conv.row.last_id, id);
+  view_.changed(conv);
+  return conv.row.head;
+}
+
+std::uint32_t state_machine::log_seconds(unix_ms at_ms) {
+  auto& clock = view_.clock(shard_, keys_);
+  if (clock.advance(at_ms))
+    view_.put(keys_.log_clock(), clock);
+  return clock.seconds;
+}
+
+apply_result state_machine::put_entry(const place& at, stored_message entry) {
+  entry.seq = next_seq(*at.conv, entry.id);
+  entry.ordinal = at.conv->row.ordinal;
+  view_.put(keys_.message(at.conv->row.conv, entry.seq), entry);
+  note_event(feed_kind::entry, at.conv->row.conv.value(), entry.seq,
+             snowflake::told_time(entry.id, entry.ts));
+  return {.fresh = true,
+          .seq = entry.seq,
+          .id = entry.id,
+          .users = std::move(entry.users),
+          .ts = entry.ts};
+}
+
+static_assert(limits::import_messages_max <= 1U << feed_event_bits
+                && limits::batch_commands_max
+                     <= 1U << (feed_number_bits - feed_event_bits),
+              "two events of one entry would have the same place");
+
+void state_machine::note_event(feed_kind kind, const std::string& name,
+                               message_seq seq, unix_ms at_ms) {
+  const auto now = log_seconds(at_ms);
+  put_event({.kind = kind,
+             .name = name,
+             .seq = seq,
+             .at_ms = at_ms,
+             .log_seconds = now});
+}
+
+// Every message adds a row here, so this function must be fast.
+void state_machine::put_event(const feed_row& row, std::uint64_t number) {
+  if (!view_.feed(shard_, keys_).off)
+    view_.put(keys_.feed(place_of(index_, number_, number)), row);
+}
+
+std::uint32_t state_machine::put_outbox(std::vector<outbox_row> rows) {
+  shard_counters counters;
+  view_.read(keys_.counters(), counters); // absent: from zero
+  for (auto& row : rows) {
+    row.row = ++counters.outbox_last;
+    view_.put(keys_.outbox(row.row), row);
+  }
+  view_.put(keys_.counters(), counters);
+  return static_cast<std::uint32_t>(rows.size());
+}
+
+std::uint32_t
+state_machine::put_news(const apply_view::conversation_entry& conv) {
+  const auto key = keys_.news(conv.row.conv.value());
+  const bool waits = view_.exists(key);
+  view_.put(key, news_row{conv.row.last_message});
+  return waits ? 0 : 1;
+}
+
+} // namespace caucus::storage

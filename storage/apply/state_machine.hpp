@@ -1,0 +1,131 @@
+// Applies the commands of the log to the tables. It is deterministic: replicas
+// that apply the same log get the same rows and the same results. So it uses no
+// clock. It does not know RocksDB.
+#pragma once
+
+#include "model/log/command.hpp"
+#include "storage/apply/apply_view.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <variant>
+#include <vector>
+
+namespace caucus::storage {
+
+/// The result of a command that changed nothing, because it broke a rule.
+[[nodiscard]] inline apply_result refused(errc error, std::string reason) {
+  return {.error = error, .reason = std::move(reason)};
+}
+
+/// The result of a command that would exceed a limit. Its reason reads "the
+/// limit is 50 pins in a conversation".
+[[nodiscard]] inline apply_result too_many(std::size_t limit,
+                                           const char* things) {
+  return refused(errc::too_large,
+                 "the limit is " + std::to_string(limit) + ' ' + things);
+}
+
+/// Applies the commands of one shard. Cheap to create: one for each run of
+/// entries. If the proposer should have refused a command (an invalid name,
+/// another shard's conversation), returns an error and changes nothing.
+///
+/// Each command has a function `on` in one of the files apply_*.cpp. Nothing
+/// else names it, so a new command needs only this function.
+class state_machine {
+public:
+  state_machine(apply_view& view, shard_id shard, data_generation generation)
+    : view_(view), shard_(shard), keys_(shard, generation) {}
+
+  /// `index` is that of the log entry that contains the command.
+  apply_result apply(const command& command, log_index index);
+
+protected:
+  /// The conversation and user that a command names. Valid until the batch
+  /// ends. `self` ends earlier if that member is removed.
+  struct place {
+    apply_view::conversation_entry* conv = nullptr;
+    apply_view::member_entry* self = nullptr;
+    errc error = errc::none;
+    /// A service or an admin acts here: `self` may be null.
+    bool privileged = false;
+
+    [[nodiscard]] bool is_group() const noexcept {
+      return conv->row.kind == conv_kind::group;
+    }
+    [[nodiscard]] bool is_owner() const noexcept {
+      return privileged || self->row.role == member_role::owner;
+    }
+    /// Owners are admins too.
+    [[nodiscard]] bool is_admin() const noexcept {
+      return privileged || self->row.role != member_role::member;
+    }
+  };
+  place find_place(const conv_id& conv, const user_id& from,
+                   bool privileged = false);
+
+  /// Gives the conversation's next entry its seq.
+  message_seq next_seq(apply_view::conversation_entry& conv, message_id id);
+  /// Stores an entry that is no message.
+  apply_result put_entry(const place& at, stored_message entry);
+
+  /// Advances the shard's log time to this entry's time, and returns it.
+  std::uint32_t log_seconds(unix_ms at_ms);
+
+  /// Adds a row to the shard's event feed. A command may do this once.
+  void note_event(feed_kind kind, const std::string& name, message_seq seq,
+                  unix_ms at_ms);
+  /// The same for one of a command's events, which have different numbers.
+  void put_event(const feed_row& row, std::uint64_t number = 0);
+
+  /// Numbers the rows and stores them. Returns how many there are.
+  std::uint32_t put_outbox(std::vector<outbox_row> rows);
+  /// Tells `conv`, or all of the user's conversations, whether pushes reach the
+  /// user.
+  std::uint32_t put_reach(const user_id& user, const conv_id& conv, bool on) {
+    return put_outbox({{.user = user, .reach = push_reach{conv, on}}});
+  }
+  /// Stores one row of news for the conversation, however many messages wait.
+  /// Returns 1 if the row is new. Otherwise returns 0: the pusher notices by
+  /// itself that the row has changed.
+  std::uint32_t put_news(const apply_view::conversation_entry& conv);
+
+  /// Takes the first step of a job at once. If that does not end it, stores it
+  /// behind the shard's other jobs.
+  void start_job(job_row job);
+  job_queue read_jobs();
+  /// Every command that removes people's text must call this. The next purge
+  /// then takes the text out of the log and the files.
+  void note_removed_text(unix_ms at_ms);
+
+  apply_view& view_;
+  shard_id shard_;
+  data_keys keys_;
+  log_index index_;
+  std::uint64_t number_ = 0; // of the command in its log entry
+
+private:
+  // One function for each apply_*.cpp. Empty: the command is not in that file.
+  using maybe_result = std::optional<apply_result>;
+  maybe_result apply_to_control(const command& command);
+  maybe_result apply_to_messages(const command& command);
+  maybe_result apply_to_conversation(const command& command);
+  maybe_result apply_to_user(const command& command);
+  maybe_result apply_to_account(const command& command);
+  maybe_result apply_to_jobs(const command& command);
+};
+
+/// Calls the function `on` of `commands` for this command, if there is one.
+template <class Commands>
+std::optional<apply_result> apply_with(Commands commands,
+                                       const command& command) {
+  return std::visit(
+    [&commands](const auto& x) -> std::optional<apply_result> {
+      if constexpr (requires { commands.on(x); })
+        return commands.on(x);
+      return std::nullopt;
+    },
+    command);
+}
+
+} // namespace caucus::storage

@@ -1,0 +1,152 @@
+// Encodes and decodes the values of all tables. A new row needs a line at the
+// end of this file. A new field of a row needs nothing here.
+#include "storage/format/records.hpp"
+
+#include "support/codec.hpp"
+#include "storage/format/checksum.hpp"
+
+#include <type_traits>
+
+namespace caucus::storage {
+
+namespace {
+
+template <class Row, class... Rows>
+constexpr bool row_is_one_of = (std::is_same_v<Row, Rows> || ...);
+
+/// The first field of these rows is in the key, so the value leaves it out.
+template <class Row>
+constexpr std::size_t fields_in_key
+  = row_is_one_of<Row, conversation_row, member_row, stored_message, outbox_row,
+                  user_row, credentials_row, conversation_link, watcher_row,
+                  placement_row, feed_row>
+      ? 1
+      : 0;
+
+} // namespace
+
+template <class Row>
+std::string encode(const Row& x) {
+  return seal([&x](std::string& value) {
+    encoder{value}.put_last<fields_in_key<Row>>(x);
+  });
+}
+
+template <class Row>
+bool decode(std::string_view value, Row& x) {
+  const auto fields = unseal(value);
+  if (!fields)
+    return false;
+  decoder from{*fields};
+  from.get_last<fields_in_key<Row>>(x);
+  return from.done();
+}
+
+/// One bit for each message, starting with the lowest bit of the first byte.
+std::string encode(const deleted_row& x) {
+  std::string bits(deleted_row::run_size / 8, '\0');
+  for (std::size_t i = 0; i < x.deleted.size(); ++i)
+    if (x.deleted[i])
+      bits[i / 8] = static_cast<char>(bits[i / 8] | 1 << i % 8);
+  return seal([&bits](std::string& value) { value += bits; });
+}
+
+bool decode(std::string_view value, deleted_row& x) {
+  const auto bits = unseal(value);
+  if (!bits || bits->size() != deleted_row::run_size / 8)
+    return false;
+  for (std::size_t i = 0; i < x.deleted.size(); ++i)
+    x.deleted[i] = ((*bits)[i / 8] >> i % 8 & 1) != 0;
+  return true;
+}
+
+entry_frame frame_of(const log_entry& x) {
+  entry_frame frame{std::string(1, record_version), {}};
+  encoder head{frame.head};
+  head.put(x.term);
+  head.put(x.kind);
+  head.put_number(x.payload->size());
+  byte_writer{frame.tail}.u32(crc32c(*x.payload, crc32c(frame.head)));
+  return frame;
+}
+
+// Facts have a format of their own that never changes, because every program
+// must be able to read the schema version.
+std::string encode_fact(std::string_view bytes) {
+  return seal([&](std::string& value) { byte_writer{value}.bytes(bytes); },
+              fact_version);
+}
+
+bool decode_fact(std::string_view value, std::string& bytes) {
+  byte_reader from{unseal(value, fact_version).value_or("")};
+  bytes = from.bytes();
+  return from.done();
+}
+
+std::uint64_t message_hash(std::string_view body,
+                           const std::vector<user_id>& mentions) {
+  auto hash = stable_hash(body);
+  for (const auto& user : mentions) {
+    std::string both;
+    byte_writer{both}.u64(hash);
+    both.append(user.value());
+    hash = stable_hash(both);
+  }
+  return hash;
+}
+
+bool log_clock::advance(unix_ms entry_ms) {
+  constexpr auto step_max = in_ms(limits::log_step_max);
+  const auto step = entry_ms - wall_ms;
+  if (step >= -step_max && step < 1000)
+    return false; // less than a second has passed, or this entry's
+                  // clock is a little behind
+  if (step > 0)
+    seconds += static_cast<std::uint32_t>(std::min(step, step_max) / 1000);
+  wall_ms = step > 0 && step <= step_max ? entry_ms - step % 1000 : entry_ms;
+  return true;
+}
+
+// -- all rows -----------------------------------------------------------------
+
+#define CAUCUS_ROW(type)                                                       \
+  template std::string encode(const type&);                                    \
+  template bool decode(std::string_view, type&);
+
+CAUCUS_ROW(shard_state)
+CAUCUS_ROW(shard_counters)
+CAUCUS_ROW(log_clock)
+CAUCUS_ROW(conversation_row)
+CAUCUS_ROW(member_row)
+CAUCUS_ROW(stored_message)
+CAUCUS_ROW(dedupe_row)
+CAUCUS_ROW(outbox_row)
+CAUCUS_ROW(user_row)
+CAUCUS_ROW(credentials_row)
+CAUCUS_ROW(conversation_link)
+CAUCUS_ROW(online_row)
+CAUCUS_ROW(contact_row)
+CAUCUS_ROW(fence_row)
+CAUCUS_ROW(adder_row)
+CAUCUS_ROW(written_row)
+CAUCUS_ROW(former_row)
+CAUCUS_ROW(watcher_row)
+CAUCUS_ROW(devices_row)
+CAUCUS_ROW(reach_row)
+CAUCUS_ROW(news_row)
+CAUCUS_ROW(push_row)
+CAUCUS_ROW(feed_row)
+CAUCUS_ROW(feed_bounds)
+CAUCUS_ROW(job_row)
+CAUCUS_ROW(job_queue)
+CAUCUS_ROW(purge_mark)
+CAUCUS_ROW(control_row)
+CAUCUS_ROW(node_record)
+CAUCUS_ROW(placement_row)
+CAUCUS_ROW(setting_record)
+CAUCUS_ROW(replica_id)
+CAUCUS_ROW(hard_state)
+CAUCUS_ROW(snapshot_meta)
+CAUCUS_ROW(entry_view)
+
+} // namespace caucus::storage

@@ -1,0 +1,240 @@
+// The values of all tables (docs/reference/storage_format.md), and their
+// encoding. The rule of support/codec.hpp holds for every struct in a value: new
+// fields go at the end and have a default; no field is ever removed, reordered
+// or given another meaning.
+#pragma once
+
+#include "model/cluster.hpp"
+#include "model/feed.hpp"
+#include "model/log/job.hpp"
+#include "model/log/log.hpp"
+#include "model/message.hpp"
+#include "storage/format/keys.hpp"
+#include "model/log/command.hpp"
+#include "model/token_rule.hpp"
+
+#include <algorithm>
+#include <bitset>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace caucus::storage {
+
+/// A user's password hash and token rules.
+struct credentials_row {
+  user_id user{};
+  /// Empty: no password is accepted.
+  std::string password_hash{};
+  token_rule tokens{};
+  /// When the user lost the way to log in. A later invitation can set a new
+  /// password. 0: the user has a way, or never had one.
+  unix_ms reset_ms = 0;
+  /// When the last invitation that was used was made.
+  unix_ms invited_ms = 0;
+};
+
+/// The result of the first command with a `cid`, for retries.
+struct dedupe_row {
+  message_seq seq;
+  message_id id;
+  std::uint64_t body_hash = 0;   // `message_hash`
+  std::uint32_t log_seconds = 0; // the shard's `log_clock` at that time
+  unix_ms ts = 0;                // the time that belongs to `id`
+};
+
+/// A shard's own clock: how long it has been in use. Only its log entries move
+/// it forward. A wrong clock of a node cannot move it far, because the time
+/// between two entries counts as at most limits::log_step_max.
+struct log_clock {
+  std::uint32_t seconds = 0;
+  unix_ms wall_ms = 0; // time of the last entry that was counted
+
+  /// Counts an entry of this time. Returns whether the clock changed.
+  bool advance(unix_ms entry_ms);
+};
+
+/// The last entry that was applied to a shard's tables, and their generation.
+struct shard_state {
+  data_generation generation = first_generation;
+  log_index applied;
+  log_term term; // of the applied index
+  /// The members as of the applied index. A snapshot of the tables needs them.
+  std::string configuration{};
+  log_index configuration_index{};
+
+  /// The state of tables that contain exactly this snapshot.
+  static shard_state at(const snapshot_meta& meta, data_generation generation) {
+    return {generation, meta.index, meta.term, meta.configuration,
+            meta.configuration_index};
+  }
+  [[nodiscard]] snapshot_meta as_snapshot() const {
+    return {applied, term, configuration, configuration_index};
+  }
+
+  bool operator==(const shard_state&) const = default;
+};
+
+/// What the control group stores about a node.
+struct node_record {
+  node_row row;
+  std::uint64_t attempt = 0; // see `admit_node`
+
+  bool operator==(const node_record&) const = default;
+};
+
+/// What the control group stores about itself.
+struct control_row {
+  std::uint64_t version = 0; // of the cluster map
+  std::int32_t keys = 0;     // how many service keys there are
+};
+
+/// A setting of the cluster.
+struct setting_record {
+  std::string value;
+};
+
+/// Empty, because the key already says which user is online.
+struct online_row {};
+
+/// Empty, because the key already says who is whose contact.
+struct contact_row {};
+
+/// Service keys with this name are revoked if they were created up to then.
+struct fence_row {
+  unix_ms until_ms = 0;
+};
+
+/// How many of a user's groups one other person has added the user to.
+struct adder_row {
+  std::uint32_t groups = 0;
+};
+
+/// How many bytes a user wrote on one day.
+struct written_row {
+  std::uint32_t day = 0; // days since 1970-01-01, UTC
+  std::uint64_t bytes = 0;
+};
+
+/// A shard's counters. They never go down.
+struct shard_counters {
+  std::uint64_t outbox_last = 0; // the newest outbox row
+};
+
+/// Where a deleted conversation ended. A new one with the same id continues
+/// there, so that nothing meant for the old one can fit the new one.
+struct former_row {
+  message_seq head;
+  message_id last_id;
+};
+
+/// What this node has purged of a shard. Not replicated.
+struct purge_mark {
+  /// No file has text that entries up to this one have removed.
+  log_index through{};
+  /// The node has dropped its replica, whose rows are still in the files.
+  bool dropped = false;
+
+  [[nodiscard]] bool covers(const job_queue& queue) const noexcept {
+    return !dropped && through >= queue.purge_through;
+  }
+};
+
+/// The deleted messages in a run of 4096, by `ordinal`. One row covers many
+/// messages: to count a million unread ones takes 250 reads.
+struct deleted_row {
+  static constexpr std::uint64_t run_size = 4096;
+
+  std::bitset<run_size> deleted{};
+
+  /// The number of the run that contains a message.
+  [[nodiscard]] static std::uint64_t run_of(std::uint64_t ordinal) noexcept {
+    return ordinal / run_size;
+  }
+
+  void add(std::uint64_t ordinal) noexcept { deleted.set(ordinal % run_size); }
+
+  /// How many deleted messages of this run have an ordinal in (after, last].
+  [[nodiscard]] std::uint64_t count(std::uint64_t run, std::uint64_t after,
+                                    std::uint64_t last) const noexcept {
+    const auto begin = run * run_size;
+    const auto first = std::max(after + 1, begin) - begin;
+    const auto end = std::min(last + 1, begin + run_size) - begin;
+    return first < end
+             ? ((deleted >> first) << (run_size - end + first)).count()
+             : 0;
+  }
+};
+
+/// Hashes the content, to tell apart two messages with the same `cid`.
+[[nodiscard]] std::uint64_t message_hash(std::string_view body,
+                                         const std::vector<user_id>& mentions);
+
+// -- push notifications -------------------------------------------------------
+
+/// A user's devices. A user without devices has no such row.
+struct devices_row {
+  std::vector<push_device> all{};
+
+  bool operator==(const devices_row&) const = default;
+};
+
+/// Whether a member of a conversation has a device.
+struct reach_row {
+  std::uint64_t version = 0;
+  bool on = false;
+
+  bool operator==(const reach_row&) const = default;
+};
+
+/// The newest message of a conversation that may need a push.
+struct news_row {
+  message_seq seq{};
+};
+
+/// The newest message that a user may need a push for.
+struct push_row {
+  message_seq seq{};
+  unix_ms since_ms = 0;
+
+  bool operator==(const push_row&) const = default;
+};
+
+// -- log entries --------------------------------------------------------------
+
+/// A log entry without its index. The payload is a view into the value.
+struct entry_view {
+  log_term term;
+  entry_kind kind = entry_kind::command;
+  std::string_view payload;
+};
+
+/// The value of a log entry is `head`, the payload and `tail`. They stay
+/// separate, so that a large payload need not be copied.
+struct entry_frame {
+  std::string head;
+  std::string tail;
+};
+[[nodiscard]] entry_frame frame_of(const log_entry& x);
+
+// -- encoding -----------------------------------------------------------------
+
+/// Encodes any row of this file, of `model/`, or a `replica_id`: a version
+/// byte, the fields, and a checksum of both. Fields that are in the key are
+/// left out.
+template <class Row>
+[[nodiscard]] std::string encode(const Row& x);
+
+/// Reads a new `x`, and leaves the fields that are in the key to the caller.
+/// Never throws. False if the value is damaged or has another version.
+template <class Row>
+[[nodiscard]] bool decode(std::string_view value, Row& x);
+
+[[nodiscard]] std::string encode(const deleted_row& x);
+[[nodiscard]] bool decode(std::string_view value, deleted_row& x);
+
+/// For the column family `node`: a schema version or any other bytes.
+[[nodiscard]] std::string encode_fact(std::string_view bytes);
+[[nodiscard]] bool decode_fact(std::string_view value, std::string& bytes);
+
+} // namespace caucus::storage

@@ -1,0 +1,339 @@
+// Builds a working store from the intact parts of a damaged one.
+#include "storage/repair/repair.hpp"
+
+#include "support/bytes.hpp"
+#include "model/limits.hpp"
+#include "storage/rocks/database.hpp"
+#include "storage/format/keys.hpp"
+#include "storage/format/records.hpp"
+#include "storage/repair/repair_steps.hpp"
+#include "storage/rocks/sync_mark.hpp"
+
+#include <rocksdb/db.h>
+#include <rocksdb/table.h>
+#include <rocksdb/wal_filter.h>
+
+#include <algorithm>
+#include <exception>
+#include <fstream>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <system_error>
+#include <utility>
+
+namespace caucus::storage {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr int halvings_max = 12; // of the range between two damaged blocks
+
+/// A key about halfway between two others.
+std::string between(const std::string& low, const std::string& high) {
+  const auto same = static_cast<std::size_t>(
+    std::mismatch(low.begin(), low.end(), high.begin(), high.end()).first
+    - low.begin());
+  const auto number = [same](const std::string& key) {
+    auto bytes = key.substr(std::min(same, key.size()), 8);
+    bytes.resize(8);
+    return last_number_of(bytes);
+  };
+  const auto a = number(low);
+  const auto middle = a + (number(high) - a) / 2;
+  auto out = low.substr(0, same);
+  append_big_endian(out, middle, 8);
+  return out;
+}
+
+/// Reads all readable rows of a column family. RocksDB stops at a damaged
+/// block. So this also reads backwards from the end, and from the middle of the
+/// rest.
+struct salvage {
+  rocksdb::DB& db;
+  rocksdb::ColumnFamilyHandle* family;
+  std::function<void(const rocksdb::Slice& key, const rocksdb::Slice& value)>
+    take;
+  /// Gets the readable keys around unreadable rows. An empty key stands for the
+  /// beginning or the end.
+  using loss_taker
+    = std::function<void(const std::string& after, const std::string& before)>;
+  loss_taker lose;
+
+  /// Reads the rows in [low, high). `after` and `before` are the readable rows
+  /// around this range.
+  void read(const std::string& low, const std::string& high, int halvings,
+            std::string after = {}, std::string before = {}) const {
+    const rocksdb::Slice end{high};
+    rocksdb::ReadOptions options;
+    options.fill_cache = false;
+    options.iterate_upper_bound = &end;
+    std::unique_ptr<rocksdb::Iterator> row{db.NewIterator(options, family)};
+    auto last = low;
+    for (row->Seek(low); row->Valid(); row->Next()) {
+      take(row->key(), row->value());
+      after = last = row->key().ToString();
+    }
+    if (row->status().ok())
+      return;
+    row.reset(db.NewIterator(options, family)); // an iterator keeps its error
+    auto first = high;
+    for (row->SeekToLast(); row->Valid() && row->key().compare(last) > 0;
+         row->Prev()) {
+      take(row->key(), row->value());
+      before = first = row->key().ToString();
+    }
+    const auto middle = between(last, first);
+    if (halvings == 0 || middle <= last || middle >= first)
+      return lose(after, before);
+    // `last` was already read, so the lower half starts right after it.
+    read(last + '\0', middle, halvings - 1, after, before);
+    read(middle, first, halvings - 1, after, before);
+  }
+};
+
+/// Makes RocksDB ignore its own logs, which `read_rocks_logs` reads.
+class log_ignorer final : public rocksdb::WalFilter {
+public:
+  const char* Name() const override { return "caucus.repair"; }
+
+  void ColumnFamilyLogNumberMap(
+    const std::map<std::uint32_t, std::uint64_t>& found,
+    const std::map<std::string, std::uint32_t>&) override {
+    first = found;
+  }
+
+  WalProcessingOption LogRecordFound(unsigned long long, const std::string&,
+                                     const rocksdb::WriteBatch&,
+                                     rocksdb::WriteBatch*, bool*) override {
+    return WalProcessingOption::kIgnoreCurrentRecord;
+  }
+
+  first_logs first;
+};
+
+/// Links table files, because they never change. Copies all other files.
+void copy_files(const fs::path& from, const fs::path& to) {
+  fs::remove_all(to);
+  fs::create_directories(to);
+  for (const auto& file : fs::directory_iterator{from}) {
+    const auto name = file.path().filename();
+    if (!file.is_regular_file() || name == "LOCK"
+        || name == sync_mark::file_name)
+      continue;
+    std::error_code error;
+    if (name.extension() == ".sst")
+      fs::create_hard_link(file.path(), to / name, error);
+    if (name.extension() != ".sst" || error)
+      fs::copy_file(file.path(), to / name);
+  }
+}
+
+void add_once(std::vector<std::string>& lines, std::string line) {
+  if (lines.empty() || lines.back() != line)
+    lines.push_back(std::move(line));
+}
+
+std::uint16_t shard_in(const std::string& key) {
+  return last_small_of(key.substr(0, 2));
+}
+
+/// Names the shard and table of a key of `data`, or the shard of one of `raft`.
+std::string place_of(const std::string& key, bool of_data) {
+  const auto shard = "shard " + std::to_string(shard_in(key));
+  const auto table = of_data ? table_of(key) : std::nullopt;
+  return table
+           ? shard + " table " + std::to_string(static_cast<unsigned>(*table))
+           : shard;
+}
+
+std::string lost_rows(const std::string& after, const std::string& before,
+                      bool of_data) {
+  return std::string{of_data ? "rows of a damaged table" : "rows of Raft logs"}
+         + ", between "
+         + (after.empty() ? "the beginning" : place_of(after, of_data))
+         + " and " + (before.empty() ? "the end" : place_of(before, of_data));
+}
+
+/// Copies the readable rows to a new store, and repairs them there. The damaged
+/// database is only read, from a copy of its files.
+class repairer {
+public:
+  repairer(const fs::path& from, const fs::path& to)
+    : from_(from / "db"), to_(to), copy_(to / "damaged") {}
+
+  void run(repair_report& report) {
+    copy_files(from_, copy_);
+    const auto logged = read_rocks_logs(copy_); // RocksDB will delete them
+    stop_if(status_of(open_damaged(report)));
+    find_lost_end(std::max(logged.empty() ? 0 : logged.back().end,
+                           old_.db->GetLatestSequenceNumber() + 1),
+                  report);
+    const auto opened = database::open({.dir = to_});
+    stop_if({opened.text});
+    const auto& fresh = opened.db->handles();
+    copy_rows(fresh, report);
+    old_.close();
+    fs::remove_all(copy_);
+    replay_rocks_logs(fresh, logged, filter_.first, report);
+    mend_schema(fresh);
+    rebuild(fresh, report);
+    mend_logs(fresh, report);
+    mend_tables(fresh, report);
+    stop_if(
+      status_of(fresh.db->Flush({}, {fresh.raft, fresh.data, fresh.node})));
+  }
+
+private:
+  rocksdb::Status open_damaged(repair_report& report) {
+    auto options = rocks_db_options(rocksdb::Env::Default(), 128);
+    options.wal_recovery_mode
+      = rocksdb::WALRecoveryMode::kSkipAnyCorruptedRecords;
+    options.wal_filter = &filter_;
+    options.create_if_missing = false; // otherwise it could open an empty one
+    // Without Bloom filters, and with indexes in the cache, the database opens
+    // even if some of them are damaged.
+    rocksdb::BlockBasedTableOptions table;
+    table.cache_index_and_filter_blocks = true;
+    rocksdb::ColumnFamilyOptions family;
+    family.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+    family.disable_auto_compactions = true; // they stop at the first damage
+    const family_options families{family, family, family};
+    const auto open
+      = [&] { return open_rocks(options, copy_.string(), families, old_); };
+    const auto first_try = open();
+    if (first_try.ok())
+      return first_try;
+    // The list of tables (MANIFEST), the file that names this list (CURRENT),
+    // or a table is missing or damaged.
+    copy_files(from_, copy_);
+    fs::path newest;
+    for (const auto& file : fs::directory_iterator{copy_})
+      if (file.path().filename().string().starts_with("MANIFEST-"))
+        newest = std::max(newest, file.path());
+    if (!newest.empty()) {
+      std::ofstream{copy_ / "CURRENT"} << newest.filename().string() << '\n';
+      if (auto status = open(); status.ok()) {
+        report.mended.push_back("the name of the database's list of tables");
+        return status;
+      }
+    }
+    losses_.push_back({"a file of the database: " + first_try.ToString(), 0,
+                       limits::group_count - 1});
+    const auto status = list_tables(options, family);
+    options.wal_filter = nullptr; // its numbers would be wrong now
+    return status.ok() ? open() : status;
+  }
+
+  /// Makes a new list of the tables that are there.
+  rocksdb::Status list_tables(const rocksdb::DBOptions& options,
+                              const rocksdb::ColumnFamilyOptions& family) {
+    for (const auto& file : fs::directory_iterator{copy_})
+      if (file.path().extension() == ".log") // `read_rocks_logs` has read it
+        fs::remove(file);
+    return rocksdb::RepairDB(copy_.string(), options,
+                             {{"default", family},
+                              {"raft", family},
+                              {"data", family},
+                              {"node", family}});
+  }
+
+  /// Reports changes that were synced but are missing at the end of the logs.
+  void find_lost_end(std::uint64_t end, repair_report& report) const {
+    const auto synced = sync_mark{}.open(from_);
+    if (synced >= end)
+      report.gone.push_back("the last " + std::to_string(synced + 1 - end)
+                            + " changes of the database's own log: the newest "
+                              "messages may be among them");
+  }
+
+  void copy_rows(const rocks_handles& fresh, repair_report& report) {
+    copy_family(old_.raft, fresh, fresh.raft,
+                [&](const std::string& after, const std::string& before) {
+                  add_once(report.gone, lost_rows(after, before, false));
+                });
+    copy_family(old_.node, fresh, fresh.node,
+                [&](const std::string&, const std::string&) {
+                  add_once(report.mended, "what the node stores about itself");
+                });
+    copy_family(old_.data, fresh, fresh.data,
+                [&](const std::string& after, const std::string& before) {
+                  auto line = lost_rows(after, before, true);
+                  if (losses_.empty() || losses_.back().line != line)
+                    losses_.push_back(
+                      {std::move(line), shard_in(after),
+                       before.empty() ? std::uint16_t{limits::group_count - 1}
+                                      : shard_in(before)});
+                });
+  }
+
+  void copy_family(rocksdb::ColumnFamilyHandle* from,
+                   const rocks_handles& fresh, rocksdb::ColumnFamilyHandle* to,
+                   salvage::loss_taker lose) {
+    rocksdb::WriteOptions unlogged;
+    unlogged.disableWAL = true; // `run` writes everything to tables at the end
+    const auto take
+      = [&](const rocksdb::Slice& key, const rocksdb::Slice& value) {
+          stop_if(status_of(fresh.db->Put(unlogged, to, key, value)));
+        };
+    salvage{*old_.db, from, take, std::move(lose)}.read(
+      "", std::string(8, '\xff'), halvings_max);
+  }
+
+  /// Builds damaged tables again if the logs of their shards are complete.
+  void rebuild(const rocks_handles& fresh, repair_report& report) {
+    std::map<std::uint16_t, bool> built;
+    for (auto& [line, first, last] : losses_) {
+      bool whole = true;
+      for (auto i = first; i <= last; ++i) {
+        const auto [shard, is_new] = built.try_emplace(i);
+        if (is_new)
+          shard->second = build_tables(fresh, shard_id{i});
+        whole = whole && shard->second;
+      }
+      (whole ? report.mended : report.gone).push_back(std::move(line));
+    }
+  }
+
+  /// Writes the schema version again if it was damaged.
+  static void mend_schema(const rocks_handles& fresh) {
+    std::string value;
+    std::string version;
+    if (!fresh.db->Get({}, fresh.node, schema_key(), &value).ok()
+        || !decode_fact(value, version))
+      stop_if(status_of(fresh.db->Put({}, fresh.node, schema_key(),
+                                      encode_fact(schema_version))));
+    else if (version != schema_version)
+      stop_if({"it was written by another version of Caucus (schema " + version
+               + ", this program needs " + std::string{schema_version} + ")"});
+  }
+
+  /// Lost rows of the tables of some shards.
+  struct loss {
+    std::string line; // for the report
+    std::uint16_t first = 0;
+    std::uint16_t last = 0;
+  };
+
+  fs::path from_;
+  fs::path to_;
+  fs::path copy_;
+  log_ignorer filter_;
+  rocks_handles old_;
+  std::vector<loss> losses_;
+};
+
+} // namespace
+
+repair_report repair(const fs::path& from, const fs::path& to) {
+  repair_report report;
+  try {
+    repairer{from, to}.run(report);
+  } catch (const std::exception& e) { // from std::filesystem, or out of memory
+    report.error = e.what();
+  }
+  return report;
+}
+
+} // namespace caucus::storage

@@ -1,0 +1,283 @@
+// Repair: replays RocksDB's logs, batch by batch. Each message is in two
+// batches: one wrote it to the Raft log, the other one applied it.
+#include "support/bytes.hpp"
+#include "support/file.hpp"
+#include "storage/format/checksum.hpp"
+#include "storage/format/keys.hpp"
+#include "storage/rocks/log_store.hpp"
+#include "storage/format/records.hpp"
+#include "storage/repair/repair_steps.hpp"
+#include "storage/rocks/rocks_handles.hpp"
+#include "storage/rocks/shard_table.hpp"
+#include "storage/rocks/sync_mark.hpp"
+
+#include <rocksdb/db.h>
+#include <rocksdb/write_batch.h>
+
+#include <algorithm>
+#include <array>
+#include <bitset>
+#include <charconv>
+#include <vector>
+
+namespace caucus::storage {
+
+namespace {
+
+constexpr std::size_t block_bytes = 32 * 1024;
+constexpr std::size_t header_bytes = 7; // checksum u32, length u16, type u8
+constexpr std::size_t batch_head_bytes = 12;
+
+/// A whole record, or one part of a record that crosses a block's end.
+enum class record_part : std::uint8_t { whole = 1, first, middle, last };
+
+/// Reads a file of RocksDB's own log. After a damaged record RocksDB skips the
+/// rest of the 32 KiB block; this class looks for the next intact record. The
+/// format: github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format
+class record_reader {
+public:
+  record_reader(std::uint64_t log, std::string_view file,
+                std::vector<logged_batch>& out)
+    : log_(log), file_(file), out_(out) {}
+
+  void run() {
+    std::size_t at = 0;
+    while (at + header_bytes <= file_.size()) {
+      const auto left = block_bytes - at % block_bytes;
+      // The block ends here, or the rest is zeros that RocksDB reserved. After
+      // damage, zeros prove nothing.
+      const bool ends
+        = left < header_bytes
+          || (!searching_ && file_.substr(at, header_bytes) == empty_);
+      const auto size = ends ? left : take(at, left);
+      if (size == 0)
+        record_.reset();
+      searching_ = size == 0; // a new block begins with a record
+      at += std::max<std::size_t>(size, 1);
+    }
+  }
+
+private:
+  /// Reads the part at `at`. Returns its size, or 0 if no intact part is there.
+  std::size_t take(std::size_t at, std::size_t left) {
+    byte_reader head{file_.substr(at, header_bytes)};
+    const auto checksum = head.u32();
+    const std::size_t low = head.u8();
+    const std::size_t size = low | (std::size_t{head.u8()} << 8);
+    const auto kind = static_cast<record_part>(head.u8());
+    if (kind < record_part::whole || kind > record_part::last
+        || header_bytes + size > left
+        || at + header_bytes + size > file_.size())
+      return 0;
+    const auto crc = crc32c(file_.substr(at + header_bytes - 1, size + 1));
+    if (((crc >> 15) | (crc << 17)) + 0xa282ead8U != checksum)
+      return 0;
+    const auto bytes = file_.substr(at + header_bytes, size);
+    if (kind == record_part::whole || kind == record_part::first)
+      record_.emplace();
+    if (record_)
+      record_->append(bytes);
+    if (kind == record_part::whole || kind == record_part::last)
+      finish();
+    return header_bytes + size;
+  }
+
+  void finish() {
+    if (record_ && record_->size() >= batch_head_bytes) {
+      byte_reader head{*record_}; // sequence u64, count u32
+      const auto first = head.u64();
+      const auto end = first + head.u32();
+      out_.push_back({log_, first, end, std::move(*record_)});
+    }
+    record_.reset();
+  }
+
+  std::uint64_t log_;
+  std::string_view file_;
+  std::vector<logged_batch>& out_;
+  std::optional<std::string> record_; // the parts read so far
+  bool searching_ = false;            // for the next intact part
+  const std::string empty_ = std::string(header_bytes, '\0');
+};
+
+/// Empty if the entry is missing or damaged.
+std::optional<log_entry> read_entry(const rocks_handles& handles,
+                                    shard_id shard, log_index index) {
+  std::string value;
+  entry_view entry;
+  if (!handles.db->Get({}, handles.raft, raft_keys{shard}.entry(index), &value)
+         .ok()
+      || !decode(value, entry))
+    return std::nullopt;
+  return log_entry{index, entry.term, entry.kind,
+                   std::make_shared<const std::string>(entry.payload)};
+}
+
+/// The changes of one batch that are not in the tables yet.
+class due_changes final : public rocksdb::WriteBatch::Handler {
+public:
+  due_changes(const rocks_handles& handles, const first_logs& first,
+              std::uint64_t log)
+    : handles_(handles), first_(first), log_(log) {}
+
+  rocksdb::Status PutCF(std::uint32_t family, const rocksdb::Slice& key,
+                        const rocksdb::Slice& value) override {
+    auto* to = due(family);
+    if (to == nullptr)
+      return {};
+    shard_state state;
+    if (to == handles_.data
+        && table_of(key.ToStringView()) == data_table::shard_state
+        && decode(value.ToStringView(), state))
+      moved.emplace_back(generation_of(key.ToStringView())->first, state);
+    return changes.Put(to, key, value);
+  }
+  rocksdb::Status DeleteCF(std::uint32_t family,
+                           const rocksdb::Slice& key) override {
+    auto* to = due(family);
+    return to == nullptr ? rocksdb::Status{} : changes.Delete(to, key);
+  }
+  rocksdb::Status DeleteRangeCF(std::uint32_t family,
+                                const rocksdb::Slice& from,
+                                const rocksdb::Slice& end) override {
+    auto* to = due(family);
+    return to == nullptr ? rocksdb::Status{}
+                         : changes.DeleteRange(to, from, end);
+  }
+  void LogData(const rocksdb::Slice&) override {}
+  rocksdb::Status MarkNoop(bool) override { return {}; }
+
+  rocksdb::WriteBatch changes;
+  std::vector<std::pair<shard_id, shard_state>> moved;
+
+private:
+  rocksdb::ColumnFamilyHandle* due(std::uint32_t family) const {
+    const auto first = first_.find(family);
+    if (first != first_.end() && log_ < first->second)
+      return nullptr; // already in the tables
+    // The log numbers the families in their order of creation, which may differ
+    // from their current ids.
+    const std::array all{static_cast<rocksdb::ColumnFamilyHandle*>(nullptr),
+                         handles_.raft, handles_.data, handles_.node};
+    return family < all.size() ? all.at(family) : nullptr;
+  }
+
+  const rocks_handles& handles_;
+  const first_logs& first_;
+  std::uint64_t log_;
+};
+
+/// Applies again the entries whose batches are lost. Stops before the entry
+/// `next.applied`, because the next intact batch has its rows.
+void apply_again(const rocks_handles& handles, shard_id shard,
+                 const shard_state& next, repair_report& report) {
+  std::string value;
+  shard_state now;
+  const auto stored
+    = handles.db->Get({}, handles.data, shard_state_key(shard), &value);
+  if (stored.ok() ? !decode(value, now)
+                  : newest_generation(handles, shard).has_value())
+    return; // nobody knows which entries the tables have
+  if (now.generation != next.generation || next.applied <= now.applied)
+    return;
+  apply_request work{.shard = shard};
+  const auto snapshot = find_snapshot(handles, shard);
+  const auto deleted = snapshot ? snapshot->index : log_index{};
+  std::uint64_t first_lost = 0;
+  std::uint64_t last_lost = 0;
+  for (auto i = now.applied.value() + 1; i < next.applied.value(); ++i) {
+    auto entry = read_entry(handles, shard, log_index{i});
+    if (!entry && i > deleted.value()) {
+      first_lost = first_lost == 0 ? i : first_lost;
+      last_lost = i;
+    }
+    work.entries.push_back(
+      std::move(entry).value_or(make_barrier(log_index{i}, {})));
+  }
+  if (first_lost != 0)
+    report_entries(report, shard, first_lost, last_lost);
+  shard_table table;
+  table.set(shard, now);
+  std::vector<std::vector<applied_entry>> done;
+  const auto status = state_store{handles, table}.apply({&work, 1}, done);
+  if (!status.ok())
+    report_entries(report, shard, now.applied.value() + 1,
+                   next.applied.value() - 1,
+                   "cannot be applied again: " + status.error);
+}
+
+} // namespace
+
+std::vector<logged_batch> read_rocks_logs(const std::filesystem::path& dir) {
+  std::vector<std::pair<std::uint64_t, std::filesystem::path>> files;
+  for (const auto& file : std::filesystem::directory_iterator{dir}) {
+    const auto name = file.path().stem().string();
+    std::uint64_t number = 0;
+    if (file.path().extension() == ".log"
+        && std::from_chars(name.data(), name.data() + name.size(), number).ec
+             == std::errc{})
+      files.emplace_back(number, file.path());
+  }
+  std::sort(files.begin(), files.end());
+  std::vector<logged_batch> out;
+  for (const auto& [number, path] : files) {
+    const auto bytes = read_whole_file(path);
+    record_reader{number, bytes, out}.run();
+  }
+  return out;
+}
+
+void replay_rocks_logs(const rocks_handles& handles,
+                       const std::vector<logged_batch>& batches,
+                       const first_logs& first, repair_report& report) {
+  // The shards that may have a gap before their next batch.
+  std::bitset<limits::group_count> suspect;
+  suspect.set(); // unknown: changes before the first batch may be missing
+  std::uint64_t missing = 0;
+  std::uint64_t next = 0;
+  for (const auto& batch : batches) {
+    if (next != 0 && batch.first > next) {
+      missing += batch.first - next;
+      suspect.set();
+    }
+    next = std::max(next, batch.end);
+    due_changes due{handles, first, batch.log};
+    stop_if(status_of(rocksdb::WriteBatch{batch.bytes}.Iterate(&due)));
+    for (const auto& [shard, state] : due.moved)
+      if (suspect.test(shard.value())) {
+        suspect.reset(shard.value());
+        apply_again(handles, shard, state, report);
+      }
+    stop_if(status_of(handles.db->Write({}, &due.changes)));
+  }
+  if (missing > 0)
+    report.mended.push_back(
+      "the database's own log is damaged in the middle: "
+      + std::to_string(missing) + " changes cannot be read, "
+      + std::to_string(batches.size()) + " writes before and behind them can");
+}
+
+bool build_tables(const rocks_handles& handles, shard_id shard) {
+  shard_table table;
+  sync_mark mark;
+  shard_log log;
+  if (!log_store{handles, table, mark}.load(shard, log).ok()
+      || log.entries.empty() || log.entries.front().index != log_index{1}
+      || log.entries.back().index < log.applied)
+    return false;
+  stop_if(status_of(handles.db->DeleteRange(
+    {}, handles.data, shard_begin(shard), shard_end(shard))));
+  state_store store{handles, table};
+  std::vector<std::vector<applied_entry>> done;
+  // One by one, because all payloads together can be large.
+  for (const auto& one : log.entries) {
+    auto entry = read_entry(handles, shard, one.index);
+    if (!entry)
+      stop_if({"an entry of a log can no longer be read"});
+    const apply_request work{shard, {std::move(*entry)}};
+    stop_if(store.apply({&work, 1}, done));
+  }
+  return true;
+}
+
+} // namespace caucus::storage

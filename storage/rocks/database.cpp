@@ -1,0 +1,395 @@
+// Opens and closes the node's one RocksDB, and the stores on it.
+#include "storage/rocks/database.hpp"
+
+#include "model/limits.hpp"
+#include "support/metric.hpp"
+#include "support/text.hpp"
+#include "storage/rocks/folder_lock.hpp"
+#include "storage/format/keys.hpp"
+#include "storage/format/records.hpp"
+#include "storage/rocks/rocks_handles.hpp"
+#include "storage/rocks/shard_table.hpp"
+#include "storage/rocks/sync_mark.hpp"
+
+#include <rocksdb/cache.h>
+#include <rocksdb/compaction_filter.h>
+#include <rocksdb/db.h>
+#include <rocksdb/env.h>
+#include <rocksdb/utilities/checkpoint.h>
+
+#include <algorithm>
+#include <chrono>
+#include <stdexcept>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+namespace caucus::storage {
+
+namespace {
+
+bool empty(const rocks_handles& handles, rocksdb::ColumnFamilyHandle* table) {
+  std::unique_ptr<rocksdb::Iterator> at{handles.db->NewIterator({}, table)};
+  at->SeekToFirst();
+  return !at->Valid() && at->status().ok();
+}
+
+bool has_data_file(const std::string& rocks_dir, rocksdb::Env& env) {
+  std::vector<std::string> names;
+  if (!env.GetChildren(rocks_dir, &names).ok())
+    return false; // no folder yet
+  return std::ranges::any_of(names, [](const std::string& name) {
+    return name.ends_with(".sst") || name.ends_with(".log");
+  });
+}
+
+bool known(const std::string& column_family) {
+  return column_family == rocksdb::kDefaultColumnFamilyName
+         || column_family == "raft" || column_family == "data"
+         || column_family == "node";
+}
+
+/// Why a folder cannot be opened. `database::open` catches it.
+using refusal = std::runtime_error;
+
+[[noreturn]] void refuse_damaged(const std::string& why) {
+  throw refusal{"is damaged: " + why + ". " + std::string{damage_advice}};
+}
+
+/// Throws if `status` is an error of RocksDB. Call it only when the folder is
+/// locked and known to be writable. The remaining errors are mostly damage.
+void refuse_if(const rocksdb::Status& status) {
+  if (status.ok())
+    return;
+  const auto text = status.ToString();
+  if (status.IsNoSpace())
+    throw refusal{"no space left on the disk"};
+  // We hold our own lock, so only a RocksDB tool can hold RocksDB's.
+  if (status.IsIOError() && text.find("lock") != std::string::npos)
+    throw refusal{"another program uses it: " + text};
+  if (status.IsIOError() && !status.IsPathNotFound())
+    throw refusal{"cannot be used: " + text};
+  refuse_damaged(text);
+}
+
+/// Checks the files of an existing database before RocksDB opens it. Finds
+/// tables of a newer version, and a missing CURRENT file: RocksDB would start a
+/// new database in such a folder.
+void check_files(const std::string& rocks_dir, rocksdb::Env& env) {
+  if (!env.FileExists(rocks_dir + "/CURRENT").ok()) {
+    if (has_data_file(rocks_dir, env))
+      refuse_damaged("it has data but no CURRENT file");
+    return;
+  }
+  rocksdb::DBOptions options;
+  options.env = &env;
+  std::vector<std::string> names;
+  refuse_if(rocksdb::DB::ListColumnFamilies(options, rocks_dir, &names));
+  if (!std::ranges::all_of(names, known))
+    throw refusal{"was written by a newer Caucus (unknown tables)"};
+}
+
+/// Refuses the folder if recovery would miss synced changes. Recovery deletes
+/// the logs after reading them, even the intact part after a damaged record. So
+/// this check runs before it, and opens the database read-only.
+void check_synced(const rocksdb::DBOptions& options,
+                  const family_options& families,
+                  const std::string& rocks_dir) {
+  const auto synced = sync_mark{}.open(rocks_dir);
+  rocks_handles found;
+  if (synced == 0
+      || !open_rocks(options, rocks_dir, families, found, true).ok())
+    return; // the real attempt to open it reports why
+  if (const auto last = found.db->GetLatestSequenceNumber(); last < synced)
+    refuse_damaged("the disk has lost the last " + std::to_string(synced - last)
+                   + " changes that it had kept");
+}
+
+void open_stores(const database_options& options, rocksdb::Env* env,
+                 const rocksdb::CompactionFilter* filter,
+                 rocks_handles& handles) {
+  auto rocks_dir = (options.dir / "db").string();
+  env->CreateDirIfMissing(options.dir.string()).PermitUncheckedError();
+  check_files(rocks_dir, *env);
+  std::shared_ptr<rocksdb::Cache> cache;
+  if (options.block_cache_bytes > 0)
+    cache = rocksdb::NewLRUCache(options.block_cache_bytes);
+  const auto families = rocks_family_options(cache, filter);
+  const auto how = rocks_db_options(env, options.open_files_max);
+  if (env == rocksdb::Env::Default())
+    check_synced(how, families, rocks_dir);
+  refuse_if(open_rocks(how, rocks_dir, families, handles));
+}
+
+/// Refuses an unsupported schema version. Marks a new database with ours.
+void check_schema(const rocks_handles& handles) {
+  std::string value;
+  const auto status = handles.db->Get({}, handles.node, schema_key(), &value);
+  if (status.ok()) {
+    std::string version;
+    if (!decode_fact(value, version))
+      throw refusal{"is damaged: its schema version cannot be read"};
+    if (leading_number(version) > leading_number(schema_version))
+      throw refusal{"was written by a newer Caucus (schema " + version
+                    + ", this program knows " + std::string{schema_version}
+                    + ")"};
+    if (version != schema_version)
+      throw refusal{"was written by an older Caucus (schema " + version
+                    + ", this program needs " + std::string{schema_version}
+                    + "): start with a new folder"};
+    return;
+  }
+  if (!status.IsNotFound())
+    refuse_if(status);
+  // A new database gets its version before any other row.
+  if (!empty(handles, handles.raft) || !empty(handles, handles.data))
+    throw refusal{"is damaged: it has data but no schema version"};
+  rocksdb::WriteOptions synced;
+  synced.sync = true;
+  refuse_if(handles.db->Put(synced, handles.node, schema_key(),
+                            encode_fact(schema_version)));
+}
+
+/// Facts about the node, in RocksDB.
+class fact_store final : public node_store {
+public:
+  explicit fact_store(const rocks_handles& handles) : handles_(handles) {}
+
+  std::optional<std::string> get(std::string_view key) override {
+    std::string value;
+    auto status = handles_.db->Get({}, handles_.node, fact_key(key), &value);
+    if (status.IsNotFound())
+      return std::nullopt;
+    std::string bytes;
+    if (!status.ok() || !decode_fact(value, bytes))
+      fatal("a fact about the node cannot be read");
+    return bytes;
+  }
+
+  io_status put(std::string_view key, std::string_view value) override {
+    rocksdb::WriteOptions synced;
+    synced.sync = true;
+    return status_of(handles_.db->Put(synced, handles_.node, fact_key(key),
+                                      encode_fact(value)));
+  }
+
+private:
+  const rocks_handles& handles_;
+};
+
+/// Deletes the rows of old `cid`s when RocksDB compacts its files, measured in
+/// the time of their log. Replicas do this at different times, but still agree:
+/// commands ignore such rows much earlier (`limits::dedupe_age_max`). RocksDB
+/// calls it on its own threads.
+class dedupe_filter final : public rocksdb::CompactionFilter {
+public:
+  explicit dedupe_filter(const shard_table& table) : table_(table) {}
+
+  const char* Name() const override { return "caucus.dedupe"; }
+
+  bool Filter(int, const rocksdb::Slice& key, const rocksdb::Slice& value,
+              std::string*, bool*) const override {
+    if (table_of(key.ToStringView()) != data_table::dedupe)
+      return false;
+    dedupe_row row;
+    if (!decode(value.ToStringView(), row))
+      return false; // whoever reads the row reports the damage
+    constexpr std::chrono::seconds age_max{limits::dedupe_disk_age_max};
+    const auto shard = generation_of(key.ToStringView())->first;
+    const std::int64_t now = table_.log_seconds(shard);
+    return std::chrono::seconds{now - row.log_seconds} > age_max;
+  }
+
+private:
+  const shard_table& table_;
+};
+
+} // namespace
+
+// -- opening and closing ------------------------------------------------------
+
+struct database::parts {
+  /// Throws a `refusal`.
+  void open(const database_options& options, rocksdb::Env* env);
+
+  folder_lock lock;
+  sync_mark mark;
+  std::unique_ptr<rocksdb::Env> memory;
+  shard_table table;
+  const std::unique_ptr<rocksdb::CompactionFilter> filter
+    = std::make_unique<dedupe_filter>(table);
+  rocks_handles handles;
+  log_store log{handles, table, mark};
+  state_store state{handles, table};
+  snapshot_store snapshots{handles, table}; // must end before `handles`
+  purge_store purges{handles, table, state, snapshots};
+  const std::unique_ptr<node_store> node
+    = std::make_unique<fact_store>(handles);
+};
+
+database::result database::open(const database_options& options,
+                                rocksdb::Env* env) {
+  try {
+    auto opened = std::make_unique<parts>();
+    opened->open(options, env);
+    return {.db = std::unique_ptr<database>{new database{std::move(opened)}}};
+  } catch (const std::exception& e) { // std::filesystem throws too
+    auto text = "data folder " + options.dir.string() + ": " + e.what();
+    // The text must be one line, even if RocksDB's message has several.
+    std::replace(text.begin(), text.end(), '\n', ' ');
+    return {nullptr, std::move(text)};
+  }
+}
+
+void database::parts::open(const database_options& options, rocksdb::Env* env) {
+  const auto& dir = options.dir;
+  const bool on_disk = env == nullptr && !options.in_memory;
+  if (on_disk) {
+    env = rocksdb::Env::Default();
+    std::string why;
+    switch (lock.take(dir, why)) {
+      case folder_lock::outcome::taken: break;
+      case folder_lock::outcome::held_by_another:
+        throw refusal{"another node uses it (process " + why + ")"};
+      case folder_lock::outcome::unwritable:
+        throw refusal{"cannot be written: " + why};
+    }
+  } else if (env == nullptr) {
+    memory.reset(rocksdb::NewMemEnv(rocksdb::Env::Default()));
+    env = memory.get();
+    handles.in_memory = true;
+  }
+  open_stores(options, env, filter.get(), handles);
+  if (on_disk)
+    mark.open(dir / "db");
+  check_schema(handles);
+  auto status = table.load(handles);
+  if (status.ok())
+    status = snapshots.find_leftovers();
+  if (!status.ok())
+    refuse_damaged(status.error);
+}
+
+database::database(std::unique_ptr<parts> opened) : parts_(std::move(opened)) {}
+database::~database() = default;
+
+log_store& database::log() {
+  return parts_->log;
+}
+
+state_store& database::state() {
+  return parts_->state;
+}
+
+snapshot_store& database::snapshots() {
+  return parts_->snapshots;
+}
+
+purge_store& database::purges() {
+  return parts_->purges;
+}
+
+node_store& database::node() {
+  return *parts_->node;
+}
+
+const rocks_handles& database::handles() const noexcept {
+  return parts_->handles;
+}
+
+// -- backups ------------------------------------------------------------------
+
+io_status database::checkpoint(const std::filesystem::path& dir) {
+  std::error_code error;
+  // Several nodes on one machine can put their copies into the same folder.
+  std::filesystem::create_directory(dir.parent_path(), error);
+  if (!std::filesystem::create_directory(dir, error))
+    return {dir.string() + ": "
+            + (error ? error.message() : "it is there already")};
+  auto* db = handles().db;
+  const auto written = db->GetLatestSequenceNumber();
+  rocksdb::Checkpoint* made = nullptr;
+  auto status = rocksdb::Checkpoint::Create(db, &made);
+  std::unique_ptr<rocksdb::Checkpoint> checkpoint{made};
+  if (status.ok())
+    status = checkpoint->CreateCheckpoint((dir / "db").string());
+  if (!status.ok()) {
+    std::filesystem::remove_all(dir, error);
+  } else { // so that a damaged copy is noticed when it is opened
+    sync_mark mark;
+    mark.open(dir / "db");
+    mark.write(written);
+  }
+  return status_of(status);
+}
+
+// -- metrics ------------------------------------------------------------------
+
+std::uint64_t database::unflushed_bytes() {
+  std::uint64_t sum = 0;
+  std::uint64_t value = 0;
+  for (auto* family : {handles().raft, handles().data, handles().node})
+    if (handles().db->GetIntProperty(
+          family, rocksdb::DB::Properties::kCurSizeAllMemTables, &value))
+      sum += value;
+  return sum;
+}
+
+std::string database::sizes() {
+  using properties = rocksdb::DB::Properties;
+  struct gauge {
+    const char* name;
+    const char* help;
+    const std::string& property;
+  };
+  const gauge per_family[]
+    = {{"caucus_rocksdb_sst_bytes", "Bytes in table files",
+        properties::kTotalSstFilesSize},
+       {"caucus_rocksdb_memtable_bytes", "Bytes in memtables",
+        properties::kCurSizeAllMemTables},
+       {"caucus_rocksdb_keys", "Estimated number of rows",
+        properties::kEstimateNumKeys},
+       {"caucus_rocksdb_pending_compaction_bytes",
+        "Estimated bytes that compaction must rewrite",
+        properties::kEstimatePendingCompactionBytes}};
+  auto* db = handles().db;
+  std::vector<metric> found;
+  std::uint64_t value = 0;
+  for (const auto& [name, help, property] : per_family)
+    for (auto* family : {handles().raft, handles().data, handles().node})
+      if (db->GetIntProperty(family, property, &value))
+        found.push_back(
+          {name, help, value, "{family=\"" + family->GetName() + "\"}"});
+  // `raft` and `data` share one cache, so count it only once.
+  if (db->GetIntProperty(handles().data, properties::kBlockCacheUsage, &value))
+    found.push_back(
+      {"caucus_rocksdb_block_cache_bytes", "Bytes in the block cache", value});
+  std::string out;
+  append_numbers(out, found);
+  return out;
+}
+
+std::string database::counters() {
+  std::string out;
+  const auto& counts = parts_->snapshots.counts();
+  const auto& rows = parts_->handles.counts;
+  append_numbers(
+    out,
+    {{"caucus_rows_read_total", "Rows of the tables that were read.",
+      rows.rows_read},
+     {"caucus_row_bytes_read_total", "Bytes of these rows.", rows.bytes_read},
+     {"caucus_rows_written_total", "Rows that commands wrote or deleted.",
+      rows.rows_written},
+     {"caucus_row_bytes_written_total", "Bytes of these rows.",
+      rows.bytes_written},
+     {"caucus_snapshots_begun_total",
+      "Copies of other nodes' tables begun here, anew ones too", counts.begun},
+     {"caucus_snapshot_chunks_sent_total",
+      "Chunks of tables read for nodes that need a replica",
+      counts.chunks_read},
+     {"caucus_snapshot_chunks_received_total",
+      "Chunks of other nodes' tables written here", counts.chunks_staged}});
+  return out;
+}
+
+} // namespace caucus::storage

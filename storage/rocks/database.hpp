@@ -1,0 +1,92 @@
+// The node's one RocksDB: all access to the disk. Includes no RocksDB header.
+#pragma once
+
+#include "model/time.hpp"
+#include "storage/rocks/log_store.hpp"
+#include "storage/rocks/purge_store.hpp"
+#include "storage/rocks/snapshot_store.hpp"
+#include "storage/rocks/state_store.hpp"
+
+#include <cstddef>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace rocksdb {
+class Env;
+} // namespace rocksdb
+
+namespace caucus::storage {
+
+/// The version of this program's tables and keys
+/// (docs/reference/storage_format.md). It refuses a folder of another version.
+inline constexpr std::string_view schema_version = "7";
+
+struct database_options {
+  std::filesystem::path dir; // created if missing
+  /// Shared by all reads. 0: RocksDB's default.
+  std::size_t block_cache_bytes = 64 * 1024 * 1024;
+  /// Limit for open table files. A few dozen other files come on top.
+  std::size_t open_files_max = 512;
+  /// For tests: keeps everything in memory (RocksDB's MemEnv).
+  bool in_memory = false;
+};
+
+/// Small values about the node itself. `put` syncs them to disk.
+class node_store {
+public:
+  virtual ~node_store() = default;
+  virtual std::optional<std::string> get(std::string_view key) = 0;
+  virtual io_status put(std::string_view key, std::string_view value) = 0;
+};
+
+class database {
+public:
+  struct result {
+    std::unique_ptr<database> db; // null: see `text`
+    /// Why the node cannot use the folder: one line for people that names it.
+    /// The program then prints this line and exits with code 2.
+    std::string text{};
+  };
+
+  /// Opens or creates the node's database and checks its schema version. After
+  /// a crash RocksDB replays its own log. Tests pass an `env` that loses writes
+  /// or makes them fail. It must outlive the database, and the folder is not
+  /// locked then.
+  static result open(const database_options& options,
+                     rocksdb::Env* env = nullptr);
+
+  ~database();
+  log_store& log();
+  state_store& state();
+  snapshot_store& snapshots();
+  purge_store& purges();
+  node_store& node();
+  /// Bytes that RocksDB has in memory and will write to table files later. They
+  /// need disk space that still looks free. Thread safe.
+  [[nodiscard]] std::uint64_t unflushed_bytes();
+  /// RocksDB's own sizes as Prometheus text lines. May wait for the disk, so do
+  /// not call it on a thread that serves clients.
+  std::string sizes();
+  /// This class's own counters, in the same format. Never waits.
+  std::string counters();
+  /// Copies the whole database to `dir`, while the node runs. `dir` must not
+  /// exist; its parent folder is created if missing. To restore the copy, open
+  /// it as a database. `db` appears in the folder only when the copy is
+  /// complete, and after a failure nothing is left. Files that never change are
+  /// hard links if possible. Any thread may call it; it blocks until RocksDB
+  /// has written its memtables.
+  io_status checkpoint(const std::filesystem::path& dir);
+  /// For the repair and for tests.
+  [[nodiscard]] const rocks_handles& handles() const noexcept;
+
+private:
+  struct parts;
+  explicit database(std::unique_ptr<parts> opened);
+
+  std::unique_ptr<parts> parts_;
+};
+
+} // namespace caucus::storage

@@ -1,0 +1,55 @@
+// Prevents two nodes from using the same data folder.
+#include "storage/rocks/folder_lock.hpp"
+
+#include <sys/file.h>
+
+#include <cerrno>
+#include <fcntl.h>
+#include <system_error>
+#include <unistd.h>
+
+namespace caucus::storage {
+
+namespace {
+
+// The process id that the holder wrote, or empty if it has not written it yet.
+std::string holder_of(int file) {
+  char digits[32];
+  auto size = ::pread(file, digits, sizeof digits, 0);
+  return size > 0 ? std::string{digits, static_cast<std::size_t>(size)}
+                  : std::string{};
+}
+
+} // namespace
+
+folder_lock::outcome folder_lock::take(const std::filesystem::path& dir,
+                                       std::string& text) {
+  std::error_code error;
+  std::filesystem::create_directories(dir, error);
+  if (error && !std::filesystem::is_directory(dir)) {
+    text = error.message();
+    return outcome::unwritable;
+  }
+  const auto fail = [&text] {
+    text = std::generic_category().message(errno);
+    return outcome::unwritable;
+  };
+  const auto name = dir / "caucus.lock";
+  file_ = fd{::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)};
+  if (file_.raw() < 0)
+    return fail();
+  if (::flock(file_.raw(), LOCK_EX | LOCK_NB) != 0) {
+    if (errno != EWOULDBLOCK)
+      return fail();
+    text = holder_of(file_.raw());
+    return outcome::held_by_another;
+  }
+  const auto pid = std::to_string(::getpid());
+  if (::ftruncate(file_.raw(), 0) != 0
+      || ::pwrite(file_.raw(), pid.data(), pid.size(), 0)
+           != static_cast<ssize_t>(pid.size()))
+    return fail();
+  return outcome::taken;
+}
+
+} // namespace caucus::storage

@@ -1,0 +1,226 @@
+// What all stores share: opens RocksDB with its settings and the reasons for
+// them, reads rows, and reports errors.
+#include "storage/rocks/rocks_handles.hpp"
+
+#include <rocksdb/cache.h>
+#include <rocksdb/convenience.h>
+#include <rocksdb/db.h>
+#include <rocksdb/filter_policy.h>
+#include <rocksdb/sst_file_manager.h>
+#include <rocksdb/table.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+
+namespace caucus::storage {
+
+namespace {
+
+constexpr std::size_t mib = 1024 * 1024;
+constexpr double bloom_bits_per_key = 10; // 1 % false positives
+
+rocksdb::CompressionType fast_compression() {
+  const auto known = rocksdb::GetSupportedCompressions();
+  const bool has_lz4 = std::ranges::count(known, rocksdb::kLZ4Compression) > 0;
+  return has_lz4 ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
+}
+
+rocksdb::BlockBasedTableOptions
+table_options(const std::shared_ptr<rocksdb::Cache>& cache) {
+  rocksdb::BlockBasedTableOptions table;
+  table.block_cache = cache;
+  // Keep filters and indexes in the cache, or their memory grows with the
+  // number of messages. Every look-up needs those of level 0: they stay.
+  table.cache_index_and_filter_blocks = true;
+  table.cache_index_and_filter_blocks_with_high_priority = true;
+  table.pin_l0_filter_and_index_blocks_in_cache = true;
+  // Split them into parts of a few KB. Whole ones grow to megabytes, push each
+  // other out of the cache, and must be read again for each look-up.
+  table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
+  table.partition_filters = true;
+  table.metadata_block_size = 4096;
+  return table;
+}
+
+/// For Raft logs: written once, rarely read, deleted in ranges.
+rocksdb::ColumnFamilyOptions
+raft_options(const std::shared_ptr<rocksdb::Cache>& cache) {
+  rocksdb::ColumnFamilyOptions options;
+  options.write_buffer_size = 32 * mib;
+  options.max_write_buffer_number = 3;
+  // Most entries are deleted before they reach a lower level.
+  options.compression = rocksdb::kNoCompression;
+  options.table_factory.reset(
+    rocksdb::NewBlockBasedTableFactory(table_options(cache)));
+  return options;
+}
+
+/// For the tables.
+rocksdb::ColumnFamilyOptions
+data_options(const std::shared_ptr<rocksdb::Cache>& cache,
+             const rocksdb::CompactionFilter* filter) {
+  rocksdb::ColumnFamilyOptions options;
+  options.write_buffer_size = 32 * mib;
+  options.max_write_buffer_number = 3;
+  options.compression = fast_compression();
+  options.level_compaction_dynamic_level_bytes = true;
+  // Every new message looks for its `cid`, which almost never exists. Bloom
+  // filters answer this without reading a block, for files and memtables.
+  auto table = table_options(cache);
+  table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(bloom_bits_per_key));
+  options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+  options.memtable_whole_key_filtering = true;
+  options.memtable_prefix_bloom_size_ratio = 0.05;
+  options.compaction_filter = filter;
+  return options;
+}
+
+/// For the node's own values: only a few rows.
+rocksdb::ColumnFamilyOptions node_options() {
+  rocksdb::ColumnFamilyOptions options;
+  options.write_buffer_size = mib;
+  return options;
+}
+
+} // namespace
+
+rocksdb::DBOptions rocks_db_options(rocksdb::Env* env, std::size_t open_files) {
+  rocksdb::DBOptions options;
+  if (env != nullptr)
+    options.env = env;
+  // Lets RocksDB continue after a compaction that ran out of disk space.
+  // Otherwise it never flushes again, and soon every write blocks for ever.
+  options.sst_file_manager.reset(rocksdb::NewSstFileManager(options.env));
+  options.create_if_missing = true;
+  options.create_missing_column_families = true;
+  // After a crash the tables contain all writes up to some point, in all column
+  // families: an applied index never exists without the log before it. An
+  // incomplete record at the log's end is normal then, not damage.
+  options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
+  // Limits the replay at start (about 100 MB/s) and the space of old logs.
+  options.max_total_wal_size = 64 * mib;
+  // One flush and one compaction at a time. More would slow the I/O threads.
+  options.max_background_jobs = 2;
+  // Without a limit every table file stays open. Then a socket or, far worse,
+  // the next log file finds no free descriptor: that ends the node.
+  options.max_open_files = static_cast<int>(open_files);
+  // Deletes old files and frees memtables on other threads than the applier's.
+  options.avoid_unnecessary_blocking_io = true;
+  // Looks for unused files after every flush, instead of every 6 hours. A start
+  // can leave an old log behind, and a purge waits until it is gone.
+  options.delete_obsolete_files_period_micros = 0;
+  // Write large files back in small steps. Otherwise a sync of the log may wait
+  // for hundreds of megabytes.
+  options.bytes_per_sync = mib;
+  // Reading the properties of every file makes the start seconds slower.
+  options.skip_stats_update_on_db_open = true;
+  // RocksDB's own text log: only warnings, and small files.
+  options.info_log_level = rocksdb::InfoLogLevel::WARN_LEVEL;
+  options.max_log_file_size = mib;
+  options.keep_log_file_num = 2;
+  // No periodic statistics, and no thread for them: /metrics uses `counters()`
+  // and `sizes()`.
+  options.stats_dump_period_sec = 0;
+  options.stats_persist_period_sec = 0;
+  return options;
+}
+
+family_options
+rocks_family_options(const std::shared_ptr<rocksdb::Cache>& cache,
+                     const rocksdb::CompactionFilter* filter) {
+  return {raft_options(cache), data_options(cache, filter), node_options()};
+}
+
+rocksdb::Status open_rocks(const rocksdb::DBOptions& options,
+                           const std::string& dir,
+                           const family_options& families,
+                           rocks_handles& handles, bool read_only) {
+  const std::vector<rocksdb::ColumnFamilyDescriptor> named{
+    {rocksdb::kDefaultColumnFamilyName, families[2]},
+    {"raft", families[0]},
+    {"data", families[1]},
+    {"node", families[2]}};
+  std::vector<rocksdb::ColumnFamilyHandle*> opened;
+  auto status
+    = read_only ? rocksdb::DB::OpenForReadOnly(options, dir, named, &opened,
+                                               &handles.db)
+                : rocksdb::DB::Open(options, dir, named, &opened, &handles.db);
+  if (!status.ok())
+    return status;
+  // RocksDB needs the family `default`, but we store nothing in it.
+  handles.db->DestroyColumnFamilyHandle(opened[0]).PermitUncheckedError();
+  handles.raft = opened[1];
+  handles.data = opened[2];
+  handles.node = opened[3];
+  return status;
+}
+
+void rocks_handles::close() {
+  if (db == nullptr)
+    return;
+  for (auto* family : {raft, data, node})
+    db->DestroyColumnFamilyHandle(family).PermitUncheckedError();
+  db->Close().PermitUncheckedError(); // nobody can act on an error
+  delete std::exchange(db, nullptr);
+}
+
+io_status status_of(const rocksdb::Status& status) {
+  if (status.ok())
+    return {};
+  return {status.ToString(), status.IsCorruption()};
+}
+
+void fatal(std::string_view problem) noexcept {
+  std::fprintf(stderr, "caucus: storage: %.*s. %.*s\n",
+               static_cast<int>(problem.size()), problem.data(),
+               static_cast<int>(damage_advice.size()), damage_advice.data());
+  std::abort();
+}
+
+io_status read_value(const rocks_handles& handles,
+                     rocksdb::ColumnFamilyHandle* family,
+                     const std::string& key,
+                     std::optional<std::string>& value) {
+  const auto status = handles.db->Get({}, family, key, &value.emplace());
+  if (family == handles.data)
+    handles.counts.add_read(1, value->size());
+  if (!status.ok())
+    value.reset();
+  return status.IsNotFound() ? io_status{} : status_of(status);
+}
+
+io_status visit_rows(const rocks_handles& handles,
+                     rocksdb::ColumnFamilyHandle* family,
+                     const std::string& begin, const std::string& end,
+                     const row_visitor& visit, visit_options options) {
+  const rocksdb::Slice upper{end};
+  rocksdb::ReadOptions how;
+  how.iterate_upper_bound = &upper;
+  how.snapshot = options.as_of;
+  how.fill_cache = options.fill_cache;
+  const std::unique_ptr<rocksdb::Iterator> row{
+    handles.db->NewIterator(how, family)};
+  std::size_t rows = 0;
+  std::size_t bytes = 0;
+  for (row->Seek(begin); row->Valid(); row->Next()) {
+    ++rows;
+    bytes += row->value().size();
+    if (!visit(row->key().ToStringView(), row->value().ToStringView()))
+      break;
+  }
+  if (family == handles.data)
+    handles.counts.add_read(std::max<std::size_t>(rows, 1), bytes);
+  return status_of(row->status());
+}
+
+void scan_rows(const rocks_handles& handles, const std::string& begin,
+               const std::string& end, const row_visitor& visit,
+               const rocksdb::Snapshot* as_of) {
+  if (const auto status
+      = visit_rows(handles, handles.data, begin, end, visit, {.as_of = as_of});
+      !status.ok())
+    fatal("cannot read: " + status.error);
+}
+
+} // namespace caucus::storage

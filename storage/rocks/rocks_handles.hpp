@@ -1,0 +1,175 @@
+// What all stores share: the settings and handles of RocksDB, and functions
+// that read rows. Includes no RocksDB header.
+#pragma once
+
+#include "storage/rocks/log_store.hpp"
+#include "storage/format/records.hpp"
+
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+namespace rocksdb {
+class Cache;
+class ColumnFamilyHandle;
+class CompactionFilter;
+class DB;
+class Env;
+class Snapshot;
+class Status;
+struct ColumnFamilyOptions;
+struct DBOptions;
+} // namespace rocksdb
+
+namespace caucus::storage {
+
+/// Work on the tables since the start, for /metrics.
+struct row_counts {
+  std::atomic<std::uint64_t> rows_read{0}; // also look-ups that found nothing
+  std::atomic<std::uint64_t> bytes_read{0};
+  std::atomic<std::uint64_t> rows_written{0}; // also deleted ones
+  std::atomic<std::uint64_t> bytes_written{0};
+
+  void add_read(std::size_t rows, std::size_t bytes) noexcept {
+    rows_read.fetch_add(rows, std::memory_order_relaxed);
+    bytes_read.fetch_add(bytes, std::memory_order_relaxed);
+  }
+};
+
+/// An open RocksDB. Owned by `database`, which outlives the stores.
+struct rocks_handles {
+  rocks_handles() = default;
+  ~rocks_handles() { close(); }
+  rocks_handles(const rocks_handles&) = delete;
+  rocks_handles& operator=(const rocks_handles&) = delete;
+
+  /// Does nothing if the database is not open.
+  void close();
+
+  rocksdb::DB* db = nullptr;
+  rocksdb::ColumnFamilyHandle* raft = nullptr;
+  rocksdb::ColumnFamilyHandle* data = nullptr;
+  rocksdb::ColumnFamilyHandle* node = nullptr;
+  /// True with RocksDB's MemEnv, which cannot sync and need not.
+  bool in_memory = false;
+  mutable row_counts counts;
+};
+
+/// Options of the column families `raft`, `data` and `node`.
+using family_options = std::array<rocksdb::ColumnFamilyOptions, 3>;
+
+/// The caller owns `filter`, which must outlive the database. It sees the rows
+/// of the tables.
+[[nodiscard]] family_options
+rocks_family_options(const std::shared_ptr<rocksdb::Cache>& cache,
+                     const rocksdb::CompactionFilter* filter);
+
+/// `open_files` limits how many table files stay open.
+[[nodiscard]] rocksdb::DBOptions rocks_db_options(rocksdb::Env* env,
+                                                  std::size_t open_files);
+
+/// Opens the RocksDB in `dir` and sets `handles`.
+rocksdb::Status open_rocks(const rocksdb::DBOptions& options,
+                           const std::string& dir,
+                           const family_options& families,
+                           rocks_handles& handles, bool read_only = false);
+
+[[nodiscard]] io_status status_of(const rocksdb::Status& status);
+
+/// Writes one line to stderr, with advice for the operator, and aborts. Used by
+/// reads that have no way to return an error. A damaged row must not look like
+/// an absent one: the client would be told that its history has no such
+/// message.
+[[noreturn]] void fatal(std::string_view problem) noexcept;
+
+// -- rows of any column family ------------------------------------------------
+
+io_status read_value(const rocks_handles& handles,
+                     rocksdb::ColumnFamilyHandle* family,
+                     const std::string& key, std::optional<std::string>& value);
+
+/// Reads a row, if it exists.
+template <class Row>
+io_status read_row(const rocks_handles& handles,
+                   rocksdb::ColumnFamilyHandle* family, const std::string& key,
+                   std::optional<Row>& row) {
+  std::optional<std::string> value;
+  auto status = read_value(handles, family, key, value);
+  if (value && !decode(*value, row.emplace()))
+    return {"a row is damaged", true};
+  return status;
+}
+
+using row_visitor
+  = std::function<bool(std::string_view key, std::string_view value)>;
+
+struct visit_options {
+  const rocksdb::Snapshot* as_of = nullptr; // null: the current state
+  bool fill_cache = true; // false: these rows are not needed again soon
+};
+
+/// Calls `visit` for the rows in [begin, end), in order, until it returns
+/// false.
+io_status visit_rows(const rocks_handles& handles,
+                     rocksdb::ColumnFamilyHandle* family,
+                     const std::string& begin, const std::string& end,
+                     const row_visitor& visit, visit_options options = {});
+
+// -- the tables --------------------------------------------------------------
+// A row that cannot be read ends the process.
+
+template <class Row>
+void decode_or_end(std::string_view value, Row& row) {
+  if (!decode(value, row))
+    fatal("a row of the tables is damaged");
+}
+
+template <class Row>
+std::optional<Row> find_row(const rocks_handles& handles,
+                            const std::string& key) {
+  std::optional<Row> row;
+  if (const auto status = read_row(handles, handles.data, key, row);
+      !status.ok())
+    fatal("cannot read: " + status.error);
+  return row;
+}
+
+/// Like `visit_rows`.
+void scan_rows(const rocks_handles& handles, const std::string& begin,
+               const std::string& end, const row_visitor& visit,
+               const rocksdb::Snapshot* as_of = nullptr);
+
+/// Reads at most `limit` rows whose keys start with `prefix`, which `end_of`
+/// must accept. Starts after the row whose key ends with `after`, if that
+/// is not empty. `take(rest, row)` gets the rest of the key and returns the
+/// item, or nothing to skip the row.
+template <class Row, class Take>
+auto read_page(const rocks_handles& handles, const std::string& prefix,
+               std::string_view after, std::size_t limit, Take take) {
+  std::vector<
+    typename std::invoke_result_t<Take, std::string, Row&>::value_type>
+    items;
+  auto begin = prefix;
+  if (!after.empty())
+    begin.append(after).push_back('\0'); // the first possible key after it
+  if (limit > 0)
+    scan_rows(handles, begin, end_of(prefix),
+              [&](std::string_view key, std::string_view value) {
+                Row row;
+                decode_or_end(value, row);
+                if (auto item = take(std::string{rest_of(key, prefix)}, row))
+                  items.push_back(std::move(*item));
+                return items.size() < limit;
+              });
+  return items;
+}
+
+} // namespace caucus::storage

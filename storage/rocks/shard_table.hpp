@@ -1,0 +1,120 @@
+// Knows the current tables and the applied index of each shard. The log, state
+// and snapshot stores share it.
+#pragma once
+
+#include "model/limits.hpp"
+#include "storage/format/keys.hpp"
+#include "storage/rocks/log_store.hpp"
+#include "storage/format/records.hpp"
+#include "storage/rocks/rocks_handles.hpp"
+
+#include <array>
+#include <atomic>
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+namespace caucus::storage {
+
+/// Tables of a received snapshot that are not in use yet.
+struct staged_tables {
+  data_generation generation;
+  snapshot_meta meta;
+  bool is_complete = false; // all rows have arrived
+};
+
+/// Readers need no lock. To change a shard's state row, hold `mutex` from
+/// before you read the state until you have called `set`. `apply` always does
+/// so. The log store does when it installs a snapshot or deletes a replica.
+class shard_table {
+public:
+  /// Reads every shard's state row. Call it once, before all other functions.
+  io_status load(const rocks_handles& handles);
+
+  // -- any thread -------------------------------------------------------------
+  // These functions take no lock.
+
+  [[nodiscard]] log_index applied(shard_id shard) const noexcept {
+    return log_index{applied_[shard.value()].load(std::memory_order_acquire)};
+  }
+
+  /// The log's own time after the last `apply`. 0: none since the start.
+  [[nodiscard]] std::uint32_t log_seconds(shard_id shard) const noexcept {
+    return log_seconds_[shard.value()].load(std::memory_order_relaxed);
+  }
+  void set_log_seconds(shard_id shard, std::uint32_t now) noexcept {
+    log_seconds_[shard.value()].store(now, std::memory_order_relaxed);
+  }
+
+  /// Returns `f(keys)` for the current tables. Calls it again if a snapshot has
+  /// replaced them in the meantime: the old ones may be gone.
+  template <class F>
+  auto stable(shard_id shard, F f) const {
+    const auto& now = generation_[shard.value()];
+    for (;;) {
+      auto generation = now.load(std::memory_order_acquire);
+      auto result = f(data_keys{shard, data_generation{generation}});
+      if (now.load(std::memory_order_acquire) == generation)
+        return result;
+    }
+  }
+
+  // -- under the mutex --------------------------------------------------------
+  // Hold `mutex()` while you call these functions.
+
+  [[nodiscard]] std::mutex& mutex() noexcept { return mutex_; }
+
+  [[nodiscard]] const shard_state& state(shard_id shard) const {
+    return states_[shard.value()];
+  }
+
+  /// Call it when `state` was written to the database.
+  void set(shard_id shard, shard_state state);
+
+  /// Call it when the shard and all its tables were deleted.
+  void dropped(shard_id shard);
+  /// How often that has happened since the start.
+  [[nodiscard]] std::uint64_t drops(shard_id shard) const {
+    return drops_[shard.value()];
+  }
+
+  /// Rises when rows change without `apply`, whose caches are then invalid.
+  [[nodiscard]] std::uint64_t replacements() const noexcept {
+    return replacements_;
+  }
+
+  // -- under the mutex: new tables and old ones -------------------------------
+  // Hold `mutex()` for these too.
+
+  /// Starts to receive a snapshot. Gives its tables an unused generation.
+  void begin_staging(shard_id shard, const snapshot_meta& meta);
+  /// Discards received tables, complete or not: `take_outdated` returns them.
+  void give_up_staging(shard_id shard);
+  /// The snapshot that is being received or waits to be installed. Null if
+  /// there is none.
+  [[nodiscard]] staged_tables* staged(shard_id shard);
+  /// Call it when the state row that names the staged tables was written.
+  void installed(shard_id shard);
+
+  /// Marks tables on disk that nobody needs any more.
+  void outdate(shard_id shard, data_generation generation);
+  [[nodiscard]] std::vector<std::pair<shard_id, data_generation>>
+  take_outdated();
+
+private:
+  std::mutex mutex_;
+  std::array<shard_state, limits::group_count> states_;
+  std::array<std::uint32_t, limits::group_count> newest_generation_{};
+  std::uint64_t replacements_ = 0;
+  std::array<std::uint64_t, limits::group_count> drops_{};
+  std::map<shard_id, staged_tables> staged_;
+  std::vector<std::pair<shard_id, data_generation>> outdated_;
+  // Copies of `states_` for readers without the lock:
+  std::array<std::atomic<std::uint64_t>, limits::group_count> applied_{};
+  std::array<std::atomic<std::uint32_t>, limits::group_count> generation_{};
+  std::array<std::atomic<std::uint32_t>, limits::group_count> log_seconds_{};
+};
+
+} // namespace caucus::storage

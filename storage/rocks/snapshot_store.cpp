@@ -1,0 +1,229 @@
+// Copies the tables of a whole shard between nodes. The sender reads them from
+// a RocksDB snapshot, which keeps them as they were. The receiver writes them
+// under a new generation, which nobody reads until log_write::install makes it
+// current.
+#include "storage/rocks/snapshot_store.hpp"
+
+#include "support/bytes.hpp"
+#include "model/limits.hpp"
+#include "storage/rocks/rocks_handles.hpp"
+#include "storage/rocks/shard_table.hpp"
+
+#include <rocksdb/db.h>
+#include <rocksdb/snapshot.h>
+#include <rocksdb/write_batch.h>
+
+#include <utility>
+
+namespace caucus::storage {
+
+// -- sending side -------------------------------------------------------------
+
+struct snapshot_store::frozen {
+  explicit frozen(rocksdb::DB* db) : as_of(db) {}
+
+  rocksdb::ManagedSnapshot as_of;
+  data_generation generation;
+  snapshot_meta meta;
+  mono_ms since = 0;
+  mono_ms used = 0; // last offered or read
+  mono_ms read = 0;
+  std::atomic<bool> done = false; // somebody has read all of it
+};
+
+std::shared_ptr<snapshot_store::frozen> snapshot_store::freeze(shard_id shard,
+                                                               mono_ms now) {
+  auto made = std::make_shared<frozen>(handles_.db);
+  auto key = shard_state_key(shard);
+  shard_state state;
+  scan_rows(
+    handles_, key, key + '\0',
+    [&state](std::string_view, std::string_view value) {
+      decode_or_end(value, state);
+      return true;
+    },
+    made->as_of.snapshot());
+  made->generation = state.generation;
+  made->meta = state.as_snapshot();
+  made->since = made->used = now;
+  return made;
+}
+
+snapshot_meta snapshot_store::offer(shard_id shard, log_index at_least,
+                                    mono_ms now) {
+  expire(now);
+  std::lock_guard lock{mutex_};
+  const auto known = frozen_.find(shard);
+  if (known != frozen_.end() && known->second->meta.index >= at_least) {
+    known->second->used = now;
+    return known->second->meta;
+  }
+  auto made = freeze(shard, now);
+  if (known != frozen_.end())
+    known->second = made;
+  else if (frozen_.size() < limits::snapshot_frozen_max || forget_a_done_one())
+    frozen_.emplace(shard, made);
+  return made->meta;
+}
+
+/// Drops the finished snapshot that was used least recently. Finished ones are
+/// kept only for late readers, so they must not prevent new ones.
+bool snapshot_store::forget_a_done_one() {
+  auto oldest = frozen_.end();
+  for (auto one = frozen_.begin(); one != frozen_.end(); ++one)
+    if (one->second->done
+        && (oldest == frozen_.end()
+            || one->second->used < oldest->second->used))
+      oldest = one;
+  if (oldest == frozen_.end())
+    return false;
+  frozen_.erase(oldest);
+  return true;
+}
+
+std::optional<log_index> snapshot_store::held(shard_id shard) {
+  std::lock_guard lock{mutex_};
+  const auto known = frozen_.find(shard);
+  if (known == frozen_.end())
+    return std::nullopt;
+  return known->second->meta.index;
+}
+
+bool snapshot_store::read(shard_id shard, log_index index,
+                          std::string_view after, mono_ms now,
+                          chunk_rows& out) {
+  std::shared_ptr<frozen> from; // stays valid even if the store drops it
+  {
+    std::lock_guard lock{mutex_};
+    const auto known = frozen_.find(shard);
+    if (known == frozen_.end() || known->second->meta.index != index)
+      return false;
+    from = known->second;
+    from->used = from->read = now;
+  }
+  out = {};
+  out.complete = true;
+  data_keys keys{shard, from->generation};
+  const auto prefix = keys.begin();
+  auto begin = prefix;
+  if (!after.empty())
+    begin.append(after).push_back('\0'); // the first key after `after`
+  byte_writer to{out.rows};
+  auto visit = [&](std::string_view key, std::string_view value) {
+    if (out.rows.size() >= limits::snapshot_chunk_bytes)
+      return out.complete = false;
+    auto tail = rest_of(key, prefix);
+    to.bytes(tail);
+    to.bytes(value);
+    out.last = tail;
+    return true;
+  };
+  scan_rows(handles_, begin, keys.end(), visit, from->as_of.snapshot());
+  if (out.complete)
+    from->done = true;
+  counts_.chunks_read.fetch_add(1, std::memory_order_relaxed);
+  return true;
+}
+
+void snapshot_store::expire(mono_ms now) {
+  std::lock_guard lock{mutex_};
+  std::erase_if(frozen_, [now](const auto& one) {
+    const auto& [shard, frozen] = one;
+    return now - frozen->used > in_ms(limits::snapshot_idle_max)
+           || (now - frozen->since > in_ms(limits::snapshot_age_max)
+               && now - frozen->read > in_ms(limits::snapshot_idle_max));
+  });
+}
+
+// -- receiving side -----------------------------------------------------------
+
+void snapshot_store::begin(shard_id shard, const snapshot_meta& meta) {
+  std::lock_guard lock{table_.mutex()};
+  table_.give_up_staging(shard);
+  table_.begin_staging(shard, meta);
+  counts_.begun.fetch_add(1, std::memory_order_relaxed);
+}
+
+io_status snapshot_store::stage(shard_id shard, std::string_view rows,
+                                staging& how) {
+  data_generation generation;
+  {
+    std::lock_guard lock{table_.mutex()};
+    const auto* coming = table_.staged(shard);
+    if (coming == nullptr || coming->is_complete) {
+      how = staging::given_up;
+      return {};
+    }
+    generation = coming->generation;
+  }
+  const auto prefix = data_keys{shard, generation}.begin();
+  rocksdb::WriteBatch batch{rows.size() + rows.size() / 4};
+  std::string key;
+  for (byte_reader from{rows}; !from.done();) {
+    const auto tail = from.bytes();
+    const auto value = from.bytes();
+    if (!from.ok() || tail.empty()) { // a row needs a key
+      how = staging::malformed;
+      return {};
+    }
+    key.assign(prefix).append(tail);
+    batch.Put(handles_.data, key, rocksdb::Slice{value.data(), value.size()});
+  }
+  how = staging::good;
+  counts_.chunks_staged.fetch_add(1, std::memory_order_relaxed);
+  if (batch.Count() == 0)
+    return {};
+  return status_of(handles_.db->Write({}, &batch));
+}
+
+void snapshot_store::give_up(shard_id shard) {
+  std::lock_guard lock{table_.mutex()};
+  table_.give_up_staging(shard);
+}
+
+bool snapshot_store::complete(shard_id shard) {
+  std::lock_guard lock{table_.mutex()};
+  auto* found = table_.staged(shard);
+  return found != nullptr && !std::exchange(found->is_complete, true);
+}
+
+std::optional<snapshot_meta> snapshot_store::staged(shard_id shard) {
+  std::lock_guard lock{table_.mutex()};
+  const auto* found = table_.staged(shard);
+  return found != nullptr && found->is_complete ? std::optional{found->meta}
+                                                : std::nullopt;
+}
+
+io_status snapshot_store::sweep() {
+  // Hold the mutex: if a shard is dropped and created again, it starts with the
+  // first generation again, which this must not delete.
+  std::lock_guard lock{table_.mutex()};
+  const auto outdated = table_.take_outdated();
+  if (outdated.empty())
+    return {};
+  rocksdb::WriteBatch batch;
+  for (const auto& [shard, generation] : outdated) {
+    data_keys keys{shard, generation};
+    batch.DeleteRange(handles_.data, keys.begin(), keys.end());
+  }
+  return status_of(handles_.db->Write({}, &batch));
+}
+
+io_status snapshot_store::find_leftovers() {
+  std::lock_guard lock{table_.mutex()};
+  std::unique_ptr<rocksdb::Iterator> at{
+    handles_.db->NewIterator({}, handles_.data)};
+  for (at->SeekToFirst(); at->Valid();) {
+    const auto place = generation_of(at->key().ToStringView());
+    if (!place || place->first.value() >= limits::group_count)
+      return {"a row of the tables belongs to no shard"};
+    const auto& [shard, generation] = *place;
+    if (generation != data_generation{}
+        && generation != table_.state(shard).generation)
+      table_.outdate(shard, generation);
+    at->Seek(data_keys{shard, generation}.end());
+  }
+  return status_of(at->status());
+}
+
+} // namespace caucus::storage

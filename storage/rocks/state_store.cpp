@@ -1,0 +1,546 @@
+// Turns committed entries into rows, and reads these rows. One unsynced batch
+// contains the rows and the applied index, so a crash keeps both or neither.
+// After a crash the log provides the missing entries again. Reads come from any
+// thread. They use RocksDB, never the applier's caches.
+#include "storage/rocks/state_store.hpp"
+
+#include "support/codec.hpp"
+#include "model/limits.hpp"
+#include "support/text.hpp"
+#include "storage/format/records.hpp"
+#include "storage/rocks/rocks_handles.hpp"
+#include "storage/rocks/shard_table.hpp"
+#include "storage/apply/state_machine.hpp"
+
+#include <rocksdb/db.h>
+#include <rocksdb/write_batch.h>
+
+#include <algorithm>
+#include <map>
+#include <mutex>
+#include <utility>
+
+namespace caucus::storage {
+
+namespace {
+
+io_status broken(const apply_request& request, log_index index,
+                 std::string_view why) {
+  return {"cannot apply entry " + std::to_string(index.value()) + " of shard "
+            + std::to_string(request.shard.value()) + ": " + std::string{why},
+          why.starts_with("damaged")};
+}
+
+/// Reads a row, and sets the field that is in its key.
+template <class Row, class Id>
+std::optional<Row> find_row(const rocks_handles& handles,
+                            const std::string& key, Id Row::*field,
+                            const Id& id) {
+  auto row = find_row<Row>(handles, key);
+  if (row)
+    (*row).*field = id;
+  return row;
+}
+
+/// For `read_page`: sets this field of each row to the end of its key.
+template <class Row, class Id>
+auto with_name(Id Row::*field) {
+  return [field](std::string name, Row& row) {
+    row.*field = Id{std::move(name)};
+    return std::optional{std::move(row)};
+  };
+}
+
+/// For tables whose keys end with a user and whose rows say nothing more.
+template <class Row>
+std::optional<user_id> name_only(std::string name, const Row&) {
+  return user_id{std::move(name)};
+}
+
+/// Reads from `at` on, and stops after `limit` messages or after the one that
+/// exceeds `bytes_max`.
+std::vector<stored_message>
+read_messages(const rocks_handles& handles, rocksdb::Iterator& at,
+              std::size_t limit, std::size_t bytes_max, bool backwards) {
+  std::vector<stored_message> found;
+  std::size_t bytes = 0;
+  for (; at.Valid() && found.size() < limit && bytes <= bytes_max;
+       backwards ? at.Prev() : at.Next()) {
+    auto& row = found.emplace_back();
+    decode_or_end(at.value().ToStringView(), row);
+    row.seq = message_seq{last_number_of(at.key().ToStringView())};
+    bytes += at.value().size();
+  }
+  if (!at.status().ok())
+    fatal("cannot read: " + at.status().ToString());
+  handles.counts.add_read(found.size(), bytes);
+  return found;
+}
+
+} // namespace
+
+// -- applying entries ---------------------------------------------------------
+
+class state_store::writer {
+public:
+  writer(const rocks_handles& handles, shard_table& table)
+    : handles_(handles), table_(table),
+      view_(
+        [this](const std::string& key, std::string& value) {
+          const auto status = handles_.db->Get({}, handles_.data, key, &value);
+          handles_.counts.add_read(1, value.size());
+          return status.ok()           ? row_found::yes
+                 : status.IsNotFound() ? row_found::no
+                                       : row_found::failed;
+        },
+        [this](const auto& begin, const auto& end, auto& keys) {
+          return visit_rows(handles_, handles_.data, begin, end,
+                            [&keys](std::string_view key, std::string_view) {
+                              keys.emplace_back(key);
+                              return true;
+                            })
+            .ok();
+        }) {}
+
+  io_status apply(std::span<const apply_request> requests,
+                  std::vector<std::vector<applied_entry>>& out) {
+    out.assign(requests.size(), {});
+    // Otherwise a snapshot could be installed after we read the shard's state
+    // and before we write it back.
+    std::lock_guard lock{table_.mutex()};
+    if (std::exchange(replacements_seen_, table_.replacements())
+        != table_.replacements())
+      view_.forget();
+    std::map<shard_id, shard_state> states;
+    io_status status;
+    for (std::size_t i = 0; i < requests.size() && status.ok(); ++i)
+      status = apply_shard(requests[i], states, out[i]);
+    if (status.ok())
+      status = write(states);
+    if (!status.ok()) {
+      // The caches may contain rows that were never written to disk.
+      view_.forget();
+      out.clear();
+      return status;
+    }
+    view_.done();
+    for (auto& [shard, state] : states)
+      table_.set(shard, std::move(state));
+    return {};
+  }
+
+private:
+  io_status apply_shard(const apply_request& request,
+                        std::map<shard_id, shard_state>& states,
+                        std::vector<applied_entry>& out) {
+    const auto shard = request.shard;
+    if (shard.value() >= limits::group_count)
+      return {"there is no shard " + std::to_string(shard.value())};
+    auto& state = states.try_emplace(shard, table_.state(shard)).first->second;
+    state_machine machine{view_, shard, state.generation};
+    out.reserve(request.entries.size());
+    for (const auto& entry : request.entries) {
+      auto& done = out.emplace_back(applied_entry{.index = entry.index});
+      if (entry.index <= state.applied)
+        continue;
+      if (entry.index.value() != state.applied.value() + 1)
+        return broken(request, entry.index, "entries before it are missing");
+      if (entry.kind == entry_kind::command) {
+        auto commands = decode_batch(*entry.payload);
+        if (!commands)
+          return broken(request, entry.index, "its payload cannot be read");
+        done.results.reserve(commands->size());
+        for (const auto& one : *commands)
+          done.results.push_back(machine.apply(one, entry.index));
+        if (!view_.error().empty())
+          return broken(request, entry.index, view_.error());
+      }
+      state.applied = entry.index;
+      state.term = entry.term;
+      if (entry.kind == entry_kind::change) {
+        state.configuration = *entry.payload;
+        state.configuration_index = entry.index;
+      }
+    }
+    table_.set_log_seconds(
+      shard, view_.clock(shard, data_keys{shard, state.generation}).seconds);
+    return {};
+  }
+
+  io_status write(const std::map<shard_id, shard_state>& states) {
+    batch_.Clear();
+    for (const auto& [begin, end] : view_.erased())
+      batch_.DeleteRange(handles_.data, begin, end);
+    for (const auto& [key, value] : view_.changes())
+      if (value)
+        batch_.Put(handles_.data, key, *value);
+      else
+        batch_.Delete(handles_.data, key);
+    if (batch_.Count() != 0) {
+      handles_.counts.rows_written += batch_.Count();
+      handles_.counts.bytes_written += batch_.GetDataSize();
+    }
+    for (const auto& [shard, state] : states)
+      if (state.applied != table_.applied(shard))
+        batch_.Put(handles_.data, shard_state_key(shard), encode(state));
+    return batch_.Count() == 0 ? io_status{}
+                               : status_of(handles_.db->Write({}, &batch_));
+  }
+
+  const rocks_handles& handles_;
+  shard_table& table_;
+  apply_view view_;
+  rocksdb::WriteBatch batch_; // reused, to keep its memory
+  std::uint64_t replacements_seen_ = 0;
+};
+
+state_store::state_store(const rocks_handles& handles, shard_table& table)
+  : handles_(handles), table_(table),
+    writer_(std::make_unique<writer>(handles, table)) {}
+
+state_store::~state_store() = default;
+
+io_status state_store::apply(std::span<const apply_request> requests,
+                             std::vector<std::vector<applied_entry>>& out) {
+  return writer_->apply(requests, out);
+}
+
+// -- reading rows -------------------------------------------------------------
+
+std::optional<conversation_row> state_store::conversation(const conv_id& conv) {
+  return table_.stable(shard_of(conv), [&](const data_keys& keys) {
+    return find_row(handles_, keys.conversation(conv), &conversation_row::conv,
+                    conv);
+  });
+}
+
+std::optional<member_row> state_store::member(const conv_id& conv,
+                                              const user_id& user) {
+  return table_.stable(shard_of(conv), [&](const data_keys& keys) {
+    return find_row(handles_, keys.member(conv, user.value()),
+                    &member_row::user, user);
+  });
+}
+
+std::vector<member_row> state_store::members(const conv_id& conv,
+                                             std::string_view after,
+                                             std::size_t limit) {
+  return table_.stable(shard_of(conv), [&](const data_keys& keys) {
+    return read_page<member_row>(handles_, keys.member(conv, {}), after, limit,
+                                 with_name(&member_row::user));
+  });
+}
+
+std::vector<stored_message>
+state_store::messages(const conv_id& conv, message_seq after,
+                      message_seq before, std::size_t limit, bool newest,
+                      std::size_t bytes_max) {
+  const auto owner = conversation(conv);
+  if (!owner)
+    return {};
+  after = std::max(after, owner->start);
+  if (after >= before || after.value() + 1 == before.value())
+    return {};
+  return table_.stable(shard_of(conv), [&](const data_keys& keys) {
+    const auto begin = keys.message(conv, message_seq{after.value() + 1});
+    const auto end = keys.message(conv, before);
+    const rocksdb::Slice lower{begin};
+    const rocksdb::Slice upper{end};
+    rocksdb::ReadOptions options;
+    options.iterate_lower_bound = &lower;
+    options.iterate_upper_bound = &upper;
+    std::unique_ptr<rocksdb::Iterator> at{
+      handles_.db->NewIterator(options, handles_.data)};
+    newest ? at->SeekToLast() : at->Seek(begin);
+    if (newest && at->Valid()) {
+      // Seek to the first message of the page: seqs have no gaps. Stepping back
+      // is slow, because each step in a memtable is a new search.
+      const auto last = last_number_of(at->key().ToStringView());
+      const auto first = last + 1 - std::min(last, limit);
+      at->Seek(
+        keys.message(conv, message_seq{std::max(after.value() + 1, first)}));
+    }
+    auto found = read_messages(handles_, *at, limit, bytes_max, false);
+    if (newest && found.size() < limit && at->Valid()) { // too many bytes
+      at->SeekToLast();
+      found = read_messages(handles_, *at, limit, bytes_max, true);
+      std::ranges::reverse(found);
+    }
+    return found;
+  });
+}
+
+std::uint64_t state_store::deleted_between(const conv_id& conv,
+                                           std::uint64_t after,
+                                           std::uint64_t last) {
+  if (after >= last)
+    return 0;
+  return table_.stable(shard_of(conv), [&](const data_keys& keys) {
+    std::uint64_t count = 0;
+    for (auto run = deleted_row::run_of(after + 1);
+         run <= deleted_row::run_of(last); ++run)
+      if (const auto row
+          = find_row<deleted_row>(handles_, keys.deleted(conv, run)))
+        count += row->count(run, after, last);
+    return count;
+  });
+}
+
+std::optional<user_row> state_store::user(const user_id& user) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return find_row(handles_, keys.user(user), &user_row::user, user);
+  });
+}
+
+std::vector<user_row> state_store::users_of(shard_id shard,
+                                            std::string_view after,
+                                            std::size_t limit) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    return read_page<user_row>(handles_, keys.begin_of(data_table::user), after,
+                               limit, with_name(&user_row::user));
+  });
+}
+
+std::optional<credentials_row> state_store::credentials(const user_id& user) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return find_row(handles_, keys.credentials(user), &credentials_row::user,
+                    user);
+  });
+}
+
+std::vector<conversation_link>
+state_store::conversations_of(const user_id& user, std::string_view after,
+                              std::size_t limit) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return read_page<conversation_link>(
+      handles_, keys.user_conversation(user, {}), after, limit,
+      [](std::string conv, conversation_link& link) {
+        link.conv = conv_id{std::move(conv)};
+        return std::optional{std::move(link)};
+      });
+  });
+}
+
+std::optional<conversation_link> state_store::left(const user_id& user,
+                                                   const conv_id& conv) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return find_row(handles_, keys.left_conversation(user, conv),
+                    &conversation_link::conv, conv);
+  });
+}
+
+std::size_t state_store::added_by(const user_id& adder, const user_row& user) {
+  if (user.conversations.added == 0)
+    return 0;
+  return table_.stable(shard_of(user.user), [&](const data_keys& keys) {
+    const auto share
+      = find_row<adder_row>(handles_, keys.adder(user.user, adder));
+    return share ? std::size_t{share->groups} : 0;
+  });
+}
+
+bool state_store::may_add(const user_id& adder, const user_row& user,
+                          std::size_t pending) {
+  const auto& counts = user.conversations;
+  const bool has_own_room = counts.own < limits::own_conversations_max;
+  if (adder == user.user)
+    return has_own_room;
+  const auto& pool = limits::added_conversations;
+  const auto used = counts.added + pending;
+  if (pool.allows(used, used) // even if the adder has added all of them
+      || pool.allows(added_by(adder, user) + pending, used))
+    return true;
+  return has_own_room
+         && table_.stable(shard_of(user.user), [&](const data_keys& keys) {
+              return find_row<contact_row>(
+                       handles_, keys.contact(user.user, adder.value()))
+                .has_value();
+            });
+}
+
+std::vector<outbox_row> state_store::outbox(shard_id shard, std::uint64_t after,
+                                            std::size_t limit) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    const auto prefix = keys.begin_of(data_table::outbox);
+    const auto last = keys.outbox(after);
+    return read_page<outbox_row>(
+      handles_, prefix, rest_of(last, prefix), limit,
+      [](const std::string& number, outbox_row& row) {
+        row.row = last_number_of(number);
+        return std::optional{std::move(row)};
+      });
+  });
+}
+
+std::vector<feed_row> state_store::feed(shard_id shard, feed_place from,
+                                        std::size_t limit) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    std::vector<feed_row> rows;
+    if (limit > 0)
+      scan_rows(handles_, keys.feed(from), keys.end_of_table(data_table::feed),
+                [&](std::string_view key, std::string_view value) {
+                  auto& row = rows.emplace_back();
+                  decode_or_end(value, row);
+                  row.place = last_number_of(key);
+                  return rows.size() < limit;
+                });
+    return rows;
+  });
+}
+
+feed_bounds state_store::bounds_of_feed(shard_id shard) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    return find_row<feed_bounds>(handles_, keys.feed_bounds())
+      .value_or(feed_bounds{});
+  });
+}
+
+job_queue state_store::jobs(shard_id shard) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    return find_row<job_queue>(handles_, keys.job_queue())
+      .value_or(job_queue{});
+  });
+}
+
+std::optional<job_row> state_store::job(shard_id shard, std::uint64_t number) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    return find_row<job_row>(handles_, keys.job(number));
+  });
+}
+
+std::uint32_t state_store::log_seconds(shard_id shard) {
+  return table_.log_seconds(shard);
+}
+
+std::vector<user_id> state_store::online_users(shard_id shard,
+                                               std::string_view after,
+                                               std::size_t limit) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    return read_page<online_row>(handles_, keys.begin_of(data_table::online),
+                                 after, limit, name_only<online_row>);
+  });
+}
+
+std::vector<user_id> state_store::contacts_of(const user_id& user,
+                                              std::string_view after,
+                                              std::size_t limit) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return read_page<contact_row>(handles_, keys.contact(user, {}), after,
+                                  limit, name_only<contact_row>);
+  });
+}
+
+std::vector<user_id> state_store::watchers_of(const user_id& user,
+                                              std::size_t limit) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return read_page<watcher_row>(handles_, keys.watcher(user, {}), {}, limit,
+                                  [](std::string name, const watcher_row& row) {
+                                    return row.gone ? std::nullopt
+                                                    : std::optional{
+                                                      user_id{std::move(name)}};
+                                  });
+  });
+}
+
+// -- push notifications -------------------------------------------------------
+
+std::vector<push_device> state_store::devices_of(const user_id& user) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return find_row<devices_row>(handles_, keys.devices(user))
+      .value_or(devices_row{})
+      .all;
+  });
+}
+
+std::vector<user_id> state_store::reachable(const conv_id& conv,
+                                            const user_id& after,
+                                            std::size_t limit) {
+  return table_.stable(shard_of(conv), [&](const data_keys& keys) {
+    return read_page<reach_row>(
+      handles_, keys.reach(conv, {}), after.value(), limit,
+      [](std::string name, const reach_row& row) {
+        return row.on ? std::optional{user_id{std::move(name)}} : std::nullopt;
+      });
+  });
+}
+
+std::vector<news_item> state_store::news(shard_id shard, const conv_id& after,
+                                         std::size_t limit) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    return read_page<news_row>(
+      handles_, keys.begin_of(data_table::news), after.value(), limit,
+      [](std::string name, const news_row& row) {
+        return std::optional{news_item{conv_id{std::move(name)}, row.seq}};
+      });
+  });
+}
+
+std::vector<push_item>
+state_store::pushes(shard_id shard, const push_item& after, std::size_t limit) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    const auto prefix = keys.begin_of(data_table::push);
+    const auto last = keys.push(after.user.value(), after.conv.value());
+    return read_page<push_row>(
+      handles_, prefix,
+      after.user.value().empty() ? std::string_view{} : rest_of(last, prefix),
+      limit, [](const std::string& names, const push_row& row) {
+        const auto end = names.find('\0');
+        return std::optional{push_item{user_id{names.substr(0, end)},
+                                       conv_id{names.substr(end + 1)}, row.seq,
+                                       row.since_ms}};
+      });
+  });
+}
+
+log_index state_store::applied(shard_id shard) {
+  return table_.applied(shard);
+}
+
+// -- reading the control group's tables ---------------------------------------
+
+cluster_map state_store::cluster() {
+  const auto version = [this](const data_keys& keys) {
+    return find_row<control_row>(handles_, keys.control())
+      .value_or(control_row{})
+      .version;
+  };
+  cluster_map map;
+  do {
+    table_.stable(control_shard, [&](const data_keys& keys) {
+      map.version = version(keys);
+      map.cluster
+        = cluster_id{leading_number(setting(setting_cluster_id).value_or(""))};
+      map.nodes = read_page<node_record>(
+        handles_, keys.begin_of(data_table::node), {}, limits::node_count_max,
+        [](const std::string&, node_record& found) {
+          return std::optional{std::move(found.row)};
+        });
+      map.placement = read_page<placement_row>(
+        handles_, keys.begin_of(data_table::placement), {}, limits::group_count,
+        [](const std::string& shard, placement_row& row) {
+          row.shard = shard_id{last_small_of(shard)};
+          return std::optional{std::move(row)};
+        });
+      map.keys = read_page<setting_record>(
+        handles_, keys.setting(setting_key_prefix), {}, limits::keys_max,
+        [](const std::string&, const setting_record& row) {
+          service_key key;
+          return from_bytes(row.value, key) ? std::optional{std::move(key)}
+                                            : std::nullopt;
+        });
+      return true;
+    });
+    // Every change of these rows also changes the version.
+  } while (map.version != table_.stable(control_shard, version));
+  return map;
+}
+
+std::optional<std::string> state_store::setting(std::string_view name) {
+  return table_.stable(
+    control_shard, [&](const data_keys& keys) -> std::optional<std::string> {
+      auto row = find_row<setting_record>(handles_, keys.setting(name));
+      return row ? std::optional{std::move(row->value)} : std::nullopt;
+    });
+}
+
+} // namespace caucus::storage

@@ -1,0 +1,158 @@
+// The tables that result from the committed log: applies entries, reads rows.
+#pragma once
+
+#include "model/cluster.hpp"
+#include "model/log/command.hpp"
+#include "model/feed.hpp"
+#include "model/frames/frame.hpp"
+#include "model/log/job.hpp"
+#include "model/log/log.hpp"
+#include "model/message.hpp"
+#include "model/time.hpp"
+#include "model/token_rule.hpp"
+#include "storage/format/records.hpp"
+#include "storage/rocks/log_store.hpp"
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace caucus::storage {
+
+struct rocks_handles;
+class shard_table;
+
+/// Committed entries of one shard, in order and without gaps.
+struct apply_request {
+  shard_id shard{};
+  std::vector<log_entry> entries{};
+};
+
+/// The results of one entry. Barriers and changes have none.
+struct applied_entry {
+  log_index index{};
+  std::vector<apply_result> results{}; // one per command of the batch
+};
+
+/// A conversation with a new message that its members' shards may not know yet.
+struct news_item {
+  conv_id conv{};
+  message_seq seq{};
+};
+
+/// A user who has not received the newest messages of a conversation.
+struct push_item {
+  user_id user{};
+  conv_id conv{};
+  message_seq seq{};
+  unix_ms since_ms = 0; // when the first of these messages was stored
+};
+
+/// The tables of all shards on this node.
+///
+/// Only one thread at a time may write: the applier. Any thread may read, and
+/// sees the results of every `apply` that returned before the read began.
+class state_store {
+public:
+  /// The other stores share `table`. It and `handles` must outlive this store.
+  state_store(const rocks_handles& handles, shard_table& table);
+  ~state_store();
+
+  /// Applies entries of one or more shards. Writes the rows and each shard's
+  /// applied index in ONE unsynced batch: a crash keeps both or neither. Skips
+  /// entries that were applied before; their results are empty. Returns one
+  /// item per entry, in order. Fails if a payload cannot be decoded: the node
+  /// must stop, or its tables would differ from other replicas'.
+  io_status apply(std::span<const apply_request> requests,
+                  std::vector<std::vector<applied_entry>>& out);
+
+  // -- reads: empty if the row does not exist ---------------------------------
+
+  std::optional<conversation_row> conversation(const conv_id& conv);
+  std::optional<member_row> member(const conv_id& conv, const user_id& user);
+  /// Members sorted by name, starting after `after`, at most `limit`.
+  std::vector<member_row> members(const conv_id& conv, std::string_view after,
+                                  std::size_t limit);
+  /// Messages with a seq in (after, before), ascending, at most `limit`: the
+  /// last ones of the range if `newest`, otherwise the first ones. Stops after
+  /// the message with which the rows have more than `bytes_max`.
+  /// Never those of a deleted conversation, which a job has yet to delete.
+  std::vector<stored_message> messages(const conv_id& conv, message_seq after,
+                                       message_seq before, std::size_t limit,
+                                       bool newest,
+                                       std::size_t bytes_max = SIZE_MAX);
+  /// How many of the messages whose `ordinal` is in (after, last] were deleted.
+  std::uint64_t deleted_between(const conv_id& conv, std::uint64_t after,
+                                std::uint64_t last);
+  std::optional<user_row> user(const user_id& user);
+  /// Users of a shard, sorted by name, starting after `after`.
+  std::vector<user_row> users_of(shard_id shard, std::string_view after,
+                                 std::size_t limit);
+  std::optional<credentials_row> credentials(const user_id& user);
+  /// The conversations that a user is in, sorted by id, starting after `after`.
+  std::vector<conversation_link> conversations_of(const user_id& user,
+                                                  std::string_view after,
+                                                  std::size_t limit);
+  /// The link that says that the user has left the conversation.
+  std::optional<conversation_link> left(const user_id& user,
+                                        const conv_id& conv);
+  /// Whether `adder` may put the user into one more conversation. The limits
+  /// are in model/limits/shares.hpp. `pending`: the adder's groups that are not
+  /// yet in the user's list.
+  bool may_add(const user_id& adder, const user_row& user,
+               std::size_t pending = 0);
+  /// The groups in the user's list that count against the share of `adder`.
+  std::size_t added_by(const user_id& adder, const user_row& user);
+  /// Waiting outbox rows of a shard with row > `after`, in ascending order.
+  std::vector<outbox_row> outbox(shard_id shard, std::uint64_t after,
+                                 std::size_t limit);
+  /// Rows of a shard's event feed from the place `from` on, in order.
+  std::vector<feed_row> feed(shard_id shard, feed_place from,
+                             std::size_t limit);
+  feed_bounds bounds_of_feed(shard_id shard);
+  job_queue jobs(shard_id shard);
+  std::optional<job_row> job(shard_id shard, std::uint64_t number);
+  /// A shard's own time (`log_clock`). 0 until it applies an entry.
+  [[nodiscard]] std::uint32_t log_seconds(shard_id shard);
+  /// A user's contacts, sorted by name, starting after `after`.
+  std::vector<user_id> contacts_of(const user_id& user, std::string_view after,
+                                   std::size_t limit);
+  /// The users who watch a user now, sorted by name.
+  std::vector<user_id> watchers_of(const user_id& user, std::size_t limit);
+  /// Users of a shard who are not `offline`, sorted by name, after `after`.
+  std::vector<user_id> online_users(shard_id shard, std::string_view after,
+                                    std::size_t limit);
+
+  // -- push notifications -----------------------------------------------------
+
+  std::vector<push_device> devices_of(const user_id& user);
+  /// Members with a device, sorted by name, starting after `after`.
+  std::vector<user_id> reachable(const conv_id& conv, const user_id& after,
+                                 std::size_t limit);
+  std::vector<news_item> news(shard_id shard, const conv_id& after,
+                              std::size_t limit);
+  /// Sorted by user, then by conversation. Starts after the pair in `after`.
+  std::vector<push_item> pushes(shard_id shard, const push_item& after,
+                                std::size_t limit);
+
+  // -- the control group ------------------------------------------------------
+
+  /// The cluster map as of the last entry of the control group applied here.
+  /// Its version is 0 if this node has no replica of that group.
+  cluster_map cluster();
+  std::optional<std::string> setting(std::string_view name);
+  [[nodiscard]] log_index applied(shard_id shard);
+
+private:
+  class writer;
+
+  const rocks_handles& handles_;
+  const shard_table& table_;
+  std::unique_ptr<writer> writer_; // only `apply` uses it
+};
+
+} // namespace caucus::storage

@@ -1,0 +1,163 @@
+// Tests that strangers learn nothing about a conversation. They may only join
+// an open group whose id they know.
+#include "tests/fixtures/actors/fake_node.hpp"
+
+#include <doctest/doctest.h>
+
+namespace conversation_doors_test {
+
+using namespace caucus;
+using namespace caucus::test;
+
+namespace {
+
+const conv_id tea{"g:tea"};
+const conv_id old{"g:392000609206665216"}; // older versions made such ids
+const conv_id nowhere{"g:nowhere"};
+const conv_id pair{"d:ann:bob"};
+
+using names_list = std::vector<std::string>;
+
+struct with_doors : fake_node {
+  with_doors() {
+    for (const auto* name : {"ann", "bob", "eve"})
+      disk->add_user(name);
+    for (const auto& conv : {tea, old})
+      disk->add_group(conv.value(), {"ann", "bob"});
+    ask_conv(
+      "ann", pair,
+      frame::conv_create{conv_kind::direct, {user_id{"bob"}}, "", false});
+    forget();
+  }
+
+  void open(const conv_id& conv) {
+    disk->conversations.at(conv).row->open = true;
+  }
+
+  /// Returns the error code and its text.
+  std::string refusal(const std::string& user, const conv_id& conv,
+                      frame::op op) {
+    const auto answer = ask_conv(user, conv, std::move(op));
+    return answer
+             ? "done"
+             : to_string(to_errc(answer.error())) + text_of(answer.error());
+  }
+
+  /// The users who got events of this kind.
+  names_list told(const std::string& kind) {
+    names_list all;
+    for (const auto& frame : events(kind))
+      for (auto& name : names(*frame.users))
+        all.push_back(std::move(name));
+    return all;
+  }
+};
+
+/// Every command that a client can send to a conversation.
+std::vector<frame::op> everything(const conv_id& conv) {
+  const user_id eve{"eve"};
+  constexpr message_seq first{1};
+  return {
+    message(conv, "c1"),
+    frame::msg_edit{conv, first, "{}"},
+    frame::msg_edit{conv, first, ""},
+    frame::msg_react{conv, first, "+1"},
+    frame::msg_pin{conv, first},
+    frame::msg_history{conv, {}, {}, 0, {}, true},
+    frame::mark_set{conv, first, true},
+    frame::mark_set{conv, first, false},
+    frame::typing_set{conv, true},
+    frame::conv_members{conv, {}, 0},
+    frame::conv_info{conv},
+    frame::conv_people{conv, {}, true},
+    frame::conv_people{conv, {}, false},
+    frame::conv_people{conv, {eve}, true},
+    frame::conv_people{conv, {eve}, false},
+    frame::conv_people{conv, {user_id{"nobody"}}, true},
+    frame::conv_update{conv, "title", true},
+    frame::conv_roles{conv, {eve}, member_role::owner},
+    frame::presence_watch{{}, true, conv},
+    frame::conv_delete{conv},
+    frame::msg_import{conv, {{.from = eve, .cid = "c1", .body = "{}"}}},
+  };
+}
+
+} // namespace
+
+TEST_CASE_FIXTURE(
+  with_doors,
+  "a stranger gets the same errors whether a conversation exists or not") {
+  const auto commands = disk->log.size();
+  for (std::size_t i = 0; i < everything(tea).size(); ++i) {
+    CAPTURE(i);
+    const auto none = refusal("eve", nowhere, everything(nowhere)[i]);
+    CHECK(none == "conv_not_found");
+    CHECK(refusal("eve", tea, everything(tea)[i]) == none);
+    CHECK(refusal("eve", old, everything(old)[i]) == none);
+    CHECK(refusal("eve", pair, everything(pair)[i]) == none);
+  }
+  CHECK(disk->log.size() == commands); // no answer waited for the log
+  CHECK(heard->empty());
+}
+
+TEST_CASE_FIXTURE(with_doors, "a former member is treated like a stranger") {
+  CHECK(refusal("bob", tea, frame::conv_people{tea, {}, false}) == "done");
+  CHECK(refusal("bob", tea, frame::conv_people{tea, {}, false})
+        == "conv_not_found");
+  CHECK(refusal("bob", tea, frame::conv_people{tea, {}, true})
+        == "conv_not_found");
+}
+
+TEST_CASE_FIXTURE(
+  with_doors, "an open group can be joined by its id if the id is a secret") {
+  open(tea);
+  open(old);
+  CHECK(refusal("eve", tea, frame::conv_info{tea}) == "conv_not_found");
+  CHECK(refusal("eve", tea, frame::conv_people{tea, {}, true}) == "done");
+  CHECK(refusal("eve", tea, frame::conv_info{tea}) == "done");
+  CHECK(refusal("eve", old, frame::conv_people{old, {}, true})
+        == "conv_not_found");
+  // Its members can still add people.
+  CHECK(refusal("bob", old, frame::conv_people{old, {user_id{"eve"}}, true})
+        == "done");
+  CHECK(refusal("eve", old, message(old, "c1")) == "done");
+}
+
+TEST_CASE_FIXTURE(
+  with_doors,
+  "a direct conversation appears for the other user with the first message") {
+  CHECK(refusal("ann", pair, frame::typing_set{pair, true}) == "done");
+  for (const auto& op : {frame::op{frame::conv_info{pair}},
+                         frame::op{frame::conv_members{pair, {}, 0}}})
+    CHECK(refusal("bob", pair, op) == "conv_not_found");
+  CHECK(told("typing") == names_list{"ann"}); // only the one who types
+  CHECK(heard->size() == 1);
+  CHECK_FALSE(disk->links[user_id{"bob"}].contains(pair.value()));
+  forget();
+  CHECK(refusal("ann", pair, message(pair, "c1")) == "done");
+  CHECK(told("conv.added") == names_list{"bob"});
+  CHECK(told("message") == names_list{"ann", "bob"});
+  CHECK((*heard)[0].users->size() == 1); // first the conversation's event
+  forget();
+  CHECK(refusal("bob", pair, message(pair, "c1")) == "done");
+  CHECK(told("conv.added").empty());
+}
+
+TEST_CASE_FIXTURE(with_doors,
+                  "the other user may write first in a direct conversation") {
+  CHECK(refusal("bob", pair, message(pair, "c1")) == "done");
+  CHECK(told("message") == names_list{"ann", "bob"});
+  CHECK(refusal("eve", pair, message(pair, "c1")) == "conv_not_found");
+}
+
+TEST_CASE_FIXTURE(
+  with_doors, "the user who creates a direct conversation sees both members") {
+  const auto answer = ask_conv("ann", pair, frame::conv_members{pair, {}, 0});
+  REQUIRE(answer);
+  const auto& page = std::get<frame::member_page>(*answer);
+  REQUIRE(page.members.size() == 2);
+  CHECK(page.members[0].member.user == user_id{"ann"});
+  CHECK(page.members[1].member.user == user_id{"bob"});
+}
+
+} // namespace conversation_doors_test

@@ -1,0 +1,379 @@
+// Tests where the router sends calls and queries.
+#include "tests/fixtures/cluster/link_nodes.hpp"
+#include "tests/fixtures/actors/fake_node.hpp"
+
+#include <doctest/doctest.h>
+
+namespace router_test {
+
+using namespace caucus;
+using namespace caucus::test;
+
+namespace {
+
+struct shard_script {
+  std::vector<std::vector<std::string>> asked;
+  errc presence_error = errc::none;
+  int calls = 0;
+};
+
+/// A fake shard that returns its own id.
+class scripted_shard_state {
+public:
+  static inline const char* name = "scripted_shard";
+
+  scripted_shard_state(std::uint16_t id, std::shared_ptr<shard_script> script)
+    : id_(id), script_(std::move(script)) {}
+
+  shard_actor::behavior_type make_behavior() {
+    return {
+      [this](const conv_call& call) -> caf::result<frame::reply> {
+        return reply(shard_of(call.conv));
+      },
+      [this](const user_call& call) -> caf::result<frame::reply> {
+        return reply(shard_of(call.user));
+      },
+      [this](const session_up&) { ++script_->calls; },
+      [this](const session_down&) { ++script_->calls; },
+      [this](const presence_query& query) { return presence(query); },
+      no_leadership,
+      no_told,
+      no_link,
+      [](const retire&) { return true; },
+      [](const presence_changed&) {},
+      [](caf::tick_atom) {},
+    };
+  }
+
+private:
+  caf::result<frame::reply> reply(shard_id wanted) const {
+    if (wanted.value() != id_)
+      return caf::make_error(errc::internal);
+    return frame::reply{frame::done{}};
+  }
+
+  caf::result<std::vector<frame::presence_row>>
+  presence(const presence_query& query) {
+    script_->asked.push_back(names(query.users));
+    if (script_->presence_error != errc::none)
+      return caf::make_error(script_->presence_error);
+    std::vector<frame::presence_row> rows;
+    for (const auto& user : query.users) {
+      CHECK(shard_of(user).value() == id_);
+      rows.push_back({user, presence_status::online, 1});
+    }
+    return rows;
+  }
+
+  std::uint16_t id_;
+  std::shared_ptr<shard_script> script_;
+};
+using scripted_shard_impl = shard_actor::stateful_impl<scripted_shard_state>;
+
+struct with_router : fake_node {
+  with_router() {
+    other->shards.clear();
+    for (std::uint16_t i = 0; i < limits::group_count; ++i)
+      other->shards.push_back(spawn<scripted_shard_impl>(i, shard_log));
+    other->replicas = world->replicas;
+    other->readers = world->readers;
+    router = keep(spawn_router(system(), other));
+    for (std::uint16_t i = 0; i < limits::group_count; ++i)
+      tell(router, leadership{shard_id{i}, true, true, log_term{1}});
+    run();
+  }
+
+  ~with_router() { other->clear(); }
+
+  std::shared_ptr<shard_script> shard_log = std::make_shared<shard_script>();
+  services_ptr other = std::make_shared<services>();
+  router_actor router;
+};
+
+std::vector<user_id> people(int count) {
+  std::vector<user_id> users;
+  for (int i = 0; i < count; ++i)
+    users.push_back(user_id{"user" + std::to_string(i)});
+  return users;
+}
+
+} // namespace
+
+TEST_CASE_FIXTURE(with_router, "calls go to the shard of their conversation") {
+  for (int i = 0; i < 200; ++i) {
+    const conv_id conv{"g:" + std::to_string(i)};
+    CHECK(
+      ask<frame::reply>(router, conv_call{conv, user_id{"ann"}, session_id{1},
+                                          message(conv, "c")}));
+  }
+}
+
+TEST_CASE_FIXTURE(with_router, "calls go to the shard of their user") {
+  for (const auto& user : people(200))
+    CHECK(ask<frame::reply>(
+      router, user_call{user, session_id{1}, frame::conv_list{}}));
+}
+
+TEST_CASE_FIXTURE(with_router, "presence is collected from all shards") {
+  const auto rows = ask<std::vector<frame::presence_row>>(
+    router, presence_query{people(300)});
+  REQUIRE(rows);
+  CHECK(rows->size() == 300);
+  CHECK(shard_log->asked.size() == limits::shard_count);
+}
+
+TEST_CASE_FIXTURE(with_router, "a presence query without users asks no shard") {
+  const auto rows
+    = ask<std::vector<frame::presence_row>>(router, presence_query{});
+  REQUIRE(rows);
+  CHECK(rows->empty());
+  CHECK(shard_log->asked.empty());
+}
+
+TEST_CASE_FIXTURE(with_router,
+                  "a presence query fails if one shard does not answer") {
+  shard_log->presence_error = errc::unavailable;
+  const auto rows
+    = ask<std::vector<frame::presence_row>>(router, presence_query{people(10)});
+  REQUIRE(!rows);
+  CHECK(to_errc(rows.error()) == errc::unavailable);
+}
+
+TEST_CASE_FIXTURE(with_router,
+                  "unknown users are found, in the order of the request") {
+  disk->add_user("user1");
+  const auto missing = ask<std::vector<user_id>>(router, find_users{people(3)});
+  REQUIRE(missing);
+  CHECK(names(*missing) == std::vector<std::string>{"user0", "user2"});
+}
+
+namespace {
+
+frame::user_page list(with_router& node, const std::string& after,
+                      std::uint32_t limit) {
+  const auto page
+    = node.ask<frame::reply>(node.router, list_users{{after, limit}});
+  REQUIRE(page);
+  return std::get<frame::user_page>(*page);
+}
+
+} // namespace
+
+TEST_CASE_FIXTURE(with_router, "users of all shards are listed by name") {
+  for (int i = 100; i < 350; ++i)
+    disk->add_user("user" + std::to_string(i));
+  auto page = list(*this, "", 0);
+  CHECK(page.users.size() == limits::list_page_max);
+  CHECK(page.users.front().user == user_id{"user100"});
+  CHECK(page.next == "user199");
+  page = list(*this, page.next, 1000);
+  CHECK(page.users.size() == limits::list_page_max);
+  CHECK(page.next == "user299");
+  page = list(*this, page.next, 50);
+  CHECK(page.users.size() == 50);
+  CHECK(page.next.empty());
+  CHECK(list(*this, "user349", 50).users.empty());
+}
+
+TEST_CASE_FIXTURE(with_router, "users on several nodes are merged") {
+  const auto heard = std::make_shared<record>();
+  heard->answer = [](const caf::message&) {
+    return caf::make_message(std::vector<user_row>{{.user = user_id{"bob"}},
+                                                   {.user = user_id{"dan"}}});
+  };
+  other->links.put(node_id{5},
+                   caf::actor_cast<link_actor>(spawn<recorder>("link", heard)));
+  for (const std::uint16_t shard : {5, 6})
+    tell(router, leader_news{shard_id{shard}, log_term{2}, node_id{5}, true});
+  run();
+  // In shards of this node, as the fake disk has the users of all shards.
+  for (const auto* name : {"ann", "cat", "eve"}) {
+    REQUIRE(shard_of(user_id{name}) != shard_id{5});
+    REQUIRE(shard_of(user_id{name}) != shard_id{6});
+    disk->add_user(name);
+  }
+  const auto page = list(*this, "", 3);
+  REQUIRE(page.users.size() == 3);
+  CHECK(page.users[0].user == user_id{"ann"});
+  CHECK(page.users[1].user == user_id{"bob"});
+  CHECK(page.users[2].user == user_id{"cat"});
+  CHECK(page.next == "cat");
+  const auto asked = heard->all<read_user_page>();
+  REQUIRE(asked.size() == 1); // once for both shards
+  CHECK(asked[0].shards == std::vector{shard_id{5}, shard_id{6}});
+  CHECK(asked[0].limit == 4);
+}
+
+TEST_CASE_FIXTURE(with_router,
+                  "users cannot be listed while a shard has no leader") {
+  tell(router, leadership{shard_id{9}, false, false, log_term{2}});
+  run();
+  CHECK(error_of(ask<frame::reply>(router, list_users{})) == errc::unavailable);
+}
+
+TEST_CASE_FIXTURE(with_router,
+                  "a proposal goes to the replica and its answer comes back") {
+  auto bytes = std::make_shared<const std::string>(
+    encode_command(set_last_seen{user_id{"ann"}, 5}));
+  const auto done
+    = ask<apply_result>(router, propose{shard_id{3}, std::move(bytes)});
+  REQUIRE(done);
+  CHECK(done->fresh);
+  CHECK(disk->users[user_id{"ann"}].last_seen_ms == 5);
+}
+
+TEST_CASE_FIXTURE(with_router,
+                  "a request for another node takes no turn of a reader here") {
+  other->readers.push_back(spawn<fake_reader_impl>(disk, reads));
+  const user_id ann{"ann"};
+  tell(router, leader_news{shard_of(ann), log_term{2}, node_id{5}, true});
+  run();
+  const auto first = other->reader();
+  CHECK(!ask<storage::credentials_row>(router, read_credentials{ann}));
+  CHECK(other->reader() != first);
+}
+
+TEST_CASE_FIXTURE(
+  with_router, "calls to a shard without a leader are refused without effect") {
+  const conv_id conv{"g:1"};
+  const conv_call call{conv, user_id{"ann"}, session_id{1}, message(conv, "c")};
+  CHECK(other->shards_ready == limits::shard_count);
+  tell(router, leadership{shard_of(conv), false, false, log_term{2}});
+  run();
+  CHECK(other->shards_ready == limits::shard_count - 1);
+  const auto refused = ask<frame::reply>(router, call);
+  CHECK(error_of(refused) == errc::unavailable);
+  const auto users = ask<std::vector<user_id>>(router, find_users{people(300)});
+  REQUIRE(!users);
+  CHECK(to_errc(users.error()) == errc::unavailable);
+  tell(router, leadership{shard_of(conv), true, true, log_term{3}});
+  run();
+  CHECK(ask<frame::reply>(router, call));
+}
+
+// -- histories
+
+namespace {
+
+struct with_histories : with_router {
+  with_histories() {
+    reads->history
+      = [this](const read_history& query) -> caf::result<frame::reply> {
+      CHECK(query.user == user_id{"ann"});
+      ++read_here;
+      if (meanwhile)
+        meanwhile();
+      if (reader_error != errc::none)
+        return caf::make_error(reader_error);
+      return frame::reply{frame::history_page{query.request.conv, {}, true}};
+    };
+  }
+
+  /// Whether a reader of this node has answered, and not the shard's leader.
+  bool answered_here(frame::msg_history request = {}) {
+    request.conv = conv;
+    const auto got = ask<frame::reply>(
+      router, conv_call{conv, user_id{"ann"}, session_id{1}, request});
+    REQUIRE(got);
+    return std::holds_alternative<frame::history_page>(*got);
+  }
+
+  const conv_id conv{"g:1"};
+  const shard_id shard = shard_of(conv);
+  int read_here = 0;
+  errc reader_error = errc::none;
+  std::function<void()> meanwhile;
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(with_histories,
+                  "history is read locally once the tables are new enough") {
+  CHECK_FALSE(answered_here()); // there is no replica
+  other->reads.applied(shard, log_index{3});
+  CHECK(answered_here());
+  other->reads.heard({shard, log_index{4}});
+  CHECK_FALSE(answered_here());
+  other->reads.applied(shard, log_index{4});
+  CHECK(answered_here());
+  CHECK(read_here == 2);
+  CHECK(other->histories.here == 2);
+  CHECK(other->histories.passed == 2);
+}
+
+TEST_CASE_FIXTURE(with_histories,
+                  "a linearizable history is read at the leader") {
+  other->reads.applied(shard, log_index{3});
+  frame::msg_history request;
+  request.linearizable = true;
+  CHECK_FALSE(answered_here(request));
+  CHECK(read_here == 0);
+}
+
+TEST_CASE_FIXTURE(with_histories,
+                  "the leader is asked if the local reader refuses") {
+  other->reads.applied(shard, log_index{3});
+  for (const auto why : {errc::not_member, errc::unavailable}) {
+    reader_error = why;
+    CHECK_FALSE(answered_here());
+  }
+  CHECK(other->histories.here == 0);
+  CHECK(other->histories.passed == 2);
+}
+
+TEST_CASE_FIXTURE(with_histories,
+                  "the leader is not asked if the local reader is overloaded") {
+  other->reads.applied(shard, log_index{3});
+  reader_error = errc::overloaded;
+  const auto refused
+    = ask<frame::reply>(router, conv_call{conv, user_id{"ann"}, session_id{1},
+                                          frame::msg_history{conv, {}, {}, 0}});
+  CHECK(error_of(refused) == errc::overloaded);
+  CHECK(other->histories.passed == 0);
+}
+
+TEST_CASE_FIXTURE(
+  with_histories,
+  "rows that were read while the replica closed are discarded") {
+  other->reads.applied(shard, log_index{3});
+  meanwhile = [this] { other->reads.gone(shard); };
+  CHECK_FALSE(answered_here());
+  CHECK(read_here == 1);
+}
+
+TEST_CASE_FIXTURE(with_histories, "without a leader, old tables still answer") {
+  other->reads.applied(shard, log_index{3});
+  tell(router, leadership{shard, false, false, log_term{2}});
+  run();
+  CHECK(answered_here());
+  reader_error = errc::conv_not_found;
+  const auto refused
+    = ask<frame::reply>(router, conv_call{conv, user_id{"ann"}, session_id{1},
+                                          frame::msg_history{conv, {}, {}, 0}});
+  CHECK(error_of(refused) == errc::unavailable);
+}
+
+TEST_CASE_FIXTURE(with_router,
+                  "the link to the old leader is told that a shard has moved") {
+  const auto heard = std::make_shared<record>();
+  const auto join = [&](node_id peer) {
+    other->links.put(
+      peer, caf::actor_cast<link_actor>(spawn<recorder>("link", heard)));
+  };
+  join(node_id{5});
+  const shard_id shard{3};
+  tell(router, leader_news{shard, log_term{2}, node_id{5}, true});
+  run();
+  CHECK(heard->all<shard_moved>().empty()); // this node was the leader
+  tell(router, leader_news{shard, log_term{2}, node_id{5}, true});
+  tell(router, leader_news{shard, log_term{1}, node_id{6}, true}); // an old one
+  run();
+  CHECK(heard->all<shard_moved>().empty());
+  tell(router, leader_news{shard, log_term{3}, node_id{6}, true});
+  run();
+  const auto moved = heard->all<shard_moved>();
+  REQUIRE(moved.size() == 1);
+  CHECK(moved[0].shard == shard);
+}
+
+} // namespace router_test

@@ -1,0 +1,91 @@
+// Tests which node the router takes for the leader of a shard.
+#include "actors/services/leader_table.hpp"
+
+#include <doctest/doctest.h>
+
+namespace leader_table_test {
+
+using namespace caucus;
+
+namespace {
+
+const shard_id three{3};
+const node_id a{1};
+const node_id b{2};
+
+leader_news news(std::uint64_t term, node_id node, bool serving = true) {
+  return {three, log_term{term}, node, serving};
+}
+
+} // namespace
+
+TEST_CASE("no leader is known at the start") {
+  leader_table table;
+  CHECK(!table.server(three));
+  CHECK(table.served() == 0);
+}
+
+TEST_CASE("the higher term wins, whatever the order of the news") {
+  leader_table table;
+  CHECK(table.learn(news(5, a)));
+  CHECK(table.learn(news(6, b)));
+  CHECK(!table.learn(news(5, a)));
+  CHECK(table.server(three) == b);
+  CHECK(!table.learn(news(5, a, false))); // its term is over
+  CHECK(table.server(three) == b);
+  CHECK(table.served() == 1);
+}
+
+TEST_CASE("repeated news changes nothing") {
+  leader_table table;
+  CHECK(table.learn(news(5, a)));
+  CHECK(!table.learn(news(5, a)));
+}
+
+TEST_CASE("a leader that stops serving is removed, and may serve again") {
+  leader_table table;
+  table.learn(news(5, a));
+  CHECK(!table.learn(news(5, a, false)));
+  CHECK(!table.server(three));
+  CHECK(table.served() == 0);
+  CHECK(table.learn(news(5, a)));
+  CHECK(table.server(three) == a);
+}
+
+TEST_CASE("an unreachable node leads nothing until it reports again") {
+  leader_table table;
+  table.learn(news(5, a));
+  table.learn({shard_id{4}, log_term{2}, b, true});
+  table.forget(a);
+  CHECK(!table.server(three));
+  CHECK(table.server(shard_id{4}) == b);
+  CHECK(table.served() == 1);
+  CHECK(table.learn(news(5, a))); // it may have lost its sessions
+}
+
+TEST_CASE("an old leader cannot replace a newer one") {
+  leader_table table;
+  table.learn(news(6, b));
+  table.forget(b);
+  CHECK(!table.learn(news(5, a)));
+  CHECK(!table.server(three));
+}
+
+TEST_CASE("a report lists everything that a node leads") {
+  leader_table table;
+  table.learn(news(5, a));
+  table.learn({shard_id{4}, log_term{2}, b, true});
+  const auto led = table.led_by(a);
+  REQUIRE(led.size() == 1);
+  CHECK(led[0].shard == three);
+  CHECK(led[0].term == log_term{5});
+}
+
+TEST_CASE("the leader of the control group is known, but not counted") {
+  leader_table table;
+  CHECK(table.learn({control_shard, log_term{1}, a, true}));
+  CHECK(table.server(control_shard) == a);
+  CHECK(table.served() == 0);
+}
+
+} // namespace leader_table_test

@@ -1,0 +1,102 @@
+// If a request can never work, both clients say why, at once. The sockets are
+// real, and the clock stands still, so a retry would never end.
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { after, before, describe, it } from "node:test";
+
+import WebSocket from "ws";
+
+import { CaucusClient, login, renew } from "../../../clients/javascript/caucus.js";
+import { CaucusServer } from "../../../clients/javascript/server.js";
+import { free_port } from "../support/caucusd.mjs";
+import { connected, LONG_MS, one_conversation } from "../support/client.mjs";
+import { FakeTimers } from "../support/fake_timers.mjs";
+
+describe("a wrong address", () => {
+  const site = createServer(({ url }, response) => url.startsWith("/moved")
+    ? response.writeHead(301, { Location: "/" }).end() : response.end("<html>"));
+  let host;
+
+  before(async () => {
+    await once(site.listen(0, "127.0.0.1"), "listening");
+    host = `127.0.0.1:${site.address().port}`;
+  });
+  after(() => {
+    site.closeAllConnections();
+    site.close();
+  });
+
+  const server_at = (url, options) =>
+    new CaucusServer({ url, key: "ck_1", timers: new FakeTimers(), ...options });
+
+  it("is an error for a back end and for a login", async () => {
+    const no_tls = { code: "cannot_connect", retry: false,
+                     message: /does not speak TLS/ };
+    await assert.rejects(server_at(`https://${host}`).user("ann"), no_tls);
+    await assert.rejects(server_at(`https://${host}`).events().next(), no_tls);
+    await assert.rejects(login(`https://${host}`, {}), no_tls);
+    await assert.rejects(server_at(`http://${host}`).user("ann"), /not JSON/);
+    await assert.rejects(server_at(`http://${host}/moved`).send("a:1", {}), /301/);
+    await assert.rejects(renew(`http://${host}`, { token: "a\n" }), /newline/);
+  });
+
+  it("is tried again if nobody listens, and the error says so", async () => {
+    const server = server_at(`http://127.0.0.1:${await free_port()}`,
+                             { patience_ms: 0 });
+    await assert.rejects(server.user("ann"), {
+      code: "disconnected", retry: true, message: /ECONNREFUSED/ });
+  });
+
+  it("stops a client, whose calls get the cause", async () => {
+    for (const [url, message] of [[`wss://${host}/ws`, /does not speak TLS/],
+                                  [`ws://${host}/other`, /response: 200/],
+                                  ["no address", /Invalid URL/]]) {
+      const client = new CaucusClient({ url, token: "t", WebSocket,
+                                        timers: new FakeTimers() });
+      const states = [];
+      client.on("state", state => states.push(state));
+      const sent = client.send("a:1", {});
+      client.connect();
+      const cause = { code: "cannot_connect", message };
+      await assert.rejects(sent, cause);
+      await assert.rejects(client.send("a:1", {}), cause);
+      await assert.rejects(client.join("a:1"), cause);
+      assert.equal(states.at(-1).state, "stopped");
+      assert.match(states.at(-1).error.message, message);
+    }
+  });
+
+  it("does not stop a client that has another one", async () => {
+    const node = one_conversation();
+    function Socket(url) {
+      return new node.WebSocket(new URL(url).href); // throws for the first one
+    }
+    const { client, timers } = await connected(node, {
+      url: ["no address", "ws://node/ws"], WebSocket: Socket });
+    await timers.advance(LONG_MS);
+    assert.equal(client.state, "online");
+  });
+});
+
+describe("a wrong argument of the client", () => {
+  it("is an error, and nothing is sent", async () => {
+    const node = one_conversation();
+    const { client } = await connected(node);
+    node.heard.length = 0;
+    for (const call of [
+      () => client.send(undefined, {}),
+      () => client.send("c", { order: 1n }),
+      () => client.edit("c", 1, { order: 1n }),
+      () => client.history("c", { conv: "other" }),
+      () => client.unwatch_group(undefined), // would end all watches
+      () => client.add_contact(undefined),
+      () => client.request("conv.info", { conv: "c", op: "conv.leave" }),
+      () => client.request("conv.info", { conv: "c", as: undefined }),
+      async () => new CaucusClient({ url: "ws://node/ws", token: undefined }),
+    ])
+      await assert.rejects(call, TypeError, String(call));
+    assert.deepEqual(node.heard, []);
+  });
+});

@@ -1,0 +1,127 @@
+// The bot of clients/javascript/README.md, exactly as printed there. It runs in its
+// own process, with a real node.
+//
+// CAUCUSD is the path of the program.
+
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile }
+  from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { after, before, describe, it } from "node:test";
+import { fileURLToPath } from "node:url";
+
+import WebSocket from "ws";
+
+import { CaucusClient, login, logout, register } from "../../../clients/javascript/caucus.js";
+import { Caucusd } from "../support/caucusd.mjs";
+
+const CAUCUSD = process.env.CAUCUSD;
+const PASSWORD = "correct horse 9";
+const LIMIT_MS = 600_000;
+
+const here = path => fileURLToPath(new URL(path, import.meta.url));
+
+/** Creates a folder with the example, and the packages that `npm install` would
+ * add. */
+async function install() {
+  const folder = await mkdtemp(join(tmpdir(), "caucus-example-"));
+  const page = await readFile(here("../../../clients/javascript/README.md"), "utf8");
+  const [, example] = /```js\n(\/\/ bot\.mjs\n.*?)```/s.exec(page);
+  await writeFile(join(folder, "bot.mjs"), example);
+  await mkdir(join(folder, "node_modules"));
+  await symlink(here("../../../clients/javascript"),
+                join(folder, "../node_modules/caucus-chat"));
+  await symlink(here("../node_modules/ws"), join(folder, "../node_modules/ws"));
+  return folder;
+}
+
+class Bot {
+  #process;
+  #lines;
+
+  constructor(folder, base) {
+    this.#process = spawn(process.execPath, ["bot.mjs"], {
+      cwd: folder, stdio: ["ignore", "pipe", "inherit"],
+      env: { ...process.env, BOT_URL: base, BOT_USER: "bot",
+             BOT_PASSWORD: PASSWORD } });
+    this.#lines = createInterface(this.#process.stdout)[Symbol.asyncIterator]();
+  }
+
+  async says(line) {
+    assert.equal((await this.#lines.next()).value, line);
+  }
+
+  /** Stops the bot. Returns its exit code. */
+  async end() {
+    const gone = once(this.#process, "exit");
+    this.#process.kill("SIGTERM");
+    return (await gone)[0];
+  }
+
+  kill() {
+    this.#process.kill("SIGKILL");
+  }
+}
+
+describe("the bot of clients/javascript/README.md", {
+  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
+  timeout: LIMIT_MS,
+}, () => {
+  let node;
+  let folder;
+  let bot;
+
+  before(async () => {
+    node = await Caucusd.start(CAUCUSD);
+    folder = await install();
+  });
+  after(async () => {
+    bot?.kill();
+    await node?.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  it("answers, even after a kill of the node and a revoked token", async () => {
+    const base = node.url.slice(0, -1);
+    for (const user of ["anna", "bot"])
+      await register(base, { user, password: PASSWORD });
+    bot = new Bot(folder, base);
+    await bot.says("up to date");
+    const { token } = await login(base, { user: "anna", password: PASSWORD });
+    const anna = new CaucusClient({ url: `${base.replace("http", "ws")}/ws`,
+                                    token, WebSocket });
+    const heard = [];
+    let on_message;
+    anna.on("messages", ({ messages }) => {
+      heard.push(...messages.filter(({ from }) => from === "bot"));
+      on_message?.();
+    });
+    const ready = new Promise(resolve => anna.on("ready", resolve));
+    anna.connect();
+    await ready;
+    const { conv } = await anna.create({ kind: "direct", members: ["bot"] });
+    const answers = async count => {
+      await anna.send(conv, { text: "ping" });
+      while (heard.length < count)
+        await new Promise(resolve => { on_message = resolve; });
+    };
+    await answers(1);
+    await node.kill();
+    await node.start();
+    await bot.says("up to date");
+    await answers(2);
+    const own = await login(base, { user: "bot", password: PASSWORD });
+    await logout(base, { token: own.token, everywhere: true });
+    await bot.says("up to date");
+    await answers(3);
+    assert.deepEqual(
+      heard.map(({ body, mentions }) => [body.text, mentions]),
+      Array(3).fill(["@anna pong", ["anna"]]));
+    anna.close();
+    assert.equal(await bot.end(), 0);
+  });
+});

@@ -1,0 +1,45 @@
+// The page works in a browser whose clock is wrong by days.
+//
+// CAUCUSD is the path of the program.
+
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { it } from "node:test";
+
+import { Person } from "../support/person.mjs";
+import { LIMIT_MS, with_node } from "../support/with_node.mjs";
+
+const DAY_MS = 24 * 3600 * 1000;
+const WEB = new URL("../../../web/", import.meta.url);
+
+it("no file of the page reads the browser's date, except for its drafts", () => {
+  const readers = ["", "ui/", "views/"]
+    .flatMap(folder => readdirSync(new URL(folder, WEB)).map(name => folder + name))
+    .filter(path => path.endsWith(".js")
+      && /Date\.now|new Date\(\)/.test(readFileSync(new URL(path, WEB), "utf8")));
+  assert.deepEqual(readers, ["written.js"]); // use `client.node_time()`
+});
+
+with_node("a browser whose clock is wrong", world => {
+  for (const days of [8, -8])
+    it(`by ${days} days stays logged in, and shows the node's times`,
+       { timeout: LIMIT_MS }, async () => {
+      const [anna, ben] = await world.pair("anna", "ben");
+      await ben.write("Hello");
+      await anna.sees("Hello");
+      await world.leave(ben);
+      const wrong = await Person.arrive(world.browser, anna.page.url(), anna.name, {
+        before: page => page.addInitScript(offset => {
+          const { now } = Date;
+          Date.now = () => now() + offset;
+        }, days * DAY_MS) });
+      await wrong.log_in();
+      await wrong.page.reload();
+      await wrong.connected();
+      await wrong.sees("Hello");
+      await wrong.page.getByText(/Last seen (just now|\d min ago)/).waitFor();
+      // The test may run at midnight.
+      await wrong.page.getByText(/^(Today|Yesterday)$/).first().waitFor();
+      await world.leave(anna, wrong);
+    });
+});

@@ -1,0 +1,300 @@
+// Pages of other sites: what they can do with and without --allow-origin, and
+// the conversation that a page shows in a frame, with the page of
+// docs/guides/embed.md exactly as printed there.
+//
+// CAUCUSD is the path of the program.
+
+import assert from "node:assert/strict";
+import { createHmac } from "node:crypto";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, describe, it } from "node:test";
+
+import WebSocket from "ws";
+
+import { CaucusClient } from "../../../web/caucus.js";
+import { Caucusd } from "../support/caucusd.mjs";
+import { launch_browser, Person } from "../support/person.mjs";
+import { Site } from "../support/site.mjs";
+import { LIMIT_MS } from "../support/with_node.mjs";
+
+const { CAUCUSD } = process.env;
+const SECRET = "a secret of 32 bytes or more, for tests";
+const GUIDE = new URL("../../../docs/guides/embed.md", import.meta.url);
+/** So short that the frame needs several tokens during the test. */
+const TOKEN_S = 20;
+
+const encode = part => Buffer.from(JSON.stringify(part)).toString("base64url");
+
+function token_for(user) {
+  const now = Math.floor(Date.now() / 1000);
+  const text = [{ alg: "HS256", typ: "JWT" },
+                { iss: "shop", aud: "chat", sub: user, iat: now,
+                  exp: now + TOKEN_S }].map(encode).join(".");
+  const signature = createHmac("sha256", SECRET).update(text);
+  return `${text}.${signature.digest("base64url")}`;
+}
+
+/** Runs in a page. Returns the status and the error code of the answer, or
+ * "blocked" if the browser keeps it from the page. */
+async function ask([url, options]) {
+  try {
+    const response = await fetch(url, options);
+    const { code } = await response.json().catch(() => ({}));
+    return [response.status, code].filter(Boolean).join(" ");
+  } catch {
+    return "blocked";
+  }
+}
+
+/** Runs in a page. Returns whether a WebSocket opens. */
+function opens_socket(url) {
+  return new Promise(resolve => {
+    const socket = new WebSocket(url);
+    socket.onopen = () => {
+      socket.close();
+      resolve(true);
+    };
+    socket.onerror = () => resolve(false);
+  });
+}
+
+/** Runs in a page: shows `url` in a frame. Returns what the frame has said when
+ * it is loaded. */
+function show_frame(url) {
+  return new Promise(resolve => {
+    const said = [];
+    addEventListener("message", ({ data }) => said.push(data));
+    const frame = document.createElement("iframe");
+    frame.onload = () => setTimeout(() => resolve(said));
+    frame.src = url;
+    document.body.append(frame);
+  });
+}
+
+/** A client of this user outside the browser. Resolves when it is ready. */
+async function connect(node, user) {
+  const client = new CaucusClient({
+    url: `${node.url.replace("http", "ws")}ws`, token: token_for(user),
+    WebSocket, renew_token: async () => ({ token: token_for(user) }) });
+  const ready = new Promise(resolve => client.on("ready", resolve));
+  client.connect();
+  await ready;
+  return client;
+}
+
+/** Resolves when somebody else's message with this text arrives. */
+function hear(client, text) {
+  return new Promise(resolve => client.on("messages", ({ messages }) => {
+    if (messages.some(({ body, from }) =>
+      body?.text === text && from !== client.me))
+      resolve();
+  }));
+}
+
+describe("pages of other sites", {
+  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
+  timeout: LIMIT_MS,
+}, () => {
+  let folder;
+  let friend; // the site that `node` allows
+  let stranger;
+  let node;
+  let closed; // a node without the option
+  let browser;
+
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), "caucus-embed-"));
+    const secret = join(folder, "secret");
+    await writeFile(secret, SECRET, { mode: 0o600 });
+    [friend, stranger] = [await Site.start(), await Site.start()];
+    node = await Caucusd.start(CAUCUSD, [
+      "--allow-origin", friend.origin,
+      "--jwt-issuer", `issuer=shop,audience=chat,secret=${secret}`]);
+    closed = await Caucusd.start(CAUCUSD);
+    browser = await launch_browser();
+  });
+  after(async () => {
+    await browser?.close();
+    for (const each of [node, closed, friend, stranger])
+      await each?.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  /** Runs `test(page)` with a page of this site. */
+  async function visit(site, test) {
+    const page = await browser.newPage();
+    await page.goto(site.origin);
+    await test(page);
+    await page.close();
+  }
+
+  it("an allowed page can use HTTP and read errors", () =>
+    visit(friend, async page => {
+      const headers = { "Authorization": `Bearer ${token_for("ann")}`,
+                        "Content-Type": "application/json" };
+      const asked = (path, options) =>
+        page.evaluate(ask, [`${node.url}${path}`, options]);
+      assert.equal(await asked("api/v1/sync", { headers }), "200");
+      assert.equal(await asked("api/v1/sync"), "401 bad_token");
+      assert.equal(await asked("api/v1/login", {
+        method: "POST", headers,
+        body: JSON.stringify({ user: "ann", password: "a wrong one" }) }),
+                   "401 bad_credentials");
+      for (const method of ["PUT", "DELETE"])
+        assert.notEqual(await asked("api/v1/nothing", {
+          method, headers: { ...headers, "Caucus-User": "ann" } }), "blocked");
+    }));
+
+  it("an allowed page can open a WebSocket", () =>
+    visit(friend, async page => {
+      const url = `${node.url.replace("http", "ws")}ws`;
+      assert.equal(await page.evaluate(opens_socket, url), true);
+    }));
+
+  it("endpoints for operators stay closed to an allowed page", () =>
+    visit(friend, async page => {
+      for (const path of ["api/v1/admin/cluster", "metrics"])
+        assert.equal(await page.evaluate(ask, [`${node.url}${path}`]),
+                     "blocked");
+    }));
+
+  it("without the option, and for strangers, all is closed", async () => {
+    for (const [site, other] of [[friend, closed], [stranger, node]])
+      await visit(site, async page => {
+        for (const path of ["api/v1/sync", "api/v1/register", "", "metrics"])
+          assert.equal(await page.evaluate(ask, [`${other.url}${path}`]),
+                       "blocked");
+        assert.equal(await page.evaluate(ask, [`${other.url}api/v1/sync`, {
+          headers: { Authorization: `Bearer ${token_for("ann")}` } }]),
+                     "blocked");
+        const url = `${other.url.replace("http", "ws")}ws`;
+        assert.equal(await page.evaluate(opens_socket, url), false);
+        assert.deepEqual(await page.evaluate(
+          show_frame, `${other.url}embed.html#conv=a:1`), []);
+      });
+  });
+
+  /** Writes the page of the guide, for this conversation of `node`. */
+  async function publish(conv) {
+    const guide = await readFile(GUIDE, "utf8");
+    const [, page] = /```html\n(<iframe.*?)```/s.exec(guide);
+    friend.html = `<!doctype html><title>Shop</title>${page}`
+      .replaceAll("https://chat.example", new URL(node.url).origin)
+      .replace("a:order-1234", encodeURIComponent(conv));
+  }
+
+  it("a page shows a conversation in a frame, and renews its token",
+     async () => {
+    (await connect(node, "ann")).close(); // creates the user
+    const ben = await connect(node, "ben");
+    const { conv } = await ben.create({ kind: "direct", members: ["ann"] });
+    await ben.send(conv, { text: "Hello Ann" });
+    await publish(conv);
+    const has_read = new Promise(resolve => ben.on("mark", ({ user, read }) =>
+      user === "ann" && read > 0 && resolve()));
+    let renew; // called when the frame asks after its first token has expired
+    const is_renewed = new Promise(resolve => { renew = resolve; });
+    const start = Date.now();
+    const ann = await Person.arrive(browser, friend.origin, "ann", {
+      before: page => page.exposeFunction("fetch_chat_token", () => {
+        if (Date.now() - start > TOKEN_S * 1000)
+          renew();
+        return token_for("ann");
+      }) });
+    const frame = ann.page.frameLocator("#chat");
+    const shown = text => frame.locator(".bubble .text", { hasText: text })
+      .waitFor();
+    await shown("Hello Ann");
+    await has_read;
+    const write = async text => {
+      const heard = hear(ben, text);
+      await frame.locator("#composer").fill(text);
+      await frame.locator("#composer").press("Enter");
+      await heard;
+    };
+    await write("Hello Ben");
+    await is_renewed;
+    await write("Are you still there?");
+    await ben.send(conv, { text: "Sure" });
+    await shown("Sure");
+    assert.equal(await frame.locator(".sidebar").count(), 0);
+    ben.close();
+    await ann.leave();
+  });
+
+  it("the frame follows when the page changes the user, or logs out", async () => {
+    const clients = [await connect(node, "ada"), await connect(node, "bob")];
+    const cleo = await connect(node, "cleo");
+    const { conv } = await cleo.create({ kind: "group", members: ["ada", "bob"] });
+    await publish(conv);
+    let user = "ada";
+    const person = await Person.arrive(browser, friend.origin, user, {
+      before: page => page.exposeFunction("fetch_chat_token",
+                                          () => token_for(user)) });
+    const frame = person.page.frameLocator("#chat");
+    const composer = frame.locator("#composer");
+    const tell = message => person.page.evaluate(
+      data => frames[0].postMessage(data, "*"), message);
+    const log_in = name => tell({ caucus: "token", token: token_for(user = name) });
+    /** Writes a message. Returns its author. */
+    const write = async text => {
+      const heard = hear(cleo, text);
+      await composer.fill(text);
+      await composer.press("Enter");
+      await heard;
+      return cleo.conversations.get(conv).last.from;
+    };
+    assert.equal(await write("one"), "ada");
+    await composer.fill("a draft of Ada");
+    const old = await composer.elementHandle();
+    await log_in("bob");
+    await old.waitForElementState("hidden");
+    assert.equal(await composer.inputValue(), "");
+    assert.equal(await write("two"), "bob");
+    await composer.fill("a draft of Bob");
+    await tell({ caucus: "logout" });
+    await frame.getByText("You are logged out.").waitFor();
+    assert.equal(await frame.locator(".bubble").count(), 0);
+    await log_in("bob");
+    assert.equal(await composer.inputValue(), "");
+    assert.equal(await write("three"), "bob");
+    for (const client of [...clients, cleo])
+      client.close();
+    await person.leave();
+  });
+
+  it("the frame takes a token only from the page around it", async () => {
+    await publish("a:1");
+    const page = await browser.newPage();
+    const sent = [];
+    page.on("websocket", socket => socket.on(
+      "framesent", ({ payload }) => sent.push(String(payload))));
+    const good = [];
+    const bad = token_for("eve");
+    let admit;
+    const admitted = new Promise(resolve => { admit = resolve; });
+    let asked;
+    const is_asked = new Promise(resolve => { asked = resolve; });
+    await page.exposeFunction("fetch_chat_token", async () => {
+      asked();
+      await admitted;
+      good.push(token_for("ann"));
+      return good.at(-1);
+    });
+    await page.goto(friend.origin);
+    await is_asked;
+    await page.evaluate(show_frame, stranger.origin);
+    const other = page.frames().find(
+      frame => frame.url().startsWith(stranger.origin));
+    await other.evaluate(token => parent.frames[0].postMessage(
+      { caucus: "token", token }, "*"), bad);
+    admit();
+    await page.frameLocator("#chat")
+      .getByText("You are not in this conversation").waitFor();
+    assert(sent.some(text => good.some(token => text.includes(token))));
+    assert(!sent.some(text => text.includes(bad)));
+    await page.close();
+  });
+});

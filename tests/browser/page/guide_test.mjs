@@ -1,0 +1,117 @@
+// docs/guides/embed.md exactly as printed there: its key, its back end, its event
+// feed and its webhook in JavaScript, and its page in Chromium.
+// tests/process/clients_test runs the Python files.
+//
+// CAUCUSD is the path of the program.
+
+import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
+  from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { createInterface } from "node:readline";
+import { after, before, describe, it } from "node:test";
+import { fileURLToPath } from "node:url";
+
+import { Caucusd, free_port } from "../support/caucusd.mjs";
+import { launch_browser, Person } from "../support/person.mjs";
+import { LIMIT_MS } from "../support/with_node.mjs";
+
+const { CAUCUSD } = process.env;
+const here = path => fileURLToPath(new URL(path, import.meta.url));
+const GUIDE = readFileSync(here("../../../docs/guides/embed.md"), "utf8");
+
+describe("docs/guides/embed.md", {
+  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
+  timeout: LIMIT_MS,
+}, () => {
+  const folder = mkdtempSync(join(tmpdir(), "caucus-guide-"));
+  const programs = [];
+  const secrets = {}; // the guide's environment variables
+  let port; // of the shop
+  let hook_port;
+  let node;
+  let browser;
+
+  /** Replaces the ports of the guide by those of this test. */
+  const here_and_now = text => text.replaceAll("8080", node.port)
+    .replaceAll("3000", port).replaceAll("3001", hook_port);
+
+  /** Runs a command of the guide that sets this variable. */
+  function set(name) {
+    const [, command] = new RegExp(
+      `export ${name}=.*caucus (admin .*) --data`).exec(GUIDE);
+    secrets[name] = execFileSync(join(dirname(CAUCUSD), "caucus"), [
+      ...here_and_now(command).split(" "), "--data", node.folder,
+      "--url", `http://127.0.0.1:${node.port}`], { encoding: "utf8" }).trim();
+  }
+
+  /** Writes a file of the guide. */
+  function write(name) {
+    const [, text] = new RegExp(
+      `\`\`\`\\w+\n((?://|<!--) ${name}.*?)\`\`\``, "s").exec(GUIDE);
+    writeFileSync(join(folder, name), here_and_now(text));
+  }
+
+  /** Starts a program of the guide. Returns the lines that it prints. */
+  function run(name) {
+    write(name);
+    const program = spawn(process.execPath, [name], {
+      cwd: folder, stdio: ["ignore", "pipe", "inherit"],
+      env: { ...process.env, ...secrets } });
+    programs.push(program);
+    return createInterface(program.stdout)[Symbol.asyncIterator]();
+  }
+
+  const until = async probe => {
+    while (!await probe())
+      await new Promise(resolve => setTimeout(resolve, 50));
+  };
+
+  before(async () => {
+    port = await free_port();
+    hook_port = await free_port();
+    node = await Caucusd.start(CAUCUSD, [
+      "--allow-origin", `http://localhost:${port}`, "--push-private"]);
+    browser = await launch_browser();
+    mkdirSync(join(folder, "node_modules"));
+    symlinkSync(here("../../../clients/javascript"),
+                join(folder, "../node_modules/caucus-chat"));
+    set("CAUCUS_KEY");
+    set("HOOK_SECRET");
+  });
+  after(async () => {
+    for (const program of programs)
+      program.kill();
+    await browser?.close();
+    await node?.stop();
+    rmSync(folder, { recursive: true });
+  });
+
+  it("leads to a page with chat, and a back end that hears of it", async () => {
+    const heard = run("events.mjs");
+    const hooked = run("hook.mjs");
+    await until(() => {
+      try {
+        return readFileSync(join(folder, "cursor.txt"), "utf8");
+      } catch {
+        return false; // the feed has not begun
+      }
+    });
+    write("chat.html");
+    run("shop.mjs");
+    const page_url = `http://localhost:${port}/chat.html`;
+    await until(() => fetch(page_url).then(({ ok }) => ok, () => false));
+    const ann = await Person.arrive(browser, page_url, "ann");
+    const sees = text => ann.page.locator("li", { hasText: text }).waitFor();
+    await sees("shop: Your parcel has left.");
+    await ann.page.locator("input").fill("Thank you!");
+    await ann.page.locator("input").press("Enter");
+    await sees("ann: Thank you!");
+    for (const line of ["shop: Your parcel has left.", "ann: Thank you!"])
+      for (const lines of [heard, hooked])
+        assert.equal((await lines.next()).value, `a:order-1234: ${line}`);
+    await ann.leave();
+  });
+});

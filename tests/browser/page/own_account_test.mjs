@@ -1,0 +1,92 @@
+// The user's own account, with pages in Chromium and a real node.
+//
+// CAUCUSD is the path of the program.
+
+import { it } from "node:test";
+
+import { caucus } from "../../process/lib/caucus.mjs";
+import { PASSWORD, Person } from "../support/person.mjs";
+import { LIMIT_MS, with_node } from "../support/with_node.mjs";
+
+const NEW_PASSWORD = "battery staple 8";
+const ENDED = "Your session has ended. Please log in again.";
+
+/** Logs the same user in on another device. */
+async function another_device(world, person) {
+  const other = await Person.arrive(world.browser, world.node.url, person.name);
+  await other.log_in();
+  return other;
+}
+
+with_node("the user's own account", world => {
+  it("can get a new password: this page stays logged in, other devices do not",
+     { timeout: LIMIT_MS }, async () => {
+    const [anna, ben] = await world.pair("anna", "ben");
+    const phone = await another_device(world, anna);
+    const tab = await anna.context.newPage();
+    await tab.goto(anna.page.url());
+    await tab.locator("#composer").waitFor();
+    await anna.choose("Change password");
+    const current = anna.page.getByLabel("Current password");
+    await current.fill("not this one");
+    await anna.page.getByLabel("New password").fill(NEW_PASSWORD);
+    await current.press("Enter");
+    await anna.page.getByText("This is not your current password.").waitFor();
+    await current.fill(PASSWORD);
+    await current.press("Enter");
+    await anna.page.getByText("Password changed.").waitFor();
+    await phone.page.getByText(ENDED).waitFor();
+    await tab.locator('.banner[data-state="online"]')
+      .waitFor({ state: "attached" });
+    await anna.connected();
+    await anna.write("Still here");
+    await ben.sees("Still here");
+    await anna.page.reload();
+    await anna.connected();
+    await anna.sees("Still here");
+    await phone.knock(PASSWORD);
+    await phone.page.getByText("Unknown name or wrong password.").waitFor();
+    await phone.log_in(NEW_PASSWORD);
+    await tab.close();
+    await world.leave(anna, ben, phone);
+  });
+
+  it("may have any id that the API accepts", { timeout: LIMIT_MS }, async () => {
+    const arrive = (name, hash = "") =>
+      Person.arrive(world.browser, world.node.url + hash, name);
+    const ids = ["Bob", "bob", "dora@shop.example", "_a|b+c=d~"];
+    for (const id of ids) {
+      const { text } = await caucus("admin", "invite", id, "--data", world.node.folder);
+      const invited = await arrive(id, `#invitation=${text.trim()}`);
+      await invited.log_in(`the password of ${id}`);
+      await invited.leave();
+    }
+    const [bob, dora] = [await arrive("Bob"), await arrive(ids[2])];
+    await bob.log_in("the password of Bob");
+    await dora.log_in(`the password of ${ids[2]}`);
+    await dora.start_conversation(["Bob"]);
+    await dora.write("For the capital one");
+    await bob.open(ids[2]);
+    await bob.sees("For the capital one");
+    const phone = await arrive("Bob"); // its keyboard has made the capital
+    await phone.log_in("the password of bob");
+    await phone.start_conversation(["Dora@shop.example"]);
+    await world.leave(bob, dora, phone);
+  });
+
+  it("can be logged out everywhere, after a question",
+     { timeout: LIMIT_MS }, async () => {
+    const [anna] = await world.people("anna");
+    const phone = await another_device(world, anna);
+    await anna.choose("Log out everywhere");
+    await anna.confirm("Cancel");
+    await anna.connected();
+    await anna.choose("Log out everywhere");
+    await anna.confirm("Log out");
+    await anna.page.getByText("Welcome back").waitFor();
+    await phone.page.getByText(ENDED).waitFor();
+    await anna.page.reload();
+    await anna.log_in();
+    await world.leave(anna, phone);
+  });
+});

@@ -1,0 +1,145 @@
+// The login page: links to groups, invitations, registration, and a proxy that
+// serves the node under a path. In Chromium with a fake node.
+
+import assert from "node:assert/strict";
+import { after, before, beforeEach, describe, it } from "node:test";
+
+import { FakeNode } from "../support/fake_node.mjs";
+import { arrive_at } from "../support/fake_page.mjs";
+import { chromium_is_here, launch_browser, PASSWORD }
+  from "../support/person.mjs";
+
+const LIMIT_MS = 600_000;
+const REGISTER = "**/api/v1/register";
+
+let browser;
+let node;
+let group;
+/** The registrations that the node received. */
+let registered;
+
+/** Opens the page for Anna, who is not logged in. */
+async function knock({ registration = "open", ...options } = {}) {
+  const anna = await arrive_at(node, browser, { ...options, logged_in: false,
+    before: async page => {
+      await page.route(REGISTER, route => {
+        if (route.request().method() === "GET")
+          return route.fulfill({ json: { registration } });
+        registered.push(route.request().postDataJSON());
+        return route.fulfill({ status: 201, json: { user: "anna" } });
+      });
+      await page.route("**/api/v1/login", route => route.fulfill({ json: {
+        user: "anna", token: "good", expires_ms: Date.now() + 1e9 } }));
+    } });
+  return anna;
+}
+
+describe("the login page", {
+  skip: chromium_is_here() ? false : "needs Chromium",
+}, () => {
+  before(async () => { browser = await launch_browser(); });
+  after(() => browser?.close());
+  beforeEach(() => {
+    registered = [];
+    node = new FakeNode();
+    group = node.add_conversation("g:a b/c", 0, { kind: "group",
+                                                  title: "Lunch" });
+    group.people = new Map([["ben", "owner"]]);
+    group.say("ben", "When?");
+  });
+
+  /** Hides the group in Anna's list until she has joined it. */
+  function hide_group() {
+    node.intercept = ({ op, rid }, socket) => {
+      if (op === "conv.join")
+        node.intercept = () => false;
+      return op === "conv.list"
+        && (socket.say({ re: rid, ok: { conversations: [] } }), true);
+    };
+  }
+
+  for (const way of ["logs in", "registers"])
+    it(`leads a user who ${way} to the group in the link`, { timeout: LIMIT_MS },
+       async () => {
+      hide_group();
+      const anna = await knock({ hash: "#/c/g%3Aa%20b%2Fc" });
+      if (way === "registers")
+        await anna.page.getByRole("tab", { name: "Register" }).click();
+      await anna.log_in(PASSWORD);
+      await anna.page.getByRole("button", { name: "Join", exact: true })
+        .filter({ visible: true }).click();
+      await anna.sees("When?");
+      await anna.leave();
+    });
+
+  it("reports a link that leads nowhere or is invalid", { timeout: LIMIT_MS },
+     async () => {
+    const anna = await knock({ hash: "#/c/d%3Aben%3Aclara" });
+    await anna.log_in(PASSWORD);
+    await anna.page.getByText("The link may be wrong or too old.").waitFor();
+    assert.equal(await anna.page.getByRole("button", { name: "Join" })
+      .filter({ visible: true }).count(), 0);
+    await anna.page.goto(`${anna.page.url().split("#")[0]}#/c/%`);
+    await anna.page.reload();
+    await anna.page.getByText("Your conversations").waitFor();
+    await anna.leave();
+  });
+
+  it("accepts an invitation from its link, or typed by the user", { timeout: LIMIT_MS },
+     async () => {
+    const claims = Buffer.from('{"sub":"anna"}').toString("base64url");
+    const token = `head.${claims}.sign-ature_`;
+    for (const hash of [`#invitation=${token}`, ""]) {
+      const anna = await knock({ registration: "invite", hash });
+      const { page } = anna;
+      if (!hash)
+        await page.getByRole("tab", { name: "Register" }).click();
+      await page.getByText("You need an invitation").waitFor();
+      if (hash)
+        assert.equal(await page.getByLabel("Name").inputValue(), "anna");
+      else
+        await page.getByLabel("Invitation").fill(
+          ` https://chat.example/#invitation=${token} `);
+      await anna.log_in(PASSWORD);
+      assert.deepEqual(registered.pop(), { user: "anna", password: PASSWORD,
+                                           invitation: token });
+      assert.equal(new URL(page.url()).hash, "");
+      await anna.leave();
+    }
+  });
+
+  it("says if nobody can register", { timeout: LIMIT_MS }, async () => {
+    const anna = await knock({ registration: "closed" });
+    const { page } = anna;
+    await page.getByRole("tab", { name: "Register" }).click();
+    await page.getByText("Nobody can register here.").waitFor();
+    assert.equal(await page.locator("form").filter({ visible: true }).count(),
+                 0);
+    await page.getByRole("tab", { name: "Log in" }).click();
+    await anna.log_in(PASSWORD);
+    await anna.leave();
+  });
+
+  it("works behind any path of a proxy", { timeout: LIMIT_MS }, async () => {
+    const path = "/some/chat/";
+    const anna = await knock({ path });
+    const outside = [];
+    anna.page.on("request", request => {
+      const { pathname } = new URL(request.url());
+      if (!pathname.startsWith(path))
+        outside.push(pathname);
+    });
+    await anna.page.reload();
+    await anna.log_in(PASSWORD);
+    await anna.open("Lunch");
+    await anna.sees("When?");
+    assert.deepEqual(node.opened.map(url => new URL(url).pathname),
+                     [`${path}ws`]);
+    const kept = await anna.page.evaluate(() => Object.keys(localStorage));
+    assert.ok(kept.every(key => key.endsWith(" /some/chat")), kept.join());
+    await anna.page.goto(`${new URL(path, anna.page.url())}cluster.html`);
+    await anna.page.getByText("For operators of this cluster.").waitFor();
+    assert.deepEqual(outside, []);
+    await anna.leave();
+  });
+});

@@ -1,0 +1,209 @@
+// The page in Chromium with a fake node: what the keyboard and a screen reader
+// can reach, and which errors are shown.
+
+import assert from "node:assert/strict";
+import { after, before, beforeEach, describe, it } from "node:test";
+
+import { FakeNode } from "../support/fake_node.mjs";
+import { arrive_at } from "../support/fake_page.mjs";
+import { chromium_is_here, launch_browser } from "../support/person.mjs";
+
+const LIMIT_MS = 600_000;
+
+let browser;
+let node;
+let group;
+
+/** Opens Anna's page with the group. */
+async function anna_in_group() {
+  const anna = await arrive_at(node, browser, { hash: "#/c/g" });
+  await anna.connected();
+  await anna.page.locator(".bubble").first().waitFor();
+  return anna;
+}
+
+function refuse(op, code, text) {
+  node.intercept = (command, socket) => command.op === op
+    && (socket.say({ re: command.rid, err: { code, text } }), true);
+}
+
+describe("the page", {
+  skip: chromium_is_here() ? false : "needs Chromium",
+}, () => {
+  before(async () => { browser = await launch_browser(); });
+  after(() => browser?.close());
+  beforeEach(() => {
+    node = new FakeNode();
+    group = node.add_lunch_group();
+  });
+
+  it("makes a message's buttons and reactions usable with the keyboard",
+     { timeout: LIMIT_MS }, async () => {
+    const anna = await anna_in_group();
+    const { page } = anna;
+    await page.getByRole("region", { name: "Messages" }).focus();
+    await page.keyboard.press("ArrowUp");
+    await page.keyboard.press("ArrowUp");
+    await page.keyboard.press("Enter");
+    await page.getByRole("button", { name: "React" }).and(
+      page.locator(":focus")).waitFor();
+    assert.equal(await page.getByRole("button", { name: "Edit", exact: true })
+      .count(), 0, "it is not hers");
+    await page.keyboard.press("Enter");
+    await page.keyboard.press("ArrowRight");
+    await page.keyboard.press("Enter");
+    const chip = page.getByRole("button", { name: "❤️ 1: anna" });
+    await chip.waitFor();
+    assert.equal(await chip.getAttribute("aria-pressed"), "true");
+    // The page has drawn the message again, and the focus is still on it.
+    await page.locator('.message[data-seq="1"]:focus').waitFor();
+    await chip.click();
+    await chip.waitFor({ state: "detached" });
+    await anna.leave();
+  });
+
+  it("edits the user's last message with ArrowUp in the empty box",
+     { timeout: LIMIT_MS }, async () => {
+    const anna = await anna_in_group();
+    const box = anna.page.getByRole("textbox", { name: "Message" });
+    await box.press("ArrowUp");
+    await anna.page.getByText("Editing").waitFor();
+    assert.equal(await box.inputValue(), "At noon");
+    await box.press("Escape");
+    assert.equal(await box.inputValue(), "");
+    await box.press("ArrowUp");
+    await box.fill("At one");
+    await box.press("Enter");
+    await anna.sees("At one");
+    await anna.page.getByText("(edited)").waitFor();
+    assert.equal(await box.inputValue(), "");
+    await anna.leave();
+  });
+
+  it("shows why an action failed", { timeout: LIMIT_MS }, async () => {
+    refuse("msg.react", "too_large", "This message has enough reactions.");
+    const anna = await anna_in_group();
+    await anna.react("When?", "Party");
+    await anna.page.getByRole("alert").getByText(
+      "This message has enough reactions.").waitFor();
+    refuse("conv.update", "conflict", "no owner");
+    await anna.open_group();
+    const picker = anna.page.getByLabel("Role of anna");
+    await picker.selectOption("member");
+    await anna.page.getByText("A group needs an owner").waitFor();
+    assert.equal(await picker.inputValue(), "owner");
+    await anna.leave();
+  });
+
+  it("keeps a choice until the node has answered, whatever else happens",
+     { timeout: LIMIT_MS }, async () => {
+    let held;
+    node.intercept = (command, socket) => command.op === "conv.update"
+      && (held = () => {
+        node.intercept = () => false;
+        socket.send(JSON.stringify(command));
+      }, true);
+    const anna = await anna_in_group();
+    await anna.open_group();
+    const box = anna.page.getByRole("checkbox");
+    await box.click();
+    node.tell_entry(group.say("ben", "Soon?"));
+    await anna.sees("Soon?");
+    assert.equal(await box.isChecked(), true);
+    held();
+    await anna.sees_notice(
+      "You changed the group: “Lunch”, open to everyone");
+    assert.equal(await box.isChecked(), true);
+    node.intercept = ({ op, rid, conv }, socket) => op === "conv.update"
+      && (socket.say({ re: rid, ok: { conv, changed: false } }), true);
+    await box.click(); // somebody else was faster
+    node.tell_entry(group.update("ben", { open: false }));
+    await anna.sees_notice("ben closed the group to others");
+    node.tell_entry(group.update("ben", { open: true }));
+    await anna.page.waitForFunction(
+      () => document.getElementById("group-open").checked);
+    refuse("conv.update", "forbidden", "Not now.");
+    await box.click();
+    await anna.page.getByText("Not now.").waitFor();
+    assert.equal(await box.isChecked(), true);
+    await anna.leave();
+  });
+
+  it("continues in every tab when the user has logged in again in one of them",
+     { timeout: LIMIT_MS }, async () => {
+    const anna = await arrive_at(node, browser);
+    await anna.connected();
+    node.drop(4101);
+    await anna.page.getByText("Your session has ended.").waitFor();
+    const tab = await anna.context.newPage();
+    await tab.route("http://caucus.test/**", route => route.fulfill(
+      { body: "", contentType: "text/html" }));
+    await tab.goto("http://caucus.test/other");
+    await tab.evaluate(() => localStorage.setItem(
+      "caucus.session", JSON.stringify({ user: "anna", token: "newer",
+                                         expires_ms: Date.now() + 1e9 })));
+    await anna.connected();
+    assert.equal(node.heard.findLast(({ op }) => op === "hello").token,
+                 "newer");
+    await anna.leave();
+  });
+
+  it("offers only the actions that the user's role allows",
+     { timeout: LIMIT_MS }, async () => {
+    group.people = new Map([["anna", "member"], ["ben", "owner"]]);
+    const anna = await anna_in_group();
+    await anna.open_group();
+    const dialog = anna.page.getByRole("dialog");
+    await dialog.getByRole("button", { name: "Leave group" }).waitFor();
+    for (const label of ["Title", "Add people", "Anyone with the link",
+                         "Role of ben", "Remove ben"])
+      assert.equal(await dialog.getByLabel(label).filter({ visible: true })
+        .count(), 0, label);
+    node.tell_entry(group.give_role("ben", ["anna"], "admin"));
+    await dialog.getByLabel("Add people").waitFor();
+    await anna.leave();
+  });
+
+  it("stays at the same message when earlier ones are edited",
+     { timeout: LIMIT_MS }, async () => {
+    for (let i = 0; i < 60; ++i)
+      group.say("ben", `line ${i}`);
+    group.row.read = group.log.length;
+    const anna = await anna_in_group();
+    await anna.sees("line 59");
+    const line = anna.page.locator('.message[data-seq="40"]');
+    await line.evaluate(node => node.scrollIntoView({ block: "start" }));
+    const top = () => line.evaluate(node => node.getBoundingClientRect().top);
+    const was = await top();
+    node.tell_entry(group.edit("ben", 20, "a much longer line\n".repeat(5)));
+    node.tell_entry(group.react("ben", 21, "👍"));
+    await anna.page.getByText("(edited)").waitFor();
+    assert.ok(Math.abs(await top() - was) < 2);
+    await anna.leave();
+  });
+
+  it("loads a refused page of messages again, but not immediately",
+     { timeout: LIMIT_MS }, async () => {
+    let refusals = 2;
+    node.intercept = ({ op, rid }, socket) => op === "msg.history"
+      && refusals-- > 0
+      && (socket.say({ re: rid, err: { code: "rate_limited", retry: true } }),
+          true);
+    const anna = await anna_in_group();
+    await anna.sees_exactly(["When?", "At noon"]);
+    assert.equal(node.count("msg.history"), 3);
+    await anna.leave();
+  });
+
+  it("says that the user was removed, and offers to join again",
+     { timeout: LIMIT_MS }, async () => {
+    const anna = await anna_in_group();
+    node.tell_entry(group.remove("ben", ["anna"]));
+    await anna.page.getByText("You are no longer in “Lunch”.").waitFor();
+    await anna.page.getByRole("button", { name: "Join", exact: true })
+      .filter({ visible: true }).click();
+    await anna.sees("At noon");
+    await anna.sees_notice("You joined");
+    await anna.leave();
+  });
+});

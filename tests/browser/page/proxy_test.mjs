@@ -1,0 +1,47 @@
+// A node behind `location /chat/` of a reverse proxy. The node needs no option
+// for it.
+
+import assert from "node:assert/strict";
+import { after, before, it } from "node:test";
+
+import { Person } from "../support/person.mjs";
+import { Proxy } from "../support/proxy.mjs";
+import { LIMIT_MS, with_node } from "../support/with_node.mjs";
+
+with_node("behind a proxy that serves the node in a folder", world => {
+  let proxy;
+  before(async () => { proxy = await Proxy.start(world.node, "/chat/"); });
+  after(() => proxy?.stop());
+
+  it("two users register and talk, and no request leaves the folder",
+     { timeout: LIMIT_MS }, async () => {
+    const [anna, ben] = await Promise.all(["anna", "ben"].map(
+      name => Person.arrive(world.browser, proxy.url, world.name(name))));
+    await anna.register();
+    await ben.register();
+    await anna.start_conversation([ben.name]);
+    await anna.write("Hello Ben");
+    await ben.open(anna.name);
+    await ben.sees("Hello Ben");
+    await anna.page.reload();
+    await anna.sees("Hello Ben");
+    assert.deepEqual(proxy.strays.filter(path => path !== "/favicon.ico"), []);
+    await world.leave(anna, ben);
+  });
+
+  it("the page installs itself and its push worker for that folder only",
+     { timeout: LIMIT_MS }, async () => {
+    const anna = await Person.arrive(world.browser, proxy.url,
+                                     world.name("anna"));
+    const { start, scope } = await anna.page.evaluate(async () => {
+      const link = document.querySelector("link[rel=manifest]").href;
+      const manifest = await (await fetch(link)).json();
+      const worker = await navigator.serviceWorker.register("push_worker.js");
+      return { start: new URL(manifest.start_url, link).href,
+               scope: worker.scope };
+    });
+    assert.equal(start, proxy.url);
+    assert.equal(scope, proxy.url);
+    await anna.leave();
+  });
+});

@@ -1,0 +1,35 @@
+// The page on caucus-redis: two people chat, and what the program cannot do is
+// hidden.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { Redis, startSimple } from "../../process/lib/redis.mjs";
+import { chromium_is_here, launch_browser, pair_by_forms } from "../support/person.mjs";
+
+test("the page works on caucus-redis, and shows only what it can do", {
+  skip: chromium_is_here() ? false : "needs Chromium",
+}, async () => {
+  const redis = await Redis.start();
+  const node = await startSimple(redis);
+  const browser = await launch_browser();
+  try {
+    const [ann, bob] = await pair_by_forms(browser, `${node.http}/`, "ann", "bob");
+    await ann.write("Hello Bob!");
+    await bob.sees("Hello Bob!");
+    await bob.write("Hello Ann!");
+    await ann.sees("Hello Ann!");
+    await bob.page.reload();
+    await bob.sees("Hello Ann!");
+    const shown = await bob.page.locator(
+      "#account-menu button:has(.icon-key), #account-menu button:has(.icon-bell)")
+      .evaluateAll(all => all.map(one => getComputedStyle(one).display));
+    assert.deepEqual(shown, ["none", "none"]);
+    await ann.leave();
+    await bob.leave();
+  } finally {
+    await browser.close();
+    await node.remove();
+    await redis.remove();
+  }
+});

@@ -1,0 +1,143 @@
+// Notifications while the page is closed: the parts of the page and of its
+// service worker, without a browser.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { runInNewContext } from "node:vm";
+
+import { Notifications } from "../../../web/notifications.js";
+
+/** A fake browser with service workers, and the page's `Notifications` in
+ * it. */
+function fake_browser({ permission = "granted", refuses = false } = {}) {
+  const asked = [];
+  let subscription = null;
+  const pushManager = {
+    getSubscription: async () => subscription,
+    subscribe: async ({ applicationServerKey }) => subscription = {
+      key: applicationServerKey,
+      toJSON: () => ({ endpoint: "https://push.example/1",
+                       keys: { p256dh: "P", auth: "A" } }),
+      unsubscribe: async () => { subscription = null; },
+    },
+  };
+  const kept = new Map();
+  const client = { request: async (op, fields) => {
+    asked.push([op, fields]);
+    if (refuses)
+      throw new Error("no");
+  } };
+  const notifications = new Notifications(client, {
+    workers: { register: async () => {}, ready: Promise.resolve({ pushManager }),
+               getRegistration: async () => ({ pushManager }) },
+    ask: async () => permission,
+    key: async () => "KEY",
+    storage: { getItem: name => kept.get(name),
+               setItem: (name, value) => kept.set(name, value) },
+  });
+  return { notifications, asked, subscribed: () => subscription,
+           refuse: () => { refuses = true; } };
+}
+
+test("a device can turn notifications on and off", async () => {
+  const { notifications, asked, subscribed } = fake_browser();
+  assert.equal(await notifications.toggle(), true);
+  assert.equal(subscribed().key, "KEY");
+  const [[op, { device, ...rest }]] = asked;
+  assert.equal(op, "push.register");
+  assert.deepEqual(rest, { kind: "webpush", url: "https://push.example/1",
+                           p256dh: "P", auth: "A" });
+  assert.equal(await notifications.toggle(), false);
+  assert.equal(subscribed(), null);
+  assert.deepEqual(asked[1], ["push.unregister", { device }]);
+});
+
+test("without the user's permission, nothing is registered", async () => {
+  const { notifications, asked } = fake_browser({ permission: "denied" });
+  await assert.rejects(notifications.toggle(), /does not allow/);
+  assert.deepEqual(asked, []);
+});
+
+test("if the node refuses, notifications stay off", async () => {
+  const { notifications, subscribed } = fake_browser({ refuses: true });
+  await assert.rejects(notifications.toggle(), /no/);
+  assert.equal(subscribed(), null);
+});
+
+test("after a new password, a device with notifications is registered again",
+  async () => {
+    const { notifications, asked } = fake_browser();
+    await notifications.keep_on();
+    assert.deepEqual(asked, []);
+    await notifications.turn_on();
+    await notifications.keep_on();
+    assert.equal(asked.length, 2);
+    assert.deepEqual(asked[1], asked[0]);
+  });
+
+test("an error of the node does not turn notifications off", async () => {
+  const { notifications, subscribed, refuse } = fake_browser();
+  await notifications.turn_on();
+  refuse();
+  await assert.rejects(notifications.keep_on(), /no/);
+  assert.equal(subscribed().key, "KEY");
+});
+
+/** Returns the worker's event handlers by name. */
+function worker_handlers(registration, fetch, clients) {
+  const handlers = {};
+  const self = {
+    addEventListener: (name, handler) => { handlers[name] = handler; },
+    registration, clients,
+  };
+  runInNewContext(readFileSync(
+    new URL("../../../web/push_worker.js", import.meta.url), "utf8"), { self, fetch });
+  return handlers;
+}
+
+test("if the browser changes the subscription, the worker subscribes again", async () => {
+  const asked = [];
+  const handlers = worker_handlers(
+    { pushManager: { subscribe: async options => asked.push(options) } },
+    async () => ({ json: async () => ({ key: "OF THE NODE" }) }));
+  for (const what of [
+    { oldSubscription: { options: { applicationServerKey: "OLD" } } }, {},
+    { newSubscription: {} }]) {
+    let done;
+    handlers.pushsubscriptionchange(
+      { ...what, waitUntil: promise => { done = promise; } });
+    await done;
+  }
+  assert.deepEqual(asked.map(each => each.applicationServerKey),
+                   ["OLD", "OF THE NODE"]);
+});
+
+test("the worker takes over pages that were open before it", async () => {
+  let claimed = false;
+  const handlers = worker_handlers({}, null, {
+    claim: async () => { claimed = true; } });
+  let done;
+  handlers.activate({ waitUntil: promise => { done = promise; } });
+  await done;
+  assert.equal(claimed, true);
+});
+
+test("the worker shows one notification for each conversation", async () => {
+  const shown = [];
+  const handlers = worker_handlers({
+    showNotification: async (...what) => shown.push(what) });
+  const push = async news => {
+    let done;
+    handlers.push({ data: { json: () => news },
+                    waitUntil: promise => { done = promise; } });
+    await done;
+    return shown.at(-1);
+  };
+  const [title, { body, tag }] = await push(
+    { conv: "d:ann:bob", kind: "direct", from: "ann", unread: 1 });
+  assert.deepEqual([title, body, tag], ["ann", "1 new message", "d:ann:bob"]);
+  const [group, words] = await push(
+    { conv: "g:1", kind: "group", title: "Tea", from: "ann", unread: 3 });
+  assert.equal(group, "Tea");
+  assert.equal(words.body, "3 new messages, the last one from ann");
+});

@@ -1,0 +1,70 @@
+// The session of the page in several tabs, without a browser.
+
+import assert from "node:assert/strict";
+import { beforeEach, describe, it } from "node:test";
+
+import { Emitter } from "../../../clients/javascript/client/emitter.js";
+
+const items = new Map();
+globalThis.localStorage = {
+  getItem: key => items.get(key) ?? null,
+  setItem: (key, value) => items.set(key, value),
+  removeItem: key => items.delete(key),
+};
+
+/** The tokens that were revoked. */
+const revoked = [];
+globalThis.fetch = async (url, { headers }) => {
+  revoked.push(headers.Authorization.replace("Bearer ", ""));
+  return Response.json({});
+};
+
+const { remember, remembered_session } = await import("../../../web/api.js");
+const { Session } = await import("../../../web/session.js");
+
+const session_of = (user, token) => (
+  { user, token, expires_ms: Date.now() + 1e9 });
+
+/** A tab of Anna, who logged in with the token "first". */
+function open_tab() {
+  const client = new Emitter();
+  client.close = () => {};
+  const ended = [];
+  const session = new Session(remember(session_of("anna", "first")), client,
+                              { on_end: expired => ended.push(expired) });
+  return { session, ended,
+           renew: token => client.emit("token", session_of("anna", token)) };
+}
+
+describe("a logout", () => {
+  beforeEach(() => {
+    items.clear();
+    revoked.length = 0;
+  });
+
+  it("ends the session of all tabs, also if each has its own token", () => {
+    const [one, two] = [open_tab(), open_tab()];
+    one.renew("of-one");
+    two.renew("of-two");
+    one.session.log_out();
+    assert.equal(remembered_session(), null);
+    two.session.follow_out(); // the browser tells the other tab
+    assert.deepEqual([one.ended, two.ended], [[false], [false]]);
+    assert.deepEqual(revoked, ["of-one", "of-two"]);
+  });
+
+  it("also ends a token that arrives a moment later", () => {
+    const { session, renew } = open_tab();
+    session.log_out();
+    renew("late");
+    assert.equal(remembered_session(), null);
+    assert.deepEqual(revoked, ["first", "late"]);
+  });
+
+  it("keeps the session of another user", () => {
+    const { session } = open_tab();
+    remember(session_of("ben", "of-ben"));
+    session.log_out();
+    assert.equal(remembered_session().user, "ben");
+  });
+});

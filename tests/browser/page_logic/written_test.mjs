@@ -1,0 +1,160 @@
+// What the browser stores of a user's texts: limited, separate for each user,
+// and shared by all tabs.
+
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+
+import { Written } from "../../../web/written.js";
+import { connected, one_conversation, reconnect } from "../support/client.mjs";
+import { settled } from "../support/fake_timers.mjs";
+
+/** A browser's storage with space for `room` characters. */
+class Storage {
+  #items = new Map();
+
+  constructor(room = 5_000_000) {
+    this.room = room;
+  }
+
+  get length() {
+    return this.#items.size;
+  }
+
+  get used() {
+    return [...this.#items].reduce(
+      (sum, [key, value]) => sum + key.length + value.length, 0);
+  }
+
+  key(i) {
+    return [...this.#items.keys()][i] ?? null;
+  }
+
+  getItem(key) {
+    return this.#items.get(key) ?? null;
+  }
+
+  setItem(key, value) {
+    const before = this.getItem(key)?.length ?? -key.length;
+    if (this.used - before + value.length > this.room)
+      throw new Error("QuotaExceededError");
+    this.#items.set(key, value);
+  }
+
+  removeItem(key) {
+    this.#items.delete(key);
+  }
+}
+
+const entry = (cid, at = Date.now()) => (
+  { cid, conv: "c", body: { text: cid }, mentions: [], at });
+const cids = entries => entries.map(({ cid }) => cid);
+
+describe("unsent messages", () => {
+  it("of two tabs do not overwrite each other, and keep their order", () => {
+    const storage = new Storage();
+    const [one, two] = [new Written("anna", storage),
+                        new Written("anna", storage)];
+    one.save(["b", "a", "c"].map(cid => entry(cid)));
+    two.save([entry("x")]);
+    one.save([entry("a"), entry("c")]);
+    assert.deepEqual(cids(new Written("anna", storage).load()).filter(
+      cid => cid !== "x"), ["a", "c"]);
+    assert.equal(storage.length, 3);
+    two.save([]);
+    assert.equal(storage.length, 2);
+  });
+
+  it("are taken over from another tab that has not sent them for a while", () => {
+    const storage = new Storage();
+    const [one, two] = [new Written("anna", storage),
+                        new Written("anna", storage)];
+    one.save([entry("old", Date.now() - 60_000), entry("new")]);
+    assert.deepEqual(cids(two.left_behind()), ["old"]);
+    assert.deepEqual(two.left_behind(), []);
+    two.save([]); // it was sent
+    assert.deepEqual(cids(new Written("anna", storage).load()), ["new"]);
+  });
+
+  it("that the node refused are not sent again after a reload", async () => {
+    const storage = new Storage();
+    const node = one_conversation();
+    node.intercept = ({ op, rid }, socket) => op === "msg.send"
+      && (socket.say({ re: rid, err: { code: "forbidden", text: "No." } }),
+          true);
+    const first = await connected(
+      node, { outbox_store: new Written("anna", storage) });
+    await assert.rejects(first.client.send("c", { text: "x" }));
+    first.client.close();
+    node.intercept = () => false;
+    const { client, timers } = await connected(
+      node, { outbox_store: new Written("anna", storage) });
+    await reconnect(node, timers);
+    const [kept] = client.outbox.all();
+    assert.deepEqual([kept.state, kept.outcome.message], ["failed", "No."]);
+    assert.equal(node.conversations.get("c").log.length, 0);
+    client.retry(kept.cid);
+    await settled();
+    assert.equal(node.conversations.get("c").log.length, 1);
+    assert.equal(storage.length, 0);
+  });
+
+  it("report when they have become too many", () => {
+    const written = new Written("anna", new Storage());
+    assert.equal(written.is_full, false);
+    const long = "x".repeat(15_000);
+    written.save(Array.from({ length: 140 }, (_, i) => (
+      { ...entry(`${i}`), body: { text: long } })));
+    assert.equal(written.is_full, true);
+    written.save([]);
+    assert.equal(written.is_full, false);
+  });
+});
+
+describe("drafts", () => {
+  it("are separate for each user, and deleted by a logout", () => {
+    const storage = new Storage();
+    const anna = new Written("anna", storage);
+    const annabel = new Written("anna.bel", storage);
+    anna.keep_draft("c", { text: "anna's" });
+    anna.save([entry("a")]);
+    annabel.keep_draft("c", { text: "annabel's" });
+    assert.equal(annabel.draft("c").text, "annabel's");
+    assert.equal(anna.is_empty, false);
+    anna.forget();
+    assert.equal(anna.is_empty, true);
+    assert.deepEqual([anna.draft("c").text, annabel.draft("c").text],
+                     ["", "annabel's"]);
+  });
+
+  it("are not stored after the logout, when an edit under way fails", () => {
+    const storage = new Storage();
+    const written = new Written("anna", storage);
+    written.forget();
+    written.keep_draft("c", {
+      text: "", edited: { message: { conv: "c", seq: 1 }, text: "secret" } });
+    written.save([entry("late")]);
+    assert.equal(storage.length, 0);
+  });
+
+  it("are removed once they are empty", () => {
+    const storage = new Storage();
+    const written = new Written("anna", storage);
+    written.keep_draft("c", { text: "x" });
+    written.keep_draft("c", { text: "" });
+    assert.equal(storage.length, 0);
+  });
+
+  it("are deleted to make room for new ones and for messages", () => {
+    const storage = new Storage(50_000);
+    const written = new Written("anna", storage);
+    for (let i = 0; i < 300; ++i)
+      written.keep_draft(`${i}`, { text: "x" });
+    assert.equal(storage.length, 100);
+    assert.equal(written.draft("299").text, "x");
+    written.keep_draft("long", { text: "y".repeat(47_000) });
+    assert.equal(written.draft("long").text.length, 47_000);
+    written.save([{ ...entry("a"), body: { text: "z".repeat(15_000) } }]);
+    assert.deepEqual(cids(new Written("anna", storage).load()), ["a"]);
+    written.keep_draft("huge", { text: "y".repeat(100_000) }); // no error
+  });
+});

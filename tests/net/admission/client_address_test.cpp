@@ -1,0 +1,105 @@
+// Tests how a client's address is found, with and without proxies.
+#include "net/admission/address_guard.hpp"
+
+#include <doctest/doctest.h>
+
+namespace caucus::net::client_address_test {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+network net(const char* text) {
+  return parse_network(text).value();
+}
+
+const address_rules rules{{net("10.0.0.0/8"), net("2001:db8:ffff::/48")},
+                          {net("127.0.0.0/8"), net("::1")}};
+
+} // namespace
+
+TEST_CASE("an IPv4 address is one client, and so is an IPv6 /64 network") {
+  CHECK(rules.key_of("192.0.2.1") != rules.key_of("192.0.2.2"));
+  CHECK(rules.key_of("192.0.2.1") == rules.key_of("::ffff:192.0.2.1"));
+  CHECK(rules.key_of("2001:db8::1") == rules.key_of("2001:db8::ff:2"));
+  CHECK(rules.key_of("2001:db8::1") != rules.key_of("2001:db8:0:1::1"));
+}
+
+TEST_CASE("unlimited and invalid addresses have no key") {
+  for (const auto* free : {"127.0.0.1", "127.9.9.9", "::1", "10.1.2.3", ""})
+    CHECK(rules.key_of(free) == 0);
+  CHECK(rules.key_of("192.0.2.1") != 0);
+}
+
+TEST_CASE("only a trusted proxy can name the client's address") {
+  const auto one = rules.key_of("192.0.2.1");
+  CHECK(rules.key_of("10.0.0.1", "192.0.2.1") == one);
+  CHECK(rules.key_of("10.0.0.1", "192.0.2.9, 192.0.2.1") == one);
+  CHECK(rules.key_of("10.0.0.1", "192.0.2.1 ,\t10.0.0.2") == one);
+  CHECK(rules.key_of("2001:db8:ffff::1", "192.0.2.1") == one);
+  CHECK(rules.key_of("192.0.2.1", "192.0.2.9") == one);
+  CHECK(rules.key_of("192.0.2.1", "127.0.0.1") == one);
+}
+
+TEST_CASE("a proxy may include the port") {
+  CHECK(rules.key_of("10.0.0.1", "192.0.2.1:4711")
+        == rules.key_of("192.0.2.1"));
+  CHECK(rules.key_of("10.0.0.1", "[2001:db8::1]:4711")
+        == rules.key_of("2001:db8::1"));
+  CHECK(rules.key_of("10.0.0.1", "[2001:db8::1]")
+        == rules.key_of("2001:db8::1"));
+}
+
+TEST_CASE("a connection through a proxy that names no client is not limited") {
+  for (const auto* text : {"", "unknown", ",", "[", "10.0.0.2", "192.0.2.1,"})
+    CHECK(rules.key_of("10.0.0.1", text) == 0);
+}
+
+TEST_CASE("the origin of a request is known even for unlimited addresses") {
+  const auto ann = rules.key_of("192.0.2.1");
+  CHECK(rules.origin_of("192.0.2.1", "192.0.2.9") == ann);
+  CHECK(rules.origin_of("10.0.0.1", "192.0.2.1") == ann);
+  CHECK(rules.key_of("127.0.0.1") == 0);
+  CHECK(rules.origin_of("127.0.0.1", "") != 0);
+  CHECK(rules.origin_of("127.0.0.1", "") != rules.origin_of("127.0.0.2", ""));
+  CHECK(rules.origin_of("", "") == 0);
+}
+
+TEST_CASE("a network is an address, or an address with a prefix length") {
+  CHECK(net("192.0.2.1").bits == 128);
+  CHECK(net("192.0.2.0/24").bits == 120);
+  CHECK(net("0.0.0.0/0").has(net("192.0.2.1").bytes));
+  CHECK_FALSE(net("0.0.0.0/0").has(net("2001:db8::1").bytes));
+  CHECK(net("192.0.2.128/25").has(net("192.0.2.200").bytes));
+  CHECK_FALSE(net("192.0.2.128/25").has(net("192.0.2.100").bytes));
+  for (const auto* bad : {"", "/8", "10.0.0.0/", "10.0.0.0/33", "10.0.0.0/-1",
+                          "::/129", "10.0.0.0/8x", "host", "10.0.0"})
+    CHECK_FALSE(parse_network(bad));
+}
+
+TEST_CASE("a connection counts once, directly or through a proxy") {
+  client_limits limits;
+  limits.connections_per_address = 1;
+  address_guard guard{rules, limits};
+  const auto direct = guard.enter("192.0.2.1", 1h);
+  CHECK(direct.held);
+  CHECK_FALSE(guard.upgrade("192.0.2.1", "", 1h).held); // it is counted already
+  CHECK(guard.upgrade("192.0.2.1", "", 1h).wait_ms == 0);
+  CHECK_FALSE(guard.enter("10.0.0.1", 1h).held);
+  CHECK(guard.upgrade("10.0.0.1", "192.0.2.1", 1h).wait_ms != 0);
+  CHECK(guard.upgrade("10.0.0.1", "192.0.2.2", 1h).held);
+}
+
+TEST_CASE("password attempts from one address are limited") {
+  client_limits limits;
+  limits.logins_per_minute = 2;
+  address_guard guard{rules, limits};
+  CHECK(guard.login("192.0.2.1", "", 1h) == 0);
+  CHECK(guard.login("10.0.0.1", "192.0.2.1", 1h) == 0);
+  CHECK(guard.login("192.0.2.1", "", 1h) == 30'000);
+  CHECK(guard.login("10.0.0.1", "192.0.2.2", 1h) == 0);
+  for (int i = 0; i < 10; ++i)
+    CHECK(guard.login("127.0.0.1", "", 1h) == 0);
+}
+
+} // namespace caucus::net::client_address_test

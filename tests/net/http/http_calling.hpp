@@ -1,0 +1,95 @@
+// An HTTP call in progress, without a node.
+#pragma once
+
+#include "model/limits.hpp"
+#include "net/http/http_call.hpp"
+
+#include <doctest/doctest.h>
+#include <nlohmann/json.hpp>
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace caucus::net::test {
+
+using nlohmann::json;
+
+inline http_request request(http_method method, std::string_view target,
+                            std::string_view body = {}) {
+  http_request result;
+  result.method = method;
+  result.target = target;
+  result.body = body;
+  result.authorization = "Bearer t.o";
+  return result;
+}
+
+/// Returns the command of a request. The request must have one.
+inline json text_of(const http_request& request) {
+  const auto asked = read_http_command(request);
+  REQUIRE(asked.command);
+  CHECK(asked.command->token == "t.o");
+  return json::parse(asked.command->text);
+}
+
+inline unsigned refusal(const http_request& request) {
+  const auto asked = read_http_command(request);
+  REQUIRE(asked.refusal);
+  return asked.refusal->status;
+}
+
+/// Stores what the client sends.
+struct fake_owner final : session_events {
+  void on_open(std::shared_ptr<outbox> outbox) override {
+    out = std::move(outbox);
+  }
+  void on_message(std::string_view text) override { said.emplace_back(text); }
+  void on_closed(close_code) override {
+    out = nullptr;
+    ++closed;
+  }
+
+  std::shared_ptr<outbox> out;
+  std::vector<std::string> said;
+  int closed = 0;
+};
+
+/// An HTTP call in progress, with its answers.
+struct calling {
+  explicit calling(std::chrono::milliseconds wait = {})
+    : calling(http_command{"t.o", R"({"op":"sync","rid":2})", wait}) {}
+
+  explicit calling(http_command command) {
+    call = std::make_shared<http_call>(
+      std::move(command),
+      [this](http_response response) {
+        answers.push_back(std::move(response));
+      },
+      [this](std::function<void()> work) { later.push_back(std::move(work)); });
+    call->start(owner);
+  }
+
+  /// A call and its owner hold each other until the call has ended.
+  ~calling() { owner->out = nullptr; }
+
+  void hears(std::string text, traffic kind = traffic::control) {
+    call->push(
+      {std::make_shared<const std::string>(std::move(text)), kind, {}, {}});
+  }
+  void greet() { hears(R"({"re":1,"ok":{"user":"ann"}})"); }
+
+  /// Runs the deferred work, such as the end of the session.
+  void settle() {
+    for (auto& work : std::exchange(later, {}))
+      work();
+  }
+
+  std::shared_ptr<fake_owner> owner = std::make_shared<fake_owner>();
+  std::shared_ptr<http_call> call;
+  std::vector<http_response> answers;
+  std::vector<std::function<void()>> later;
+};
+
+} // namespace caucus::net::test

@@ -1,0 +1,251 @@
+// Tests HTTP requests for commands, and the client that runs one of them.
+#include "tests/net/http/http_calling.hpp"
+
+namespace caucus::net::http_command_test {
+
+namespace {
+
+using namespace test;
+
+constexpr auto no_news = R"({"re":2,"ok":{"conversations":[],"more":false}})";
+constexpr auto some_news
+  = R"({"re":2,"ok":{"conversations":[{"conv":"g:1"}],"more":false}})";
+
+} // namespace
+
+TEST_CASE("history and messages go to the conversation in the path") {
+  CHECK(text_of(request(http_method::get,
+                        "/api/v1/conversations/d%3Aann%3Abob/messages"
+                        "?before=7&limit=2&linearizable=true"))
+        == json{{"op", "msg.history"},
+                {"rid", 2},
+                {"conv", "d:ann:bob"},
+                {"before", 7},
+                {"limit", 2},
+                {"linearizable", true}});
+  CHECK(text_of(request(http_method::post, "/api/v1/conversations/g:1/messages",
+                        R"({"cid":"c","body":{"t":1},"op":"x","conv":"y"})"))
+        == json{{"op", "msg.send"},
+                {"rid", 2},
+                {"conv", "g:1"},
+                {"cid", "c"},
+                {"body", {{"t", 1}}}});
+}
+
+TEST_CASE("the fields of sync are in the query or in the body") {
+  json want{{"op", "sync"},
+            {"rid", 2},
+            {"since", {{"g:1", 4}}},
+            {"after", "g:0"},
+            {"wait_s", 25}};
+  const auto query
+    = request(http_method::get,
+              "/api/v1/sync?since=%7B%22g%3A1%22%3A4%7D&after=g%3A0&wait_s=25");
+  CHECK(text_of(query) == want);
+  CHECK(read_http_command(query).command->wait == std::chrono::seconds{25});
+  const auto body
+    = request(http_method::post, "/api/v1/sync",
+              R"({"since":{"g:1":4},"after":"g:0","wait_s":999})");
+  want["wait_s"] = 999;
+  CHECK(text_of(body) == want);
+  CHECK(read_http_command(body).command->wait == std::chrono::seconds{30});
+}
+
+TEST_CASE("an invalid time to wait is refused") {
+  const auto status_of = [](const char* value) {
+    const auto asked = read_http_command(
+      request(http_method::get, std::string{"/api/v1/sync?wait_s="} + value));
+    return asked.refusal ? asked.refusal->status : 200;
+  };
+  CHECK(status_of("") == 200);
+  CHECK(status_of("30") == 200);
+  CHECK(status_of("99999999999999999999999") == 200);
+  for (const auto* bad : {"soon", "-1", "1.5", "3s"})
+    CHECK(status_of(bad) == 400);
+  for (const auto* bad :
+       {R"({"wait_s":"3"})", R"({"wait_s":-3})", R"({"wait_s":[]})"})
+    CHECK(read_http_command(request(http_method::post, "/api/v1/sync", bad))
+            .refusal->status
+          == 400);
+  CHECK(read_http_command(
+          request(http_method::post, "/api/v1/sync", R"({"wait_s":null})"))
+          .command->wait
+        == std::chrono::seconds{0});
+}
+
+TEST_CASE("other paths and invalid commands are refused") {
+  const auto is_command = [](const http_request& request) {
+    const auto asked = read_http_command(request);
+    return asked.command || asked.refusal;
+  };
+  CHECK_FALSE(is_command(request(http_method::get, "/")));
+  for (const auto* path :
+       {"/api/v1/conversations/", "/api/v1/conversations", "/api/v1/users/",
+        "/api/v1/users//token", "/api/v1/users/ann/token/", "/api/v1/login",
+        "/api/v1/users/a/b/c", "/api/v1/conversations/g:1/members"})
+    CHECK_FALSE(is_command(request(http_method::get, path)));
+  CHECK_FALSE(
+    is_command(request(http_method::get, "/api/v1/conversations//messages")));
+  CHECK(refusal(request(http_method::other, "/api/v1/sync")) == 405);
+  CHECK(
+    refusal(request(http_method::head, "/api/v1/conversations/g:1/messages"))
+    == 405);
+  CHECK(refusal(request(http_method::get, "/api/v1/conversations/g%3/messages"))
+        == 400);
+  CHECK(refusal(request(http_method::get,
+                        "/api/v1/conversations/g:1/messages?limit=%3"))
+        == 400);
+  CHECK(refusal(request(http_method::post, "/api/v1/conversations/g:1/messages",
+                        "[]"))
+        == 400);
+  auto nobody = request(http_method::get, "/api/v1/sync");
+  nobody.authorization = "";
+  CHECK(refusal(nobody) == 401);
+}
+
+TEST_CASE("a query value that is not JSON is a string and adds no fields") {
+  for (const std::string value : {"x", "{", R"(1,"rid":7)"})
+    CHECK(
+      text_of(request(http_method::get, "/api/v1/sync?after=&limit=" + value))
+      == json{{"op", "sync"}, {"rid", 2}, {"limit", value}});
+}
+
+TEST_CASE("a body may be empty or have spaces") {
+  for (const auto* body : {"{}", " { } ", "{\"rid\" : 7 \n}"})
+    CHECK(text_of(request(http_method::post, "/api/v1/sync", body))
+          == json{{"op", "sync"}, {"rid", 2}});
+}
+
+TEST_CASE("escapes in a URL are decoded") {
+  CHECK(url_decoded("a+b%20c%C3%a9") == "a b c\xC3\xA9");
+  CHECK(path_decoded("a+b%20c%2F") == "a+b c/");
+  CHECK(url_decoded("") == "");
+  CHECK_FALSE(url_decoded("%"));
+  CHECK_FALSE(url_decoded("%4"));
+  CHECK_FALSE(url_decoded("%zz"));
+}
+
+TEST_CASE(
+  "a request starts a quiet session, sends its command and ends the session") {
+  calling one;
+  REQUIRE(one.owner->said.size() == 1);
+  CHECK(json::parse(one.owner->said[0])["quiet"] == true);
+  CHECK(json::parse(one.owner->said[0])["token"] == "t.o");
+  one.greet();
+  REQUIRE(one.owner->said.size() == 2);
+  CHECK(one.owner->said[1] == R"({"op":"sync","rid":2})");
+  one.hears(R"({"ev":"presence"})", traffic::ephemeral);
+  one.hears(no_news);
+  REQUIRE(one.answers.size() == 1);
+  CHECK(one.answers[0].status == 200);
+  CHECK(one.answers[0].body == R"({"conversations":[],"more":false})");
+  CHECK(one.owner->closed == 0); // not within the session's own call
+  one.settle();
+  CHECK(one.owner->closed == 1);
+  one.hears(some_news);
+  CHECK(one.answers.size() == 1);
+}
+
+TEST_CASE("a refusal has the status of its error code") {
+  calling one;
+  one.hears(R"({"re":1,"err":{"code":"token_expired","text":"old",)"
+            R"("retry":false,"retry_after_ms":0}})");
+  one.call->close(close_code::unauthorized);
+  REQUIRE(one.answers.size() == 1);
+  CHECK(one.answers[0].status == 401);
+  CHECK(one.answers[0].body.find("token_expired") != std::string::npos);
+  calling other;
+  other.greet();
+  other.hears(R"({"re":2,"err":{"code":"rate_limited","text":"x",)"
+              R"("retry":true,"retry_after_ms":1500}})");
+  REQUIRE(other.answers.size() == 1);
+  CHECK(other.answers[0].status == 429);
+  CHECK(other.answers[0].retry_after_s == 2);
+}
+
+TEST_CASE("a client that waits for news hears that its token has ended") {
+  calling one{std::chrono::seconds{25}};
+  one.greet();
+  one.hears(no_news);
+  one.call->close(close_code::unauthorized);
+  REQUIRE(one.answers.size() == 1);
+  CHECK(one.answers[0].status == 401);
+}
+
+TEST_CASE("a full or stopping node answers 503") {
+  std::vector<unsigned> got;
+  auto call = std::make_shared<http_call>(
+    http_command{"t", "{}", {}},
+    [&](const http_response& response) { got.push_back(response.status); },
+    [](const std::function<void()>&) { FAIL("nothing to end"); });
+  call->start(nullptr);
+  CHECK(got == std::vector<unsigned>{503});
+  calling one;
+  one.greet();
+  one.call->close(close_code::going_away);
+  REQUIRE(one.answers.size() == 1);
+  CHECK(one.answers[0].status == 503);
+}
+
+TEST_CASE("sync without news waits for news and asks again") {
+  calling one{std::chrono::seconds{25}};
+  one.greet();
+  one.hears(no_news);
+  CHECK(one.answers.empty());
+  one.hears(R"({"ev":"typing"})", traffic::ephemeral);
+  CHECK(one.owner->said.size() == 2);
+  one.hears(R"({"ev":"message"})", traffic::message);
+  CHECK(one.owner->said.size() == 3);
+  one.hears(R"({"ev":"message"})", traffic::message); // it is asking already
+  CHECK(one.owner->said.size() == 3);
+  one.hears(no_news); // the message came after this answer
+  CHECK(one.owner->said.size() == 4);
+  one.hears(some_news);
+  REQUIRE(one.answers.size() == 1);
+  CHECK(one.answers[0].body.find("g:1") != std::string::npos);
+}
+
+TEST_CASE("a page without news is recognised whatever its format") {
+  CHECK(without_news(R"({"conversations":[],"more":false})"));
+  CHECK(without_news(R"({ "more" : false, "later": 7, "gone": [ ],
+                          "conversations" : [ ] })"));
+  for (const auto* page :
+       {R"({"conversations":[{"conv":"g:1"}],"more":false})",
+        R"({"conversations":[],"more":true})",
+        R"({"conversations":[],"more":false,"gone":["g:1"]})"})
+    CHECK_FALSE(without_news(page));
+  const auto reply = read_reply(R"({ "ok" : {"a":1}, "re" : 2 })");
+  CHECK(reply.re == 2U);
+  CHECK(reply.ok == R"({"a":1})");
+  CHECK_FALSE(read_reply(R"({"ev":"typing"})").re);
+}
+
+TEST_CASE("at the end of the wait, the answer has no news") {
+  calling one{std::chrono::seconds{25}};
+  one.greet();
+  one.call->time_is_up(); // an answer is on its way: wait for it
+  CHECK(one.answers.empty());
+  one.hears(no_news);
+  CHECK(one.answers.size() == 1);
+  calling other{std::chrono::seconds{25}};
+  other.greet();
+  other.hears(no_news);
+  other.call->time_is_up();
+  REQUIRE(other.answers.size() == 1);
+  CHECK(other.answers[0].body == R"({"conversations":[],"more":false})");
+}
+
+TEST_CASE("a cancelled request ends its session immediately") {
+  calling one;
+  one.greet();
+  CHECK(one.call->abandon());
+  CHECK(one.owner->closed == 1);
+  one.hears(some_news);
+  CHECK(one.answers.empty());
+  calling done;
+  done.greet();
+  done.hears(some_news);
+  CHECK_FALSE(done.call->abandon()); // there was an answer already
+}
+
+} // namespace caucus::net::http_command_test

@@ -1,0 +1,349 @@
+// Decodes the commands in tests/vectors (commands.json and cbor.json) and
+// compares them with the meaning that is written there.
+#include "tests/net/encoding/hex.hpp"
+#include "net/protocol/frame_codec.hpp"
+#include "tests/net/protocol/vectors.hpp"
+
+#include <array>
+#include <utility>
+
+namespace caucus::net::vector_commands_test {
+
+namespace {
+
+using json = nlohmann::json; // unordered: the order of fields is irrelevant
+
+json names(const std::vector<user_id>& users) {
+  auto result = json::array();
+  for (const auto& user : users)
+    result.push_back(user.value());
+  return result;
+}
+
+json numbers(const frame::since_list& since) {
+  auto result = json::object();
+  for (const auto& [conv, seq] : since)
+    result[conv.value()] = seq.value();
+  return result;
+}
+
+/// Writes a command in the format of the vectors, without default values.
+struct meaning {
+  json operator()(const frame::hello& hello) const {
+    json result{{"op", "hello"}, {"token", hello.token}};
+    put(result, "device", hello.device);
+    put(result, "agent", hello.agent);
+    if (hello.since)
+      result["since"] = numbers(*hello.since);
+    return result;
+  }
+
+  json operator()(const frame::msg_send& request) const {
+    json result{{"op", "msg.send"},
+                {"conv", request.conv.value()},
+                {"cid", request.cid},
+                {"body", request.body}};
+    if (!request.mentions.empty())
+      result["mentions"] = names(request.mentions);
+    if (!request.from.value().empty())
+      result["from"] = request.from.value();
+    return result;
+  }
+
+  json operator()(const frame::msg_edit& request) const {
+    json result{{"op", request.body.empty() ? "msg.delete" : "msg.edit"},
+                {"conv", request.conv.value()},
+                {"seq", request.seq.value()}};
+    put(result, "body", request.body);
+    put(result, "cid", request.cid);
+    return result;
+  }
+
+  json operator()(const frame::msg_react& request) const {
+    json result{{"op", "msg.react"},
+                {"conv", request.conv.value()},
+                {"seq", request.seq.value()},
+                {"reaction", request.text},
+                {"on", request.on}};
+    put(result, "cid", request.cid);
+    return result;
+  }
+
+  json operator()(const frame::msg_pin& request) const {
+    return {{"op", "msg.pin"},
+            {"conv", request.conv.value()},
+            {"seq", request.seq.value()},
+            {"on", request.on}};
+  }
+
+  json operator()(const frame::token_renew& request) const {
+    return {{"op", "token.renew"}, {"token", request.token}};
+  }
+
+  json operator()(const frame::msg_history& request) const {
+    json result{{"op", request.pinned ? "conv.pins" : "msg.history"},
+                {"conv", request.conv.value()}};
+    for (const auto& [name, seq] : {std::pair{"before", request.before},
+                                    {"after", request.after},
+                                    {"seen", request.seen}})
+      if (seq)
+        result[name] = seq->value();
+    put(result, "limit", request.limit);
+    put(result, "linearizable", request.linearizable);
+    return result;
+  }
+
+  json operator()(const frame::mark_set& request) const {
+    return {{"op", request.read ? "mark.read" : "mark.delivered"},
+            {"conv", request.conv.value()},
+            {"seq", request.seq.value()}};
+  }
+
+  json operator()(const frame::typing_set& request) const {
+    return {
+      {"op", "typing"}, {"conv", request.conv.value()}, {"on", request.on}};
+  }
+
+  json operator()(const frame::conv_create& request) const {
+    json result{{"op", "conv.create"},
+                {"kind", to_string(request.kind)},
+                {"members", names(request.members)}};
+    put(result, "title", request.title);
+    put(result, "open", request.open);
+    put(result, "cid", request.cid);
+    put(result, "data", request.data);
+    return result;
+  }
+
+  json operator()(const frame::conv_people& request) const {
+    const auto own = request.members.empty();
+    json result{{"op", request.add ? (own ? "conv.join" : "conv.add")
+                                   : (own ? "conv.leave" : "conv.remove")},
+                {"conv", request.conv.value()}};
+    if (!own)
+      result["members"] = names(request.members);
+    return result;
+  }
+
+  json operator()(const frame::conv_update& request) const {
+    json result{{"op", "conv.update"}, {"conv", request.conv.value()}};
+    put_set(result, "title", request.title);
+    put_set(result, "open", request.open);
+    put_set(result, "data", request.data);
+    return result;
+  }
+
+  json operator()(const frame::conv_roles& request) const {
+    return {{"op", "conv.update"},
+            {"conv", request.conv.value()},
+            {"members", names(request.members)},
+            {"role", to_string(request.role)}};
+  }
+
+  json operator()(const frame::conv_info& request) const {
+    return {{"op", "conv.info"}, {"conv", request.conv.value()}};
+  }
+
+  json operator()(const frame::conv_list& request) const {
+    json result{{"op", "conv.list"}};
+    put(result, "after", request.after);
+    put(result, "limit", request.limit);
+    return result;
+  }
+
+  json operator()(const frame::conv_members& request) const {
+    json result{{"op", "conv.members"}, {"conv", request.conv.value()}};
+    put(result, "after", request.after);
+    put(result, "limit", request.limit);
+    return result;
+  }
+
+  json operator()(const frame::presence_set& request) const {
+    return {{"op", "presence.set"}, {"status", to_string(request.status)}};
+  }
+
+  json operator()(const frame::presence_watch& request) const {
+    json result{{"op", request.on ? "presence.watch" : "presence.unwatch"}};
+    if (request.conv.value().empty())
+      result["users"] = names(request.users);
+    else
+      result["conv"] = request.conv.value();
+    return result;
+  }
+
+  json operator()(const frame::contact_set& request) const {
+    return {{"op", request.on ? "contact.add" : "contact.remove"},
+            {"user", request.user.value()}};
+  }
+
+  json operator()(const frame::push_set& request) const {
+    constexpr std::array names{"webhook", "webpush", "fcm", "apns"};
+    const auto& device = request.device;
+    if (!request.on)
+      return {{"op", "push.unregister"}, {"device", device.device}};
+    const bool has_url = device.kind <= push_kind::webpush;
+    json result{{"op", "push.register"},
+                {"device", device.device},
+                {"kind", names.at(static_cast<std::size_t>(device.kind) - 1)}};
+    result[has_url ? "url" : "token"] = device.target;
+    if (device.kind == push_kind::webhook)
+      result["secret"] = device.key;
+    if (device.kind == push_kind::webpush) { // compare sizes
+      result["p256dh_bytes"] = device.key.size();
+      result["auth_bytes"] = device.auth.size();
+    }
+    return result;
+  }
+
+  json operator()(const frame::contact_list& request) const {
+    json result{{"op", "contact.list"}};
+    put(result, "after", request.after);
+    put(result, "limit", request.limit);
+    return result;
+  }
+
+  json operator()(const frame::sync& request) const {
+    json result{{"op", "sync"}, {"since", numbers(request.since)}};
+    put(result, "after", request.after);
+    return result;
+  }
+
+  json operator()(const frame::user_put& request) const {
+    json result{{"op", "user.put"}, {"user", request.user.value()}};
+    put_set(result, "name", request.name);
+    put_set(result, "data", request.data);
+    put_set(result, "disabled", request.disabled);
+    put_set(result, "password_hash", request.password_hash);
+    put(result, "origin", request.origin);
+    if (request.role)
+      result["role"] = to_string(*request.role);
+    return result;
+  }
+
+  json operator()(const frame::user_info& request) const {
+    return {{"op", "user.info"}, {"user", request.user.value()}};
+  }
+
+  json operator()(const frame::user_list& request) const {
+    json result{{"op", "user.list"}};
+    put(result, "after", request.after);
+    put(result, "limit", request.limit);
+    return result;
+  }
+
+  json operator()(const frame::user_token& request) const {
+    json result{{"op", "user.token"}, {"user", request.user.value()}};
+    put(result, "ttl_s", request.ttl_s);
+    return result;
+  }
+
+  json operator()(const frame::conv_put& request) const {
+    json result{{"op", "conv.put"}, {"conv", request.conv.value()}};
+    if (!request.members.empty())
+      result["members"] = names(request.members);
+    put_set(result, "title", request.title);
+    put_set(result, "open", request.open);
+    put_set(result, "data", request.data);
+    return result;
+  }
+
+  json operator()(const frame::conv_delete& request) const {
+    return {{"op", "conv.delete"}, {"conv", request.conv.value()}};
+  }
+
+  json operator()(const frame::event_list& request) const {
+    json result{{"op", "event.list"}};
+    put(result, "after", request.after);
+    put(result, "limit", request.limit);
+    put(result, "types", request.types);
+    put(result, "wait_s", request.wait_s);
+    return result;
+  }
+
+  json operator()(const frame::msg_import& request) const {
+    auto messages = json::array();
+    for (const auto& one : request.messages) {
+      messages.push_back({{"from", one.from.value()},
+                          {"ts", one.ts},
+                          {"cid", one.cid},
+                          {"body", one.body}});
+      if (!one.mentions.empty())
+        messages.back()["mentions"] = names(one.mentions);
+    }
+    return {{"op", "msg.import"},
+            {"conv", request.conv.value()},
+            {"messages", messages}};
+  }
+
+  json operator()(const frame::command& command) const {
+    auto result = with_rid(std::visit(*this, command.op), command.rid);
+    put(result, "as", command.as.value());
+    return result;
+  }
+
+  json operator()(const frame::bad_command& refused) const {
+    CHECK_FALSE(refused.text.empty());
+    return with_rid({{"error", to_string(refused.code)}}, refused.rid);
+  }
+
+private:
+  template <class Value>
+  static void put(json& to, const char* name, const Value& value) {
+    if (value != Value{})
+      to[name] = value;
+  }
+
+  template <class Value>
+  static void put_set(json& to, const char* name,
+                      const std::optional<Value>& value) {
+    if (value)
+      to[name] = *value;
+  }
+
+  static json with_rid(json command, std::optional<std::uint64_t> rid) {
+    if (rid)
+      command["rid"] = *rid;
+    return command;
+  }
+};
+
+json meaning_of(const std::string& bytes) {
+  auto result = json::array();
+  for (const auto& one : decode_frame(bytes))
+    result.push_back(std::visit(meaning{}, one));
+  return result;
+}
+
+/// Parses the objects of clients, because CBOR does not keep spaces and
+/// escapes.
+json by_value(json means) {
+  for (auto& one : means) {
+    for (const auto* name : {"body", "data"})
+      if (one.contains(name) && one[name] != "")
+        one[name] = json::parse(one[name].get<std::string>());
+    if (one.contains("messages"))
+      one["messages"] = by_value(one["messages"]);
+  }
+  return means;
+}
+
+} // namespace
+
+TEST_CASE("JSON commands are decoded as the test vectors say") {
+  for (const auto& vector : load_vectors("commands.json")) {
+    CAPTURE(vector["name"].get<std::string>());
+    CHECK(meaning_of(vector["json"]) == json(vector["means"]));
+  }
+}
+
+TEST_CASE("CBOR commands are decoded as the test vectors say") {
+  for (const auto* file : {"commands.json", "cbor.json"})
+    for (const auto& vector : load_vectors(file)) {
+      CAPTURE(vector["name"].get<std::string>());
+      if (vector.contains("cbor"))
+        CHECK(by_value(meaning_of(from_hex(vector["cbor"].get<std::string>())))
+              == by_value(vector["means"]));
+    }
+}
+
+} // namespace caucus::net::vector_commands_test

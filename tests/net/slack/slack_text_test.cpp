@@ -1,0 +1,100 @@
+// Makes plain text of Slack's markup, blocks and attachments.
+#include "net/slack/emoji_codes.hpp"
+#include "net/slack/slack_text.hpp"
+
+#include <doctest/doctest.h>
+
+namespace slack_text_test {
+
+using namespace caucus::net;
+
+namespace {
+
+slack_text convert(const std::string& json) {
+  const auto message = json_view::parse(json);
+  REQUIRE_FALSE(message.is_null());
+  return read_slack_message(message, {.user = [](const std::string& id) {
+                              return id == "U1" ? "ann" : "";
+                            }});
+}
+
+std::string from_markup(const std::string& markup) {
+  return convert(R"({"text":")" + markup + "\"}").text;
+}
+
+} // namespace
+
+TEST_CASE("Slack's markup becomes plain text") {
+  CHECK(from_markup("a &lt;b&gt; &amp;amp;") == "a <b> &amp;");
+  CHECK(from_markup("<@U1>, <@U9|eve>: <#C1|tea> <!here>")
+        == "@ann, @eve: #tea @here");
+  CHECK(from_markup("<https://x.org?a&amp;b|the page>")
+        == "the page (https://x.org?a&b)");
+  CHECK(from_markup("<https://x.org> <mailto:a@x.org|a@x.org>")
+        == "https://x.org a@x.org");
+  for (const auto* text : {"1 < 2 <", "a < b and c > d", "set<std::string> <>"})
+    CHECK(from_markup(text) == text);
+  CHECK(convert(R"({"text":"<@U1> <@U9> <@U1>"})").mentions
+        == std::vector<std::string>{"U1"});
+}
+
+TEST_CASE("rich text keeps its links, lists, quotes and code") {
+  CHECK(convert(R"({"blocks":[{"type":"rich_text","elements":[
+    {"type":"rich_text_section","elements":[{"type":"user","user_id":"U1"},
+      {"type":"text","text":" <@U1> "},
+      {"type":"link","url":"https://x.org","text":"see"},
+      {"type":"emoji","name":"+1","skin_tone":3}]},
+    {"type":"rich_text_list","style":"ordered","elements":[
+      {"type":"rich_text_section","elements":[
+        {"type":"text","text":":tada:","style":{"code":true}}]}]},
+    {"type":"rich_text_quote","elements":[{"type":"text","text":"a\nb"}]}]}]})")
+          .text
+        == "@ann <@U1> see (https://x.org)\U0001F44D\U0001F3FC\n"
+           "1. `:tada:`\n> a\n> b");
+}
+
+TEST_CASE("blocks that repeat the text are not shown twice") {
+  const std::string blocks = R"(,"blocks":[{"type":"rich_text","elements":[
+    {"type":"rich_text_quote","elements":[{"type":"text","text":"a & b\nc"}]}]}]})";
+  CHECK(convert(R"({"text":"&gt; a &amp; b\n&gt; *c*")" + blocks).text
+        == "> a & b\n> *c*");
+  CHECK(convert(R"({"text":"News")" + blocks).text == "News\n> a & b\n> c");
+  CHECK(convert(R"({"text":"Down","blocks":[
+    {"type":"header","text":{"type":"plain_text","text":"Down"}},
+    {"type":"divider"},
+    {"type":"section","fields":[{"type":"mrkdwn","text":"shop"}]}]})")
+          .text
+        == "Down\nshop");
+}
+
+TEST_CASE("all words and addresses of an attachment arrive") {
+  CHECK(convert(R"({"attachments":[{"fallback":"short","pretext":"<!channel>",
+    "title":"Disk","title_link":"https://x.org/1","text":"full",
+    "fields":[{"title":"Node","value":3}],"image_url":"https://x.org/2",
+    "footer":"Grafana","blocks":[{"type":"actions","elements":[{"type":"button",
+      "text":{"type":"plain_text","text":"Visit"},"url":"https://x.org/3"}]}]}]})")
+          .text
+        == "@channel\nDisk (https://x.org/1)\nfull\nVisit (https://x.org/3)\n"
+           "Node: 3\nhttps://x.org/2\nGrafana");
+}
+
+TEST_CASE("a forwarded message is quoted, with its files") {
+  const auto result = convert(R"({"attachments":[{"is_msg_unfurl":true,
+    "author_name":"Bob","text":"a\nb","files":[{"name":"c.pdf"}]}]})");
+  CHECK(result.text == "> Bob:\n> a\n> b\n> [c.pdf]");
+  CHECK(result.files == 1);
+}
+
+TEST_CASE("emoji codes are replaced, but not what only looks like one") {
+  CHECK(replace_emoji_codes("done:tada::tada: :own::flag-de:")
+        == "done\U0001F389\U0001F389 :own:\U0001F1E9\U0001F1EA");
+  CHECK(replace_emoji_codes(":v::skin-tone-2:") == "\u270C\U0001F3FB");
+  CHECK(replace_emoji_codes(":woman-shrugging::skin-tone-6:")
+        == "\U0001F937\U0001F3FF\u200D\u2640\uFE0F");
+  CHECK(replace_emoji_codes("`\n:tada: `") == "`\n\U0001F389 `");
+  for (const auto* text : {"10:100:45", "std::a::b", "https://x.org/:tada:/",
+                           "```\n:tada:\n```", ":", "::", ":tada"})
+    CHECK(replace_emoji_codes(text) == text);
+}
+
+} // namespace slack_text_test

@@ -1,0 +1,145 @@
+// Connects a server's socket to a client without a port. Both use one
+// io_context, so the test controls each step.
+#pragma once
+
+#include "tests/net/http/fake_service.hpp"
+#include "net/socket/http_session.ipp"
+
+#include <boost/beast/_experimental/test/stream.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/websocket/stream.hpp>
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace caucus::net::test {
+
+namespace beast = boost::beast;
+
+/// Records the events of a session. `greet` may answer when it opens.
+class recorder final : public session_events {
+public:
+  void on_open(std::shared_ptr<outbox> where) override {
+    ++opened;
+    out = std::move(where);
+    if (greet)
+      greet(*out);
+  }
+  void on_message(std::string_view text) override {
+    messages.emplace_back(text);
+    if (reply)
+      reply(*out, text);
+  }
+  void on_closed(close_code why) override {
+    ++closed;
+    code = why;
+    out.reset();
+  }
+
+  int opened = 0;
+  int closed = 0;
+  close_code code = close_code::normal;
+  std::vector<std::string> messages;
+  std::shared_ptr<outbox> out;
+  std::function<void(outbox&)> greet;
+  std::function<void(outbox&, std::string_view)> reply;
+};
+
+inline outgoing control(std::string text) {
+  return {std::make_shared<const std::string>(std::move(text)),
+          traffic::control,
+          {},
+          {}};
+}
+
+inline outgoing message(std::uint64_t seq, std::size_t size) {
+  return {std::make_shared<const std::string>(size, '1'), traffic::message,
+          conv_id{"g:1"}, message_seq{seq}};
+}
+
+/// A `client_socket` in memory.
+class memory_socket : public beast::test::stream {
+public:
+  using beast::test::stream::stream;
+
+  std::string address() const { return "test"; }
+  std::uint64_t bytes_taken() { return 0; }
+  void end_next_write_at_once() {}
+  void end_output() { close(); }
+  void cut() { close(); }
+
+  template <class Handler>
+  friend void async_teardown(beast::role_type role, memory_socket& socket,
+                             Handler&& handler) {
+    async_teardown(role, static_cast<beast::test::stream&>(socket),
+                   std::forward<Handler>(handler));
+  }
+};
+
+class session_rig : public session_acceptor {
+public:
+  using stream = beast::test::stream;
+
+  /// Operation number `fail_at` of the server's socket fails. 0: none fails.
+  explicit session_rig(std::size_t fail_at = 0, allowed_origins origins = {});
+  ~session_rig() override;
+
+  std::shared_ptr<session_events> accept() override;
+
+  /// Runs everything that is ready, and what follows from it.
+  void run();
+
+  /// Moves the lane's clock forward.
+  void advance(mono_ms ms);
+
+  void send_raw(std::string_view bytes);
+
+  /// Everything that the server has written so far, as HTTP text.
+  [[nodiscard]] std::string received_raw() const;
+
+  /// Upgrades to a WebSocket. From then on, messages go to `received`.
+  void connect(std::string subprotocol = {});
+
+  /// Sends one message, or only a part of it if `last` is false.
+  void send(std::string text, bool last = true);
+
+  void say_goodbye();
+
+  io_lane lane{1, 0};
+  mono_ms now = 0;
+  beast::test::fail_count fails;
+  fake_service service;
+  fake_admin admin;
+  http_router router;
+  address_guard guard{{}, {}};
+  http_context context{router, lane, *this, guard};
+  connection_gauge gauge;
+  std::shared_ptr<recorder> owner = std::make_shared<recorder>();
+  int accepts = 0;
+  bool full = false;
+
+  stream client_end;
+  std::optional<beast::websocket::stream<stream>> client;
+  beast::flat_buffer buffer;
+  std::optional<beast::error_code> handshake;
+  beast::error_code client_error;
+  std::vector<std::string> received;
+
+private:
+  void read();
+};
+
+} // namespace caucus::net::test
+
+// Compiled once, in session_rig_test.cpp, because it takes a minute.
+namespace caucus::net {
+
+extern template class http_session<test::memory_socket>;
+extern template class ws_session<test::memory_socket>;
+
+} // namespace caucus::net

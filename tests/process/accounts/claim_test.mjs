@@ -1,0 +1,117 @@
+// An account that a back end or an import has created can be claimed once: by
+// an identity provider, by an invitation, or by a back end's token.
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { addKey, backEnd, call, password_hash } from "../lib/back_end.mjs";
+import { caucus } from "../lib/caucus.mjs";
+import { Client } from "../lib/client.mjs";
+import { Node, password, tempDir } from "../lib/node.mjs";
+import { claims, sign } from "../lib/token.mjs";
+
+const secret = randomBytes(32).toString("hex");
+const dir = tempDir();
+let node, key, shop;
+
+before(async () => {
+  writeFileSync(join(dir, "secret"), secret, { mode: 0o600 });
+  node = await Node.start({ args: ["--registration", "open",
+    "--jwt-issuer", `issuer=idp,secret=${join(dir, "secret")}`] });
+  key = await addKey(node, "shop");
+  shop = backEnd(node, key);
+});
+after(async () => {
+  await node?.remove();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+const path = (user) => `users/${encodeURIComponent(user)}`;
+const invite = async (user) =>
+  (await caucus("admin", "invite", user, "--data", node.data)).text.trim();
+const register = async (user, invitation) =>
+  (await node.post("/api/v1/register", { user, password, invitation })).status;
+
+/// Each of these returns whether it got into the account.
+const ways = {
+  async provider(user, more = {}) {
+    const client = await Client.connect(node);
+    const token = sign({ ...claims(user, 60), iss: "idp", ...more }, secret);
+    const isIn = await client.ask("hello", { token }).then(() => true, () => false);
+    client.terminate();
+    return isIn;
+  },
+  async invitation(user, invitation) {
+    return await register(user, invitation ?? await invite(user)) === 201
+      && (await node.post("/api/v1/login", { user, password })).status === 200;
+  },
+  async token(user) {
+    return (await call(node, key, "POST", `${path(user)}/token`, {})).status === 200;
+  },
+};
+
+for (const [first, claim] of Object.entries(ways))
+  test(`the ${first} claims an account, and then nothing else does`, async () => {
+    const user = `Dora+${first}@shop.example`;
+    assert.equal((await shop("PUT", path(user), { name: "Dora" })).claimed, false);
+    assert(await claim(user));
+    const { claimed, name } = await shop("GET", path(user));
+    assert.deepEqual({ claimed, name }, { claimed: true, name: "Dora" });
+    for (const other of Object.keys(ways))
+      assert.equal(await ways[other](user),
+        other === first && first !== "invitation", other);
+  });
+
+test("of claimants who come at once, exactly one wins", async () => {
+  for (const user of ["r1", "r2", "r3", "r4"]) {
+    await shop("PUT", path(user));
+    const invitation = await invite(user);
+    const wins = await Promise.all(
+      [ways.invitation(user, invitation), ways.provider(user), ways.token(user)]);
+    assert.equal(wins.filter(Boolean).length, 1, `${wins}`);
+  }
+});
+
+test("open registration claims nothing", async () => {
+  await shop("PUT", path("ann"));
+  assert.equal(await register("ann"), 409);
+  assert.equal(await register("ann", await invite("eve")), 409);
+  assert.equal(await register("Ann", await invite("eve")), 400);
+  assert.equal((await shop("GET", path("ann"))).claimed, false);
+});
+
+test("a disabled account and a key's account cannot be claimed", async () => {
+  await shop("PUT", path("off"), { disabled: true });
+  for (const user of ["off", "shop"])
+    for (const [way, claim] of Object.entries(ways))
+      assert.equal(await claim(user), false, `${way} for ${user}`);
+});
+
+test("after the removal of a password, only a new invitation works", async () => {
+  const old = await invite("bea");
+  assert(await ways.invitation("bea", old));
+  await shop("PUT", path("bea"), { password_hash: "" });
+  assert.equal(await ways.invitation("bea", old), false);
+  assert.equal(await ways.provider("bea"), false);
+  assert(await ways.invitation("bea"));
+});
+
+test("with an origin, user.put changes only that origin's accounts", async () => {
+  await node.register("root");
+  const put = (user, fields) => call(node, key, "PUT", path(user), fields);
+  const before = await shop("GET", path("root"));
+  const taken = await put("root", { origin: "redis", name: "X", password_hash });
+  assert.equal(taken.body.code, "conflict");
+  assert.deepEqual(await shop("GET", path("root")), before);
+  assert.equal((await put("cy", { origin: "redis" })).body.origin, "redis");
+  assert.equal((await put("cy", { origin: "slack" })).body.code, "conflict");
+  assert.equal((await put("cy", { origin: "redis", name: "Cy" })).body.name, "Cy");
+  for (const origin of ["", null, "x".repeat(65)])
+    assert.equal((await put("root", { origin })).body.code, "bad_request");
+});
+
+test("a token whose nbf is text is refused", async () => {
+  assert.equal(await ways.provider("tim", { nbf: "4000000000" }), false);
+  assert(await ways.provider("tim", { nbf: 1 }));
+});

@@ -1,0 +1,112 @@
+// The Python package of clients/python as people install it, also while its
+// server is killed. tests/browser has the same for the JavaScript package.
+import assert from "node:assert/strict";
+import { spawn, spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { after, before, describe, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { adminAt } from "../lib/caucus.mjs";
+import { freePort, Node, tempDir } from "../lib/node.mjs";
+import { until } from "../lib/wait.mjs";
+
+const home = fileURLToPath(new URL("../../../clients/python/", import.meta.url));
+const guide = readFileSync(
+  new URL("../../../docs/guides/embed.md", import.meta.url), "utf8");
+const folder = tempDir();
+const environment = fileURLToPath(
+  new URL("../node_modules/.cache/python", import.meta.url));
+const python = join(environment, "bin/python");
+
+/// Runs a program to its end. Returns its whole output.
+function run(program, ...args) {
+  const { status, stdout, stderr, error } = spawnSync(program, args,
+    { encoding: "utf8", cwd: folder });
+  const output = error ?? stdout + stderr;
+  assert.equal(status, 0, `${program} ${args.join(" ")} said:\n${output}`);
+  return output;
+}
+
+/// Installs the package into a new environment. That takes longer than the tests,
+/// so it is done again only if Python or the package has changed.
+function install() {
+  const sources = readdirSync(join(home, "src"), { recursive: true })
+    .filter((name) => /\.(py|typed)$/.test(name)).map((name) => `src/${name}`);
+  const hash = createHash("sha256").update(run("python3", "-VV"));
+  for (const name of ["pyproject.toml", "README.md", ...sources])
+    hash.update(name).update(readFileSync(join(home, name)));
+  const stamp = join(environment, hash.digest("hex"));
+  if (existsSync(stamp)) return;
+  run("python3", "-m", "venv", "--clear", environment);
+  run(python, "-m", "pip", "install", "--quiet", home);
+  writeFileSync(stamp, "");
+}
+
+describe("the Python package", () => {
+  before(install);
+  after(() => rmSync(folder, { recursive: true, force: true }));
+
+  test("passes its own tests", () => {
+    assert.match(run(python, "-m", "unittest", "discover", "-s", join(home, "tests")),
+      /^Ran \d\d tests/m);
+  });
+
+  test("loses and repeats nothing while its server is killed", async () => {
+    const node = await Node.start();
+    const [ann, bob] = await node.accounts("ann", "bob");
+    const talk = spawn(python, [join(home, "tests/talk.py"), node.ws, ann.token,
+      bob.token, "bob", "400"], { stdio: ["ignore", "pipe", "inherit"] });
+    try {
+      let last;
+      for await (const line of createInterface(talk.stdout)) {
+        last = line;
+        if (["50", "150", "250", "350"].includes(line)) {
+          await node.kill();
+          await node.up();
+        }
+      }
+      assert.equal(last, "all 400 arrived");
+    } finally {
+      talk.kill("SIGKILL");
+      await node.remove();
+    }
+  });
+
+  test("runs the back end of docs/guides/embed.md", async () => {
+    const node = await Node.start();
+    const shop = `http://localhost:${await freePort()}`;
+    const { text } = await adminAt(node, "key", "add", "shop");
+    const [key] = /ck_\S+/.exec(text);
+    const programs = ["events.py", "shop.py"].map((name) => {
+      const [, code] = new RegExp(`\`\`\`python\n(# ${name}.*?)\`\`\``, "s").exec(guide);
+      writeFileSync(join(folder, name), code.replace("8080", node.port)
+        .replace("3000", new URL(shop).port));
+      return () => spawn(python, [name], { cwd: folder,
+        stdio: ["ignore", "pipe", "inherit"],
+        env: { ...process.env, CAUCUS_KEY: key } });
+    });
+    const events = programs[0]();
+    let backEnd;
+    try {
+      await until("the feed to begin", () => existsSync(join(folder, "cursor.txt")));
+      backEnd = programs[1]();
+      const token = await until("the shop to open", () =>
+        fetch(`${shop}/chat-token`).then((reply) => reply.text(), () => ""));
+      const reply = await fetch(
+        `${node.http}/api/v1/conversations/a:order-1234/messages`,
+        { headers: { authorization: `Bearer ${token}` } });
+      const { messages } = await reply.json();
+      assert.deepEqual(messages.map(({ from, body }) => [from, body.text]),
+        [["shop", "Your parcel has left."]]);
+      const lines = createInterface(events.stdout)[Symbol.asyncIterator]();
+      assert.equal((await lines.next()).value,
+        "a:order-1234: shop: Your parcel has left.");
+    } finally {
+      events.kill();
+      backEnd?.kill();
+      await node.remove();
+    }
+  });
+});

@@ -1,0 +1,56 @@
+// Runs each scenario of `caucus load` for a moment. failover_test.mjs runs
+// `send` against three nodes.
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { caucus } from "../lib/caucus.mjs";
+import { Node } from "../lib/node.mjs";
+
+let node;
+
+before(async () => {
+  node = await Node.start({ args: ["--connections-per-user", "0",
+    "--commands-per-second", "0", "--user-commands-per-second", "0",
+    "--logins-per-minute", "0", "--connects-per-second", "0"] });
+});
+after(() => node?.remove());
+
+async function load(scenario, ...more) {
+  const file = join(node.data, `${scenario}.json`);
+  const { code, text } = await caucus("load", "--url", node.http.replace("http", "ws"),
+    "--scenario", scenario, "--users", "4", "--json", file, ...more,
+    ...(more.includes("--seconds") ? [] : ["--seconds", "1"]));
+  assert.equal(code, 0, text);
+  const report = JSON.parse(await readFile(file, "utf8"));
+  assert(report.good, text);
+  return report;
+}
+
+for (const [scenario, ...more] of [["groups", "--members", "4", "--marks"],
+  ["fanout", "--members", "8"], ["mixed", "--rate", "100"]])
+  test(`${scenario}: everything that was sent is delivered and can be read`, async () => {
+    const report = await load(scenario, "--connections", "8", "--read-back", ...more);
+    assert(report.read_back.acknowledged > 0);
+    assert(report.delivered > 0);
+  });
+
+test("a burst waits in the generator and does not exceed a session's limits", async () => {
+  const report = await load("mixed", "--connections", "4", "--rate", "3000", "--seconds", "0.1");
+  assert.deepEqual(report.errors, {});
+});
+
+test("history: sessions read pages", async () => {
+  const report = await load("history", "--connections", "4", "--depth", "300");
+  assert(report.errand.count > 0);
+});
+
+test("storm: each session comes back", async () => {
+  const report = await load("storm", "--connections", "20");
+  assert(report.errand.count >= 20);
+});
+
+test("idle: all sessions stay", async () => {
+  const report = await load("idle", "--connections", "20");
+  assert.equal(report.sessions_lost, 0);
+});

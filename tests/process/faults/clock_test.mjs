@@ -1,0 +1,102 @@
+// Nodes whose clocks are hours or days ahead, and are corrected while they run.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { Client } from "../lib/client.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { Node } from "../lib/node.mjs";
+import { until } from "../lib/wait.mjs";
+import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
+
+const hour = 3600000;
+const day = 24 * hour;
+
+let clocks;
+before(() => (clocks = new WrongClocks()));
+after(() => clocks?.remove());
+
+const near = (ts, now) => assert(Math.abs(ts - now) < 60000,
+  `dated ${new Date(ts).toISOString()} at ${new Date(now).toISOString()}`);
+
+test("messages have the right time after the node's clock was corrected", async () => {
+  const node = await Node.start({ wrap: clocks.wrap("one", 3 * hour) });
+  try {
+    const [ann] = await node.accounts("ann");
+    const client = await Client.open(node, ann);
+    const { conv } = await client.ask("conv.create",
+      { kind: "group", title: "t", members: [] });
+    const first = await client.send(conv, "ahead");
+    near(first.ts, Date.now() + 3 * hour);
+    clocks.set("one", 0);
+    const cid = "once";
+    const say = () =>
+      client.ask("msg.send", { conv, cid, body: { text: "right" } });
+    const second = await say();
+    near(second.ts, Date.now());
+    assert(BigInt(second.id) > BigInt(first.id), "ids rise");
+    const edit = await client.ask("msg.edit",
+      { conv, seq: second.seq, body: { text: "edited" } });
+    near(edit.ts, Date.now());
+    assert.deepEqual(await say(), second, "a retry has the same time");
+    const { messages } = await client.ask("msg.history", { conv, limit: 10 });
+    const kept = messages.find((one) => one.seq === second.seq);
+    assert.equal(kept.ts, second.ts);
+    assert.equal(kept.edited, edit.ts);
+    await until("the warning", () => /what=clock_behind_ids why="this node's clock is 10\d\d\d s behind/
+      .test(node.said));
+    // A restart must give the same result.
+    await node.stop();
+    await node.up();
+    const again = await Client.open(node, ann);
+    const third = await again.send(conv, "later");
+    near(third.ts, Date.now());
+    assert(BigInt(third.id) > BigInt(edit.id));
+    again.terminate();
+    client.terminate();
+  } finally {
+    await node.remove();
+  }
+});
+
+test("a leader whose clock is 8 days ahead stores no message twice", async () => {
+  const cluster = new Cluster();
+  try {
+    for (const i of [0, 1, 2])
+      await cluster.launch({ begins: i === 0,
+        wrap: clocks.wrap(`node${i}`, i === 2 ? 8 * day : 0) });
+    await cluster.ready();
+    await cluster.balanced();
+    const [second, , ahead] = cluster.nodes;
+    const [ann] = await second.accounts("ann");
+    const client = await Client.open(second, ann);
+    const sent = [];
+    for (let i = 0; i < 16; ++i) { // enough that each node leads some of them
+      const { conv } = await client.ask("conv.create",
+        { kind: "group", title: `${i}`, members: [] });
+      const message = { conv, cid: "c", body: { text: "once" } };
+      sent.push({ message, ack: await client.ask("msg.send", message) });
+    }
+    const again = async () => {
+      for (const { message, ack } of sent) {
+        const client = await Client.open(second, ann);
+        await until("an answer", async () => {
+          const reply = await client.ask("msg.send", message)
+            .catch((error) => (error.retry ? null : Promise.reject(error)));
+          if (reply) assert.deepEqual(reply, ack);
+          return reply;
+        });
+        client.terminate();
+      }
+    };
+    await ahead.stop(); // now other nodes lead, with other clocks
+    await again();
+    await ahead.up();
+    await cluster.settled();
+    await second.stop();
+    await second.up();
+    await cluster.settled(); // the first leader may lead again
+    await again();
+    client.terminate();
+  } finally {
+    await cluster.remove();
+  }
+});

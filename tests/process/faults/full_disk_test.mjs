@@ -1,0 +1,154 @@
+// A full disk. The node refuses writes before one can fail, continues to serve
+// reads, and recovers by itself. In a cluster, other nodes lead in the
+// meantime.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { rmSync, statfsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { Client, Refused } from "../lib/client.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { fetch } from "../lib/contract/contract_http.mjs";
+import { readAll } from "../lib/log.mjs";
+import { Node, tempDir } from "../lib/node.mjs";
+import { Traffic } from "../lib/traffic/traffic.mjs";
+import { rest, until } from "../lib/wait.mjs";
+
+const diskMib = 256;
+const fullMs = 8000; // how long the disk stays full under load
+// If the full node continued to lead, messages would wait for all that time.
+const writableMs = 7000;
+const refusalMs = 7000; // less than a node tries to find another leader: 10 s
+
+let dir, mounted;
+
+before(() => {
+  dir = tempDir(); // a file system in memory
+  mounted = spawnSync("mount", ["-t", "tmpfs", "-o", `size=${diskMib}m`,
+    "caucus-test", dir]).status === 0;
+});
+after(() => {
+  if (mounted) spawnSync("umount", [dir]);
+  rmSync(dir, { recursive: true, force: true });
+});
+
+const filler = () => join(dir, "filler");
+
+const free = () => {
+  const { bavail, bsize } = statfsSync(dir);
+  return bavail * bsize;
+};
+
+/// Fills the disk except for this many bytes.
+function leave(bytes) {
+  for (let part = 1 << 20; part >= 4096; part >>= 1)
+    while (free() >= bytes + part)
+      writeFileSync(filler(), Buffer.alloc(part), { flag: "a" });
+}
+
+/// Frees the disk again.
+const makeRoom = () => rmSync(filler(), { force: true });
+
+/// Waits until /metrics reports whether writes are refused: 0 or 1.
+const reports = (node, refused) => until(`writes_refused ${refused}`, async () =>
+  new RegExp(`^caucus_writes_refused ${refused}$`, "m")
+    .test(await (await fetch(`${node.http}/metrics`)).text()));
+
+test("a single node refuses writes before its disk is full", async (t) => {
+  if (!mounted) return t.skip("it takes the right to mount");
+  const data = join(dir, "single");
+  const node = await Node.start({ data, args: ["--min-free", "64M"] });
+  try {
+    const [account] = await node.accounts("ann");
+    let ann = await Client.open(node, account);
+    const { conv } = await ann.ask("conv.create",
+      { kind: "group", members: [], title: "Tea" });
+    leave(96 << 20);
+    const text = "x".repeat(15000);
+    const acked = [];
+    let refusal, took;
+    for (let i = 0; !refusal; ++i) {
+      assert(i < 10000, "it never refuses");
+      const begin = performance.now();
+      try {
+        acked.push(await ann.ask("msg.send",
+          { conv, cid: `${i}`, body: { text } }));
+      } catch (error) {
+        if (!(error instanceof Refused)) throw error;
+        refusal = error;
+        took = performance.now() - begin;
+      }
+    }
+    console.log(`full disk: refused after ${acked.length} messages, with ${
+      free() >> 20} MiB free`);
+    assert.equal(refusal.code, "unavailable");
+    assert(took < refusalMs, `it took ${took} ms to refuse`);
+    assert(acked.length > 100);
+    const ready = await fetch(`${node.http}/readyz`);
+    assert.equal(ready.status, 200); // it still serves reads
+    assert.match(await ready.text(), /writes are refused/);
+    await reports(node, 1);
+    await until("a line in the log", () => /what=disk_low/.test(node.said));
+    assert.equal((await readAll(ann, conv)).size, acked.length);
+
+    // Fills the rest of the disk at once. The node writes nothing any more, so
+    // nothing fails, and new clients can read.
+    leave(0);
+    await rest(2000);
+    const late = await Client.open(node, await node.login("ann"));
+    assert.equal((await readAll(late, conv)).size, acked.length);
+    late.terminate();
+    makeRoom();
+    await until("it to take messages again", () =>
+      ann.ask("msg.send", { conv, cid: "last", body: { text } })
+        .catch(() => null));
+    await until("a line in the log", () => /what=disk_well/.test(node.said));
+    await reports(node, 0);
+    ann.terminate();
+    await node.kill();
+    await node.up();
+    ann = await Client.open(node, account);
+    assert.equal((await readAll(ann, conv)).size, acked.length + 1);
+    ann.terminate();
+  } finally {
+    makeRoom();
+    await node.remove();
+  }
+});
+
+test("other nodes lead while the disk of one node is full", async (t) => {
+  if (!mounted) return t.skip("it takes the right to mount");
+  const cluster = new Cluster();
+  let traffic;
+  try {
+    for (const data of [undefined, join(dir, "one"), undefined])
+      await cluster.launch({ begins: cluster.nodes.length === 0, data });
+    await cluster.ready();
+    await cluster.balanced();
+    const [, victim] = cluster.nodes;
+    traffic = await Traffic.begin(cluster,
+      { bytes: 8000, pause: 100, patience: 20000 });
+    const begin = performance.now();
+    leave(0);
+    const took = Math.round(await traffic.everyoneWrites());
+    await until("it to lead nothing", async () =>
+      (await cluster.status()).nodes
+        .find((one) => one.node === victim.number).leaders === 0);
+    await rest(fullMs);
+    const slowest = Math.round(traffic.history.slowest(begin));
+    console.log(`full disk: writable again after ${took} ms, the slowest `
+      + `message took ${slowest} ms`);
+    assert(slowest < writableMs);
+    assert(victim.alive, victim.said);
+    await until("the log to say why", () =>
+      /what=hand_over .*low_disk/.test(victim.said));
+    await reports(victim, 1);
+    makeRoom();
+    console.log(`full disk: ${await traffic.end(cluster)}`);
+    await reports(victim, 0);
+  } finally {
+    makeRoom();
+    await traffic?.close();
+    await cluster.remove();
+  }
+});

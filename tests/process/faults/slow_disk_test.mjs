@@ -1,0 +1,58 @@
+// The disk of one node becomes slow while clients write. Other nodes must take
+// over its groups, and it must get none back while its disk is slow.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Cluster } from "../lib/cluster.mjs";
+import { SlowDisks } from "../lib/faults/slow_disk.mjs";
+import { Traffic } from "../lib/traffic/traffic.mjs";
+import { rest, until } from "../lib/wait.mjs";
+
+const firstSyncMs = 12000; // longer than any message may wait
+const writableMs = 9000;
+const syncMs = 5000; // for the later ones
+const patience = 20000; // ms; long enough that no client tries another node
+// Longer than the cluster waits before it moves leaders back to their places.
+const watchMs = 13000;
+
+test("a leader whose disk takes seconds for each sync hands over", async () => {
+  const disks = new SlowDisks();
+  const cluster = new Cluster();
+  let traffic;
+  try {
+    for (const name of ["a", "b", "c"])
+      await cluster.launch({ begins: name === "a", wrap: disks.wrap(name) });
+    await cluster.ready();
+    const { nodes } = await cluster.balanced();
+    const most = nodes.reduce((a, b) => (b.leaders > a.leaders ? b : a));
+    assert(most.leaders > 0);
+    const at = cluster.nodes.findIndex((node) => node.number === most.node);
+    const victim = cluster.nodes[at];
+    const name = "abc"[at];
+    const leaders = async () => (await cluster.status(cluster.others(victim)[0]))
+      .nodes.find((one) => one.node === victim.number).leaders;
+    traffic = await Traffic.begin(cluster, { patience });
+
+    const begin = performance.now();
+    disks.slow(name, firstSyncMs);
+    const took = Math.round(await traffic.everyoneWrites(begin));
+    await until("it to lead nothing", async () => await leaders() === 0);
+    disks.slow(name, syncMs);
+    const slowest = Math.round(traffic.history.slowest(begin));
+    console.log(`slow disk: writable again after ${took} ms, the slowest `
+      + `message took ${slowest} ms (leader of ${most.leaders} groups)`);
+    assert(took < writableMs && slowest < writableMs);
+    await until("the log to say why", () => /what=disk_slow/.test(victim.said)
+      && /what=hand_over .*slow_disk/.test(victim.said));
+
+    await rest(watchMs);
+    assert.equal(await leaders(), 0);
+    assert(traffic.history.slowest(begin) < writableMs);
+    disks.mend(name);
+    console.log(`slow disk: ${await traffic.end(cluster)}`);
+  } finally {
+    for (const name of ["a", "b", "c"]) disks.mend(name);
+    await traffic?.close();
+    await cluster.remove();
+    disks.remove();
+  }
+});

@@ -1,0 +1,128 @@
+// Imports the small exports in tests/exports into a real node.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { adminAt, caucus } from "../lib/caucus.mjs";
+import { Client } from "../lib/client.mjs";
+import { Node, tempDir } from "../lib/node.mjs";
+import { until } from "../lib/wait.mjs";
+
+const exports = fileURLToPath(new URL("../../exports/", import.meta.url));
+let node, service, key, dir, zip;
+
+const run = (kind, file, ...more) =>
+  caucus("import", kind, file, "--url", node.http, "--key", key, ...more);
+
+before(async () => {
+  node = await Node.start();
+  let made;
+  await until(() => `a key: ${made?.text}`, async () => {
+    made = await adminAt(node, "key", "add", "importer");
+    key = made.text.match(/ck_[\w-]{43}/)?.[0];
+    return key;
+  }, { pause: 200 });
+  service = await until("a session", () =>
+    Client.open(node, { user: "importer", token: key }).catch(() => null),
+  { pause: 200 });
+  dir = tempDir();
+  zip = join(dir, "slack.zip");
+  execFileSync("python3", ["-m", "zipfile", "-c", zip, "users.json",
+    "channels.json", "groups.json", "dms.json", "mpims.json", "general/",
+    "tea-lovers/", "D01/"], { cwd: join(exports, "slack") });
+});
+after(async () => {
+  await node?.remove();
+  if (dir) rmSync(dir, { recursive: true, force: true });
+});
+
+const history = async (conv) =>
+  (await service.ask("msg.history", { conv })).messages
+    .filter(({ ev }) => ev === undefined);
+
+test("an export of Slack arrives with its authors and times", async () => {
+  const { code, text } = await run("slack", zip);
+  assert.equal(code, 0, text);
+  assert.match(text, /new: 3 users and 6 messages, in 3 conversations/);
+  assert.match(text, /2 {2}reactions/);
+  const general = await history("a:slack-C01");
+  assert.deepEqual(general.map(({ from, ts, body }) => [from, ts, body.text]), [
+    ["ann", 1512085950000, "Who wants tea & cake, @bob.jones?"],
+    ["cat", 1512085960000, "See the menu (https://tea.example/menu)"],
+    ["bob.jones", 1512172350000,
+      "> Who wants tea & cake, @bob.jones?\nMe!"],
+    ["clock~bot", 1512172360000, "It is five o'clock"],
+  ]);
+  assert(general.every(({ imported }) => imported));
+  assert.deepEqual(general[0].mentions, ["bob.jones"]);
+  assert.equal((await history("d:ann:bob.jones")).length, 1);
+  assert((await service.ask("user.info", { user: "cat" })).disabled);
+});
+
+test("members find the messages, and none is unread", async () => {
+  const { token } = await service.ask("user.token", { user: "ann" });
+  const ann = await Client.open(node, { user: "ann", token });
+  const list = await until("all conversations", async () => {
+    const { conversations } = await ann.ask("conv.list");
+    return conversations.length === 3 && conversations;
+  });
+  assert.deepEqual(list.map(({ unread }) => unread), [0, 0, 0]);
+  assert(list.every(({ last }) => last.imported));
+  // A new message is the only unread one.
+  await service.ask("msg.send", { conv: "a:slack-C01", cid: "new", body: {} });
+  assert.equal((await ann.ask("conv.info", { conv: "a:slack-C01" })).unread, 1);
+  await ann.close();
+});
+
+test("a second import changes nothing", async () => {
+  const { head } = await service.ask("conv.info", { conv: "a:slack-C01" });
+  const { code, text } = await run("slack", zip);
+  assert.equal(code, 0, text);
+  assert.match(text, /new: 0 users and 0 messages/);
+  assert.match(text, /there already: 6 messages/);
+  assert.equal((await service.ask("conv.info", { conv: "a:slack-C01" })).head,
+    head);
+});
+
+test("an online member is told where the log ends", async () => {
+  const { token } = await service.ask("user.token", { user: "ann" });
+  const ann = await Client.open(node, { user: "ann", token });
+  const conv = "a:slack-G01";
+  const old = { from: "gone", ts: 1, cid: "1", body: { text: "old" } };
+  assert.deepEqual(
+    await service.ask("msg.import", { conv, messages: [old] }),
+    { conv, added: 1 });
+  const told = await ann.event("the new head", ({ ev, heads }) =>
+    ev === "heads" && heads[conv]);
+  const found = await ann.ask("msg.history", { conv, limit: 1 });
+  assert.equal(found.messages[0].seq, told.heads[conv]);
+  assert.equal(found.messages[0].ts, 1);
+  await ann.close();
+});
+
+test("an export of Mattermost arrives", async () => {
+  const { code, text } = await run("mattermost", join(exports, "mattermost.jsonl"),
+    "--users", "email");
+  assert.equal(code, 0, text);
+  assert.match(text, /new: 2 users and 5 messages, in 3 conversations/);
+  const square = await history("a:mm-home:town-square");
+  assert.deepEqual(square.map(({ from, body }) => [from, body.text]), [
+    ["dan@example.org", "first, @eve."],
+    ["eve@example.org", "second"],
+    ["eve@example.org", "> first, @eve.\nthird"],
+  ]);
+  assert.equal(square[2].body.reply_to, square[0].cid);
+  assert.equal((await history("d:dan@example.org:eve@example.org")).length, 1);
+});
+
+test("a wrong key and a wrong file are errors that say what to do", async () => {
+  const wrong = await caucus("import", "slack", zip, "--url", node.http,
+    "--key", `ck_${"A".repeat(43)}`);
+  assert.equal(wrong.code, 1);
+  assert.match(wrong.text, /key add/);
+  const readme = join(exports, "README.md");
+  assert.match((await run("slack", readme)).text, /zip archive/);
+  assert.match((await run("mattermost", readme)).text, /not a bulk export/);
+});

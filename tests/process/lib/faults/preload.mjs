@@ -1,0 +1,23 @@
+// Compiles the libraries that tests load into a node with LD_PRELOAD.
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, renameSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+
+const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
+
+/// Returns the path of the library made from NAME.c in this folder. Each test
+/// file is a process of its own, so the library is kept in node_modules/.cache.
+export function preload(name) {
+  const source = path(`${name}.c`);
+  const hash = createHash("sha256").update(readFileSync(source)).digest("hex");
+  const folder = path("../../node_modules/.cache");
+  const library = `${folder}/${hash}.so`;
+  if (!existsSync(library)) {
+    const made = `${library}.${process.pid}`;
+    mkdirSync(folder, { recursive: true });
+    execFileSync("cc", ["-shared", "-fPIC", "-O1", "-o", made, source, "-ldl"]);
+    renameSync(made, library);
+  }
+  return library;
+}

@@ -1,0 +1,28 @@
+// Sets the wall clocks of single nodes while the nodes run.
+import { closeSync, existsSync, openSync, rmSync, writeSync } from "node:fs";
+import { join } from "node:path";
+import { tempDir } from "../node.mjs";
+import { preload } from "./preload.mjs";
+
+export class WrongClocks {
+  #dir = tempDir();
+
+  /// The command that runs a node whose clock has this name and is `ms` ahead.
+  wrap(name, ms = 0) {
+    this.set(name, ms);
+    return ["env", `LD_PRELOAD=${preload("wrong_clock")}`,
+      `WRONG_CLOCK=${join(this.#dir, name)}`];
+  }
+
+  /// Changes the file in place, because the node has mapped it into its memory.
+  set(name, ms) {
+    const path = join(this.#dir, name);
+    const file = openSync(path, existsSync(path) ? "r+" : "w");
+    const bytes = Buffer.alloc(8);
+    bytes.writeBigInt64LE(BigInt(ms));
+    writeSync(file, bytes, 0, 8, 0);
+    closeSync(file);
+  }
+
+  remove() { rmSync(this.#dir, { recursive: true, force: true }); }
+}

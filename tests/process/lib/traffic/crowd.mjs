@@ -1,0 +1,46 @@
+// Many users of an external issuer. A node creates such a user at the first
+// request, without the password hash that a registration would cost.
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { rmSync, writeFileSync } from "node:fs";
+import { get } from "node:http";
+import { join } from "node:path";
+import { tempDir } from "../node.mjs";
+import { claims, sign } from "../token.mjs";
+import { parallel } from "../wait.mjs";
+
+export class Crowd {
+  #secret = randomBytes(48);
+  #dir = tempDir();
+
+  constructor() {
+    writeFileSync(join(this.#dir, "secret"), this.#secret.toString("base64"),
+      { mode: 0o600 });
+  }
+
+  /// The arguments of a node that accepts these users.
+  get args() {
+    return ["--jwt-issuer",
+      `issuer=crowd,secret64=${join(this.#dir, "secret")}`];
+  }
+
+  account(user) {
+    const token = sign({ ...claims(user, 3600), iss: "crowd" }, this.#secret);
+    return { user, token };
+  }
+
+  /// Makes the node create these users. Does not use `fetch`, which checks each
+  /// answer against the contract and needs several times the CPU.
+  async create(node, users) {
+    await parallel(users, 50, async (user) => {
+      const headers = { authorization: `Bearer ${this.account(user).token}` };
+      const [reply] = await once(get(`${node.http}/api/v1/sync`, { headers }),
+        "response");
+      await once(reply.resume(), "end");
+      assert.equal(reply.statusCode, 200, user);
+    });
+  }
+
+  remove() { rmSync(this.#dir, { recursive: true, force: true }); }
+}

@@ -1,0 +1,238 @@
+// A client that loses its connection again and again and resumes at another
+// node, by the rules of docs/reference/protocol.md. It checks that it hears
+// nothing twice on one connection, nothing out of order, and misses nothing.
+import assert from "node:assert/strict";
+import { Client, Gone, Refused } from "../client.mjs";
+import { rest, until } from "../wait.mjs";
+
+/// The fields of an entry that never change. The body of a message can change.
+export const signature = ({ ev = "message", seq, id, ts, from, cid, target,
+  reaction, on, members }) =>
+  JSON.stringify([ev, seq, id, ts, from, cid, target, reaction, on, members]);
+
+/// The entries that a client knows of one conversation, by seq.
+export class Entries {
+  #bySeq = new Map();
+  contiguous = 0; // no entry is missing up to this seq
+
+  /// Fails if two sources disagree about the entry at a seq.
+  add(entry) {
+    const text = signature(entry);
+    const known = this.#bySeq.get(entry.seq);
+    assert(known === undefined || known === text,
+      `two truths of ${entry.conv}: ${known} and ${text}`);
+    this.#bySeq.set(entry.seq, text);
+    while (this.#bySeq.has(this.contiguous + 1)) ++this.contiguous;
+  }
+
+  at(seq) { return this.#bySeq.get(seq); }
+}
+
+export class Follower {
+  #logs = new Map(); // conv -> Entries
+  #heads = new Map(); // conv -> the newest seq that the node has mentioned
+  /// The conversations that came in a page or an entry. `sync` may be a moment
+  /// late about a new one. Then `conv.added` follows, maybe behind an entry, so
+  /// that a hole before this entry is no fault.
+  #found = new Set();
+  #unsent = null; // the message that has no answer yet: { conv, cid, body }
+  #sent = 0;
+
+  /// Counts of events, for the test's report.
+  counts = { connections: 0, synced: 0, late: 0, jumps: 0, heads: 0, resyncs: 0,
+    retries: 0, refused: 0 };
+  /// Called with the ms that each `hello` and sync took.
+  syncTook = () => {};
+  /// This client's acknowledged messages: [{ conv, cid, seq }].
+  acks = [];
+
+  /// `acked` is shared by all followers: conv -> the highest seq that was
+  /// acknowledged to any of them. `convs` are this user's conversations.
+  constructor(account, nodes, random, acked, convs) {
+    Object.assign(this, { account, nodes, random, acked, convs });
+  }
+
+  log(conv) {
+    if (!this.#logs.has(conv)) this.#logs.set(conv, new Entries());
+    return this.#logs.get(conv);
+  }
+
+  /// Opens one connection and drops it after `stay` ms, whatever the client is
+  /// doing. With `word`, closes it properly instead.
+  async visit({ node, stay, resume, word }) {
+    ++this.counts.connections;
+    const known = new Map(this.acked);
+    const cut = rest(stay);
+    let client;
+    try {
+      client = await Client.connect(node);
+      const life = this.#live(client, resume);
+      life.catch(() => {}); // awaited below
+      await Promise.race([cut, life]);
+      if (client.synced && this.behind(known).length > 0)
+        await this.#lag(known, life);
+      if (word && !client.closed) await client.close();
+      client.terminate();
+      await life;
+    } catch (error) {
+      client?.terminate();
+      if (error instanceof Refused && error.retry) ++this.counts.refused;
+      else if (!(error instanceof Gone)) throw error;
+    }
+  }
+
+  /// The first message of a direct conversation may be acknowledged before this
+  /// client connects, and still be missing from its sync. Then the node must
+  /// soon tell of the conversation by itself.
+  async #lag(known, life) {
+    ++this.counts.late;
+    const soon = until(() => `${this.account.user} misses, although it was `
+      + `acknowledged before it came: ${this.behind(known)}`,
+    () => this.behind(known).length === 0);
+    await Promise.race([soon, life]);
+  }
+
+  /// Sends no messages. Stays connected until it knows all of `heads`, which it
+  /// may learn only from the node.
+  async catchUp(node, heads) {
+    const client = await Client.connect(node);
+    const life = this.#live(client, "sync", false);
+    life.catch(() => {});
+    try {
+      await Promise.race([life, until(
+        () => `${this.account.user} to know all: ${this.behind(heads)}`,
+        () => this.behind(heads).length === 0)]);
+    } finally {
+      client.terminate();
+    }
+  }
+
+  behind(heads) {
+    return [...heads].filter(([conv, seq]) =>
+      this.#follows(conv) && this.log(conv).contiguous < seq)
+      .map(([conv, seq]) => `${conv} ${this.log(conv).contiguous}/${seq}`);
+  }
+
+  #follows(conv) { return this.convs.includes(conv); }
+
+  #since() {
+    return Object.fromEntries([...this.#logs]
+      .map(([conv, log]) => [conv, log.contiguous]));
+  }
+
+  async #live(client, resume, talks = true) {
+    const begin = performance.now();
+    const hello = { token: this.account.token, device: "test" };
+    client.session = await client.ask("hello", resume === "hello"
+      ? { ...hello, since: this.#since() } : hello);
+    const heard = new Map(); // conv -> the last seq heard on this connection
+    const say = talks ? this.#say(client) : null;
+    say?.catch(() => {}); // awaited below, unless the socket closes first
+    if (resume === "hello") await this.#firstPage(client);
+    else await this.#sync(client);
+    client.synced = true;
+    ++this.counts.synced;
+    this.syncTook(performance.now() - begin);
+    await say;
+    for (;;) {
+      let missed = false;
+      for (const event of client.events.splice(0))
+        missed = this.#take(event, heard) || missed;
+      if (missed) await this.#sync(client);
+      for (const [conv, head] of this.#heads)
+        if (this.log(conv).contiguous < head) await this.#fill(client, conv);
+      await client.when("an event", () => client.events.length > 0, 3600000);
+    }
+  }
+
+  /// Returns true if the client may have missed something and must sync.
+  #take(event, heard) {
+    if (event.ev === "heads") {
+      for (const [conv, seq] of Object.entries(event.heads)) {
+        ++this.counts.heads;
+        this.#told(conv, seq);
+      }
+    } else if (event.ev === "resync") {
+      ++this.counts.resyncs;
+      return true;
+    } else if (event.ev === "conv.added") {
+      return !this.#found.has(event.conv);
+    } else if (event.seq !== undefined) {
+      const { conv, seq } = event;
+      assert(seq > (heard.get(conv) ?? 0), `${this.account.user} heard ${
+        seq} of ${conv} after ${heard.get(conv)}`);
+      heard.set(conv, seq);
+      if (this.#found.has(conv) && seq > this.log(conv).contiguous + 1)
+        ++this.counts.jumps;
+      this.#found.add(conv);
+      this.log(conv).add(event);
+      this.#told(conv, seq);
+    }
+    return false;
+  }
+
+  #told(conv, seq) {
+    this.#heads.set(conv, Math.max(seq, this.#heads.get(conv) ?? 0));
+  }
+
+  /// Takes the first page, which the node sends by itself after a `hello` with
+  /// `since`. Then asks for the other pages.
+  async #firstPage(client) {
+    assert.equal(client.session.resumed, true);
+    const page = await client.event("the page of sync",
+      (e) => e.ev === "sync" || e.ev === "error");
+    if (page.ev === "error") {
+      client.terminate();
+      throw new Refused("sync", page);
+    }
+    client.events.splice(client.events.indexOf(page), 1);
+    await this.#page(client, page);
+    if (page.next) await this.#sync(client, page.next);
+  }
+
+  async #sync(client, after) {
+    const since = this.#since();
+    for (;;) {
+      const page = await client.ask("sync", { since, after });
+      await this.#page(client, page);
+      if (!(after = page.next)) return;
+    }
+  }
+
+  async #page(client, { conversations }) {
+    for (const { conv, messages, head, complete } of conversations) {
+      messages.forEach(({ seq }, i) => assert(
+        i === 0 || seq > messages[i - 1].seq, `${conv}: a page out of order`));
+      this.#found.add(conv);
+      for (const entry of messages) this.log(conv).add(entry);
+      this.#told(conv, head);
+      if (complete && this.log(conv).contiguous < head)
+        assert.fail(`${conv}: complete, but ${
+          this.log(conv).contiguous} of ${head}`);
+      await this.#fill(client, conv);
+    }
+  }
+
+  async #fill(client, conv) {
+    const log = this.log(conv);
+    while (log.contiguous < (this.#heads.get(conv) ?? 0)) {
+      const { messages } = await client.ask("msg.history", { conv,
+        after: log.contiguous, limit: 100, seen: this.#heads.get(conv) });
+      assert(messages.length > 0, `${conv}: an empty page below its head`);
+      messages.forEach((entry) => log.add(entry));
+    }
+  }
+
+  /// Sends one message. A message without an answer is sent again first.
+  async #say(client) {
+    if (this.#unsent) ++this.counts.retries;
+    this.#unsent ??= { conv: this.random.pick(this.convs),
+      cid: `${this.account.user}-${this.#sent++}`, body: { text: "hello" } };
+    const mine = this.#unsent;
+    await rest(this.random.below(100));
+    const { seq } = await client.ask("msg.send", mine);
+    this.acks.push({ ...mine, seq });
+    this.#unsent = null;
+    this.acked.set(mine.conv, Math.max(seq, this.acked.get(mine.conv) ?? 0));
+  }
+}

@@ -1,0 +1,107 @@
+// A client that continues at another node when its node is gone, as
+// docs/reference/protocol.md ("Resuming") demands.
+import { Client, Gone, Refused } from "../client.mjs";
+import { Late, rest } from "../wait.mjs";
+
+const moveOn = new Set(["unavailable", "shutting_down", "timeout"]);
+
+export class Roamer {
+  #nodes;
+  #next;
+  #client = null;
+  #opening = null;
+  #over = false;
+  #told = null; // the newest goaway that the client has not followed yet
+
+  /// All errors that nodes answered, even if a retry succeeded: [{ op, code }].
+  refusals = [];
+  /// [{ at, node, url, delay_ms }]: each goaway, with the node that sent it.
+  goaways = [];
+  /// The nodes that the client has been connected to, in order.
+  visited = [];
+
+  /// `nodes()` returns the nodes to try, beginning with number `first`. If a
+  /// command gets no answer within `patience` ms, the client gives up the
+  /// connection.
+  constructor(account, nodes, { first = 0, patience = 5000 } = {}) {
+    this.account = account;
+    this.#nodes = nodes;
+    this.#next = first;
+    this.patience = patience;
+  }
+
+  /// Returns the open client. Connects if there is none, until `close` is
+  /// called.
+  async client() {
+    if (this.#client && !this.#client.closed) return this.#client;
+    this.#opening ??= this.#open().finally(() => (this.#opening = null));
+    return this.#opening;
+  }
+
+  async #open() {
+    while (!this.#over) {
+      const node = await this.#where();
+      try {
+        this.#client =
+          await Client.open(node, this.account, {}, this.patience);
+        this.visited.push(node);
+        this.#heed(node, this.#client);
+        return this.#client;
+      } catch (error) {
+        if (error instanceof Refused && !error.retry) throw error;
+        // On a machine that is slow all the time, no attempt would ever succeed.
+        if (error instanceof Late) this.patience = Math.min(2 * this.patience, 20000);
+        await rest(20); // the node is down, so try the next one
+      }
+    }
+    throw new Gone("the client is closed");
+  }
+
+  /// The node that the last goaway named, after its delay; else the next node.
+  async #where() {
+    const nodes = this.#nodes();
+    const told = this.#told;
+    this.#told = null;
+    if (told) await rest(told.delay_ms);
+    return nodes.find((node) => node.http === told?.url)
+      ?? nodes[this.#next++ % nodes.length];
+  }
+
+  /// Remembers a goaway when it arrives. The node closes the socket after it.
+  #heed(node, client) {
+    client.when("a goaway", () => client.goaway, 3600000).then(({ url, delay_ms }) => {
+      this.#told = url ? { url, delay_ms } : null;
+      this.goaways.push({ at: performance.now(), node, url, delay_ms });
+    }, () => {}); // the socket closed without a goaway
+  }
+
+  /// Repeats a command until the answer is not "try again". This is safe for
+  /// `msg.send` because of its `cid`, and for the other commands anyway. Calls
+  /// `tried()` before each attempt.
+  async ask(op, fields, { tried, ms = 60000 } = {}) {
+    for (const end = Date.now() + ms; ;) {
+      const client = await this.client();
+      tried?.();
+      try {
+        return await client.ask(op, fields, this.patience);
+      } catch (error) {
+        if (Date.now() > end) throw error;
+        if (error instanceof Refused) {
+          this.refusals.push({ op, code: error.code });
+          if (!error.retry) throw error;
+          if (moveOn.has(error.code)) client.terminate();
+          await rest(error.retryAfterMs || 20);
+        } else if (error instanceof Late) {
+          client.terminate();
+        } else if (!(error instanceof Gone)) {
+          throw error;
+        }
+      }
+    }
+  }
+
+  close() {
+    this.#over = true;
+    this.#client?.terminate();
+  }
+}

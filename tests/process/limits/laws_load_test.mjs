@@ -1,0 +1,218 @@
+// The two laws about size (docs/internals/laws.md), for every command and with
+// the worst data that the limits allow: a command costs what it causes, and its
+// answer is bounded.
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { after, before, test } from "node:test";
+import { addKey } from "../lib/back_end.mjs";
+import { Client } from "../lib/client.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { commandNamed, commands, outcome } from "../lib/commands.mjs";
+import { Node } from "../lib/node.mjs";
+import { parallel, until } from "../lib/wait.mjs";
+
+const GROUPS = 2100; // with their `data`, more than a link takes at once
+const args = ["--push-private", "--user-commands-per-second", "0",
+  "--commands-per-second", "0"];
+const range = (length, make) => Array.from({ length }, (_, i) => make(i));
+const data = { x: "x".repeat(4088) };
+const text = "x".repeat(16300);
+const crowd = range(4800, (i) => `u${i}`);
+const longNames = range(75, (i) => `${i}`.padEnd(64, "n"));
+const strangers = longNames.slice(25);
+
+const cluster = new Cluster();
+const tokens = {};
+let node, shop, whale, hall, since;
+
+async function connect(to) {
+  [shop, whale] = await Promise.all(["shop", "whale"].map((user) =>
+    until(`a session of ${user}`, () =>
+      Client.open(to, { user, token: tokens[user] }).catch(() => null))));
+}
+
+/// The largest group, of which the whale is one of the owners.
+async function newHall() {
+  const { conv } = await whale.ask("conv.create", { kind: "group", open: true, data,
+    title: "\"".repeat(256), members: [...crowd, ...longNames.slice(0, 25)] });
+  await whale.ask("conv.update", { conv, members: [crowd[0]], role: "owner" });
+  return conv;
+}
+
+const sendLarge = (conv) => whale.send(conv, text, { mentions: strangers });
+
+before(async () => {
+  node = await cluster.launch({ begins: true, args });
+  await cluster.ready();
+  tokens.shop = await addKey(node, "shop");
+  shop = await Client.open(node, { user: "shop", token: tokens.shop });
+  await parallel(["whale", ...crowd, ...longNames], 100,
+    (user) => shop.ask("user.put", { user, data }));
+  tokens.whale = (await shop.ask("user.token", { user: "whale" })).token;
+  await connect(node);
+  const groups = await parallel(range(GROUPS, (i) => i < 100 ? crowd.slice(0, 99) : []),
+    100, (members) => whale.ask("conv.create", { kind: "group", data, members }));
+  since = Object.fromEntries(groups.map(({ conv }) => conv).toSorted()
+    .slice(0, 1000).map((conv) => [conv, 0]));
+  await parallel(crowd.slice(0, 999), 100, (user) => whale.ask("contact.add", { user }));
+  hall = await newHall();
+  const sent = await parallel(range(110, () => hall), 20, sendLarge);
+  await parallel(sent.slice(0, 49), 20, ({ seq }) => whale.ask("msg.pin", { conv: hall, seq }));
+  await parallel(sent.slice(-30), 20, ({ seq }) =>
+    whale.ask("msg.edit", { conv: hall, seq, body: { text, v: 2 } }));
+});
+after(() => cluster.remove());
+
+/// Makes a scene in which the command has as much to do as it can.
+async function prepare({ op, undo, effect, site }) {
+  const conv = op === "conv.delete" ? await newHall() : hall;
+  const scene = { conv, text, data, crowd, since, strangers, user: "whale",
+    members: longNames.slice(0, 25), token: tokens.whale,
+    status: ["away", "busy"][++prepare.count % 2] };
+  await shop.ask("conv.add", { conv, members: ["whale", ...scene.members] });
+  await shop.ask("conv.update", { conv, members: ["whale"], role: "owner" });
+  if (op === "presence.set") await whale.ask(op, { status: "online" });
+  if (site === "conversation" && effect !== "reads")
+    scene.seq = (await sendLarge(conv)).seq;
+  if (op === "msg.react")
+    await parallel(range(475, (i) => i), 100, (i) => shop.ask(op, { conv, seq: scene.seq,
+      as: scene.members[i % 25], reaction: `${Math.floor(i / 25)}`.padEnd(48, "r") }));
+  if (op === "msg.pin") { // makes room for one
+    const { messages: [{ seq }] } = await whale.ask("conv.pins", { conv });
+    await whale.ask(op, { conv, seq, on: false });
+  }
+  if (undo) await run(commandNamed(undo), scene);
+  whale.events = [];
+  return scene;
+}
+prepare.count = 0;
+
+/// Returns all that the client gets for the command.
+async function run({ op, fields, sender }, scene, at = node) {
+  if (op !== "hello")
+    return (sender === "everybody" ? whale : shop).ask(op, fields(scene));
+  const client = await Client.open(at, { user: "whale", ...fields(scene) }, { since });
+  const page = await client.event("the first page", ({ ev }) => ev === "sync");
+  await client.close();
+  return page;
+}
+
+// -- law 2 --------------------------------------------------------------------
+
+const counters = ["work_units", "rows_read", "rows_written", "row_bytes_read",
+  "row_bytes_written"];
+
+/// The node's counters, when the outbox and the presence have finished.
+async function atRest() {
+  let before = await node.counters(...counters);
+  let rests = 0;
+  return until("the node to rest", async () => {
+    const [last, now] = [before, await node.counters(...counters)];
+    before = now;
+    rests = now[2] === last[2] && now[1] - last[1] < idleRows ? rests + 1 : 0;
+    return rests === 2 && now;
+  }, { pause: 60, ms: 120000 });
+}
+
+/// An idle node reads its cluster map now and then.
+const idleRows = 200;
+
+/// What one unit may cause at most: about four times what it stands for
+/// (model/frames/cost.hpp).
+const perUnit = [64, 16, 128 << 10, 64 << 10];
+
+for (const command of commands)
+  test(`law 2: ${command.name} costs what it causes`, async (t) => {
+    // Late work of an earlier command may fall into one count, but not into all.
+    let seen;
+    for (let tries = 0; tries < 3; ++tries) {
+      const scene = await prepare(command);
+      const before = await atRest();
+      await run(command, scene);
+      const [units, ...work] = (await atRest()).map((now, i) => now - before[i]);
+      seen = `${units} units: ${work.map((n, i) => `${n} ${counters[i + 1]}`).join(", ")}`;
+      const idle = [2 * idleRows, 0, 64 << 10, 0];
+      if (work.every((n, i) => n <= units * perUnit[i] + idle[i])) return t.diagnostic(seen);
+    }
+    assert.fail(seen);
+  });
+
+test("law 2: a client that hangs up pays for its command all the same", async () => {
+  const { op, fields } = commandNamed("push.register");
+  const client = await Client.open(node, { user: "whale", token: tokens.whale });
+  await whale.ask("push.unregister", { device: fields({}).device });
+  const [before] = await atRest();
+  client.raw(JSON.stringify({ op, ...fields({}) }));
+  await client.close();
+  await until("the price", async () =>
+    (await node.counters("work_units"))[0] - before >= GROUPS);
+});
+
+test("law 2: strangers cannot fill a user's list of conversations", async () => {
+  const create = (as) => outcome(shop.ask("conv.create",
+    { as, kind: "group", members: ["u4799"] }));
+  const senders = await parallel(range(4, () => "shop"), 4,
+    (user) => Client.open(node, { user, token: tokens.shop }));
+  const answers = await Promise.all(range(1000, (i) => outcome(senders[i % 4]
+    .ask("conv.create", { as: "u4700", kind: "group", members: ["u4799"] }))));
+  senders.forEach((one) => one.terminate());
+  const made = answers.filter(({ error }) => error !== "too_large").length;
+  // The node may forget the pending ones once, so the exact share is 556.
+  assert(made >= 540 && made < 1000, `${made}`);
+  for (const as of ["u4701", "u4799"]) assert((await create(as)).conv, as);
+});
+
+test("law 2: beyond the daily limit, no command stores more and more", async () => {
+  const small = await Node.start({ args: [...args, "--user-bytes-per-day", "64K"] });
+  try {
+    const [account] = await small.accounts("eve", "bob", "joe");
+    const eve = await Client.open(small, account);
+    const scenes = await parallel(commands, 1, async () => {
+      const { conv } = await eve.ask("conv.create", { kind: "group", members: [] });
+      const { seq } = await eve.send(conv, "hi");
+      return { conv, seq, members: ["bob"], strangers: ["joe"], user: "bob",
+        newCid: randomUUID, ...account };
+    });
+    await until("the limit", async () =>
+      (await outcome(eve.send(scenes[0].conv, text))).error === "quota_exceeded");
+    for (const [i, { op, name, fields, takesAway }] of commands.entries())
+      for (const make of takesAway ? [fields, takesAway] : [fields]) {
+        const ask = () => outcome(eve.ask(op, make(scenes[i])));
+        if ((await ask()).error) continue;
+        // The first one may have left work in the outbox.
+        await until(`${name} to write no more rows`, async () => {
+          const [before] = await small.counters("rows_written");
+          for (let n = 0; n < 10; ++n) await ask();
+          return (await small.counters("rows_written"))[0] - before < 10;
+        }, { ms: 10000 });
+      }
+  } finally {
+    await small.remove();
+  }
+});
+
+// -- law 1 --------------------------------------------------------------------
+
+test("law 1: no answer is larger than 1 MiB, and none cuts a link", async () => {
+  const other = await cluster.launch({ args });
+  await cluster.ready();
+  await connect(other); // the first node leads, so all answers cross the link
+  const from = cluster.nodes.map(({ said }) => said.length);
+  for (const command of commands) {
+    const answer = await run(command, await prepare(command), other);
+    const bytes = JSON.stringify(answer).length;
+    assert(bytes <= (command.isPaged || command.op === "hello" ? 1 << 20 : 8 << 10),
+      `${command.name}: ${bytes} bytes`);
+  }
+  for (const op of ["sync", "conv.list"]) {
+    const seen = new Set();
+    for (let page = { next: "" }; page.next !== undefined;) {
+      page = await whale.ask(op, page.next ? { after: page.next } : {});
+      assert(JSON.stringify(page).length <= 1 << 20, op);
+      for (const { conv } of page.conversations) seen.add(conv);
+    }
+    assert(seen.size > GROUPS, `${op} has ${seen.size} conversations`);
+  }
+  for (const [i, { said }] of cluster.nodes.entries())
+    assert.doesNotMatch(said.slice(from[i]), /too large|too slow/);
+});

@@ -1,0 +1,176 @@
+// Edits, deletions, reactions, members, roles and titles are entries of the
+// log. Events, history and sync must all show them, also after a crash.
+// reads_test.mjs checks this between clients of three nodes.
+import assert from "node:assert/strict";
+import { after, before, describe, test } from "node:test";
+import { Client } from "../lib/client.mjs";
+import { group, hears, history, told } from "../lib/entries.mjs";
+import { Node } from "../lib/node.mjs";
+
+describe("on one node", () => {
+  let node, accounts, ann, bob, cat;
+
+  before(async () => {
+    node = await Node.start();
+    accounts = await node.accounts("ann", "bob", "cat", "dan");
+    [ann, bob, cat] = await Promise.all(accounts.slice(0, 3)
+      .map((account) => Client.open(node, account)));
+  });
+  after(() => node?.remove());
+
+  test("edits, deletions and reactions are reported, and shown to users who were away",
+    async () => {
+      const conv = await group(ann, ["bob", "cat"]);
+      await ann.send(conv, "tpyo");
+      await ann.send(conv, "regretted");
+      await bob.hears(conv, 2);
+      const since = { [conv]: 2 };
+      const edit = await ann.ask("msg.edit",
+        { conv, seq: 1, body: { text: "typo" } });
+      assert.equal(edit.seq, 3);
+      await ann.ask("msg.delete", { conv, seq: 2 });
+      await cat.ask("msg.react", { conv, seq: 1, reaction: "👍" });
+      await bob.ask("msg.react", { conv, seq: 1, reaction: "👍" });
+      await bob.ask("msg.react", { conv, seq: 1, reaction: "👍", on: false });
+      await hears(cat, conv, 7);
+      const events = told(cat, conv);
+      assert.deepEqual(events.map((e) => e.ev), [undefined, undefined,
+        "message.edited", "message.deleted", "message.reaction",
+        "message.reaction", "message.reaction"]);
+      assert.deepEqual(events[2].body, { text: "typo" });
+      assert.equal(events[2].target, 1);
+
+      const late = await Client.open(node, accounts[1]);
+      const page = await late.ask("sync", { since });
+      const [row] = page.conversations.filter((one) => one.conv === conv);
+      assert.equal(row.complete, true);
+      assert.deepEqual(row.messages, events.slice(2));
+      // Does not count the deleted message, nor edits and reactions.
+      assert.equal(row.unread, 1);
+      const all = await history(late, conv);
+      assert.deepEqual(all.map((e) => e.seq), [1, 2, 3, 4, 5, 6, 7]);
+      assert.deepEqual(all[0].body, { text: "typo" });
+      assert.equal(all[0].edited, edit.ts);
+      assert.deepEqual(all[0].reactions, { "👍": ["cat"] });
+      assert.equal(all[1].body, undefined);
+      assert.equal(all[1].deleted, all[3].ts);
+      await late.close();
+    });
+
+  test("an emoji is the same reaction with and without U+FE0F; "
+    + "invisible text is refused", async () => {
+    const conv = await group(ann, ["bob"]);
+    await ann.send(conv, "one");
+    const react = (who, reaction, on = true) =>
+      who.ask("msg.react", { conv, seq: 1, reaction, on });
+    await react(ann, "\u2764");
+    await react(bob, "\u2764\uFE0F");
+    assert.equal((await react(bob, " \u2764")).changed, false);
+    const reactions = async () => (await history(ann, conv))[0].reactions;
+    assert.deepEqual(await reactions(), { "\u2764\uFE0F": ["ann", "bob"] });
+    await react(ann, "\u2764\uFE0F", false);
+    await react(bob, "\u2764", false);
+    assert.equal(await reactions(), undefined);
+    for (const nothing of [" ", "\u200B", "\uFE0F", "\u0301", "\u3164", "\u2066"]) {
+      assert.equal(await ann.refusal("msg.react",
+        { conv, seq: 1, reaction: nothing }), "bad_request");
+      assert.equal(await ann.refusal("conv.update", { conv, title: nothing }),
+        "bad_request");
+    }
+  });
+
+  test("a repeated change does nothing, and forbidden changes are refused",
+    async () => {
+      const conv = await group(ann, ["bob"]);
+      await ann.send(conv, "one");
+      const edit = { conv, seq: 1, body: { text: "two" } };
+      assert.equal((await ann.ask("msg.edit", edit)).changed, true);
+      assert.deepEqual(await ann.ask("msg.edit", edit),
+        { conv, changed: false });
+      assert.equal(await bob.refusal("msg.edit", edit), "forbidden");
+      assert.equal(await bob.refusal("msg.delete", { conv, seq: 1 }),
+        "forbidden");
+      assert.equal(await ann.refusal("msg.edit", { ...edit, seq: 9 }),
+        "message_not_found");
+      assert.equal(await cat.refusal("msg.react",
+        { conv, seq: 1, reaction: "x" }), "conv_not_found");
+      assert.equal((await history(ann, conv)).length, 2);
+    });
+
+  test("pinned messages are reported and listed", async () => {
+    const conv = await group(ann, ["bob"]);
+    for (const text of ["one", "two", "three"]) await ann.send(conv, text);
+    await ann.ask("msg.pin", { conv, seq: 3 });
+    const { seq } = await ann.ask("msg.pin", { conv, seq: 1 });
+    const { ev, target, on } = await hears(bob, conv, seq);
+    assert.deepEqual({ ev, target, on },
+      { ev: "message.pinned", target: 1, on: true });
+    const texts = async (client, fields = {}) =>
+      (await client.ask("conv.pins", { conv, ...fields })).messages
+        .map(({ body }) => body.text);
+    assert.deepEqual(await texts(bob, { seen: seq }), ["one", "three"]);
+    assert.deepEqual(await texts(bob, { before: 1 }), ["three"]);
+    await assert.rejects(bob.ask("msg.pin", { conv, seq: 2 }),
+      /forbidden: only owners and admins may change the pins/);
+    await ann.ask("conv.update", { conv, open: true });
+    await bob.ask("msg.pin", { conv, seq: 2 });
+    await ann.ask("msg.pin", { conv, seq: 3, on: false });
+    await ann.ask("msg.delete", { conv, seq: 1 });
+    assert.deepEqual(await texts(bob), ["two"]);
+  });
+
+  test("members can join, leave and be removed, and their lists follow", async () => {
+    const conv = await group(ann, ["bob"]);
+    await ann.send(conv, "before");
+    assert.equal(await cat.refusal("conv.join", { conv }), "conv_not_found");
+    await ann.ask("conv.update", { conv, open: true });
+    await cat.ask("conv.join", { conv });
+    await cat.event("conv.added", (e) =>
+      e.ev === "conv.added" && e.conv === conv && e.open === true);
+    assert.deepEqual((await history(cat, conv)).map((e) => e.ev),
+      [undefined, "conv.updated", "conv.member_added"]);
+    const info = await cat.ask("conv.info", { conv });
+    assert.equal(info.role, "member");
+    assert.equal(info.members, 3);
+    assert.equal(info.unread, 0);
+    assert.equal(info.open, true);
+
+    await ann.ask("conv.update", { conv, members: ["bob"], role: "admin" });
+    await bob.ask("conv.remove", { conv, members: ["cat"] });
+    await cat.event("conv.removed", (e) =>
+      e.ev === "conv.removed" && e.conv === conv);
+    assert.equal(await cat.refusal("msg.history", { conv }),
+      "conv_not_found");
+    const page = await cat.ask("sync", { since: { [conv]: 1 } });
+    assert.deepEqual(page.gone, [conv]);
+    const { conversations } = await cat.ask("conv.list");
+    assert(!conversations.some((row) => row.conv === conv));
+    await assert.rejects(ann.ask("conv.leave", { conv }), /conflict: the last owner/);
+    const { members } = await ann.ask("conv.members", { conv });
+    assert.deepEqual(members.map(({ user, role }) => [user, role]),
+      [["ann", "owner"], ["bob", "admin"]]);
+    await cat.ask("conv.join", { conv }); // the group is still open
+    const again = await cat.ask("sync", { since: { [conv]: 1 } });
+    assert.equal(again.gone, undefined);
+  });
+
+  test("all changes are still there after a crash", async () => {
+    const conv = await group(ann, ["bob"]);
+    await ann.send(conv, "one");
+    await ann.ask("msg.edit", { conv, seq: 1, body: { text: "two" } });
+    await bob.ask("msg.react", { conv, seq: 1, reaction: "+1" });
+    await ann.ask("conv.update", { conv, title: "new title" });
+    await ann.ask("conv.add", { conv, members: ["dan"] });
+    const before = await history(ann, conv);
+    assert.equal(before.length, 5);
+    await node.kill();
+    await node.up();
+    const dan = await Client.open(node, accounts[3]);
+    assert.deepEqual(await history(dan, conv), before);
+    const info = await dan.ask("conv.info", { conv });
+    assert.equal(info.title, "new title");
+    assert.equal(info.head, 5);
+    assert.equal(info.unread, 0);
+    await dan.close();
+  });
+});

@@ -1,0 +1,222 @@
+// Deleted means gone: after a purge, no file of a node or of a later backup has
+// text that was deleted, or replaced by an edit.
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { readdirSync, rmSync, statfsSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { adminAt } from "../lib/caucus.mjs";
+import { Client } from "../lib/client.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { fetch } from "../lib/contract/contract_http.mjs";
+import { makeKey } from "../lib/feed.mjs";
+import { wordsIn } from "../lib/files.mjs";
+import { Node, run, tempDir } from "../lib/node.mjs";
+import { shardOf } from "../lib/shards.mjs";
+import { adminToken } from "../lib/token.mjs";
+import { Traffic } from "../lib/traffic/traffic.mjs";
+import { parallel, until } from "../lib/wait.mjs";
+
+/// The halves are equal, so a compressed file does not have the word's bytes.
+const newWord = () => randomBytes(12).toString("hex").repeat(2);
+
+const openService = (node, token) => Client.open(node, { user: "shop", token });
+
+/// Writes three words that `remove` removes in three ways, and two that stay.
+class Story {
+  deleted = newWord();
+  replaced = newWord();
+  dropped = newWord();
+  kept = [newWord(), newWord()];
+  get gone() { return [this.deleted, this.replaced, this.dropped]; }
+  get all() { return [...this.gone, ...this.kept]; }
+
+  async write(client) {
+    for (const conv of ["a:stays", "a:goes"]) await client.ask("conv.put", { conv });
+    this.first = await client.send("a:stays", this.deleted);
+    this.second = await client.send("a:stays", this.replaced);
+    await client.send("a:stays", this.kept[0]);
+    await client.send("a:goes", this.dropped);
+  }
+
+  async remove(client) {
+    const conv = "a:stays";
+    await client.ask("msg.delete", { conv, seq: this.first.seq });
+    await client.ask("msg.edit",
+      { conv, seq: this.second.seq, body: { text: this.kept[1] } });
+    await client.ask("conv.delete", { conv: "a:goes" });
+  }
+
+  async isGoneFrom(dir) { assert.deepEqual(await wordsIn(dir, this.all), this.kept); }
+
+  async canBeRead(client) {
+    const { messages } = await client.ask("msg.history", { conv: "a:stays" });
+    assert.deepEqual(messages.slice(0, 3).map((one) => one.body?.text),
+      [undefined, this.kept[1], this.kept[0]]);
+  }
+}
+
+async function purge(node, code = 0) {
+  const done = await adminAt(node, "purge");
+  assert.equal(done.code, code, done.text);
+  return done.text;
+}
+
+const tableFiles = (node) =>
+  readdirSync(join(node.data, "db")).filter((name) => name.endsWith(".sst"));
+
+/// Calls `body` with a new node and a service's session there.
+async function withNode(args, body) {
+  const node = await Node.start({ args });
+  try {
+    const key = await makeKey(node, "shop");
+    await body(node, await openService(node, key), key);
+  } finally {
+    await node.remove();
+  }
+}
+
+test("a purge takes removed text out of a node and of its next backup", (t) =>
+  withNode([], async (node, client, key) => {
+    const place = tempDir();
+    t.after(() => rmSync(place, { recursive: true, force: true }));
+    const [old, fresh] = [new Story(), new Story()];
+    await old.write(client);
+    await node.stop(); // the next start moves the text to table files
+    await node.up();
+    client = await openService(node, key);
+    await old.remove(client);
+    await fresh.write(client);
+    await fresh.remove(client);
+    const all = [...old.all, ...fresh.all];
+    assert.deepEqual(await wordsIn(node.data, all), all);
+
+    assert.match(await purge(node), /^node 0: purged\ncomplete: /);
+    const backup = await adminAt(node, "backup", "--dir", join(place, "after"));
+    assert.equal(backup.code, 0, backup.text);
+    await node.kill();
+    for (const dir of [node.data, place])
+      for (const story of [old, fresh]) await story.isGoneFrom(dir);
+    await node.up();
+    await old.canBeRead(await openService(node, key));
+  }));
+
+test("a purge rewrites nothing if nothing was removed", () =>
+  withNode([], async (node, client) => {
+    const story = new Story();
+    await story.write(client);
+    await story.remove(client);
+    await purge(node);
+    const before = [tableFiles(node), await node.counters("purges")];
+    await client.send("a:stays", "more");
+    const reply = await fetch(`${node.http}/api/v1/admin/purge`,
+      { method: "POST", headers: { authorization: `Bearer ${adminToken(node)}` } });
+    assert.deepEqual(await reply.json(),
+      { nodes: [{ node: 0, state: "done" }], missing: [] });
+    assert.deepEqual([tableFiles(node), await node.counters("purges")], before);
+  }));
+
+test("a node purges by itself, also what was removed before a crash", () =>
+  withNode([], async (node, client) => {
+    const story = new Story();
+    await story.write(client);
+    await story.remove(client);
+    await node.kill();
+    node.args = ["--purge-interval", "10s"];
+    await node.up();
+    await until("a purge", async () =>
+      (await wordsIn(node.data, story.gone)).length === 0, { pause: 1000 });
+    await story.isGoneFrom(node.data);
+  }));
+
+test("a purge works below --min-free", () =>
+  withNode([], async (node, client) => {
+    const story = new Story();
+    await story.write(client);
+    await story.remove(client);
+    await node.stop();
+    const { bavail, bsize } = statfsSync(node.data);
+    node.args = ["--min-free", `${Math.ceil(bavail * bsize * 1.3 / 2 ** 20)}M`];
+    await node.up();
+    assert.match(await (await fetch(`${node.http}/readyz`)).text(), /writes are refused/);
+    await purge(node);
+    await story.isGoneFrom(node.data);
+  }));
+
+test("--purge-interval needs a unit, and a time that can be kept", async () => {
+  for (const time of ["10", "1s", "d", "-1d", "366d"]) {
+    const { code, stderr } = await run([`--purge-interval=${time}`]);
+    assert.equal(code, 2, time);
+    assert.match(stderr, /is no time from 10s to 365d/);
+  }
+});
+
+/// Fills a conversation with 64 messages for each batch.
+async function fill(client, conv, batches, text) {
+  await client.ask("conv.put", { conv });
+  await parallel(Array.from({ length: batches }, (_, i) => i), 8, (batch) =>
+    client.ask("msg.import", { conv, messages: Array.from({ length: 64 }, (_, i) =>
+      ({ from: "ann", ts: 1500000000000, cid: `${batch}-${i}`, body: { text } })) }));
+}
+
+const purging = async (node) => Number(/^caucus_purge_pending_shards (\d+)$/m
+  .exec(await (await fetch(`${node.http}/metrics`)).text())[1]);
+
+test("three nodes", async (t) => {
+  const cluster = await Cluster.start(3);
+  t.after(() => cluster.remove());
+  const key = await makeKey(cluster.nodes[0], "shop");
+  const connect = (node) => until("the key to work", () =>
+    openService(node, key).catch(() => null), { pause: 100 });
+
+  await t.test("purge under load, and lose no message", async () => {
+    const traffic = await Traffic.begin(cluster, { users: 3 });
+    try {
+      const story = new Story();
+      const client = await connect(cluster.nodes[0]);
+      await story.write(client);
+      await story.remove(client);
+      await traffic.everyoneWrites();
+      assert.equal((await purge(cluster.nodes[1])).match(/: purged$/gm).length, 3);
+      await traffic.everyoneWrites();
+      console.log(`purge: ${await traffic.end(cluster)}`);
+      for (const node of cluster.nodes) await story.isGoneFrom(node.data);
+    } finally {
+      await traffic.close();
+    }
+  });
+
+  await t.test("finish the job of a dead leader, which purges when it returns", async () => {
+    const conv = "a:large";
+    const word = newWord();
+    const client = await connect(cluster.nodes[0]);
+    await fill(client, conv, 250, word);
+    const backup = await adminAt(cluster.nodes[0], "backup", "--json", "--dir",
+      join(cluster.nodes[0].data, "..", `${cluster.name}-backup`));
+    const { dir, shards } = JSON.parse(backup.text.split("\n")[0]);
+    assert.deepEqual(await wordsIn(dir, [word]), [word]); // it is from before
+    rmSync(dir, { recursive: true });
+    const leader = cluster.nodes.find((node) =>
+      node.number === shards[shardOf(conv)].node);
+    const [asked] = cluster.others(leader);
+    await client.ask("conv.delete", { conv });
+    await leader.kill();
+    const jobsOf = async (node) => /^caucus_jobs (\d+)$/m
+      .exec(await (await fetch(`${node.http}/metrics`)).text())[1];
+    await until("the unfinished job", async () => await jobsOf(asked) === "1");
+
+    assert.match(await purge(asked, 3), new RegExp(
+      `node ${leader.number}: cannot be reached; it purges when it returns`));
+    for (const node of cluster.alive) assert.deepEqual(await wordsIn(node.data, [word]), []);
+    assert.deepEqual(await wordsIn(leader.data, [word]), [word]);
+
+    await leader.up();
+    await until("its purge", async () => (await leader.counters("purges"))[0] > 0
+      && await purging(leader) === 0, { pause: 200 });
+    assert.deepEqual(await wordsIn(leader.data, [word]), []);
+    await until("the status to show no work", async () => {
+      const { jobs, nodes } = await cluster.status();
+      return jobs.length === 0 && nodes.every((node) => node.purging === 0);
+    }, { pause: 200 });
+  });
+});

@@ -1,0 +1,85 @@
+// Damages the store of a single node. The node must say what to do, and
+// `--repair` must keep everything that is intact.
+import assert from "node:assert/strict";
+import { closeSync, openSync, readdirSync, statSync, writeSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { Client } from "../lib/client.mjs";
+import { readAll } from "../lib/log.mjs";
+import { Node, run } from "../lib/node.mjs";
+
+const count = 500;
+
+/// Overwrites bytes in the middle of RocksDB's newest write-ahead log.
+function damage(node, bytes) {
+  const db = join(node.data, "db");
+  const newest = readdirSync(db).filter((name) => name.endsWith(".log"))
+    .toSorted().at(-1);
+  const file = openSync(join(db, newest), "r+");
+  const { size } = statSync(join(db, newest));
+  writeSync(file, Buffer.alloc(bytes, 0x5a), 0, bytes, Math.floor(size / 2));
+  closeSync(file);
+}
+
+async function withMessages(work) {
+  const node = await Node.start();
+  try {
+    const [ann] = await node.accounts("ann");
+    const client = await Client.open(node, ann);
+    const { conv } = await client.ask("conv.create",
+      { kind: "group", title: "t", members: [] });
+    const sent = [];
+    for (let i = 0; i < count; ++i)
+      sent.push(await client.send(conv, `message ${i} ${"x".repeat(100)}`));
+    client.terminate();
+    await node.kill();
+    await work(node, ann, conv, sent);
+  } finally {
+    await node.remove();
+  }
+}
+
+async function repair(node) {
+  const refused = await run(["--data", node.data, "--listen", "127.0.0.1:0"]);
+  assert.equal(refused.code, 2, refused.stderr);
+  assert.match(refused.stderr, /caucusd --repair/);
+  const done = await run(["--repair", "--data", node.data]);
+  assert.equal(done.code, 0, done.stderr);
+  assert.match(done.stdout, /Repaired\. Start the node as usual/);
+  assert(readdirSync(node.data).includes("db.damaged-1"));
+  await node.up();
+  return done.stdout;
+}
+
+async function history(node, account, conv) {
+  const client = await Client.open(node, account);
+  const found = (await readAll(client, conv)).inOrder();
+  client.terminate();
+  return found;
+}
+
+test("a few damaged bytes lose no message", () =>
+  withMessages(async (node, ann, conv, sent) => {
+    damage(node, 4);
+    assert.match(await repair(node), /Nothing is lost|log cannot be read/);
+    const found = await history(node, ann, conv);
+    assert.deepEqual(found.map(({ seq, id, ts }) => [seq, id, ts]),
+      sent.map(({ seq, id, ts }) => [seq, id, ts]));
+    assert(found.every((one, i) => one.body.text.startsWith(`message ${i} `)));
+  }));
+
+test("a large gap loses the messages in it and keeps the others", () =>
+  withMessages(async (node, ann, conv, sent) => {
+    damage(node, 30000);
+    const said = await repair(node);
+    assert.match(said, /Lost:/);
+    assert(said.includes(`conversation ${conv}, messages `), said);
+    const found = await history(node, ann, conv);
+    assert.equal(found.length, count);
+    const kept = found.filter((one, i) => one.body && one.id === sent[i].id);
+    assert(kept.length > count * 0.7, `${kept.length} of ${count}`);
+    assert(found.every((one) => one.body || one.deleted));
+    const client = await Client.open(node, ann); // the conversation can continue
+    assert.equal((await client.send(conv, "after")).seq, count + 1);
+    client.terminate();
+  }));

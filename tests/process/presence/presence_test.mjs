@@ -1,0 +1,146 @@
+// Presence while nodes come and go. A user with a session must never be
+// reported as offline because the leader of the shard changes. A user without a
+// session must be.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { Client } from "../lib/client.mjs";
+import { Cluster, moveMs } from "../lib/cluster.mjs";
+import { oneOfEachShard } from "../lib/shards.mjs";
+import { mint } from "../lib/token.mjs";
+import { parallel, rest, until } from "../lib/wait.mjs";
+
+// After a node's death, nobody is reported as offline later than this: the
+// timeout of a link, the delays of presence, and a margin.
+const offlineMs = 10000;
+
+// One user in each shard, so that every node leads the shards of some.
+const everyone = oneOfEachShard("user");
+// Users with a session at the node that dies. The first ones have no other
+// session; the second ones have another one elsewhere.
+const onlyThere = everyone.slice(0, 24);
+const thereToo = everyone.slice(24, 44);
+
+let cluster, home, victim, watcher;
+let users; // one client for each user, which stays connected
+
+before(async () => {
+  cluster = new Cluster();
+  for (const begins of [true, false, false]) await cluster.launch({ begins });
+  await cluster.ready();
+  const [first, ...others] = cluster.nodes;
+  [home, victim] = others;
+  const names = ["watcher", ...everyone];
+  await Promise.all([
+    cluster.settled(), // takes a while, and so do the registrations
+    parallel(names, 2, (name) => first.register(name)),
+  ]);
+  [watcher, ...users] = await parallel(names, 8, (name) =>
+    Client.open(name === "watcher" ? first : home, mint(first, name)));
+  await parallel(everyone, 8, async (name) => {
+    const { conv } = await watcher.ask("conv.create",
+      { kind: "direct", members: [name] });
+    await watcher.send(conv, "hello"); // from now on both users see the conversation
+  });
+  // Presence goes to the users in one's list of conversations, which is updated
+  // a little later.
+  await parallel(users, 8, (client) => until("the conversation in a list",
+    async () => (await client.ask("conv.list")).conversations.length > 0));
+  await everyoneIsHeard("busy");
+});
+after(async () => {
+  for (const client of [watcher, ...(users ?? [])]) client?.terminate();
+  await cluster?.remove();
+});
+
+const isOf = (user, status) => (e) =>
+  e.ev === "presence" && e.user === user && e.status === status;
+
+/// The users who were reported as offline, without the first `since` events.
+const offline = (since) => watcher.events.slice(since)
+  .filter((e) => e.ev === "presence" && e.status === "offline")
+  .map((e) => e.user);
+
+/// Sets a status. Repeats the command while the shard has no leader.
+const choose = (client, status) =>
+  until(`${client.user} to be ${status}`, async () => {
+    try {
+      return await client.ask("presence.set", { status });
+    } catch (error) {
+      if (!error.retry) throw error;
+      return null;
+    }
+  });
+
+/// All users change their status, and the watcher must get each event. Earlier
+/// events have then arrived too.
+async function everyoneIsHeard(status, clients = users) {
+  const since = watcher.events.length;
+  await parallel(clients, 8, (client) => choose(client, status));
+  for (const { user } of clients)
+    await watcher.when(`${user} ${status}`, () =>
+      watcher.events.slice(since).some(isOf(user, status)));
+}
+
+/// Waits until the victim leads a good part of the groups. Returns how many.
+/// After a restart this takes limits::leader_settle, which is longer than a new
+/// leader waits for the nodes to report their sessions.
+const leads = () =>
+  until("the node to lead its part", async () => {
+    const { nodes } = await cluster.settled();
+    const { leaders } = nodes.find((one) => one.node === victim.number);
+    return leaders >= 10 ? leaders : 0;
+  }, { ms: moveMs, pause: 200 });
+
+const openAtVictim = (who) => parallel(who, 8, (name) =>
+  Client.open(victim, mint(victim, name)));
+
+test("nobody is reported as offline when the leader changes twice", async () => {
+  const since = watcher.events.length;
+  const leaders = await leads();
+  const begin = performance.now();
+  await victim.stop();
+  await everyoneIsHeard("online");
+  const took = Math.round(performance.now() - begin);
+  await victim.up();
+  console.log(`stop of a leader of ${leaders} groups: everyone's presence is `
+    + `told again after ${took} ms; back, it leads ${await leads()}`);
+  await everyoneIsHeard("busy");
+  assert.deepEqual(offline(since), []);
+});
+
+test("after kill -9 of a node, only users without another session are offline",
+  async () => {
+    const since = watcher.events.length;
+    const leaders = await leads();
+    const there = await openAtVictim([...onlyThere, ...thereToo]);
+    const gone = users.splice(0, onlyThere.length);
+    await Promise.all(gone.map((client) => client.close()));
+    await everyoneIsHeard("away", [...there, ...users]);
+    assert.deepEqual(offline(since), []);
+
+    const begin = performance.now();
+    await victim.kill();
+    const times = await Promise.all(onlyThere.map(async (name) => {
+      await watcher.when(`${name} offline`, () =>
+        watcher.events.slice(since).some(isOf(name, "offline")));
+      return Math.round(performance.now() - begin);
+    }));
+    console.log(`kill -9 of a leader of ${leaders} groups: the ${times.length} `
+      + `who were only there are offline after ${Math.min(...times)} to ${
+        Math.max(...times)} ms`);
+    // New leaders may still report somebody by mistake.
+    await rest(Math.max(0, offlineMs - (performance.now() - begin)));
+    await everyoneIsHeard("online");
+    assert.deepEqual(offline(since).toSorted(), onlyThere.toSorted());
+  });
+
+test("users who were reported as offline can come back", async () => {
+  const since = watcher.events.length;
+  await victim.up();
+  users.push(...await openAtVictim(onlyThere));
+  for (const name of onlyThere)
+    await watcher.when(`${name} to be back`, () => watcher.events.slice(since)
+      .some((e) => e.ev === "presence" && e.user === name));
+  await everyoneIsHeard("busy");
+  assert.deepEqual(offline(since), []);
+});

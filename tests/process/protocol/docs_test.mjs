@@ -1,0 +1,92 @@
+// Checks the documents: links lead somewhere, the reference has every option
+// and metric, and an example runs exactly as printed.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { Node, run, tempDir } from "../lib/node.mjs";
+
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+const read = (path) => readFileSync(join(root, path), "utf8");
+
+/// All files of the repository.
+const files = execFileSync("git", ["-c", `safe.directory=${root.slice(0, -1)}`,
+  "-C", root, "ls-files", "--cached", "--others", "--exclude-standard"],
+  { encoding: "utf8" });
+const pages = files.split("\n").filter((path) =>
+  path.endsWith(".md") && existsSync(join(root, path)));
+
+/// The anchor that GitHub makes from a heading: the part of a link after `#`.
+const anchor = (heading) => heading.toLowerCase().replace(/[^\w\- ]/g, "")
+  .replaceAll(" ", "-");
+
+const anchors = (text) => [
+  ...[...text.matchAll(/^#+ (.*)$/gm)].map(([, heading]) => anchor(heading)),
+  ...[...text.matchAll(/<a id="([^"]+)">/g)].map(([, id]) => id)];
+
+test("every link between documents leads to a file and a heading", () => {
+  const broken = pages.flatMap((page) =>
+    [...read(page).replace(/```.*?```/gs, "").matchAll(/\]\((?!https?:)([^)\s]+)\)/g)]
+      .filter(([, link]) => {
+        const [path, part] = link.split("#");
+        const file = path ? join(dirname(page), path) : page;
+        return !existsSync(join(root, file))
+          || (part && !anchors(read(file)).includes(part));
+      })
+      .map(([, link]) => `${page}: ${link}`));
+  assert(pages.length > 40);
+  assert.deepEqual(broken, []);
+});
+
+test("every file that these documents name exists", () => {
+  const missing = ["README.md", "CONTRIBUTING.md", "docs/internals/architecture.md"]
+    .flatMap((page) => [...read(page).matchAll(/`([a-z]+\/[\w/*]+\.\w+)`/g)]
+      .map(([, path]) => path)
+      .filter((path) => !new RegExp(
+        `^${path.replaceAll(".", "\\.").replaceAll("*", "[^/]*")}$`, "m").test(files))
+      .map((path) => `${page}: ${path}`));
+  assert.deepEqual(missing, []);
+});
+
+test("the reference has every option", async () => {
+  const { stdout } = await run(["--help"]);
+  const options = [...stdout.matchAll(/^ {2}(?:-h,)?(--[a-z-]+)/gm)]
+    .map(([, option]) => option);
+  assert(options.length > 30);
+  const page = read("docs/reference/options.md");
+  assert.deepEqual(options.filter((option) => !page.includes(`\`${option}\``)), []);
+});
+
+test("the reference has every metric", async () => {
+  const node = await Node.start();
+  const text = await (await fetch(`${node.http}/metrics`)).text();
+  await node.stop();
+  await node.remove();
+  const metrics = [...text.matchAll(/^# TYPE (\w+)/gm)].map(([, name]) => name);
+  assert(metrics.length > 30);
+  const page = read("docs/reference/metrics.md");
+  assert.deepEqual(metrics.filter((name) => !page.includes(`\`${name}\``)), []);
+});
+
+test("Caucus accepts the tokens that docs/guides/accounts.md signs", async () => {
+  const folder = tempDir();
+  const guide = read("docs/guides/accounts.md");
+  const secret = /^head .* > shop\.secret$/m.exec(guide)[0];
+  execFileSync("sh", ["-c", `${secret}; chmod 600 shop.secret`], { cwd: folder });
+  const [, issuer] = /--jwt-issuer (\S+secret64\S+)/.exec(guide);
+  const node = await Node.start({ args:
+    ["--jwt-issuer", issuer.replace("shop.secret", join(folder, "shop.secret"))] });
+  const [, code] = /```js\n(\/\/ token\.mjs\n.*?)```/s.exec(guide);
+  writeFileSync(join(folder, "token.mjs"), code);
+  const token = execFileSync(process.execPath, ["--input-type=module", "-e",
+    'console.log((await import("./token.mjs")).chat_token("ann"))'],
+    { cwd: folder, encoding: "utf8" }).trim();
+  const { status } = await fetch(`${node.http}/api/v1/sync`,
+    { headers: { authorization: `Bearer ${token}` } });
+  assert.equal(status, 200);
+  await node.stop();
+  await node.remove();
+  rmSync(folder, { recursive: true });
+});

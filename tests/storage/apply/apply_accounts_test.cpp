@@ -1,0 +1,274 @@
+// Tests who may claim an account, its origin, and how it records and revokes
+// what service keys have made.
+#include "tests/storage/apply/map_rows.hpp"
+#include "model/limits.hpp"
+#include "model/token_rule.hpp"
+
+#include <doctest/doctest.h>
+
+namespace apply_accounts_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+
+namespace {
+
+const user_id ann{"Ann"};
+const key_list thief{{"thief", 1}};
+const key_list shop{{"shop", 1}};
+
+struct of_ann : test::machine_fixture {
+  of_ann() : machine_fixture(shard_of(ann)) {}
+
+  user_row user() { return row<user_row>(keys.user(ann)).value(); }
+  credentials_row login() {
+    return row<credentials_row>(keys.credentials(ann)).value();
+  }
+  std::vector<std::string> devices() {
+    std::vector<std::string> names;
+    const auto found = row<devices_row>(keys.devices(ann));
+    for (const auto& one : found.value_or(devices_row{}).all)
+      names.push_back(one.device);
+    return names;
+  }
+
+  errc put(put_user command) {
+    command.user = ann;
+    return run(command).error;
+  }
+  errc by_registration() { return run(create_user{ann, "Eve", "eve"}).error; }
+  errc by_issuer() {
+    return run(create_user{
+                 .user = ann, .name = ann.value(), .issuer = 7, .claims = true})
+      .error;
+  }
+  errc by_invitation(unix_ms made_ms = 10) {
+    return run(create_user{.user = ann,
+                           .name = ann.value(),
+                           .password_hash = "invited",
+                           .claims = true,
+                           .invited_ms = made_ms})
+      .error;
+  }
+  errc by_token(const key_list& makers = shop, unix_ms now = 10) {
+    return run(grant_tokens{ann, makers, now}).error;
+  }
+  errc add_device(const char* name, const key_list& makers = {}) {
+    return run(set_device{ann, {.device = name}, true, makers, 10}).error;
+  }
+  apply_result revoke() { return run(revoke_grants{ann, "thief", 50}); }
+};
+
+using names = std::vector<std::string>;
+
+} // namespace
+
+// -- claims -------------------------------------------------------------------
+
+TEST_CASE_FIXTURE(of_ann, "only the first claim of an account succeeds") {
+  put({.name = "Ann B.", .role = user_role::admin});
+  CHECK(by_registration() == errc::user_exists);
+  CHECK(user().unclaimed);
+  SUBCASE("an issuer") {
+    CHECK(by_issuer() == errc::none);
+    CHECK(login().tokens.allows({1, 0, 1, 7}));
+    CHECK(by_token() == errc::forbidden);
+  }
+  SUBCASE("an invitation") {
+    CHECK(by_invitation() == errc::none);
+    CHECK(login().password_hash == "invited");
+    CHECK(by_token() == errc::forbidden);
+  }
+  SUBCASE("a token") {
+    CHECK(by_token() == errc::none);
+    run(end_tokens{ann}); // a logout does not give the account up
+  }
+  SUBCASE("a password") {
+    CHECK(put({.password_hash = "old"}) == errc::none);
+  }
+  CHECK_FALSE(user().unclaimed);
+  CHECK(by_issuer() == errc::user_exists);
+  CHECK(by_invitation(99) == errc::user_exists);
+  CHECK(user().name == "Ann B.");
+  CHECK(user().role == user_role::admin);
+}
+
+TEST_CASE_FIXTURE(of_ann, "nobody claims a disabled account or a service") {
+  CHECK(by_token() == errc::user_not_found);
+  SUBCASE("disabled") {
+    put({.disabled = true});
+  }
+  SUBCASE("a service") {
+    put({.role = user_role::service});
+  }
+  const auto before = user();
+  CHECK(by_issuer() == errc::user_exists);
+  CHECK(by_invitation() == errc::user_exists);
+  CHECK(by_token() == errc::forbidden);
+  CHECK(user() == before);
+}
+
+TEST_CASE_FIXTURE(of_ann, "after the removal of a password, only a newer "
+                          "invitation sets another") {
+  CHECK(by_invitation(30) == errc::none); // its maker's clock was ahead
+  put({.now_ms = 20, .password_hash = ""});
+  CHECK(by_issuer() == errc::user_exists);
+  CHECK(by_invitation(15) == errc::user_exists);
+  CHECK(by_invitation(30) == errc::user_exists);
+  SUBCASE("once") {
+    CHECK(by_invitation(40) == errc::none);
+  }
+  SUBCASE("unless the back end has made a token") {
+    CHECK(by_token() == errc::none);
+  }
+  CHECK(by_invitation(41) == errc::user_exists);
+}
+
+// -- origins ------------------------------------------------------------------
+
+TEST_CASE_FIXTURE(of_ann, "an origin changes no account of another origin") {
+  SUBCASE("registered") {
+    by_registration();
+  }
+  SUBCASE("without an origin") {
+    put({});
+  }
+  SUBCASE("of another import") {
+    put({.origin = "redis"});
+  }
+  const auto before = rows.committed;
+  CHECK(put({.name = "x", .password_hash = "h", .origin = "slack"})
+        == errc::conflict);
+  CHECK(rows.committed == before);
+}
+
+TEST_CASE_FIXTURE(of_ann,
+                  "an origin sets the password of an unclaimed member") {
+  put({.origin = "redis"});
+  put({.name = "A"}); // keeps the origin
+  CHECK(put({.password_hash = "h", .origin = "redis"}) == errc::none);
+  CHECK(user().origin == "redis");
+  CHECK(login().password_hash == "h");
+}
+
+TEST_CASE_FIXTURE(of_ann, "an origin does not open an account that is claimed "
+                          "or has a role") {
+  put({.origin = "redis"});
+  SUBCASE("an issuer") {
+    by_issuer();
+  }
+  SUBCASE("an invitation") {
+    by_invitation();
+  }
+  SUBCASE("a token") {
+    by_token();
+  }
+  SUBCASE("an admin") {
+    put({.role = user_role::admin});
+  }
+  const auto before = login();
+  CHECK(put({.name = "New", .password_hash = "h", .origin = "redis"})
+        == errc::none);
+  CHECK(user().name == "New");
+  CHECK(login().password_hash == before.password_hash);
+  CHECK(login().tokens == before.tokens);
+}
+
+// -- what keys have made ------------------------------------------------------
+
+TEST_CASE_FIXTURE(of_ann, "revoking a key ends its tokens, their devices and "
+                          "its claim") {
+  put({});
+  by_token(thief);
+  add_device("phone");
+  CHECK(has_grant(user().grants, "thief", grant_kind::device));
+  CHECK(revoke().outbox_rows == 1);
+  CHECK_FALSE(login().tokens.allows({1, 0, 1, 0}));
+  CHECK(devices().empty());
+  CHECK(user().grants.empty());
+  CHECK(revoke() == apply_result{});
+  CHECK(by_issuer() == errc::none);
+}
+
+TEST_CASE_FIXTURE(of_ann, "an account stays claimed if another key makes its "
+                          "tokens") {
+  put({});
+  by_token(thief);
+  by_token(shop);
+  revoke();
+  CHECK(by_issuer() == errc::user_exists);
+  CHECK(by_invitation(99) == errc::user_exists);
+  CHECK(run(grant_tokens{ann, shop, 60}).epoch == 1);
+}
+
+TEST_CASE_FIXTURE(of_ann, "revoking a key removes its password, even if it "
+                          "was changed since") {
+  by_registration();
+  put({.password_hash = "stolen", .makers = thief});
+  CHECK(run(set_password{ann, "changed", 1}).fresh);
+  revoke();
+  CHECK(login().password_hash.empty());
+  CHECK_FALSE(login().tokens.allows({1, 2, 1, 0}));
+  CHECK(by_issuer() == errc::user_exists);
+  CHECK(by_invitation(51) == errc::none);
+}
+
+TEST_CASE_FIXTURE(of_ann, "revoking a key takes its role and its device, and "
+                          "leaves the user's own") {
+  by_registration();
+  add_device("own");
+  add_device("spy", thief);
+  put({.role = user_role::admin, .makers = thief});
+  CHECK(keys_behind_rights(user().grants) == thief);
+  CHECK(revoke().outbox_rows == 0);
+  CHECK(user().role == user_role::member);
+  CHECK(devices() == names{"own"});
+  CHECK(login().password_hash == "eve");
+  CHECK(login().tokens.allows({1, 0, 1, 0}));
+}
+
+TEST_CASE_FIXTURE(of_ann, "revoking a key disables whom it has enabled") {
+  by_registration();
+  put({.disabled = true});
+  put({.disabled = false, .makers = thief});
+  revoke();
+  CHECK(user().disabled);
+  CHECK(login().tokens.disabled);
+}
+
+TEST_CASE_FIXTURE(of_ann, "what somebody else has replaced is not the key's") {
+  put({.role = user_role::admin, .password_hash = "a", .makers = thief});
+  put({.role = user_role::member});
+  put({.role = user_role::admin, .password_hash = "b", .makers = shop});
+  revoke();
+  CHECK(user().role == user_role::admin);
+  CHECK(login().password_hash == "b");
+  CHECK_FALSE(user().unclaimed);
+}
+
+TEST_CASE_FIXTURE(of_ann, "a fenced key makes nothing more, but a later key "
+                          "with its name does") {
+  put({});
+  run(fence_key{"thief", 5});
+  run(fence_key{"thief", 0}); // a slower clock does not lower the fence
+  const key_list heir{thief.front(), {"heir", 9}};
+  CHECK(by_token(heir) == errc::forbidden);
+  CHECK(add_device("spy", heir) == errc::forbidden);
+  CHECK(put({.role = user_role::admin, .makers = heir}) == errc::forbidden);
+  CHECK(by_token({{"thief", 6}}) == errc::none);
+}
+
+TEST_CASE_FIXTURE(of_ann, "a full account forgets only expired tokens") {
+  put({});
+  by_token(); // a claim and tokens
+  for (unix_ms i = 2; i < unix_ms{limits::key_grants_max}; ++i)
+    REQUIRE(by_token({{"shop", i}}) == errc::none);
+  const auto last_valid
+    = 10 + in_ms(limits::token_grant_time + limits::token_lifetime);
+  CHECK(by_token(thief, last_valid) == errc::too_large);
+  CHECK(user().grants.size() == limits::key_grants_max);
+  CHECK(by_token(thief, 2 * last_valid) == errc::none);
+  CHECK(user().grants.size() == 2);
+}
+
+} // namespace apply_accounts_test

@@ -1,0 +1,167 @@
+// Tests the deletion of conversations, and new ones with the id of a deleted
+// one.
+#include "tests/storage/apply/map_rows.hpp"
+#include "model/limits.hpp"
+#include "model/snowflake.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+namespace apply_deletion_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+
+namespace {
+
+const user_id ann{"ann"};
+const user_id bob{"auth0|bob"};
+const user_id bot{"shop"};
+const conv_id group{"g:1"};
+
+/// A group with two messages, a reaction, and members with devices.
+struct club : test::machine_fixture {
+  club() : machine_fixture(shard_of(group)) {
+    create();
+    say("one");
+    say("two");
+    run(react_message{group, bob, message_seq{1}, "+1", true, next(), "r1"});
+    run(edit_message{group, ann, message_seq{2}, "", next(), "e1"});
+    run(note_reach{group, bob, 7, true});
+    say("three");
+  }
+
+  void create() {
+    made = apply(
+      create_conversation{group, conv_kind::group, ann, "club", {ann, bob}, 7});
+  }
+  apply_result say(const std::string& cid) {
+    return run(append_message{group, ann, cid, "{}", {}, next()});
+  }
+  apply_result remove() { return apply(delete_conversation{group, bot, true}); }
+  message_id next() {
+    return snowflake::make(snowflake::epoch_ms + ++last, node_id{1}, 0);
+  }
+  /// The rows of the conversation, without the outbox.
+  std::size_t left() {
+    std::size_t count = 0;
+    for (const auto& [key, value] : rows.committed)
+      count += key.find(group.value()) != std::string::npos
+               && table_of(key) != data_table::outbox;
+    return count;
+  }
+  outbox_row work(std::uint64_t number) {
+    return row<outbox_row>(keys.outbox(number)).value();
+  }
+  std::uint64_t works() {
+    return row<shard_counters>(keys.counters())->outbox_last;
+  }
+  conversation_row conv() {
+    return row<conversation_row>(keys.conversation(group)).value();
+  }
+
+  unix_ms last = 1000;
+  apply_result made;
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(club, "only a privileged caller can delete a conversation") {
+  CHECK(run(delete_conversation{group, ann, false}).error == errc::forbidden);
+  CHECK(run(delete_conversation{conv_id{"g:2"}, bot, true}).error
+        == errc::conv_not_found);
+  CHECK(conv().head == message_seq{5});
+}
+
+TEST_CASE_FIXTURE(club, "a deletion removes all rows and updates the members' "
+                        "lists") {
+  const auto before = works();
+  const auto done = remove();
+  end_batch();
+  CHECK(done.fresh);
+  CHECK(done.seq == message_seq{6});
+  CHECK(done.outbox_rows == 2);
+  CHECK(left() == 1); // where it ended
+  CHECK(row<former_row>(keys.former(group))->head == message_seq{6});
+  CHECK(work(before + 1).user == ann);
+  CHECK(work(before + 2).user == bob);
+  CHECK(work(before + 2).link.gone);
+  CHECK(work(before + 2).link.version == message_seq{6});
+  CHECK(remove().error == errc::conv_not_found);
+  CHECK(say("four").error == errc::conv_not_found);
+  CHECK(run(note_reach{group, bob, 8, true}) == apply_result{});
+  CHECK(left() == 1);
+}
+
+TEST_CASE_FIXTURE(club, "a new conversation continues the numbers of the "
+                        "deleted one with its id") {
+  const auto last_id = conv().last_id;
+  SUBCASE("in a later batch") {
+    remove();
+    end_batch();
+  }
+  SUBCASE("in the same batch") {
+    remove();
+  }
+  const auto lists = made.outbox_rows;
+  create();
+  end_batch();
+  CHECK(made.fresh);
+  CHECK(made.outbox_rows == lists);
+  CHECK(conv().start == message_seq{7});
+  CHECK(conv().head == message_seq{7});
+  CHECK(conv().last_id == last_id);
+  CHECK(conv().ordinal == 0);
+  CHECK(conv().reachable == 0);
+  CHECK(work(works()).link.version == message_seq{7}); // above the deletion
+  CHECK_FALSE(work(works()).link.gone);
+  CHECK_FALSE(row<former_row>(keys.former(group)));
+  // Late commands for the old messages find nothing.
+  CHECK(run(edit_message{group, ann, message_seq{1}, "{}", next(), "e2"}).error
+        == errc::message_not_found);
+  CHECK_FALSE(run(finish_news{{}, group, message_seq{5}}).fresh);
+  // A `cid` of the old conversation is free again.
+  const auto said = say("one");
+  CHECK(said.fresh);
+  CHECK(said.seq == message_seq{8});
+  // A member who leaves at once has a newer version than the creation.
+  const auto gone = run(change_people{group, bob, {bob}, false, next()});
+  CHECK(gone.seq == message_seq{9});
+  CHECK(work(works()).link.version == message_seq{9});
+}
+
+TEST_CASE("a deletion writes one outbox row for each of the most members") {
+  test::machine_fixture shard{shard_of(group)};
+  create_conversation creation{group, conv_kind::group, user_id{"u0"}, "", {},
+                               7};
+  for (std::size_t i = 0; i < limits::members_max; ++i)
+    creation.members.emplace_back("u" + std::to_string(i));
+  creation.members = sorted_unique(std::move(creation.members));
+  shard.run(creation);
+  CHECK(shard.run(delete_conversation{group, bot, true}).outbox_rows
+        == limits::members_max);
+}
+
+TEST_CASE("a direct conversation can be deleted and begun again") {
+  const user_id cat{"cat"};
+  const auto direct = direct_conv_id(ann, cat);
+  test::machine_fixture shard{shard_of(direct)};
+  const auto create = [&](const user_id& who) {
+    return shard.run(
+      create_conversation{direct, conv_kind::direct, who, "", {who}, 7});
+  };
+  const auto say = [&](const user_id& who, const char* cid) {
+    const auto id = snowflake::make(snowflake::epoch_ms + 1, node_id{1}, 0);
+    return shard.run(append_message{direct, who, cid, "{}", {}, id});
+  };
+  create(ann);
+  CHECK(say(ann, "1").users == std::vector{cat});
+  CHECK(shard.run(delete_conversation{direct, bot, true}).outbox_rows == 2);
+  CHECK(create(cat).fresh);
+  const auto said = say(cat, "1");
+  CHECK(said.seq == message_seq{4}); // 2 deleted it, 3 created it
+  CHECK(said.users == std::vector{ann});
+}
+
+} // namespace apply_deletion_test

@@ -1,0 +1,136 @@
+// Tests messages of the past, which a back end imports.
+#include "tests/storage/apply/map_rows.hpp"
+#include "model/limits.hpp"
+#include "model/snowflake.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+namespace apply_import_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+
+namespace {
+
+const user_id ann{"ann"};
+const user_id bob{"bob"};
+const user_id gone{"gone"}; // wrote long ago, and is in no conversation
+constexpr unix_ms long_ago = 1'500'000'000'000;
+
+struct conversation : test::machine_fixture {
+  explicit conversation(conv_id id)
+    : machine_fixture(shard_of(id)), conv(std::move(id)) {}
+
+  message_id next() {
+    return snowflake::make(snowflake::epoch_ms + ++last * 1000, node_id{1}, 0);
+  }
+  stored_message old(const std::string& cid, const std::string& body = "{}") {
+    return {.id = next(),
+            .from = gone,
+            .cid = cid,
+            .body = body,
+            .ts = long_ago + last};
+  }
+  apply_result import(std::vector<stored_message> messages) {
+    return run(import_messages{conv, std::move(messages), true});
+  }
+  apply_result write(const user_id& from, const std::string& cid) {
+    return run(append_message{conv, from, cid, "{}", {}, next()});
+  }
+  stored_message entry(std::uint64_t seq) {
+    return row<stored_message>(keys.message(conv, message_seq{seq})).value();
+  }
+  conversation_row row_now() {
+    return row<conversation_row>(keys.conversation(conv)).value();
+  }
+  /// As a reader computes it, but without deleted messages.
+  std::uint64_t unread(const user_id& user) {
+    const auto member = row<member_row>(keys.member(conv, user.value()));
+    return row_now().ordinal - member.value().read_ordinal;
+  }
+
+  conv_id conv;
+  unix_ms last = 1000;
+};
+
+struct group : conversation {
+  group() : conversation(conv_id{"g:1"}) {
+    run(create_conversation{conv, conv_kind::group, ann, "", {ann, bob}, 7});
+  }
+};
+
+struct direct : conversation {
+  direct() : conversation(conv_id{"d:ann:bob"}) {
+    run(create_conversation{conv, conv_kind::direct, ann, "", {ann}, 7});
+  }
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(group, "imported messages keep their author and time") {
+  const auto done = import({old("c1"), old("c2")});
+  CHECK(done.fresh);
+  CHECK(done.added == 2);
+  CHECK(done.seq == message_seq{2});
+  CHECK(done.outbox_rows == 0);
+  CHECK(entry(1).from == gone);
+  CHECK(entry(1).ts == long_ago + 1001);
+  CHECK(entry(1).id < entry(2).id);
+  CHECK(row_now().head == message_seq{2});
+  CHECK(row_now().last_message == message_seq{2});
+  CHECK(row_now().last_id == entry(2).id);
+}
+
+TEST_CASE_FIXTURE(group, "a second import adds only what is new") {
+  import({old("c1"), old("c2")});
+  CHECK(import({old("c1"), old("c2")}).added == 0);
+  CHECK_FALSE(import({old("c1", "{\"other\":1}")}).fresh);
+  CHECK(row_now().head == message_seq{2});
+  const auto more = import({old("c2"), old("c3"), old("c3")});
+  CHECK(more.added == 1);
+  CHECK(more.seq == message_seq{3});
+  CHECK(entry(3).cid == "c3");
+}
+
+TEST_CASE_FIXTURE(group, "imported messages are not unread") {
+  write(bob, "new-1");
+  import({old("c1"), old("c2")});
+  CHECK(unread(ann) == 1);
+  CHECK(unread(bob) == 0);
+  run(advance_mark{conv, ann, message_seq{2}, message_seq{2}});
+  CHECK(unread(ann) == 0);
+  write(bob, "new-2");
+  CHECK(unread(ann) == 1);
+  // A deleted one must not be taken off the count of the others.
+  CHECK(run(edit_message{conv, ann, message_seq{3}, "", next()}).fresh);
+  CHECK_FALSE(row<deleted_row>(keys.deleted(conv, 0)));
+}
+
+TEST_CASE_FIXTURE(group, "old times do not move the log's clock") {
+  write(ann, "new");
+  const auto before = row<log_clock>(keys.log_clock());
+  REQUIRE(before);
+  import({old("c1")});
+  CHECK(row<log_clock>(keys.log_clock())->wall_ms == before->wall_ms);
+}
+
+TEST_CASE_FIXTURE(group, "only a back end can import") {
+  CHECK(run(import_messages{conv, {old("c1")}, false}).error
+        == errc::forbidden);
+  CHECK(run(import_messages{conv_id{"g:none"}, {old("c1")}, true}).error
+        == errc::conv_not_found);
+  CHECK(row_now().head == message_seq{});
+}
+
+TEST_CASE_FIXTURE(direct, "an import into a direct conversation adds both") {
+  const auto done = import({old("c1")});
+  CHECK(done.users == std::vector{bob});
+  CHECK(done.outbox_rows == 2);
+  CHECK_FALSE(row_now().unannounced);
+  CHECK(unread(bob) == 0);
+  CHECK(import({old("c2")}).users.empty());
+}
+
+} // namespace apply_import_test

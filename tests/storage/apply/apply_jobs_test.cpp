@@ -1,0 +1,156 @@
+// Tests long jobs: the deletion of a large conversation, and purges.
+#include "tests/storage/apply/map_rows.hpp"
+#include "model/limits/jobs.hpp"
+#include "model/snowflake.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <string>
+
+namespace apply_jobs_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+using namespace std::chrono_literals;
+
+namespace {
+
+const user_id ann{"ann"};
+const conv_id group{"g:1"};
+constexpr auto step = limits::job_step_entries;
+constexpr unix_ms noon = snowflake::epoch_ms + in_ms(12h);
+const auto id = snowflake::make(noon, node_id{1}, 0);
+
+struct busy_shard : test::machine_fixture {
+  busy_shard() : machine_fixture(shard_of(group)) { create(); }
+
+  void create() {
+    run(create_conversation{group, conv_kind::group, ann, "", {ann}, noon});
+  }
+  apply_result say(const std::string& cid) {
+    return run(append_message{group, ann, cid, "{}", {}, id});
+  }
+  void fill(std::uint64_t count) {
+    for (std::uint64_t i = 0; i < count; ++i)
+      say(std::to_string(i));
+  }
+  apply_result edit(const std::string& body, const std::string& cid = "") {
+    return run(edit_message{group, ann, message_seq{1}, body, id, cid});
+  }
+  void remove() { run(delete_conversation{group, ann, true, noon}); }
+  job_queue queue() {
+    return row<job_queue>(keys.job_queue()).value_or(job_queue{});
+  }
+  std::uint64_t count(data_table table) {
+    return static_cast<std::uint64_t>(
+      std::ranges::count_if(rows.committed, [table](const auto& one) {
+        return table_of(one.first) == table;
+      }));
+  }
+  bool has_just_removed_text() { return queue().removed == log_index{index}; }
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(busy_shard, "a small conversation is deleted without a job") {
+  fill(step);
+  remove();
+  CHECK(count(data_table::message) == 0);
+  CHECK(queue().size() == 0);
+  CHECK(has_just_removed_text());
+  CHECK_FALSE(run(advance_job{}).fresh);
+}
+
+TEST_CASE_FIXTURE(busy_shard, "a job deletes a large conversation in steps") {
+  fill(2 * step + 1);
+  remove();
+  CHECK(count(data_table::message) == step + 1);
+  CHECK(row<job_row>(keys.job(1))
+        == job_row{delete_entries_job{group, {}}, noon, 2 * step + 1, step});
+  CHECK(run(advance_job{}).fresh);
+  CHECK(count(data_table::message) == 1);
+  CHECK(run(advance_job{}).fresh);
+  CHECK(count(data_table::message) == 0);
+  CHECK(has_just_removed_text());
+  CHECK(count(data_table::job) == 0);
+  CHECK(queue().size() == 0);
+}
+
+TEST_CASE_FIXTURE(
+  busy_shard,
+  "a new conversation and the job of the old one with its id do not meet") {
+  fill(step + 5);
+  remove();
+  create();
+  const auto said = say("new");
+  const message_seq old{step + 5};
+  CHECK(run(edit_message{group, ann, old, "[]", id}).error
+        == errc::message_not_found);
+  CHECK(run(react_message{group, ann, old, "+1", true, id}).error
+        == errc::message_not_found);
+  CHECK(run(pin_message{group, ann, old, true, id}).error
+        == errc::message_not_found);
+  run(advance_job{});
+  CHECK(count(data_table::message) == 1);
+  CHECK(row<stored_message>(keys.message(group, said.seq)).has_value());
+}
+
+TEST_CASE_FIXTURE(busy_shard, "a purge waits for the jobs before it") {
+  fill(step + 1);
+  remove();
+  CHECK(run(start_purge{noon}).fresh);
+  CHECK_FALSE(run(start_purge{noon}).fresh);
+  CHECK(queue().size() == 2);
+  run(advance_job{});
+  const log_index last_step{index};
+  CHECK(queue().has_purge());
+  CHECK(queue().purge_through == log_index{});
+  run(advance_job{});
+  CHECK_FALSE(queue().has_purge());
+  CHECK(queue().purge_through == last_step);
+}
+
+TEST_CASE_FIXTURE(busy_shard,
+                  "a purge changes nothing if no text was removed") {
+  say("a");
+  say("a");
+  run(react_message{group, ann, message_seq{1}, "+1", true, id});
+  const auto result = run(start_purge{noon});
+  CHECK_FALSE(result.fresh);
+  CHECK(result.index == log_index{index});
+  CHECK(count(data_table::job_queue) == 0);
+}
+
+TEST_CASE_FIXTURE(
+  busy_shard, "text that a late retry brings back into the log is purged too") {
+  say("a");
+  edit("[1]", "e");
+  CHECK(has_just_removed_text());
+  edit("");
+  CHECK(has_just_removed_text());
+  CHECK_FALSE(say("a").fresh);
+  CHECK(has_just_removed_text());
+  CHECK_FALSE(edit("[1]", "e").fresh);
+  CHECK(has_just_removed_text());
+  run(import_messages{
+    group, {{.id = id, .from = ann, .cid = "a", .body = "{}"}}, true});
+  CHECK(has_just_removed_text());
+}
+
+TEST_CASE_FIXTURE(
+  busy_shard,
+  "a purge is due within half the interval after the first removal") {
+  CHECK_FALSE(queue().needs_purge(noon + in_ms(48h), 24h));
+  say("a");
+  edit("[1]");
+  // Later removals do not put it off.
+  run(delete_conversation{group, ann, true, noon + in_ms(12h)});
+  CHECK_FALSE(queue().needs_purge(noon + in_ms(11h), 24h));
+  CHECK(queue().needs_purge(noon + in_ms(12h), 24h));
+  CHECK(queue().needs_purge(noon - in_ms(48h), 24h)); // a clock was ahead
+  run(start_purge{noon});
+  CHECK_FALSE(queue().needs_purge(noon + in_ms(48h), 24h));
+}
+
+} // namespace apply_jobs_test

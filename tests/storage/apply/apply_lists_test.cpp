@@ -1,0 +1,109 @@
+// Tests a user's list of conversations, and who may make it longer.
+#include "model/limits.hpp"
+#include "tests/storage/store_fixture.hpp"
+
+#include <doctest/doctest.h>
+
+namespace apply_lists_test {
+
+using namespace caucus;
+
+namespace {
+
+const user_id ann{"ann"};
+const user_id bob{"bob"};
+const user_id eve{"eve"};
+
+struct fixture {
+  fixture() { apply(ann, create_user{ann, "Ann"}); }
+
+  static conversation_link link(std::size_t number, const user_id& adder) {
+    return {.conv = conv_id{"g:" + std::to_string(number)}, .adder = adder};
+  }
+
+  /// Puts Ann into groups until the adder may not. Returns their number.
+  std::size_t fill(const user_id& adder) {
+    const auto first = added;
+    while (may_add(adder))
+      apply(ann, link_conversation{ann, link(added++, adder)});
+    return added - first;
+  }
+
+  void leave(std::size_t number) {
+    auto gone = link(number, {});
+    gone.version = message_seq{1};
+    gone.gone = true;
+    REQUIRE(apply(ann, link_conversation{ann, gone}).fresh);
+  }
+
+  bool may_add(const user_id& adder) {
+    return store.may_add(adder, *store.user(ann));
+  }
+
+  std::unique_ptr<storage::database> db = test::open_in_memory();
+  storage::state_store& store = db->state();
+  test::applier apply{store};
+  std::size_t added = 0;
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(fixture, "a stranger gets a share of a user's list, and gets "
+                           "a place back when the user leaves") {
+  CHECK(fill(eve) == 556);
+  CHECK(may_add(bob));
+  CHECK(may_add(ann));
+  leave(0);
+  CHECK(fill(eve) == 1);
+}
+
+TEST_CASE_FIXTURE(fixture, "all strangers together leave the user's own limit "
+                           "to the user and the user's contacts") {
+  for (int i = 0; fill(user_id{"eve" + std::to_string(i)}) > 0; ++i) {
+  }
+  CHECK(added == limits::added_conversations.size);
+  CHECK_FALSE(may_add(bob));
+  apply(ann, set_contact{ann, bob});
+  REQUIRE(may_add(bob));
+  apply(ann, link_conversation{ann, link(added++, bob)});
+  CHECK(fill(ann) == limits::own_conversations_max - 1);
+  CHECK_FALSE(may_add(bob));
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "a conversation that the user has left is not in the "
+                  "list, and a late row does not bring it back") {
+  apply(ann, link_conversation{ann, link(1, eve)});
+  leave(1);
+  CHECK_FALSE(apply(ann, link_conversation{ann, link(1, eve)}).fresh);
+  CHECK(store.conversations_of(ann, "", 9).empty());
+  CHECK(store.left(ann, conv_id{"g:1"}));
+  CHECK(store.user(ann)->conversations == conversation_counts{});
+  auto again = link(1, ann);
+  again.version = message_seq{2};
+  apply(ann, link_conversation{ann, again});
+  CHECK_FALSE(store.left(ann, conv_id{"g:1"}));
+  CHECK(store.user(ann)->conversations == conversation_counts{1, 1, 1, 0});
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "a first device costs a unit for each conversation") {
+  for (std::size_t i = 0; i < 7; ++i)
+    apply(ann, link_conversation{ann, link(i, {})});
+  CHECK(apply(ann, set_device{ann, {.device = "one"}}).units == 7);
+  CHECK(apply(ann, set_device{ann, {.device = "two"}}).units == 0);
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "a message is not stored before the one it follows") {
+  const conv_id tea{"g:tea"};
+  apply(tea, create_conversation{tea, conv_kind::group, ann, "tea", {ann}});
+  const append_message first{tea, ann, "1", "{}", {}, message_id{1}};
+  append_message second{tea, ann, "2", "{}", {}, message_id{2}};
+  second.follows = message_key{ann, "1"};
+  CHECK(apply(tea, second).error == errc::unavailable);
+  CHECK(apply(tea, first).seq == message_seq{1});
+  CHECK(apply(tea, second).seq == message_seq{2});
+}
+
+} // namespace apply_lists_test

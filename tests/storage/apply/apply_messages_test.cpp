@@ -1,0 +1,288 @@
+// Tests the commands for messages and marks.
+#include "tests/storage/apply/map_rows.hpp"
+#include "model/limits.hpp"
+#include "model/snowflake.hpp"
+#include "storage/apply/state_machine.hpp"
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <string>
+
+namespace apply_messages_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+
+namespace {
+
+const user_id ann{"ann"};
+const user_id bob{"bob"};
+const conv_id group{"g:1"};
+constexpr unix_ms start = snowflake::epoch_ms + 1'000'000;
+constexpr unix_ms age_max
+  = std::chrono::milliseconds{limits::dedupe_age_max}.count();
+
+message_id at(unix_ms when) {
+  return snowflake::make(when, node_id{1}, 0);
+}
+
+append_message said(const user_id& from, std::string cid, std::string body,
+                    unix_ms when = start) {
+  return {group, from, std::move(cid), std::move(body), {}, at(when)};
+}
+
+struct chat : test::machine_fixture {
+  chat() : machine_fixture(shard_of(group)) {
+    run(create_conversation{group, conv_kind::group, ann, "", {ann, bob}, 7});
+  }
+
+  member_row marks(const user_id& user) {
+    return row<member_row>(keys.member(group, user.value())).value();
+  }
+  conversation_row conv() {
+    return row<conversation_row>(keys.conversation(group)).value();
+  }
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(chat,
+                  "messages get the seqs 1, 2, 3 and are stored unchanged") {
+  auto first = said(ann, "c1", R"({"text":"hi"})");
+  first.mentions = {bob};
+  CHECK(apply(first)
+        == apply_result{.fresh = true, .seq = message_seq{1}, .id = first.id});
+  CHECK(apply(said(bob, "c1", "{}")).seq == message_seq{2});
+  end_batch();
+  CHECK(run(said(ann, "c2", "{}")).seq == message_seq{3});
+  CHECK(conv().head == message_seq{3});
+  auto kept = row<stored_message>(keys.message(group, message_seq{1}));
+  REQUIRE(kept);
+  CHECK(kept->from == ann);
+  CHECK(kept->cid == "c1");
+  CHECK(kept->body == first.body);
+  CHECK(kept->mentions == first.mentions);
+  CHECK(kept->id == first.id);
+}
+
+TEST_CASE_FIXTURE(chat,
+                  "a retry with the same cid and body gets the first answer") {
+  auto first = run(said(ann, "c1", "{}"));
+  run(said(bob, "x", "{}"));
+  auto again = said(ann, "c1", "{}", start + 5000);
+  CHECK(apply(again) == apply_result{.seq = first.seq, .id = first.id});
+  end_batch();
+  CHECK(conv().head == message_seq{2});
+}
+
+TEST_CASE_FIXTURE(chat, "a duplicate in the same batch is detected, too") {
+  CHECK(apply(said(ann, "c1", "{}")).fresh);
+  auto again = apply(said(ann, "c1", "{}"));
+  CHECK_FALSE(again.fresh);
+  CHECK(again.seq == message_seq{1});
+  end_batch();
+  CHECK(conv().head == message_seq{1});
+}
+
+TEST_CASE_FIXTURE(chat, "the same cid with another body is a conflict") {
+  run(said(ann, "c1", R"({"a":1})"));
+  CHECK(
+    run(said(ann, "c1", R"({"a":2})"))
+    == refused(errc::conflict, "this cid was used before for something else"));
+  auto mentions = said(ann, "c1", R"({"a":1})");
+  mentions.mentions = {bob};
+  CHECK(run(mentions).error == errc::conflict);
+  CHECK(conv().head == message_seq{1});
+}
+
+TEST_CASE_FIXTURE(chat, "each sender has its own cids") {
+  CHECK(run(said(ann, "c1", "1")).fresh);
+  CHECK(run(said(bob, "c1", "2")).fresh);
+  CHECK(conv().head == message_seq{2});
+}
+
+/// Bob writes once a minute for this time, so that the log's clock moves.
+void pass(chat& where, unix_ms from, unix_ms how_long) {
+  constexpr auto step = in_ms(limits::log_step_max);
+  for (unix_ms t = step; t <= how_long; t += step)
+    where.run(said(bob, std::to_string(from + t), "{}", from + t));
+}
+
+TEST_CASE_FIXTURE(chat, "a cid can be reused after its retention time") {
+  run(said(ann, "c1", "1"));
+  pass(*this, start, age_max);
+  CHECK(run(said(ann, "c1", "2", start + age_max)).error == errc::conflict);
+  auto fresh = run(said(ann, "c1", "2", start + age_max + 1000));
+  CHECK(fresh.fresh);
+  // The new message now owns the cid.
+  CHECK(run(said(ann, "c1", "1", start + age_max + 2000)).error
+        == errc::conflict);
+}
+
+TEST_CASE_FIXTURE(chat, "an id from a slower clock does not expire cids") {
+  run(said(ann, "c1", "1", start + 5000));
+  CHECK_FALSE(run(said(ann, "c1", "1", start)).fresh);
+}
+
+TEST_CASE_FIXTURE(chat,
+                  "a leader whose clock is days ahead does not expire cids") {
+  constexpr unix_ms days = 8 * 24 * 3600 * 1000LL;
+  const auto first = run(said(ann, "c1", "1"));
+  // The wrong clock and the right one take turns, again and again.
+  for (int i = 0; i < 100; ++i) {
+    CHECK(run(said(ann, "c1", "1", start + days + i * 1000)).seq == first.seq);
+    run(said(bob, "a" + std::to_string(i), "{}", start + days + i * 1000));
+    CHECK(run(said(ann, "c1", "1", start + i * 1000)).seq == first.seq);
+    run(said(bob, "b" + std::to_string(i), "{}", start + i * 1000));
+  }
+  // A cid that came with the wrong clock is remembered, too.
+  run(said(ann, "c2", "2", start + days));
+  CHECK_FALSE(run(said(ann, "c2", "2", start)).fresh);
+}
+
+TEST_CASE_FIXTURE(chat,
+                  "small clock differences do not advance the log's clock") {
+  constexpr unix_ms hour = 3'600'000;
+  for (unix_ms t = 0; t < hour; t += 1000) // every other message is 30 s ahead
+    run(said(bob, std::to_string(t), "{}", start + t + t / 1000 % 2 * 30'000));
+  const auto clock = row<log_clock>(keys.log_clock());
+  REQUIRE(clock);
+  CHECK(clock->seconds >= 3600);
+  CHECK(clock->seconds <= 3600 + 2 * 60);
+}
+
+TEST_CASE_FIXTURE(chat,
+                  "a message has the time of the wall clock, not of its id") {
+  auto ahead = said(ann, "c1", "1", start + 10'800'000);
+  ahead.ts = start;
+  CHECK(run(ahead).ts == start);
+  CHECK(run(ahead).ts == start); // again
+  const auto kept = row<stored_message>(keys.message(group, message_seq{1}));
+  REQUIRE(kept);
+  CHECK(kept->id == ahead.id);
+  CHECK(kept->ts == start);
+  run(edit_message{group, ann, message_seq{1}, "2", at(start + 10'800'001), "",
+                   start + 1});
+  const auto edited = row<stored_message>(keys.message(group, message_seq{1}));
+  REQUIRE(edited);
+  CHECK(edited->ts == start);
+  CHECK(edited->changed_ts == start + 1);
+  CHECK(row<stored_message>(keys.message(group, message_seq{2}))->ts
+        == start + 1);
+}
+
+TEST_CASE_FIXTURE(chat,
+                  "what an invisible user reads is not reported to others") {
+  for (const auto* one : {"c1", "c2", "c3"})
+    run(said(ann, one, "{}"));
+  run(advance_mark{group, bob, message_seq{1}, message_seq{1}});
+  const auto bobs = [this] {
+    return row<member_row>(keys.member(group, bob.value())).value();
+  };
+  CHECK_FALSE(bobs().shown);
+  CHECK(run(advance_mark{group, bob, message_seq{3}, {}, true}).fresh);
+  CHECK(run(advance_mark{group, bob, message_seq{3}, message_seq{2}, true})
+        == apply_result{
+          .fresh = true, .delivered = message_seq{3}, .read = message_seq{2}});
+  CHECK(bobs().read == message_seq{2});
+  CHECK(bobs().read_ordinal == 2);
+  CHECK(bobs().shown == mark_pair{message_seq{1}, message_seq{1}});
+  // The same mark, but bob is no longer invisible.
+  CHECK(run(advance_mark{group, bob, message_seq{3}, message_seq{2}}).fresh);
+  CHECK_FALSE(bobs().shown);
+  CHECK_FALSE(
+    run(advance_mark{group, bob, message_seq{3}, message_seq{2}}).fresh);
+  run(advance_mark{group, bob, message_seq{3}, message_seq{3}, true});
+  run(said(bob, "c4", "{}")); // a sender has read everything
+  CHECK_FALSE(bobs().shown);
+}
+
+TEST_CASE_FIXTURE(chat, "a non-member cannot send messages") {
+  CHECK(run(said(user_id{"eve"}, "c1", "{}"))
+        == apply_result{.error = errc::conv_not_found});
+  auto nowhere = said(ann, "c1", "{}");
+  nowhere.conv = conv_id{"g:2"};
+  CHECK(run(nowhere).error == errc::conv_not_found);
+  CHECK(conv().head == message_seq{0});
+}
+
+TEST_CASE_FIXTURE(chat, "the newest id is stored") {
+  run(said(ann, "c1", "1", start + 9));
+  run(said(ann, "c2", "2", start));
+  CHECK(conv().last_id == at(start + 9));
+}
+
+TEST_CASE_FIXTURE(chat, "sending a message marks all earlier ones as read") {
+  run(said(ann, "c1", "1"));
+  run(said(bob, "c1", "2"));
+  CHECK(marks(ann).read == message_seq{1});
+  CHECK(marks(ann).delivered == message_seq{1});
+  CHECK(marks(bob).read == message_seq{2});
+}
+
+TEST_CASE_FIXTURE(chat, "marks never go back and never exceed the head") {
+  for (const auto* cid : {"1", "2", "3"})
+    run(said(ann, cid, "{}"));
+  CHECK(run(advance_mark{group, bob, message_seq{2}, message_seq{1}})
+        == apply_result{
+          .fresh = true, .delivered = message_seq{2}, .read = message_seq{1}});
+  CHECK(run(advance_mark{group, bob, message_seq{1}, message_seq{0}})
+        == apply_result{.delivered = message_seq{2}, .read = message_seq{1}});
+  CHECK(run(advance_mark{group, bob, message_seq{99}, message_seq{0}})
+        == apply_result{
+          .fresh = true, .delivered = message_seq{3}, .read = message_seq{1}});
+  CHECK(marks(bob).delivered == message_seq{3});
+  CHECK(marks(bob).read == message_seq{1});
+}
+
+TEST_CASE_FIXTURE(chat, "a read message counts as delivered") {
+  run(said(ann, "1", "{}"));
+  auto result = run(advance_mark{group, bob, message_seq{0}, message_seq{1}});
+  CHECK(result.delivered == message_seq{1});
+  CHECK(marks(bob).delivered == message_seq{1});
+}
+
+TEST_CASE_FIXTURE(chat, "a mark needs a member and a conversation") {
+  CHECK(run(advance_mark{group, user_id{"eve"}, {}, {}}).error
+        == errc::conv_not_found);
+  CHECK(run(advance_mark{conv_id{"g:2"}, ann, {}, {}}).error
+        == errc::conv_not_found);
+}
+
+TEST_CASE_FIXTURE(chat, "an append reads one row and writes each row once") {
+  run(said(ann, "warm", "{}"));
+  rows.reads = rows.writes = 0;
+  for (int i = 0; i < 100; ++i)
+    apply(said(ann, std::to_string(i), "{}"));
+  end_batch();
+  CHECK(rows.reads == 100); // the cid
+  // For each its row, its cid and its event; one conversation and one member.
+  CHECK(rows.writes == 300 + 2);
+}
+
+TEST_CASE_FIXTURE(chat, "a discarded batch leaves no trace") {
+  run(said(ann, "c1", "{}"));
+  apply(said(ann, "c2", "{}"));
+  view.forget();
+  auto again = run(said(ann, "c3", "{}"));
+  CHECK(again.seq == message_seq{2});
+  CHECK(marks(ann).read == message_seq{2});
+}
+
+TEST_CASE_FIXTURE(chat, "a damaged row is an error, not an absent row") {
+  run(said(ann, "c1", "{}"));
+  auto key = keys.dedupe(group, ann, "c1");
+  rows.committed[key].back() ^= 1;
+  apply(said(ann, "c1", "{}"));
+  CHECK(view.error() == "damaged row in table 5");
+}
+
+TEST_CASE_FIXTURE(chat, "a failed read is an error, not an absent row") {
+  rows.fail_reads = true;
+  CHECK(view.error().empty());
+  apply(said(ann, "c1", "{}"));
+  CHECK_FALSE(view.error().empty());
+}
+
+} // namespace apply_messages_test

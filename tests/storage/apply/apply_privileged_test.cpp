@@ -1,0 +1,199 @@
+// Tests what services and admins may do in conversations that they are not in,
+// and groups that a back end has made.
+#include "tests/storage/apply/map_rows.hpp"
+#include "model/limits.hpp"
+#include "model/snowflake.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+namespace apply_privileged_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+
+namespace {
+
+const user_id ann{"ann"};
+const user_id bob{"bob"};
+const user_id cat{"cat"};
+const user_id shop{"shop"}; // a service, in no conversation
+using people = std::vector<user_id>;
+
+struct conversation : test::machine_fixture {
+  explicit conversation(conv_id id)
+    : machine_fixture(shard_of(id)), conv(std::move(id)) {}
+
+  message_id next() {
+    return snowflake::make(snowflake::epoch_ms + ++last, node_id{1}, 0);
+  }
+
+  /// Runs a command of the service. `privileged`: with its rights.
+  template <class Command>
+  apply_result act(Command command, bool privileged = true) {
+    command.conv = conv;
+    if (command.from.value().empty())
+      command.from = shop;
+    command.privileged = privileged;
+    if constexpr (requires { command.id; })
+      command.id = next();
+    return run(command);
+  }
+
+  apply_result write(const user_id& from, const std::string& cid,
+                     bool privileged = true) {
+    return act(append_message{.from = from, .cid = cid, .body = "{}"},
+               privileged);
+  }
+
+  apply_result change(people users, bool add, const user_id& from = shop) {
+    return act(
+      change_people{.from = from, .users = std::move(users), .add = add});
+  }
+
+  conversation_row row_now() {
+    return row<conversation_row>(keys.conversation(conv)).value();
+  }
+  std::optional<member_row> member(const user_id& user) {
+    return row<member_row>(keys.member(conv, user.value()));
+  }
+
+  conv_id conv;
+  unix_ms last = 1000;
+};
+
+/// A group of ann, its owner, and bob.
+struct owned : conversation {
+  owned() : conversation(conv_id{"g:1"}) {
+    run(create_conversation{conv, conv_kind::group, ann, "", {ann, bob}, 7});
+  }
+};
+
+/// A group that the service has made.
+struct named : conversation {
+  named() : conversation(conv_id{"a:order-1"}) {
+    const auto made = run(create_conversation{.conv = conv,
+                                              .creator = shop,
+                                              .title = "Order",
+                                              .members = {ann, bob},
+                                              .now_ms = 7,
+                                              .data = R"({"n":1})",
+                                              .privileged = true});
+    REQUIRE(made.fresh);
+    CHECK(made.outbox_rows == 2);
+  }
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(owned, "a service writes as anybody, member or not") {
+  CHECK(write(shop, "c1", false).error == errc::conv_not_found);
+  const auto own = write(shop, "c1");
+  CHECK(own.fresh);
+  CHECK(own.seq == message_seq{1});
+  CHECK_FALSE(member(shop));
+  CHECK(row_now().member_count == 2);
+  CHECK(row_now().ordinal == 1);
+  CHECK(write(shop, "c1").seq == own.seq); // a retry
+  CHECK_FALSE(write(shop, "c1").fresh);
+  CHECK(write(bob, "c1").seq == message_seq{2});
+  CHECK(member(bob)->read == message_seq{2});
+  CHECK(member(ann)->read == message_seq{});
+}
+
+TEST_CASE_FIXTURE(owned, "a service may do what an owner may do") {
+  write(bob, "c1");
+  const message_seq first{1};
+  CHECK(act(react_message{.target = first, .text = "+1"}).fresh);
+  CHECK(act(pin_message{.target = first}).fresh);
+  CHECK(act(update_conversation{.title = "new"}).fresh);
+  CHECK(act(set_roles{.users = {bob}, .role = member_role::admin}).fresh);
+  CHECK(change({cat}, true).users == people{cat});
+  CHECK(change({cat}, false).users == people{cat});
+  // An owner cannot change what others have written, but can delete it.
+  CHECK(act(edit_message{.target = first, .body = "{\"a\":1}"}).error
+        == errc::forbidden);
+  CHECK(act(edit_message{.target = first}).fresh);
+}
+
+TEST_CASE_FIXTURE(owned, "without its rights a service is a stranger") {
+  write(bob, "c1");
+  const auto refused = [this](auto command) {
+    return act(std::move(command), false).error == errc::conv_not_found;
+  };
+  const message_seq first{1};
+  CHECK(refused(react_message{.target = first, .text = "+1"}));
+  CHECK(refused(pin_message{.target = first}));
+  CHECK(refused(edit_message{.target = first}));
+  CHECK(refused(update_conversation{.title = "new"}));
+  CHECK(refused(set_roles{.users = {bob}, .role = member_role::admin}));
+  CHECK(refused(change_people{.users = {cat}}));
+  CHECK(refused(change_people{.users = {bob}, .add = false}));
+  CHECK(row_now().head == message_seq{1});
+}
+
+TEST_CASE_FIXTURE(owned, "a service can remove the last owner, who cannot "
+                         "leave, and nobody inherits the group") {
+  CHECK(change({ann}, false, ann).error == errc::conflict);
+  CHECK(change({ann}, false).fresh);
+  CHECK(row_now().owner_count == 0);
+  CHECK(change({cat}, true).fresh);
+  CHECK(member(cat)->role == member_role::member);
+  CHECK(act(set_roles{.users = {cat}, .role = member_role::owner}).fresh);
+  CHECK(row_now().owner_count == 1);
+}
+
+TEST_CASE_FIXTURE(named, "a back end's group has no owner") {
+  CHECK(row_now().owner_count == 0);
+  CHECK(row_now().member_count == 2);
+  CHECK(row_now().data == R"({"n":1})");
+  CHECK_FALSE(member(shop));
+  CHECK(member(ann)->role == member_role::member);
+  CHECK(change({ann, bob}, false).fresh);
+  CHECK(change({cat}, true).fresh); // the first one in an empty group
+  CHECK(member(cat)->role == member_role::member);
+  CHECK(run(set_roles{conv, cat, {cat}, member_role::owner, next()}).error
+        == errc::forbidden);
+}
+
+TEST_CASE("a back end's group may begin without members") {
+  conversation empty{conv_id{"a:1"}};
+  create_conversation command{.conv = empty.conv, .creator = shop};
+  CHECK(empty.run(command).error == errc::bad_request);
+  command.privileged = true;
+  CHECK(empty.run(command).fresh);
+  CHECK(empty.row_now().member_count == 0);
+  CHECK(empty.run(command) == apply_result{}); // a retry
+  command.kind = conv_kind::direct;
+  CHECK(empty.run(command).error == errc::bad_request);
+}
+
+TEST_CASE_FIXTURE(named, "new data is an entry that has all of it") {
+  const update_conversation change{.data = R"({"n":2})"};
+  CHECK(act(change).seq == message_seq{1});
+  CHECK(act(change) == apply_result{});
+  CHECK(row_now().data == R"({"n":2})");
+  CHECK(row_now().title == "Order");
+  const auto entry
+    = row<stored_message>(keys.message(conv, message_seq{1})).value();
+  CHECK(entry.kind == message_kind::updated);
+  CHECK(entry.body == R"({"n":2})");
+  CHECK(entry.text == "Order");
+}
+
+TEST_CASE("a service's message makes a direct conversation known to both") {
+  conversation pair{direct_conv_id(ann, bob)};
+  pair.run(
+    create_conversation{pair.conv, conv_kind::direct, ann, "", {ann}, 7});
+  CHECK(pair.write(shop, "c1", false).error == errc::conv_not_found);
+  CHECK(pair.row_now().unannounced);
+  const auto first = pair.write(shop, "c1");
+  CHECK(first.users == people{bob});
+  CHECK(first.outbox_rows == 2);
+  CHECK_FALSE(pair.row_now().unannounced);
+  CHECK(pair.member(bob));
+  CHECK_FALSE(pair.member(shop));
+}
+
+} // namespace apply_privileged_test

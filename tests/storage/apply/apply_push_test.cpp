@@ -1,0 +1,198 @@
+// Tests devices and the rows for push notifications.
+#include "tests/storage/apply/map_rows.hpp"
+#include "model/limits.hpp"
+#include "storage/format/records.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+namespace apply_push_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+
+namespace {
+
+const user_id ann{"ann"};
+const user_id bob{"bob"};
+const conv_id tea{"g:42"};
+
+push_device device(std::string name, std::string target = "https://x/") {
+  return {std::move(name), push_kind::webhook, std::move(target), "secret", ""};
+}
+
+struct person : test::machine_fixture {
+  person() : machine_fixture(shard_of(ann)) {
+    run(create_user{ann, "Ann", "hash", 7});
+  }
+  apply_result set(const push_device& device, bool on = true) {
+    return run(set_device{ann, device, on});
+  }
+  std::size_t devices() {
+    const auto found = row<devices_row>(keys.devices(ann));
+    return found ? found->all.size() : 0;
+  }
+  std::optional<push_row> push() {
+    return row<push_row>(keys.push("ann", tea.value()));
+  }
+};
+
+struct group : test::machine_fixture {
+  group() : machine_fixture(shard_of(tea)) {
+    run(create_conversation{tea, conv_kind::group, ann, "", {ann, bob}, 1});
+  }
+  apply_result reach(const user_id& who, std::uint64_t version, bool on) {
+    return run(note_reach{tea, who, version, on});
+  }
+  apply_result say() {
+    ++said;
+    return run(append_message{
+      tea, ann, std::to_string(said), "{}", {}, message_id{said}});
+  }
+  std::uint32_t reachable() {
+    return row<conversation_row>(keys.conversation(tea))->reachable;
+  }
+  std::optional<news_row> news() {
+    return row<news_row>(keys.news(tea.value()));
+  }
+  std::uint64_t said = 0;
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(
+  person,
+  "the first and the last device are reported to the user's conversations") {
+  CHECK(set(device("a")) == apply_result{.fresh = true, .outbox_rows = 1});
+  auto work = row<outbox_row>(keys.outbox(1));
+  REQUIRE(work);
+  CHECK(work->user == ann);
+  CHECK(work->reach == push_reach{{}, true});
+  CHECK(set(device("b")) == apply_result{.fresh = true});
+  CHECK(set(device("a"), false) == apply_result{.fresh = true});
+  CHECK(set(device("a"), false) == apply_result{});
+  CHECK(set(device("b"), false)
+        == apply_result{.fresh = true, .outbox_rows = 1});
+  CHECK(row<outbox_row>(keys.outbox(2))->reach == push_reach{{}, false});
+  CHECK(devices() == 0);
+}
+
+TEST_CASE_FIXTURE(person,
+                  "a device that is registered again stays one device") {
+  set(device("a", "https://old/"));
+  CHECK(set(device("a", "https://new/")).fresh);
+  CHECK(devices() == 1);
+  // The old address is reported as dead, but the device has a new one already.
+  CHECK_FALSE(set(device("a", "https://old/"), false).fresh);
+  CHECK(devices() == 1);
+  CHECK(set({.device = "a"}, false).fresh);
+  CHECK(devices() == 0);
+}
+
+TEST_CASE_FIXTURE(person,
+                  "the number of devices is limited, and the user must exist") {
+  for (std::size_t i = 0; i < limits::push_devices_max; ++i)
+    CHECK(set(device("d" + std::to_string(i))).fresh);
+  CHECK(set(device("more")).error == errc::too_large);
+  CHECK(set(device("d0", "https://new/")).fresh);
+  CHECK(devices() == limits::push_devices_max);
+  const user_id cat{"cat"};
+  if (shard_of(cat) == shard)
+    CHECK(run(set_device{cat, device("a"), true}).error
+          == errc::user_not_found);
+}
+
+TEST_CASE_FIXTURE(person,
+                  "a new conversation of a user is told of the devices") {
+  CHECK(run(link_conversation{ann, {.conv = tea}}).outbox_rows == 0);
+  set(device("a"));
+  conversation_link link{.conv = tea, .version = message_seq{2}};
+  CHECK(run(link_conversation{ann, link}).outbox_rows == 1);
+  CHECK(row<outbox_row>(keys.outbox(2))->reach == push_reach{tea, true});
+  link.version = message_seq{3};
+  link.gone = true;
+  CHECK(run(link_conversation{ann, link}).outbox_rows == 0);
+}
+
+TEST_CASE_FIXTURE(person, "many missed messages are one push") {
+  const auto note = [this](std::uint64_t seq) {
+    return run(note_news{ann, tea, message_seq{seq}, unix_ms(100 + seq)});
+  };
+  CHECK_FALSE(note(1).fresh); // there is no device
+  set(device("a"));
+  CHECK(note(1) == apply_result{.fresh = true, .outbox_rows = 1});
+  CHECK_FALSE(note(1).fresh);
+  CHECK(note(5).fresh);
+  CHECK(push() == push_row{message_seq{5}, 101});
+  CHECK_FALSE(run(finish_news{ann, tea, message_seq{4}}).fresh);
+  CHECK(push());
+  CHECK(run(finish_news{ann, tea, message_seq{5}}).fresh);
+  CHECK_FALSE(push());
+}
+
+TEST_CASE_FIXTURE(
+  person,
+  "logging out everywhere removes the devices, logging out once does not") {
+  set(device("phone"));
+  run(end_tokens{ann, 7, 100, 10});
+  CHECK(devices() == 1);
+  SUBCASE("all sessions were logged out") {
+    CHECK(run(end_tokens{ann, 0, 0, 20}).outbox_rows == 1);
+  }
+  SUBCASE("the password was changed") {
+    CHECK(run(set_password{ann, "new", 0, 20}).outbox_rows == 1);
+  }
+  CHECK(devices() == 0);
+}
+
+TEST_CASE_FIXTURE(group, "nothing is stored for users without a device") {
+  CHECK(say().outbox_rows == 0);
+  CHECK_FALSE(news());
+}
+
+TEST_CASE_FIXTURE(group, "messages leave one row of news for members with a "
+                         "device") {
+  CHECK(reach(bob, 1, true).fresh);
+  CHECK(reachable() == 1);
+  CHECK(say().outbox_rows == 1);
+  CHECK(say().outbox_rows == 0); // there is a row already
+  CHECK(news().value().seq == message_seq{2});
+  CHECK_FALSE(run(finish_news{{}, tea, message_seq{1}}).fresh);
+  CHECK(run(finish_news{{}, tea, message_seq{2}}).fresh);
+  CHECK_FALSE(news());
+}
+
+TEST_CASE_FIXTURE(
+  group,
+  "a message from just before the device was registered is pushed, too") {
+  say();
+  CHECK_FALSE(news());
+  CHECK(reach(ann, 1, true).outbox_rows == 0); // the author has the message
+  CHECK(reach(bob, 1, true).outbox_rows == 1);
+  CHECK(news().value().seq == message_seq{1});
+}
+
+TEST_CASE_FIXTURE(group, "the newest report about a member's devices wins") {
+  CHECK(reach(bob, 5, false).fresh);
+  CHECK_FALSE(reach(bob, 4, true).fresh);
+  CHECK(reachable() == 0);
+  CHECK(reach(bob, 6, true).fresh);
+  CHECK(reach(bob, 7, true).fresh);
+  CHECK(reachable() == 1);
+  CHECK_FALSE(reach(user_id{"cat"}, 8, true).fresh);
+}
+
+TEST_CASE_FIXTURE(group, "a member who leaves is no longer counted") {
+  reach(bob, 1, true);
+  reach(ann, 1, true);
+  run(change_people{tea, bob, {bob}, false, message_id{9}});
+  CHECK(reachable() == 1);
+  CHECK_FALSE(reach(bob, 2, true).fresh);
+  run(change_people{tea, ann, {bob}, true, message_id{10}});
+  CHECK(reachable() == 1);
+  CHECK(reach(bob, 3, true).fresh);
+  CHECK(reachable() == 2);
+}
+
+} // namespace apply_push_test

@@ -1,0 +1,390 @@
+// Tests that a damaged store can be repaired, and that the losses are reported.
+#include "tests/storage/folder_fixture.hpp"
+#include "model/snowflake.hpp"
+#include "storage/format/keys.hpp"
+#include "storage/format/records.hpp"
+#include "storage/repair/repair.hpp"
+#include "storage/repair/repair_steps.hpp"
+#include "tests/storage/store_fixture.hpp"
+
+#include <doctest/doctest.h>
+#include <rocksdb/db.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <string>
+
+namespace repair_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+using test::entry_of;
+using test::handles_of;
+
+namespace {
+
+const user_id ann{"ann"};
+const conv_id group{"g:1"};
+const shard_id shard = shard_of(group);
+constexpr std::uint64_t count = 400;
+
+/// A single node with `count` messages. Like a real node, it has written each
+/// one to the log first and then to the tables.
+struct damaged_node : test::folder {
+  damaged_node() {
+    const auto db = open_good();
+    const auto first = test::entry_with(1, 1, entry_kind::change, "voters");
+    REQUIRE(db->log().create(shard, replica_id{1}, &first).ok());
+    apply(*db, first);
+    write(*db, 2,
+          create_conversation{group, conv_kind::group, ann, "", {ann}, 7});
+    for (std::uint64_t i = 1; i <= count; ++i)
+      write(*db, i + 2,
+            append_message{group, ann, std::to_string(i), body(i), {}, id(i)});
+  }
+
+  static std::string body(std::uint64_t i) {
+    return "{\"text\":\"" + std::to_string(i) + std::string(200, 'x') + "\"}";
+  }
+  static message_id id(std::uint64_t i) {
+    return snowflake::make(snowflake::epoch_ms + 1000 + 1000 * i, node_id{1},
+                           0);
+  }
+
+  static void apply(database& db, const log_entry& entry) {
+    const apply_request work{shard, {entry}};
+    std::vector<std::vector<applied_entry>> out;
+    REQUIRE(db.state().apply({&work, 1}, out).ok());
+  }
+
+  static void write(database& db, std::uint64_t index, const command& command) {
+    const auto entry = entry_of(index, 1, {command});
+    const log_write job{.shard = shard, .entries = {entry}};
+    REQUIRE(db.log().write({&job, 1}).ok());
+    REQUIRE(db.log().sync().ok());
+    apply(db, entry);
+  }
+
+  std::filesystem::path newest(const char* extension,
+                               const char* store = ".") const {
+    std::filesystem::path found;
+    for (const auto& file :
+         std::filesystem::directory_iterator{dir.path() / store / "db"})
+      if (file.path().extension() == extension)
+        found = std::max(found, file.path());
+    REQUIRE_FALSE(found.empty());
+    return found;
+  }
+
+  /// Overwrites bytes in the middle of a file.
+  static void damage(const std::filesystem::path& file, std::size_t bytes) {
+    const auto middle = std::filesystem::file_size(file) / 2;
+    std::fstream out{file, std::ios::in | std::ios::out | std::ios::binary};
+    out.seekp(static_cast<std::streamoff>(middle));
+    out << std::string(bytes, '\x5a');
+    REQUIRE(out.good());
+  }
+
+  /// Damages each record that contains `text`.
+  static void damage(const std::filesystem::path& file,
+                     const std::string& text) {
+    std::ifstream in{file, std::ios::binary};
+    std::string bytes{std::istreambuf_iterator<char>{in}, {}};
+    std::size_t records = 0;
+    for (std::size_t at = 0; (at = bytes.find(text, at)) != bytes.npos; ++at) {
+      bytes[at] ^= 1;
+      ++records;
+    }
+    REQUIRE(records >= 2); // in the log, and in the tables
+    std::ofstream{file, std::ios::binary} << bytes;
+  }
+
+  /// Repairs the folder and opens the result.
+  std::unique_ptr<database> repaired(repair_report& report) {
+    const auto to = dir.path() / "new";
+    report = repair(dir.path(), to);
+    REQUIRE_MESSAGE(report.error.empty(), report.error);
+    for (const auto* lines : {&report.gone, &report.mended})
+      for (const auto& line : *lines)
+        told += line + '\n';
+    auto opened = database::open({.dir = to});
+    REQUIRE_MESSAGE(opened.db, opened.text);
+    shard_log log;
+    const auto status = opened.db->log().load(shard, log);
+    REQUIRE_MESSAGE(status.ok(), status.error);
+    REQUIRE(log.snapshot); // the log begins anew behind the tables
+    CHECK((log.entries.empty() ? log.snapshot->index : log.entries.back().index)
+          == log_index{count + 2});
+    return std::move(opened.db);
+  }
+
+  static std::vector<stored_message> messages(database& db) {
+    return db.state().messages(group, message_seq{0}, message_seq{~0ULL},
+                               count + 1, false);
+  }
+
+  std::string told; // printed if the test fails
+
+  /// Counts the messages that are unchanged and at their old places.
+  static std::size_t intact(const std::vector<stored_message>& found) {
+    std::size_t good = 0;
+    for (std::size_t i = 0; i < found.size(); ++i) {
+      CHECK(found[i].seq == message_seq{i + 1});
+      good += found[i].body == body(i + 1) && found[i].id == id(i + 1);
+    }
+    return good;
+  }
+};
+
+bool says(const std::vector<std::string>& lines, const std::string& text) {
+  return std::any_of(lines.begin(), lines.end(), [&](const std::string& one) {
+    return one.find(text) != std::string::npos;
+  });
+}
+
+} // namespace
+
+TEST_CASE_FIXTURE(damaged_node, "a few damaged bytes in the log lose nothing") {
+  damage(newest(".log"), 4);
+  const auto refused = open();
+  CHECK(refused.text.find("is damaged") != std::string::npos);
+  CHECK(refused.text.find("caucusd --repair") != std::string::npos);
+  repair_report report;
+  const auto db = repaired(report);
+  const auto found = messages(*db);
+  CAPTURE(told);
+  CHECK(found.size() == count);
+  CHECK(intact(found) == count); // the other copy was intact
+  CHECK(says(report.mended, "damaged in the middle"));
+  refuses("is damaged"); // the old folder is unchanged
+}
+
+TEST_CASE_FIXTURE(damaged_node,
+                  "a gap loses only the entries in it, and is reported") {
+  damage(newest(".log"), 20'000);
+  repair_report report;
+  const auto db = repaired(report);
+  const auto found = messages(*db);
+  CHECK(found.size() == count); // lost messages keep their place
+  CHECK(intact(found) < count);
+  // A block of RocksDB's logs has 32 KiB. At most three blocks are damaged.
+  CHECK(intact(found) > count - 3 * 32 * 1024 / 500);
+  CHECK(
+    says(report.gone, "shard " + std::to_string(shard.value()) + ": entries "));
+  CHECK(says(report.gone, "conversation g:1, messages "));
+  const auto lost = std::find_if(found.begin(), found.end(),
+                                 [](const auto& x) { return x.body.empty(); });
+  REQUIRE(lost != found.end());
+  CHECK(lost->is_message());
+  CHECK(lost->changed != message_id{}); // clients show a deleted message
+  CHECK(db->state().conversation(group)->head == message_seq{count});
+}
+
+TEST_CASE_FIXTURE(damaged_node,
+                  "a loss right after the beginning of a log is reported") {
+  repair_report report;
+  {
+    const auto db = repaired(report); // its log begins after the old entries
+    for (const std::uint64_t i : {count + 1, count + 2})
+      write(*db, i + 2,
+            append_message{group, ann, std::to_string(i), body(i), {}, id(i)});
+  }
+  damage(newest(".log", "new"), body(count + 1));
+  report = repair(dir.path() / "new", dir.path() / "newer");
+  CHECK_MESSAGE(report.error.empty(), report.error);
+  CHECK(says(report.gone, "entries " + std::to_string(count + 3) + " of"));
+}
+
+TEST_CASE_FIXTURE(damaged_node,
+                  "messages of a deleted conversation do not come back") {
+  {
+    const auto db = open_good();
+    const auto& rocks = handles_of(*db);
+    const auto key = data_keys{shard}.message(group, message_seq{5});
+    std::string old;
+    REQUIRE(rocks.db->Get({}, rocks.data, key, &old).ok());
+    write(*db, count + 3, delete_conversation{group, ann, true});
+    // As if damage had hidden that this row was deleted.
+    REQUIRE(rocks.db->Put({}, rocks.data, key, old).ok());
+  }
+  const auto to = dir.path() / "new";
+  const auto report = repair(dir.path(), to);
+  CHECK_MESSAGE(report.error.empty(), report.error);
+  CHECK_FALSE(says(report.gone, "conversation"));
+  const auto opened = database::open({.dir = to});
+  REQUIRE_MESSAGE(opened.db, opened.text);
+  CHECK_FALSE(opened.db->state().conversation(group));
+  CHECK(messages(*opened.db).empty());
+}
+
+TEST_CASE_FIXTURE(damaged_node, "a complete log replaces a damaged table") {
+  {
+    const auto db = open_good();
+    const auto& handles = handles_of(*db);
+    REQUIRE(handles.db->Flush({}, {handles.raft, handles.data}).ok());
+    rocksdb::CompactRangeOptions all;
+    REQUIRE(handles.db->CompactRange(all, handles.data, nullptr, nullptr).ok());
+  }
+  std::filesystem::path largest;
+  for (const auto& file :
+       std::filesystem::directory_iterator{dir.path() / "db"})
+    if (file.path().extension() == ".sst"
+        && (largest.empty()
+            || file.file_size() > std::filesystem::file_size(largest)))
+      largest = file.path();
+  damage(largest, 1);
+  repair_report report;
+  const auto db = repaired(report);
+  const auto found = messages(*db);
+  CHECK(found.size() == count);
+  CHECK(intact(found) == count); // the tables or the log had a second copy
+  CHECK(report.gone.size() + report.mended.size() > 0);
+}
+
+TEST_CASE_FIXTURE(damaged_node,
+                  "a store without its list of tables can be read") {
+  std::filesystem::remove(dir.path() / "db" / "CURRENT");
+  refuses("is damaged");
+  repair_report report;
+  const auto db = repaired(report);
+  CAPTURE(told);
+  CHECK(intact(messages(*db)) == count);
+  CHECK(report.gone.empty());
+}
+
+TEST_CASE_FIXTURE(damaged_node,
+                  "a missing table loses only the data that nothing else has") {
+  open_good(); // moves the log into tables
+  std::filesystem::remove(newest(".sst"));
+  refuses("is damaged");
+  repair_report report;
+  const auto made = repair(dir.path(), dir.path() / "new");
+  CHECK_MESSAGE(made.error.empty(), made.error);
+  CHECK_FALSE(made.gone.empty());
+}
+
+TEST_CASE_FIXTURE(damaged_node,
+                  "without its logs, a store lacks the newest data") {
+  for (const auto& file :
+       std::filesystem::directory_iterator{dir.path() / "db"})
+    if (file.path().extension() == ".log")
+      std::filesystem::remove(file);
+  const auto report = repair(dir.path(), dir.path() / "new");
+  CHECK_MESSAGE(report.error.empty(), report.error);
+  CHECK(says(report.gone, "the newest messages may be among them"));
+}
+
+TEST_CASE_FIXTURE(damaged_node, "a lost state row is created again") {
+  {
+    const auto db = open_good();
+    const auto& handles = handles_of(*db);
+    REQUIRE(handles.db->Delete({}, handles.data, shard_state_key(shard)).ok());
+    REQUIRE(handles.db->Flush({}, {handles.raft, handles.data}).ok());
+  }
+  repair_report report;
+  const auto db = repaired(report);
+  CHECK(db->state().applied(shard) == log_index{count + 2});
+  CHECK(intact(messages(*db)) == count);
+  CHECK(says(report.mended, "its applied index"));
+  CHECK(report.gone.empty());
+}
+
+TEST_CASE_FIXTURE(damaged_node,
+                  "the newest tables are found without their state row") {
+  constexpr data_generation newer{3};
+  const auto db = open_good();
+  const auto& handles = handles_of(*db);
+  REQUIRE(handles.db->Delete({}, handles.data, shard_state_key(shard)).ok());
+  REQUIRE(handles.db
+            ->Put({}, handles.data, data_keys{shard, newer}.counters(),
+                  encode(shard_counters{}))
+            .ok());
+  repair_report report;
+  mend_logs(handles, report);
+  std::string value;
+  shard_state state;
+  REQUIRE(
+    handles.db->Get({}, handles.data, shard_state_key(shard), &value).ok());
+  REQUIRE(decode(value, state));
+  CHECK(state.generation == newer);
+  CHECK(state.configuration == "voters");
+  CHECK(state.configuration_index == log_index{1});
+}
+
+TEST_CASE_FIXTURE(damaged_node,
+                  "tables are kept if the log of their shard is lost") {
+  const auto db = open_good();
+  const auto& handles = handles_of(*db);
+  REQUIRE(
+    handles.db
+      ->DeleteRange({}, handles.raft, shard_begin(shard), shard_end(shard))
+      .ok());
+  repair_report report;
+  mend_logs(handles, report);
+  shard_log log;
+  REQUIRE(db->log().load(shard, log).ok());
+  REQUIRE(log.snapshot);
+  CHECK(log.snapshot->index == log_index{count + 2});
+  CHECK(log.snapshot->configuration == "voters");
+  CHECK(log.state.term == log_term{1});
+  CHECK(report.gone.empty());
+}
+
+TEST_CASE_FIXTURE(damaged_node, "a complete log rebuilds the tables") {
+  const auto db = open_good();
+  const auto& handles = handles_of(*db);
+  const data_keys keys{shard};
+  REQUIRE(
+    handles.db->DeleteRange({}, handles.data, keys.begin(), keys.end()).ok());
+  CHECK(build_tables(handles, shard));
+  CHECK(intact(messages(*db)) == count);
+  REQUIRE(
+    handles.db->Delete({}, handles.raft, raft_keys{shard}.entry(log_index{9}))
+      .ok());
+  CHECK_FALSE(build_tables(handles, shard));
+  CHECK(intact(messages(*db)) == count); // unchanged
+}
+
+TEST_CASE_FIXTURE(damaged_node, "a conversation that lost its messages keeps "
+                                "its seqs, and the loss is reported") {
+  {
+    const auto db = open_good();
+    const auto& handles = handles_of(*db);
+    const data_keys keys{shard};
+    REQUIRE(handles.db
+              ->DeleteRange({}, handles.data,
+                            keys.begin_of(data_table::message),
+                            keys.end_of_table(data_table::message))
+              .ok());
+  }
+  repair_report report;
+  const auto db = repaired(report);
+  const auto found = messages(*db);
+  CHECK(found.size() == count);
+  CHECK(intact(found) == 0);
+  CHECK(says(report.gone, "conversation g:1, messages 1 to 400"));
+}
+
+TEST_CASE_FIXTURE(damaged_node, "a lost schema version is written again") {
+  {
+    const auto db = open_good();
+    const auto& handles = handles_of(*db);
+    REQUIRE(handles.db->Delete({}, handles.node, schema_key()).ok());
+  }
+  refuses("is damaged");
+  repair_report report;
+  const auto db = repaired(report);
+  CHECK(intact(messages(*db)) == count);
+  CHECK(report.gone.empty());
+}
+
+TEST_CASE_FIXTURE(damaged_node, "repairing an intact store loses nothing") {
+  repair_report report;
+  const auto db = repaired(report);
+  CHECK(intact(messages(*db)) == count);
+  CHECK(report.gone.empty());
+  CHECK(report.mended.empty());
+}
+
+} // namespace repair_test

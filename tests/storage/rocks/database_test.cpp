@@ -1,0 +1,224 @@
+// Tests opening a database, refusing a wrong one, and restarts.
+#include "tests/storage/folder_fixture.hpp"
+#include "model/limits.hpp"
+#include "model/snowflake.hpp"
+#include "storage/rocks/database.hpp"
+#include "storage/format/keys.hpp"
+#include "storage/format/records.hpp"
+#include "tests/storage/store_fixture.hpp"
+
+#include <doctest/doctest.h>
+#include <rocksdb/db.h>
+
+#include <atomic>
+#include <chrono>
+#include <filesystem>
+#include <fstream>
+#include <string>
+#include <thread>
+
+namespace database_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+using test::folder;
+using test::handles_of;
+
+namespace {
+
+const user_id ann{"ann"};
+const conv_id group{"g:1"};
+
+append_message said(const std::string& cid, unix_ms when) {
+  return {group, ann, cid, "{}", {}, snowflake::make(when, node_id{1}, 0)};
+}
+
+} // namespace
+
+TEST_CASE_FIXTURE(folder, "a database can be closed and opened again") {
+  {
+    auto db = open_good();
+    test::applier apply{db->state()};
+    apply(ann, create_user{ann, "Ann", "hash", 5});
+    apply(group,
+          create_conversation{group, conv_kind::group, ann, "", {ann}, 7});
+    apply(group, said("c1", snowflake::epoch_ms));
+    REQUIRE(db->node().put("node_id", "7").ok());
+    REQUIRE(db->log().sync().ok());
+  }
+  auto db = open_good();
+  CHECK(db->state().user(ann)->name == "Ann");
+  CHECK(db->state().conversation(group)->head == message_seq{1});
+  CHECK(db->state().applied(shard_of(group)) == log_index{2});
+  CHECK(db->node().get("node_id") == "7");
+  CHECK_FALSE(db->node().get("other"));
+  shard_log found;
+  REQUIRE(db->log().load(shard_of(group), found).ok());
+  CHECK(found.applied == log_index{2});
+  test::applier apply{db->state()};
+  CHECK_FALSE(apply(group, said("c1", snowflake::epoch_ms)).fresh);
+}
+
+TEST_CASE_FIXTURE(folder, "a missing folder is created") {
+  auto deep = dir.path() / "a" / "b";
+  CHECK(database::open({.dir = deep}).db);
+  CHECK(std::filesystem::is_directory(deep));
+}
+
+TEST_CASE_FIXTURE(folder, "two nodes cannot use the same folder") {
+  auto db = open_good();
+  refuses("another node uses it");
+  db.reset();
+  CHECK(open_good());
+}
+
+TEST_CASE_FIXTURE(folder,
+                  "a file instead of the folder is reported as unwritable") {
+  auto file = dir.path() / "file";
+  std::ofstream{file} << "x";
+  for (const auto& path : {file, file / "below"}) {
+    const auto opened = database::open({.dir = path});
+    CHECK_FALSE(opened.db);
+    CHECK(opened.text.find("cannot be written") != std::string::npos);
+  }
+}
+
+TEST_CASE_FIXTURE(folder, "a folder of an older schema is refused") {
+  {
+    auto db = open_good();
+    const auto& handles = handles_of(*db);
+    REQUIRE(
+      handles.db->Put({}, handles.node, schema_key(), encode_fact("5")).ok());
+  }
+  refuses("written by an older Caucus");
+}
+
+TEST_CASE_FIXTURE(folder, "a folder of a newer schema is refused") {
+  {
+    auto db = open_good();
+    const auto& handles = handles_of(*db);
+    REQUIRE(
+      handles.db->Put({}, handles.node, schema_key(), encode_fact("999")).ok());
+  }
+  refuses("written by a newer Caucus");
+}
+
+TEST_CASE_FIXTURE(folder, "tables of a newer version count as a newer schema") {
+  {
+    auto db = open_good();
+    rocksdb::ColumnFamilyHandle* made = nullptr;
+    auto* rocks = handles_of(*db).db;
+    REQUIRE(rocks->CreateColumnFamily({}, "search", &made).ok());
+    REQUIRE(rocks->DestroyColumnFamilyHandle(made).ok());
+  }
+  refuses("written by a newer Caucus");
+}
+
+TEST_CASE_FIXTURE(folder,
+                  "a backup of a running node is a folder that can be opened") {
+  auto backup = dir.path() / "all" / "node-1"; // both folders are created
+  auto db = open_good();
+  auto first = test::entry_with(1, 1, entry_kind::change, "c");
+  REQUIRE(db->log().create(shard_of(group), replica_id{1}, &first).ok());
+  REQUIRE(db->node().put("name", "n1").ok());
+  std::atomic<bool> done{false};
+  std::thread writer{[&] { // first the log, then the tables, like a node
+    auto make = create_conversation{group, conv_kind::group, ann, "", {ann}, 1};
+    for (std::uint64_t i = 2; !done; ++i) {
+      auto entry = test::entry_of(
+        i, 1, {make, said(std::to_string(i), snowflake::epoch_ms + 1)});
+      std::vector<log_write> job{
+        {.shard = shard_of(group), .entries = {entry}}};
+      std::vector<apply_request> requests{{shard_of(group), {entry}}};
+      if (i == 2)
+        requests[0].entries.insert(requests[0].entries.begin(), first);
+      std::vector<std::vector<applied_entry>> out;
+      if (!db->log().write(job).ok() || !db->log().sync().ok()
+          || !db->state().apply(requests, out).ok())
+        break;
+    }
+  }};
+  while (db->state().applied(shard_of(group)) < log_index{50})
+    std::this_thread::yield();
+  auto before = db->state().applied(shard_of(group));
+  auto status = db->checkpoint(backup);
+  CHECK_MESSAGE(status.ok(), status.error);
+  CHECK_FALSE(db->checkpoint(backup).ok()); // never overwrites another backup
+  CHECK(std::filesystem::exists(backup / "db"));
+  CHECK_FALSE(db->checkpoint(dir.path() / "no" / "such" / "node-1").ok());
+  CHECK_FALSE(std::filesystem::exists(dir.path() / "no"));
+  done = true;
+  writer.join();
+
+  auto opened = database::open({.dir = backup}); // the node still has its own
+  REQUIRE_MESSAGE(opened.db, opened.text);
+  CHECK(opened.db->node().get("name") == "n1");
+  shard_log found;
+  REQUIRE(opened.db->log().load(shard_of(group), found).ok());
+  CHECK(found.applied >= before);
+  CHECK(found.entries.back().index >= found.applied);
+  CHECK(opened.db->state().conversation(group)->head.value()
+        == found.applied.value() - 1);
+}
+
+TEST_CASE("an in-memory database leaves nothing behind") {
+  test::temp_dir dir;
+  auto path = dir.path() / "none";
+  CHECK(database::open({.dir = path, .in_memory = true}).db);
+  CHECK_FALSE(std::filesystem::exists(path));
+}
+
+TEST_CASE("compaction drops only old dedupe rows") {
+  constexpr unix_ms start = snowflake::epoch_ms + 1000;
+  constexpr auto age_max = in_ms(limits::dedupe_disk_age_max);
+  constexpr auto step = in_ms(limits::log_step_max);
+  auto opened = database::open({.dir = "/caucus", .in_memory = true});
+  REQUIRE(opened.db);
+  const auto& handles = handles_of(*opened.db);
+  test::applier apply{opened.db->state()};
+  apply(group, create_conversation{group, conv_kind::group, ann, "", {ann}, 7});
+  apply(group, said("old", start));
+  auto has = [&](std::string_view cid) {
+    std::string value;
+    data_keys keys{shard_of(group)};
+    return handles.db
+      ->Get({}, handles.data, keys.dedupe(group, ann, cid), &value)
+      .ok();
+  };
+  auto compact = [&] {
+    REQUIRE(handles.db->Flush({}, handles.data).ok());
+    rocksdb::CompactRangeOptions all;
+    all.bottommost_level_compaction
+      = rocksdb::BottommostLevelCompaction::kForce;
+    REQUIRE(handles.db->CompactRange(all, handles.data, nullptr, nullptr).ok());
+  };
+  // The log's own time counts. A clock that jumps does not age anything.
+  apply(group, said("new", start + 2 * age_max));
+  compact();
+  CHECK(has("old"));
+  for (unix_ms t = start; t <= start + age_max; t += step)
+    apply(group, said("x", t));
+  compact();
+  CHECK_FALSE(has("old"));
+  CHECK(has("x"));
+  CHECK(opened.db->state().conversation(group)->head >= message_seq{3});
+  CHECK(opened.db->state()
+          .messages(group, message_seq{0}, message_seq{9}, 9, false)
+          .size()
+        >= 3);
+}
+
+TEST_CASE("metrics are in the Prometheus format") {
+  auto db = test::open_in_memory();
+  auto text = db->sizes() + db->counters();
+  CHECK(text.find("# TYPE caucus_rocksdb_sst_bytes gauge\n")
+        != std::string::npos);
+  CHECK(text.find("caucus_rocksdb_memtable_bytes{family=\"raft\"} ")
+        != std::string::npos);
+  CHECK(text.find("\ncaucus_rocksdb_block_cache_bytes ") != std::string::npos);
+  CHECK(text.find("# TYPE caucus_snapshot_chunks_sent_total counter\n")
+        != std::string::npos);
+  CHECK(text.back() == '\n');
+}
+
+} // namespace database_test

@@ -1,0 +1,174 @@
+// Tests the rows of the event feed.
+#include "model/snowflake.hpp"
+#include "storage/rocks/state_store.hpp"
+#include "tests/storage/store_fixture.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+namespace storage_feed_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+
+namespace {
+
+const user_id ann{"ann"};
+const user_id bob{"bob"};
+const conv_id group{"g:1"};
+
+message_id id_at(unix_ms ms) {
+  return snowflake::make(snowflake::epoch_ms + ms, node_id{1}, 0);
+}
+
+struct feed_fixture {
+  feed_fixture() {
+    apply(group,
+          create_conversation{group, conv_kind::group, ann, "", {ann, bob}, 7});
+  }
+
+  append_message said(const std::string& cid) {
+    return {group, ann, cid, "{}", {}, id_at(1000)};
+  }
+
+  /// The rows from `from` on: the kind as a number, and the seq.
+  std::string rows(feed_place from = 0, std::size_t limit = 100) {
+    std::string text;
+    for (const auto& row : store.feed(home, from, limit))
+      text += std::to_string(static_cast<int>(row.kind)) + ":"
+              + std::to_string(row.seq.value()) + " ";
+    return text;
+  }
+
+  std::unique_ptr<database> db = test::open_in_memory();
+  state_store& store = db->state();
+  test::applier apply{store};
+  const shard_id home = shard_of(group);
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(feed_fixture, "each entry of a conversation has an event") {
+  apply(group, said("a"));
+  apply(group, said("a")); // a retry
+  apply(group,
+        edit_message{group, ann, message_seq{1}, "{\"a\":1}", id_at(2000)});
+  apply(group, edit_message{group, bob, message_seq{1}, "{\"a\":2}",
+                            id_at(2000)}); // may not
+  apply(group, advance_mark{group, bob, message_seq{1}, message_seq{1}});
+  CHECK(rows() == "1:0 0:1 0:2 ");
+  const auto all = store.feed(home, 0, 100);
+  REQUIRE(all.size() == 3);
+  CHECK(all[0].name == "g:1");
+  CHECK(all[0].at_ms == 7);
+  CHECK(all[1].name == "g:1");
+  CHECK(all[1].at_ms == snowflake::epoch_ms + 1000);
+  CHECK(all[1].place == place_of(log_index{2}, 0));
+  CHECK(all[2].place == place_of(log_index{4}, 0));
+}
+
+TEST_CASE_FIXTURE(feed_fixture, "a new user has an event") {
+  apply(bob, create_user{bob, "Bob", "", 8});
+  apply(bob, create_user{bob, "Bob", "", 9}); // exists
+  const auto all = store.feed(shard_of(bob), 0, 100);
+  const auto count = shard_of(bob) == home ? 2U : 1U;
+  REQUIRE(all.size() == count);
+  CHECK(all.back()
+        == feed_row{all.back().place, feed_kind::user_changed, "bob", {}, 8});
+}
+
+TEST_CASE_FIXTURE(feed_fixture,
+                  "registrations at a node with a wrong clock age no event") {
+  apply(group, said("a"));
+  const auto before = store.log_seconds(home);
+  for (int i = 0, made = 0; made < 3; ++i) {
+    const user_id user{"u" + std::to_string(i)};
+    if (shard_of(user) != home)
+      continue;
+    ++made;
+    apply(user, create_user{user, "", "", 4'000'000'000'000});
+    apply(group, said(user.value()));
+  }
+  CHECK(store.log_seconds(home) == before);
+}
+
+TEST_CASE_FIXTURE(feed_fixture, "a changed user has an event") {
+  const shard_id theirs = shard_of(bob);
+  const auto count = [&] { return store.feed(theirs, 0, 100).size(); };
+  const auto before = count();
+  apply(bob, put_user{.user = bob, .name = "Bob", .now_ms = 8});
+  CHECK(count() == before + 1);
+  apply(bob, put_user{.user = bob, .name = "Bob", .now_ms = 9}); // the same
+  CHECK(count() == before + 1);
+  apply(bob, put_user{.user = bob, .name = "Bobby", .now_ms = 10});
+  CHECK(count() == before + 2);
+  CHECK(store.feed(theirs, 0, 100).back().at_ms == 10);
+}
+
+TEST_CASE_FIXTURE(feed_fixture, "a deleted conversation has an event") {
+  apply(group, said("a"));
+  apply(group, delete_conversation{group, ann, true, 9});
+  CHECK(rows() == "1:0 0:1 2:0 ");
+  CHECK(store.feed(home, 0, 100).back().at_ms == 9);
+}
+
+TEST_CASE_FIXTURE(feed_fixture,
+                  "commands of one log entry have places of their own") {
+  apply(home, {said("a"), said("b"), said("c")});
+  CHECK(rows() == "1:0 0:1 0:2 0:3 ");
+  const log_index second{2};
+  CHECK(rows(place_of(second, 1)) == "0:2 0:3 ");
+  CHECK(rows(place_of(second, 0), 2) == "0:1 0:2 ");
+  CHECK(rows(place_of(second, 3)).empty());
+  CHECK(rows(0, 0).empty());
+}
+
+TEST_CASE_FIXTURE(feed_fixture, "each imported message has an event") {
+  import_messages past{group, {}, true};
+  for (unix_ms i = 0; i < 3; ++i)
+    past.messages.push_back({.id = id_at(5000 + i),
+                             .from = user_id{"gone"},
+                             .cid = std::to_string(i % 2), // the last: again
+                             .body = "{}",
+                             .ts = 1'500'000'000'000});
+  apply(home, {past, said("a")});
+  CHECK(rows() == "1:0 0:1 0:2 0:3 ");
+  const auto all = store.feed(home, 0, 100);
+  const log_index second{2};
+  CHECK(all[1].place == place_of(second, 0));
+  CHECK(all[2].place == place_of(second, 0, 1));
+  CHECK(all[3].place == place_of(second, 1));
+  // The event has the import's time, so a reader who begins then finds it.
+  CHECK(all[1].at_ms == snowflake::epoch_ms + 5000);
+}
+
+TEST_CASE_FIXTURE(feed_fixture, "old events can be deleted") {
+  apply(home, {said("a"), said("b"), said("c")});
+  const auto second = place_of(log_index{2}, 1);
+  CHECK(apply(home, {trim_feed{second}}).at(0).fresh);
+  CHECK(rows() == "0:2 0:3 ");
+  CHECK(store.bounds_of_feed(home) == feed_bounds{second, false});
+  // Going back changes nothing, and nothing is deleted in advance.
+  CHECK_FALSE(apply(home, {trim_feed{5}}).at(0).fresh);
+  CHECK(apply(home, {trim_feed{feed_end}, said("d")}).at(0).fresh);
+  CHECK(rows() == "0:4 ");
+  CHECK(store.bounds_of_feed(home).begin == place_of(log_index{5}, 0));
+}
+
+TEST_CASE_FIXTURE(feed_fixture,
+                  "a feed that is off has no rows, and a gap afterwards") {
+  CHECK(apply(home, {said("a"), trim_feed{0, true}, said("b")}).at(1).fresh);
+  CHECK(rows().empty());
+  CHECK(store.bounds_of_feed(home).off);
+  CHECK_FALSE(apply(home, {trim_feed{0, true}}).at(0).fresh);
+  apply(group, said("c"));
+  CHECK(apply(home, {trim_feed{}}).at(0).fresh);
+  apply(group, said("d"));
+  CHECK(rows() == "0:4 ");
+  // A cursor from before the gap must not pass it.
+  CHECK(store.bounds_of_feed(home)
+        == feed_bounds{place_of(log_index{5}, 0), false});
+}
+
+} // namespace storage_feed_test

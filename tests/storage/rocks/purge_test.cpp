@@ -1,0 +1,250 @@
+// Tests that a purge takes removed text out of real files.
+#include "tests/storage/folder_fixture.hpp"
+#include "model/limits/jobs.hpp"
+#include "model/snowflake.hpp"
+#include "storage/rocks/purge_plan.hpp"
+#include "tests/storage/store_fixture.hpp"
+
+#include <doctest/doctest.h>
+#include <rocksdb/db.h>
+#include <rocksdb/sst_file_reader.h>
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+#include <thread>
+
+namespace purge_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+using progress = purge_store::progress;
+
+namespace {
+
+const user_id ann{"ann"};
+const conv_id group{"g:1"};
+const shard_id shard = shard_of(group);
+const auto id = snowflake::make(snowflake::epoch_ms + 1, node_id{1}, 0);
+const std::string secret(200, 's'); // compression hides it
+const std::string harmless(200, 'h');
+
+/// Lets a reader see a table file as it was after an earlier change.
+struct as_of final : rocksdb::Snapshot {
+  rocksdb::SequenceNumber GetSequenceNumber() const override { return change; }
+  std::int64_t GetUnixTime() const override { return 0; }
+  std::uint64_t GetTimestamp() const override { return 0; }
+
+  rocksdb::SequenceNumber change = 0;
+};
+
+/// A replica in a folder, whose first message is the secret.
+struct purged_node : test::folder {
+  purged_node() {
+    REQUIRE(db->log().create(shard, replica_id{1}, nullptr).ok());
+    commit(create_conversation{group, conv_kind::group, ann, "", {ann}, 1});
+    commit(append_message{group, ann, "1", secret, {}, id});
+    commit(append_message{group, ann, "2", harmless, {}, id});
+  }
+
+  void commit(const command& command) {
+    const auto index = db->state().applied(shard).value() + 1;
+    write({.entries = {test::entry_of(index, 1, {command})}});
+    test::applier{db->state()}(group, command);
+  }
+  void write(log_write job) {
+    job.shard = shard;
+    REQUIRE(db->log().write({&job, 1}).ok());
+  }
+  void delete_secret() {
+    commit(edit_message{group, ann, message_seq{1}, "", id});
+    commit(start_purge{});
+  }
+  void compact() {
+    const auto& rocks = db->handles();
+    for (auto* family : {rocks.raft, rocks.data})
+      REQUIRE(rocks.db->CompactRange({}, family, nullptr, nullptr).ok());
+  }
+
+  /// Does what the purger and the replica do.
+  void begin_purge() {
+    const auto tasks = db->purges().tasks();
+    REQUIRE(tasks.size() == 1);
+    write({.compact_to = tasks[0].through});
+    REQUIRE(db->purges().is_ready(tasks[0]));
+    REQUIRE(db->purges().begin(tasks).ok());
+  }
+  progress step() {
+    std::atomic<bool> stop{false};
+    auto now = progress::working;
+    const auto status = db->purges().step(stop, now);
+    REQUIRE_MESSAGE(status.ok(), status.error);
+    return now;
+  }
+  void finish_purge() {
+    const auto until
+      = std::chrono::steady_clock::now() + std::chrono::minutes{1};
+    while (step() != progress::done) {
+      if (std::chrono::steady_clock::now() > until)
+        FAIL("the purge does not end");
+      std::this_thread::yield();
+    }
+  }
+  void purge() {
+    begin_purge();
+    finish_purge();
+    CHECK(db->purges().tasks().empty());
+  }
+
+  /// Searches the bytes of all files, and every version of every row in the
+  /// table files. Write-ahead logs are not compressed.
+  bool has(const std::string& text) {
+    bool found = false;
+    for (const auto& file :
+         std::filesystem::directory_iterator{dir.path() / "db"}) {
+      std::ostringstream bytes;
+      bytes << std::ifstream{file.path()}.rdbuf();
+      found = found || bytes.str().find(text) != std::string::npos
+              || (file.path().extension() == ".sst"
+                  && table_has(file.path(), text));
+    }
+    return found;
+  }
+
+  bool table_has(const std::string& path, const std::string& text) {
+    rocksdb::SstFileReader table{rocksdb::Options{}};
+    if (!table.Open(path).ok()) {
+      REQUIRE_FALSE(std::filesystem::exists(path));
+      return false;
+    }
+    as_of moment;
+    rocksdb::ReadOptions how;
+    how.snapshot = &moment;
+    for (; moment.change <= db->handles().db->GetLatestSequenceNumber();
+         ++moment.change) {
+      const std::unique_ptr<rocksdb::Iterator> row{table.NewIterator(how)};
+      for (row->SeekToFirst(); row->Valid(); row->Next())
+        if (row->value().ToStringView().find(text) != std::string::npos)
+          return true;
+    }
+    return false;
+  }
+
+  std::unique_ptr<database> db = open_good();
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(purged_node,
+                  "a purge removes a deleted message from all files") {
+  SUBCASE("from the write-ahead log") {}
+  SUBCASE("from the last level") {
+    compact();
+  }
+  delete_secret();
+  CHECK(has(secret));
+  CHECK_FALSE(db->purges().is_ready(db->purges().tasks().at(0)));
+  CHECK(db->purges().states().at(0).pending);
+  purge();
+  CHECK_FALSE(has(secret));
+  CHECK(has(harmless));
+  CHECK_FALSE(db->purges().states().at(0).pending);
+}
+
+TEST_CASE_FIXTURE(purged_node,
+                  "a purge waits for a frozen state that has the text") {
+  (void)db->snapshots().offer(shard, {}, 0);
+  delete_secret();
+  write({.compact_to = db->purges().tasks().at(0).through});
+  compact(); // both versions of the row are in one file now
+  begin_purge();
+  CHECK(step() == progress::waiting);
+  CHECK(has(secret));
+  db->snapshots().expire(in_ms(limits::snapshot_idle_max) + 1);
+  finish_purge();
+  CHECK_FALSE(has(secret));
+}
+
+TEST_CASE_FIXTURE(
+  purged_node, "a purge removes a received snapshot that was never installed") {
+  const auto other = test::open_in_memory();
+  test::applier{other->state()}(
+    shard, {create_conversation{group, conv_kind::group, ann, "", {ann}, 1},
+            append_message{group, ann, "1", secret, {}, id}});
+  const auto meta = other->snapshots().offer(shard, {}, 0);
+  chunk_rows chunk;
+  REQUIRE(other->snapshots().read(shard, meta.index, "", 0, chunk));
+  db->snapshots().begin(shard, meta);
+  snapshot_store::staging how{};
+  REQUIRE(db->snapshots().stage(shard, chunk.rows, how).ok());
+  delete_secret();
+  const auto task = db->purges().tasks().at(0);
+  write({.compact_to = task.through});
+  CHECK_FALSE(db->purges().is_ready(task)); // more rows may come
+  REQUIRE(db->snapshots().complete(shard));
+  purge();
+  CHECK_FALSE(has(secret));
+}
+
+TEST_CASE_FIXTURE(purged_node, "a node purges a replica that has moved away") {
+  compact();
+  REQUIRE(db->log().drop(shard).ok());
+  CHECK(has(secret));
+  CHECK(db->purges().states() == std::vector{purge_state{shard, {}, true}});
+  purge();
+  CHECK_FALSE(has(secret));
+  CHECK(db->purges().states().empty());
+}
+
+TEST_CASE_FIXTURE(purged_node, "an interrupted purge is repeated") {
+  delete_secret();
+  begin_purge();
+  CHECK(step() == progress::working);
+  SUBCASE("by a restart") {
+    db.reset();
+    db = open_good();
+  }
+  SUBCASE("by the end of the replica") {
+    REQUIRE(db->log().drop(shard).ok());
+    finish_purge();
+  }
+  purge();
+  CHECK_FALSE(has(secret));
+}
+
+TEST_CASE("entries that wait for their job cannot be read") {
+  const auto db = test::open_in_memory();
+  test::applier apply{db->state()};
+  const create_conversation creation{group, conv_kind::group, ann, "", {ann},
+                                     1};
+  const auto page = [&db] {
+    return db->state().messages(group, {}, message_seq{~0ULL}, 10, true);
+  };
+  apply(group, creation);
+  for (std::uint64_t i = 0; i < limits::job_step_entries + 5; ++i)
+    apply(group, append_message{group, ann, std::to_string(i), "{}", {}, id});
+  apply(group, delete_conversation{group, ann, true});
+  CHECK(db->state().jobs(shard).size() == 1);
+  CHECK(page().empty());
+  apply(group, creation);
+  CHECK(page().empty());
+  apply(group, append_message{group, ann, "new", "{}", {}, id});
+  CHECK(page().size() == 1);
+}
+
+TEST_CASE("a purge rewrites only the files of its shards, a few at a time") {
+  using spans = std::vector<key_span>;
+  const auto after = [](const char* key) { return std::string{key} + '\0'; };
+  const spans files{
+    {"b", "c", 10}, {"e", "f", 10}, {"h", "i", 10}, {"k", "l", 10}};
+  CHECK(plan_purge({{"a", "b"}, {"x", "y"}}, {}, 20) == spans{{"a", "y"}});
+  CHECK(plan_purge({{"e1", "e2"}, {"e3", "e4"}}, files, 20)
+        == spans{{after("c"), "f", 10}});
+  CHECK(plan_purge({{"a", "a1"}, {"x", "y"}}, files, 20)
+        == spans{{"", "c", 10}, {after("i"), "y", 10}});
+  CHECK(plan_purge({{"a", "h"}}, files, 20)
+        == spans{{"", "f", 20}, {after("f"), "i", 10}});
+  CHECK(plan_purge({{"a", "e"}}, files, 1).size() == 2);
+}
+
+} // namespace purge_test

@@ -1,0 +1,173 @@
+// Tests the node that receives a snapshot.
+#include "tests/storage/rocks/snapshot_sides.hpp"
+
+#include <doctest/doctest.h>
+
+#include <atomic>
+#include <string>
+#include <thread>
+#include <vector>
+
+namespace stage_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+using two_nodes = test::snapshot_sides;
+
+TEST_CASE_FIXTURE(two_nodes,
+                  "a replica gets all rows and continues from there") {
+  for (int i = 0; i < 5; ++i)
+    from.say(std::to_string(i));
+  auto meta = offer();
+  from.say("after the freeze");
+  CHECK(pull(meta) == 1);
+  CHECK(to.snapshots.staged(shard) == meta);
+  CHECK(to.head() == 0); // staged tables are not visible before the install
+  REQUIRE(to.install(meta).ok());
+  CHECK_FALSE(to.snapshots.staged(shard));
+  CHECK(to.head() == 5);
+  CHECK(to.messages() == 5);
+  auto found = to.load();
+  CHECK(found.replica == replica_id{5});
+  CHECK(found.applied == meta.index);
+  CHECK(found.snapshot == meta);
+  CHECK(found.entries.empty());
+  CHECK_FALSE(to.say("3").fresh); // the rows for retries came, too
+  CHECK(to.say("after the freeze").seq == message_seq{6});
+}
+
+TEST_CASE_FIXTURE(two_nodes, "a deleted conversation is in no later snapshot") {
+  const auto& group = test::snapshot_side::group;
+  for (int i = 0; i < 5; ++i)
+    from.say(std::to_string(i));
+  const auto before = offer();
+  from.put(test::entry_of(
+    from.applied() + 1, 1,
+    {delete_conversation{group, test::snapshot_side::ann, true}}));
+  CHECK(from.messages() == 0);
+  pull(before);
+  REQUIRE(to.install(before).ok());
+  CHECK(to.messages() == 5);
+  const auto later = offer(0, log_index{from.applied()});
+  pull(later);
+  REQUIRE(to.install(later).ok());
+  CHECK(to.messages() == 0);
+  CHECK_FALSE(to.store.conversation(group));
+  // Both nodes know where a new conversation with this id must continue.
+  from.make_group();
+  to.make_group();
+  CHECK(to.head() == 7);
+  CHECK(to.store.conversation(group) == from.store.conversation(group));
+}
+
+TEST_CASE_FIXTURE(two_nodes,
+                  "an install replaces the old tables and clears the caches") {
+  auto old = offer();
+  pull(old);
+  REQUIRE(to.install(old).ok());
+  to.say("mine"); // now its rows are in the cache
+  std::vector<log_write> entries{
+    {.shard = shard,
+     .entries = {test::entry_with(3, 1, entry_kind::barrier, ""),
+                 test::entry_with(4, 1, entry_kind::barrier, "")}}};
+  REQUIRE(to.db->log().write(entries).ok());
+  from.say("one");
+  from.say("two");
+  auto meta = offer(0, log_index{4});
+  pull(meta);
+  REQUIRE(to.install(meta).ok());
+  CHECK(to.head() == 2);
+  CHECK(to.load().entries.empty());
+  CHECK(to.say("mine").seq == message_seq{3});
+  // The sweep removes only the old tables.
+  REQUIRE(to.snapshots.sweep().ok());
+  CHECK(to.messages() == 3);
+}
+
+TEST_CASE_FIXTURE(two_nodes, "a new fetch discards the previous one") {
+  from.say("one");
+  auto first = offer();
+  pull(first);
+  from.say("two");
+  auto second = offer(0, log_index{first.index.value() + 1});
+  to.snapshots.begin(shard, second);
+  CHECK_FALSE(to.snapshots.staged(shard));
+  CHECK_FALSE(to.install(first).ok());
+  CHECK_FALSE(to.install(second).ok()); // it is incomplete
+  pull(second);
+  REQUIRE(to.snapshots.sweep().ok());
+  REQUIRE(to.install(second).ok());
+  CHECK(to.messages() == 2);
+}
+
+TEST_CASE_FIXTURE(two_nodes,
+                  "data that was staged for a dropped replica is discarded") {
+  from.say("one");
+  auto meta = offer();
+  chunk_rows rows;
+  REQUIRE(from.snapshots.read(shard, meta.index, "", 0, rows));
+  to.snapshots.begin(shard, meta);
+  REQUIRE(to.db->log().drop(shard).ok());
+  snapshot_store::staging how{};
+  REQUIRE(to.snapshots.stage(shard, rows.rows, how).ok());
+  CHECK(how == snapshot_store::staging::given_up);
+  CHECK_FALSE(to.snapshots.complete(shard));
+  // A new replica starts empty, and the sweep keeps its data.
+  REQUIRE(to.db->log().create(shard, replica_id{6}, nullptr).ok());
+  to.make_group();
+  to.say("mine");
+  REQUIRE(to.snapshots.sweep().ok());
+  CHECK(to.messages() == 1);
+  pull(meta);
+  REQUIRE(to.install(meta).ok());
+  CHECK(to.messages() == 1);
+  CHECK(to.load().replica == replica_id{6});
+}
+
+TEST_CASE_FIXTURE(two_nodes,
+                  "a chunk with a malformed row is refused completely") {
+  auto meta = offer();
+  chunk_rows rows;
+  REQUIRE(from.snapshots.read(shard, meta.index, "", 0, rows));
+  to.snapshots.begin(shard, meta);
+  snapshot_store::staging how{};
+  for (std::size_t size = 1; size < rows.rows.size(); size += 7) {
+    REQUIRE(to.snapshots.stage(shard, rows.rows.substr(0, size), how).ok());
+    // Only the checksum can detect a cut between two rows.
+    if (how == snapshot_store::staging::good)
+      continue;
+    CHECK(how == snapshot_store::staging::malformed);
+  }
+  REQUIRE(to.snapshots.stage(shard, std::string(8, '\0'), how).ok());
+  CHECK(how == snapshot_store::staging::malformed);
+  REQUIRE(to.snapshots.stage(shard, "", how).ok());
+  CHECK(how == snapshot_store::staging::good);
+}
+
+TEST_CASE_FIXTURE(two_nodes, "readers never see half of an install") {
+  for (int i = 0; i < 50; ++i)
+    from.say(std::to_string(i));
+  auto meta = offer();
+  pull(meta);
+  REQUIRE(to.install(meta).ok());
+  std::atomic<bool> done{false};
+  std::atomic<int> wrong{0};
+  std::thread reader{[&] {
+    while (!done)
+      if (to.head() < 50 || to.messages() < 50)
+        ++wrong;
+  }};
+  for (int round = 0; round < 20; ++round) {
+    from.say("round " + std::to_string(round));
+    auto next = offer(0, log_index{from.applied()});
+    pull(next);
+    REQUIRE(to.install(next).ok());
+    REQUIRE(to.snapshots.sweep().ok());
+  }
+  done = true;
+  reader.join();
+  CHECK(wrong == 0);
+  CHECK(to.messages() == 70);
+}
+
+} // namespace stage_test
