@@ -20,7 +20,7 @@
 // READER reads from disk.
 #include "actors/reading/interface.hpp"
 
-// COURIER carries work between shards.
+// OUTBOX WORKER carries work between shards.
 #include "actors/outbox/interface.hpp"
 
 // LINK carries messages to one other node. GATE, DIALER and LINK KEEPER make
@@ -45,7 +45,7 @@
 // PUSHER notifies users who are away. WEBHOOKS sends events to back ends.
 #include "actors/push/interface.hpp"
 
-// CONTROLLER admits nodes and plans where replicas go. STEWARD moves them.
+// CONTROLLER admits nodes and plans where replicas go. REBALANCER moves them.
 // BACKUP copies the store.
 #include "actors/control/interface.hpp"
 

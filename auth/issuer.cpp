@@ -3,9 +3,9 @@
 #include "auth/issuer.hpp"
 
 #include "auth/jwt.hpp"
+#include "model/limits.hpp"
 #include "support/file.hpp"
 #include "support/freed_by.hpp"
-#include "model/limits.hpp"
 #include "support/text.hpp"
 
 #include <nlohmann/json.hpp>

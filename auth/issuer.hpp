@@ -76,7 +76,7 @@ struct parsed_issuer {
                                    claims& out, token_refusal& refusal);
 
 /// The current list of issuers. Thread safe: a reload replaces the whole list.
-class issuer_book {
+class issuer_registry {
 public:
   using list = std::shared_ptr<const std::vector<issuer>>;
 

@@ -48,7 +48,7 @@ token_rule rule_against(const service_key& key) {
   return rule;
 }
 
-std::vector<service_key> key_book::take(std::vector<service_key> keys) {
+std::vector<service_key> key_registry::take(std::vector<service_key> keys) {
   std::lock_guard lock{mutex_};
   auto gone = std::exchange(keys_, std::move(keys));
   std::erase_if(gone, [this](const service_key& old) {
@@ -63,7 +63,7 @@ std::vector<service_key> key_book::take(std::vector<service_key> keys) {
   return gone;
 }
 
-errc key_book::find(std::string_view text, unix_ms now, service_key& out) {
+errc key_registry::find(std::string_view text, unix_ms now, service_key& out) {
   const auto hash = hash_of_key(text);
   std::lock_guard lock{mutex_};
   // Compares each hash in full, so that timing reveals nothing about them.
@@ -82,7 +82,7 @@ errc key_book::find(std::string_view text, unix_ms now, service_key& out) {
   return errc::none;
 }
 
-std::vector<service_key> key_book::used() const {
+std::vector<service_key> key_registry::used() const {
   std::lock_guard lock{mutex_};
   std::vector<service_key> result;
   for (const auto& [hash, day] : used_)

@@ -31,7 +31,7 @@ inline constexpr std::string_view key_prefix = "ck_";
 [[nodiscard]] token_rule rule_against(const service_key& key);
 
 /// Thread safe.
-class key_book {
+class key_registry {
 public:
   /// Takes the keys of a newer cluster map. Returns the old keys that it
   /// removes or changes: their sessions must end.

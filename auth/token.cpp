@@ -5,8 +5,8 @@
 #include "auth/issuer.hpp"
 #include "auth/jwt.hpp"
 #include "auth/key_registry.hpp"
-#include "support/file.hpp"
 #include "model/limits.hpp"
+#include "support/file.hpp"
 
 #include <sys/stat.h>
 
@@ -89,9 +89,9 @@ struct token_authority::grants {
 };
 
 token_authority::token_authority(std::string secret_bytes,
-                                 std::shared_ptr<const issuer_book> others,
+                                 std::shared_ptr<const issuer_registry> others,
                                  std::shared_ptr<token_refusals> refusals,
-                                 std::shared_ptr<key_book> keys)
+                                 std::shared_ptr<key_registry> keys)
   : secret_(std::move(secret_bytes)), others_(std::move(others)),
     refusals_(std::move(refusals)), keys_(std::move(keys)) {}
 

@@ -37,8 +37,8 @@ struct secret {
 /// The `iss` claim of this cluster's tokens. External issuers cannot use it.
 inline constexpr const char* own_issuer = "caucus";
 
-class issuer_book;
-class key_book;
+class issuer_registry;
+class key_registry;
 
 /// The facts that a valid token proves.
 struct claims {
@@ -59,9 +59,10 @@ public:
   /// receives the reason for each refused token. `keys`: the service keys. All
   /// three may be null.
   explicit token_authority(std::string secret_bytes,
-                           std::shared_ptr<const issuer_book> others = nullptr,
+                           std::shared_ptr<const issuer_registry> others
+                           = nullptr,
                            std::shared_ptr<token_refusals> refusals = nullptr,
-                           std::shared_ptr<key_book> keys = nullptr);
+                           std::shared_ptr<key_registry> keys = nullptr);
 
   /// Creates a token for `who.user` and the epoch `who.token.epoch`. Expires at
   /// `who.expires_ms`, rounded down to seconds. Each token is unique.
@@ -110,9 +111,9 @@ private:
   errc note(errc code, token_fault fault, std::string why) const;
 
   std::string secret_;
-  std::shared_ptr<const issuer_book> others_;
+  std::shared_ptr<const issuer_registry> others_;
   std::shared_ptr<token_refusals> refusals_;
-  std::shared_ptr<key_book> keys_;
+  std::shared_ptr<key_registry> keys_;
 };
 
 } // namespace caucus::auth

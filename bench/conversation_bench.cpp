@@ -41,13 +41,13 @@ void post_messages(benchmark::State& state) {
 BENCHMARK(post_messages)->Arg(0)->Arg(10)->Arg(1);
 
 void bare_request(benchmark::State& state) {
-  test::deterministic world;
-  const auto echo = world.system().spawn(
+  test::deterministic services;
+  const auto echo = services.system().spawn(
     []() -> caf::behavior { return {[](int x) { return x; }}; });
   for (auto _ : state)
-    benchmark::DoNotOptimize(world.ask<int>(echo, 1));
+    benchmark::DoNotOptimize(services.ask<int>(echo, 1));
   state.SetItemsProcessed(state.iterations());
-  world.kill(echo);
+  services.kill(echo);
 }
 BENCHMARK(bare_request);
 

@@ -21,12 +21,12 @@ delivery sample_frame() {
 
 void fan_out_to_connections(benchmark::State& state) {
   const auto people = static_cast<std::size_t>(state.range(0));
-  io_world world{people};
-  const fan_out broadcast{world.users(), sample_frame(), {}};
+  io_fixture services{people};
+  const fan_out broadcast{services.users(), sample_frame(), {}};
   for (auto _ : state) {
-    world.frames().expect(people);
-    caf::anon_send(world.relay(), broadcast);
-    world.frames().wait();
+    services.frames().expect(people);
+    caf::anon_send(services.relay(), broadcast);
+    services.frames().wait();
   }
   const auto frames = state.iterations() * static_cast<std::int64_t>(people);
   state.SetItemsProcessed(frames);
@@ -42,8 +42,8 @@ BENCHMARK(fan_out_to_connections)
 /// has a new list of members, as after a change of the group.
 void fan_out_to_group(benchmark::State& state, bool fresh) {
   const auto online = static_cast<std::size_t>(state.range(0));
-  io_world world{online};
-  auto members = *world.users();
+  io_fixture services{online};
+  auto members = *services.users();
   while (members.size() < 5000)
     members.emplace_back("away" + std::to_string(members.size()));
   std::sort(members.begin(), members.end());
@@ -56,9 +56,9 @@ void fan_out_to_group(benchmark::State& state, bool fresh) {
       broadcast.users = list();
       state.ResumeTiming();
     }
-    world.frames().expect(online);
-    caf::anon_send(world.relay(), broadcast);
-    world.frames().wait();
+    services.frames().expect(online);
+    caf::anon_send(services.relay(), broadcast);
+    services.frames().wait();
   }
 }
 BENCHMARK_CAPTURE(fan_out_to_group, same_list, false)

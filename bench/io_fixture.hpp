@@ -1,5 +1,5 @@
 // One I/O thread with real pinned actors, and sockets that only count frames.
-// Measures what a frame costs between the relay and a socket's outbox.
+// Measures what a frame costs between the relay and a socket's frame sink.
 #pragma once
 
 #include "actors/client/connection.hpp"
@@ -48,9 +48,9 @@ private:
 };
 
 /// A fake socket: it counts frames, and no bytes ever wait in it.
-class counting_outbox : public net::outbox {
+class counting_sink : public net::frame_sink {
 public:
-  explicit counting_outbox(frame_counter& counter) : counter_(counter) {}
+  explicit counting_sink(frame_counter& counter) : counter_(counter) {}
   void push(const net::outgoing& outgoing) override {
     if (outgoing.kind != net::traffic::control) // replies are not fan-out
       counter_.add();
@@ -65,7 +65,7 @@ private:
   frame_counter& counter_;
 };
 
-/// A fake router: it ignores news of sessions and gives empty answers.
+/// A fake router: it ignores sessions and gives empty answers.
 class quiet_router_state {
 public:
   static inline const char* name = "quiet_router";
@@ -88,7 +88,7 @@ public:
       [](const read_credentials&) { return storage::credentials_row{}; },
       [](const check_token&) { return frame::reply{frame::done{}}; },
       [](const leadership&) {},
-      [](const leader_news&) {},
+      [](const leader_change&) {},
       [](const leader_report&) {},
       [](const link_changed&) {},
       [](const sessions_told&) {},
@@ -98,37 +98,37 @@ public:
 };
 
 /// Creates `people` users, each with one connected session.
-class io_world {
+class io_fixture {
 public:
-  explicit io_world(std::size_t people)
+  explicit io_fixture(std::size_t people)
     : system_(configure(config_)),
       unit_(system_, [this](std::function<void()> work) {
         boost::asio::post(context_, std::move(work));
       }) {
     thread_ = std::thread{[this] { context_.run(); }};
-    world_->now = [] { return unix_ms{1'800'000'000'000}; };
-    world_->router
+    services_->now = [] { return unix_ms{1'800'000'000'000}; };
+    services_->router
       = system_.spawn<router_actor::stateful_impl<quiet_router_state>>();
-    relay_ = spawn_relay(unit_, world_);
-    world_->relays.push_back(relay_);
+    relay_ = spawn_relay(unit_, services_);
+    services_->relays.push_back(relay_);
     seat(people);
   }
 
-  ~io_world() {
+  ~io_fixture() {
     caf::anon_send_exit(relay_, caf::exit_reason::user_shutdown);
-    caf::anon_send_exit(world_->router, caf::exit_reason::user_shutdown);
+    caf::anon_send_exit(services_->router, caf::exit_reason::user_shutdown);
     relay_ = nullptr;
-    world_->clear();
+    services_->clear();
     system_.await_all_actors_done();
     guard_.reset();
     thread_.join();
   }
 
-  io_world(const io_world&) = delete;
-  io_world& operator=(const io_world&) = delete;
+  io_fixture(const io_fixture&) = delete;
+  io_fixture& operator=(const io_fixture&) = delete;
 
   caf::actor_system& system() { return system_; }
-  const services_ptr& world() { return world_; }
+  const services_ptr& services() { return services_; }
   const relay_actor& relay() { return relay_; }
   frame_counter& frames() { return frames_; }
   const std::shared_ptr<const std::vector<user_id>>& users() { return users_; }
@@ -143,13 +143,13 @@ private:
 
   void seat(std::size_t people) {
     auto users = std::make_shared<std::vector<user_id>>();
-    auto shared = std::make_shared<connection_world>();
-    shared->services = world_;
+    auto shared = std::make_shared<connection_services>();
+    shared->node_services = services_;
     shared->relay = relay_;
     for (std::size_t i = 0; i < people; ++i) {
       const user_id user{"user" + std::to_string(i)};
       auto conn = spawn_connection(unit_, shared,
-                                   std::make_shared<counting_outbox>(frames_));
+                                   std::make_shared<counting_sink>(frames_));
       caf::anon_send(relay_, caf::open_atom_v, conn);
       caf::anon_send(relay_, session_up{user, session_id{i + 1}, {}}, conn);
       users->push_back(user);
@@ -164,7 +164,7 @@ private:
   caf::actor_system_config config_;
   caf::actor_system system_;
   io_unit unit_;
-  services_ptr world_ = std::make_shared<caucus::services>();
+  services_ptr services_ = std::make_shared<caucus::node_services>();
   relay_actor relay_;
   frame_counter frames_;
   std::shared_ptr<const std::vector<user_id>> users_;

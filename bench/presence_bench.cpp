@@ -19,7 +19,7 @@ public:
     return {
       [](const read_conversation&) { return conv_snapshot{}; },
       [](const read_history&) { return frame::reply{frame::history_page{}}; },
-      [this](const read_links& query) { return links(query); },
+      [this](const read_memberships& query) { return links(query); },
       [](const read_summaries&) { return std::vector<frame::conv_summary>{}; },
       [](const read_sync&) { return sync_rows{}; },
       [](const read_users&) { return std::vector<user_row>{}; },
@@ -41,8 +41,8 @@ public:
 
 private:
   /// Returns one direct conversation for each peer.
-  std::vector<conversation_link> links(const read_links& query) {
-    std::vector<conversation_link> out;
+  std::vector<membership_row> links(const read_memberships& query) {
+    std::vector<membership_row> out;
     auto i = query.after.empty() ? std::size_t{0} : std::stoul(query.after) + 1;
     for (; i < peers_.size() && out.size() < query.limit; ++i)
       out.push_back({.conv = conv_id{std::to_string(i)},
@@ -56,26 +56,26 @@ private:
 
 void presence_to_peers(benchmark::State& state) {
   const auto people = static_cast<std::size_t>(state.range(0));
-  io_world world{people};
+  io_fixture services{people};
   auto reader
-    = world.system().spawn<reader_actor::stateful_impl<peers_reader_state>>(
-      *world.users());
-  world.world()->readers.push_back(reader);
+    = services.system().spawn<reader_actor::stateful_impl<peers_reader_state>>(
+      *services.users());
+  services.services()->readers.push_back(reader);
   const user_id self{"someone"};
-  auto presence = spawn_presence(world.system(), world.world(),
+  auto presence = spawn_presence(services.system(), services.services(),
                                  frame::presence_row{.user = self},
                                  shard_actor{}, log_term{1});
-  world.frames().expect(people);
+  services.frames().expect(people);
   caf::anon_send(presence, session_up{self, session_id{1}, {}});
-  world.frames().wait();
+  services.frames().wait();
   bool busy = false;
   for (auto _ : state) {
     busy = !busy;
     const auto status = busy ? presence_status::busy : presence_status::online;
-    world.frames().expect(people);
+    services.frames().expect(people);
     caf::anon_send(presence,
                    user_call{self, session_id{1}, frame::presence_set{status}});
-    world.frames().wait();
+    services.frames().wait();
   }
   state.SetItemsProcessed(state.iterations() * state.range(0));
   caf::anon_send_exit(presence, caf::exit_reason::kill);

@@ -13,17 +13,18 @@ namespace {
 void lease_ids_by_actor(benchmark::State& state) {
   constexpr unix_ms now = 1'800'000'000'000;
   const auto count = static_cast<std::uint32_t>(state.range(0));
-  test::deterministic world;
+  test::deterministic services;
   // Answers at once, because this benchmark does not measure the disk.
   const auto keeper
-    = world.system().spawn([]() -> horizon_keeper_actor::behavior_type {
+    = services.system().spawn([]() -> horizon_keeper_actor::behavior_type {
         return {[](std::int64_t horizon_ms) { return horizon_ms; }};
       });
-  const auto sequencer = world.keep(spawn_sequencer(
-    world.system(), {node_id{1}, [] { return now; }, 0, keeper}));
+  const auto sequencer = services.keep(spawn_sequencer(
+    services.system(), {node_id{1}, [] { return now; }, 0, keeper}));
   message_id floor;
   for (auto _ : state) {
-    const auto lease = world.ask<id_lease>(sequencer, lease_ids{count, floor});
+    const auto lease
+      = services.ask<id_lease>(sequencer, lease_ids{count, floor});
     if (!lease) {
       state.SkipWithError("a lease was refused");
       break;

@@ -16,7 +16,7 @@ inline std::chrono::steady_clock::duration span_of(double seconds) {
 }
 
 /// Functions to call later, sorted by time.
-class agenda {
+class timer_queue {
 public:
   using clock = std::chrono::steady_clock;
 

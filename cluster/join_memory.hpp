@@ -1,8 +1,8 @@
 // Remembers the answers to join requests, so that the log stays short.
 #pragma once
 
-#include "model/log/command.hpp"
 #include "model/limits.hpp"
+#include "model/log/command.hpp"
 
 #include <cstdint>
 #include <map>

@@ -2,8 +2,8 @@
 // is written down.
 #include "cluster/key_rules.hpp"
 
-#include "support/codec.hpp"
 #include "model/limits.hpp"
+#include "support/codec.hpp"
 
 #include <algorithm>
 

@@ -96,6 +96,6 @@ function(caucus_add_emoji_codes target)
     COMMENT "Reading emoji codes")
   target_sources(${target} PRIVATE "${table}")
   set_source_files_properties(
-    "${PROJECT_SOURCE_DIR}/net/emoji_codes.cpp" PROPERTIES
+    "${PROJECT_SOURCE_DIR}/net/slack/emoji_codes.cpp" PROPERTIES
     INCLUDE_DIRECTORIES "${PROJECT_BINARY_DIR}/emoji")
 endfunction()

@@ -30,7 +30,7 @@ struct node_row {
   bool operator==(const node_row&) const = default;
 };
 
-/// The nodes that should have a shard. Its leader's steward moves it there.
+/// The nodes that should have a shard. Its leader's rebalancer moves it there.
 struct placement_row {
   shard_id shard{};
   /// The first one should lead.

@@ -22,25 +22,26 @@ enum class feed_kind : std::uint8_t {
 };
 
 /// Where a row is in its shard's feed: the log entry, the command's number in
-/// it, and the event's number in that. Places rise, with gaps.
-using feed_place = std::uint64_t;
+/// it, and the event's number in that. Positions rise, with gaps.
+using feed_position = std::uint64_t;
 
 // On disk: never change them.
 inline constexpr unsigned feed_number_bits = 16; // of a command and its event
 inline constexpr unsigned feed_event_bits = 6;
 
-[[nodiscard]] constexpr feed_place place_of(log_index index,
-                                            std::uint64_t command,
-                                            std::uint64_t event = 0) noexcept {
+[[nodiscard]] constexpr feed_position
+position_of(log_index index, std::uint64_t command,
+            std::uint64_t event = 0) noexcept {
   return index.value() << feed_number_bits | command << feed_event_bits | event;
 }
 
-/// A place after all others: only what happens from now on.
-inline constexpr feed_place feed_end = std::numeric_limits<feed_place>::max();
+/// A position after all others: only what happens from now on.
+inline constexpr feed_position feed_end
+  = std::numeric_limits<feed_position>::max();
 
 /// A row of the feed. It says only where to find the event's content.
 struct feed_row {
-  feed_place place = 0;
+  feed_position position = 0;
   feed_kind kind = feed_kind::entry;
   std::string name{}; // the conversation, or the user
   message_seq seq{};  // of an entry
@@ -52,8 +53,8 @@ struct feed_row {
 
 /// Which part of the feed a shard still has.
 struct feed_bounds {
-  feed_place begin = 0; // rows before this place were deleted
-  bool off = false;     // the shard writes no rows
+  feed_position begin = 0; // rows before this position were deleted
+  bool off = false;        // the shard writes no rows
 
   bool operator==(const feed_bounds&) const = default;
 };

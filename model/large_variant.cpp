@@ -1,8 +1,8 @@
 // Compiles copy, move and destructor of each large_variant.
 #include "support/large_variant.hpp"
 
-#include "model/log/command.hpp"
 #include "model/frames/frame.hpp"
+#include "model/log/command.hpp"
 
 namespace caucus {
 

@@ -212,7 +212,7 @@ struct conversation_row {
 };
 
 /// A row of a user's list of conversations, kept in the user's shard.
-struct conversation_link {
+struct membership_row {
   conv_id conv{};
   conv_kind kind = conv_kind::group;
   /// The other person of a direct conversation; else empty.
@@ -227,7 +227,7 @@ struct conversation_link {
   /// Empty: nobody's, because a back end or a direct message has added it.
   user_id adder{};
 
-  bool operator==(const conversation_link&) const = default;
+  bool operator==(const membership_row&) const = default;
 };
 
 /// How many conversations a user is in.
@@ -332,12 +332,12 @@ struct outbox_row {
   std::uint64_t row = 0;
   user_id user{};
   /// A change of the user's list of conversations.
-  conversation_link link{};
-  /// In place of `link`: somebody starts or stops watching the user. The change
-  /// has the version `row`.
+  membership_row membership{};
+  /// In place of `membership`: somebody starts or stops watching the user. The
+  /// change has the version `row`.
   std::optional<watcher_row> watcher{};
-  /// In place of `link`: pushes can reach the user, or no longer. The shards of
-  /// the user's conversations must know this.
+  /// In place of `membership`: pushes can reach the user, or no longer. The
+  /// shards of the user's conversations must know this.
   std::optional<push_reach> reach{};
 
   bool operator==(const outbox_row&) const = default;

@@ -4,12 +4,12 @@
 #include "actors/messages/type_ids.hpp"
 #include "auth/password.hpp"
 #include "model/limits.hpp"
-#include "node/data_folder/address_file.hpp"
 #include "node/config/config.hpp"
+#include "node/data_folder/address_file.hpp"
+#include "node/data_folder/repair.hpp"
 #include "node/file_limit.hpp"
 #include "node/log.hpp"
 #include "node/node.hpp"
-#include "node/data_folder/repair.hpp"
 
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
@@ -64,35 +64,35 @@ int refuse_to_start(std::string_view why) {
 
 /// Serves clients until a signal stops the node.
 void serve(node& self, const config& settings) {
-  spdlog::info("what=listening url={}{}/ data={} node={} pid={}", self.scheme(),
+  spdlog::info("msg=listening url={}{}/ data={} node={} pid={}", self.scheme(),
                join_address({settings.host, self.port()}),
                settings.data.string(), self.number(), ::getpid());
   const auto here = join_address({reachable_host(settings.host), self.port()});
   if (const auto why = leave_address(settings.data, self.scheme() + here);
       !why.empty())
-    spdlog::warn("what=address_not_left why=\"{}\"", why);
+    spdlog::warn("msg=address_not_left reason=\"{}\"", why);
   if (!net::is_loopback(settings.host)
       && settings.access.mode() == registration::open)
     spdlog::warn(
-      "what=open_registration why=\"anybody who reaches this address can "
+      "msg=open_registration reason=\"anybody who reaches this address can "
       "register; to prevent that, use --registration invite\"");
   int signal = 0;
   while (sigwait(&taken_signals, &signal) == 0
          && sigismember(&stop_signals, signal) == 0)
     if (signal != SIGHUP)
-      spdlog::info("what=signal_ignored signal={}", signal);
+      spdlog::info("msg=signal_ignored signal={}", signal);
     else if (settings.access.reloads())
       self.reload();
     else
-      spdlog::info("what=nothing_to_reload signal={}", signal);
-  spdlog::info("what=stopping signal={}", signal);
+      spdlog::info("msg=nothing_to_reload signal={}", signal);
+  spdlog::info("msg=stopping signal={}", signal);
   // A second signal ends a slow stop at once. That is safe: what was
   // acknowledged is on disk. But an operator who removes a node may also stop
   // it, and this must not count as the second signal.
   if (!self.removed())
     pthread_sigmask(SIG_UNBLOCK, &stop_signals, nullptr);
   self.stop();
-  spdlog::info("what=stopped");
+  spdlog::info("msg=stopped");
 }
 
 } // namespace
@@ -134,10 +134,10 @@ int run(int argc, const char* const* argv) {
   if (auto error = self.start(stopped); !error.empty()) {
     if (!asked)
       return refuse_to_start(error);
-    spdlog::info("what=stopped why=\"{}\"", error);
+    spdlog::info("msg=stopped reason=\"{}\"", error);
     return 0;
   }
-  spdlog::info("what=file_limit files={} connections_max={} store_files={}",
+  spdlog::info("msg=file_limit files={} connections_max={} store_files={}",
                files, shares.connections, shares.store);
   serve(self, *settings.value);
   return 0;

@@ -313,12 +313,12 @@ void http_frontend::with_token(net::token_request request, on_account done) {
 
 bool http_frontend::ready() const noexcept {
   const auto now = parts();
-  return now && now->world->shards_ready == limits::shard_count;
+  return now && now->services->shards_ready == limits::shard_count;
 }
 
 std::string http_frontend::limitation() const {
   const auto now = parts();
-  return now && now->world->room != disk_room::enough
+  return now && now->services->room != disk_room::enough
            ? "writes are refused: the disk has less free space than --min-free"
            : "";
 }
@@ -331,7 +331,7 @@ std::string http_frontend::metrics() {
 
 errc http_frontend::check_admin(std::string_view token) const {
   const auto now = parts();
-  return now ? now->tokens->verify_admin(token, now->world->now())
+  return now ? now->tokens->verify_admin(token, now->services->now())
              : errc::shutting_down;
 }
 
@@ -358,7 +358,7 @@ void http_frontend::administrate(net::admin_request request, on_answer done) {
   if (const bool revokes = request.action == net::admin_action::revoke_key;
       revokes || request.action == net::admin_action::trace_key)
     return trace_key(
-      now->world, now->controller, now->router,
+      now->services, now->controller, now->router,
       {std::move(request.key), std::move(request.after), revokes},
       [done](const key_trace& trace) { done(trace_answer(trace)); });
   if (request.action == net::admin_action::purge)
@@ -370,7 +370,7 @@ void http_frontend::administrate(net::admin_request request, on_answer done) {
   call.key.name = request.key;
   std::function<std::string(const admin_answer&)> render = admin_json;
   if (request.action == net::admin_action::add_key)
-    render = make_key(request, now->world->now(), call.key);
+    render = make_key(request, now->services->now(), call.key);
   else if (request.action == net::admin_action::keys
            || request.action == net::admin_action::remove_key)
     render = keys_json;
@@ -382,7 +382,7 @@ errc http_frontend::check_back_end(std::string_view token) const {
   const auto now = parts();
   if (!now)
     return errc::shutting_down;
-  const auto time = now->world->now();
+  const auto time = now->services->now();
   auth::claims who;
   return token.starts_with(auth::key_prefix)
            ? now->tokens->verify(token, time, who)
@@ -395,14 +395,15 @@ http_frontend::owner_of(std::string_view token) const {
   auth::claims who;
   if (token.starts_with(auth::key_prefix)
       && (!now
-          || now->tokens->verify(token, now->world->now(), who) != errc::none))
+          || now->tokens->verify(token, now->services->now(), who)
+               != errc::none))
     return std::nullopt;
   return net::token_owner{who.user.value(), who.role, std::move(who.keys)};
 }
 
 void http_frontend::audit(const net::token_owner& by, std::string_view action) {
   if (const auto now = parts())
-    now->world->audit.add(
+    now->services->audit.add(
       by.key, by.is_operator() ? "operator" : to_string(by.role), action);
 }
 
@@ -419,14 +420,14 @@ void http_frontend::find_route(user_id user, on_answer done) {
   const auto now = parts();
   if (!now)
     return done(refusal(errc::shutting_down));
-  const auto& world = *now->world;
-  const auto map = world.map.get();
-  const auto* best
-    = map ? place_user(*map, user,
-                       [&world](node_id node) {
-                         return node == world.node || world.links.find(node);
-                       })
-          : nullptr;
+  const auto& services = *now->services;
+  const auto map = services.map.get();
+  const auto* best = map ? route_user(*map, user,
+                                      [&services](node_id node) {
+                                        return node == services.node
+                                               || services.links.find(node);
+                                      })
+                         : nullptr;
   done(best == nullptr ? refusal(errc::unavailable, "no node is known to be up")
                        : net::api_answer{
                          errc::none, {}, to_text({{"url", best->client_url}})});

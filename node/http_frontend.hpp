@@ -15,14 +15,14 @@ namespace caucus::node {
 
 /// The parts of the node that answer requests.
 struct frontend_parts {
-  services_ptr world;
+  services_ptr services;
   accounts_actor accounts;
   std::shared_ptr<const auth::token_authority> tokens;
   std::function<std::string()> metrics;
   std::shared_ptr<const push_stats> pushes{};
   std::string push_key{};
   registration mode = registration::open;
-  // Copies, because a stop clears the handles in `world`.
+  // Copies, because a stop clears the handles in `services`.
   controller_actor controller{};
   backup_actor backup{};
   router_actor router{};

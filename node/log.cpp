@@ -36,9 +36,9 @@ void write_event(const event_log::line& line) {
 }
 
 void die(std::string_view line, bool damaged) {
-  spdlog::critical("what=fatal {}", line);
+  spdlog::critical("msg=fatal {}", line);
   if (damaged)
-    spdlog::critical("what=damaged_store why=\"{}\"", storage::damage_advice);
+    spdlog::critical("msg=damaged_store reason=\"{}\"", storage::damage_advice);
   spdlog::shutdown();
   std::abort();
 }

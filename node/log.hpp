@@ -1,4 +1,4 @@
-// Writes the log to stderr, one line for each event: `what=... key=value ...`.
+// Writes the log to stderr, one line for each event: `msg=... key=value ...`.
 // Never log a message's body, a password or a token.
 #pragma once
 

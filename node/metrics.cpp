@@ -74,9 +74,9 @@ void append_server_metrics(std::string& out, const net::server_counts& counts) {
       counts.frames_out},
      {"caucus_client_bytes_out_total", "Payload bytes sent.", counts.bytes_out},
      {"caucus_client_writes_total", "Socket writes.", counts.writes},
-     {"caucus_outbox_degraded_total", "Times a slow reader fell back to heads.",
-      counts.degraded},
-     {"caucus_outbox_dropped_total",
+     {"caucus_write_queue_degraded_total",
+      "Times a slow reader fell back to heads.", counts.degraded},
+     {"caucus_write_queue_dropped_total",
       "Ephemeral frames that a slow reader missed.", counts.dropped}});
 }
 

@@ -6,8 +6,8 @@
 #include "actors/replica/disk_stats.hpp"
 #include "actors/services/services.hpp"
 #include "auth/token_refusals.hpp"
-#include "support/metric.hpp"
 #include "net/socket/server_counters.hpp"
+#include "support/metric.hpp"
 
 #include <caf/actor_system.hpp>
 

@@ -11,22 +11,22 @@
 #include "actors/control/controller.hpp"
 #include "actors/control/rebalancer.hpp"
 #include "actors/conversation/sequencer.hpp"
-#include "actors/services/event_writer.hpp"
 #include "actors/fanout/relay.hpp"
 #include "actors/jobs/job_runner.hpp"
 #include "actors/jobs/purge_coordinator.hpp"
 #include "actors/jobs/purger.hpp"
 #include "actors/link/link_keeper.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "actors/outbox/outbox_worker.hpp"
 #include "actors/push/pusher.hpp"
 #include "actors/push/webhooks.hpp"
+#include "actors/reading/reader.hpp"
 #include "actors/replica/disk_writers.hpp"
 #include "actors/replica/replica.hpp"
 #include "actors/replica/snapshot_transfer.hpp"
-#include "actors/outbox/outbox_worker.hpp"
-#include "actors/reading/reader.hpp"
 #include "actors/routing/router.hpp"
+#include "actors/services/event_writer.hpp"
 #include "actors/shard/shard.hpp"
-#include "actors/messages/type_ids.hpp"
 #include "auth/group_id.hpp"
 #include "model/limits.hpp"
 #include "node/clock.hpp"
@@ -103,14 +103,14 @@ public:
     const auto peer = report.peer.value();
     auto& last = last_[report.peer];
     if (report.up && !last.up)
-      spdlog::info("what=link_up peer={} epoch={}{}", peer, report.epoch,
+      spdlog::info("msg=link_up peer={} epoch={}{}", peer, report.epoch,
                    report.via
-                     ? fmt::format(" via={} why=\"it cannot be reached "
+                     ? fmt::format(" via={} reason=\"it cannot be reached "
                                    "directly: check the network\"",
                                    report.via->value())
                      : std::string{});
     else if (!report.up && (last.up || last.problem != report.problem))
-      spdlog::info("what=link_down peer={} why=\"{}\"", peer, report.problem);
+      spdlog::info("msg=link_down peer={} reason=\"{}\"", peer, report.problem);
     last = report;
   }
 
@@ -123,14 +123,14 @@ private:
 std::function<std::vector<std::string>()>
 address_finder(const std::weak_ptr<net::discovery>& from, cluster_id cluster) {
   return [from, cluster] {
-    std::vector<std::string> places;
+    std::vector<std::string> addresses;
     if (const auto discovery = from.lock()) {
       for (auto& seen : discovery->found(std::chrono::milliseconds{0}))
         if (seen.cluster == cluster || seen.cluster == cluster_id{})
-          places.push_back(std::move(seen.address));
+          addresses.push_back(std::move(seen.address));
       discovery->look_again();
     }
-    return places;
+    return addresses;
   };
 }
 
@@ -140,9 +140,9 @@ std::string copy_store_to(storage::database& db, const std::string& dir) {
   auto error = db.checkpoint(dir).error;
   const auto took_ms = in_ms(std::chrono::steady_clock::now() - begun);
   if (error.empty())
-    spdlog::info("what=store_copied dir={} ms={}", dir, took_ms);
+    spdlog::info("msg=store_copied dir={} ms={}", dir, took_ms);
   else
-    spdlog::warn("what=store_not_copied dir={} why=\"{}\"", dir, error);
+    spdlog::warn("msg=store_not_copied dir={} reason=\"{}\"", dir, error);
   return error;
 }
 
@@ -193,11 +193,11 @@ std::string node::start(const std::function<bool()>& stopped) {
     return why.what();
   }
   start_all(std::move(found));
-  for (const auto& replica : world_->replicas)
+  for (const auto& replica : services_->replicas)
     caf::anon_send(replica, caf::tick_atom_v); // `services` is complete
-  caf::anon_send(world_->controller, caf::tick_atom_v);
-  caf::anon_send(world_->job_runner, caf::tick_atom_v);
-  caf::anon_send(world_->purger, caf::tick_atom_v);
+  caf::anon_send(services_->controller, caf::tick_atom_v);
+  caf::anon_send(services_->job_runner, caf::tick_atom_v);
+  caf::anon_send(services_->purger, caf::tick_atom_v);
   auto error = open_cluster();
   server_->start(acceptors_); // also to stop: pinned actors need its threads
   if (!error.empty())
@@ -224,10 +224,10 @@ void node::load(found_on_disk& out) const {
 }
 
 void node::start_all(found_on_disk found) {
-  world_->node = identity_.node.value();
-  world_->now = now_ms;
-  world_->push_private = settings_.push.private_addresses;
-  world_->feed_ms = in_ms(std::chrono::days{settings_.feed_days});
+  services_->node = identity_.node.value();
+  services_->now = now_ms;
+  services_->push_private = settings_.push.private_addresses;
+  services_->feed_ms = in_ms(std::chrono::days{settings_.feed_days});
   start_disk(found.horizon_ms);
   start_pusher(std::move(found.accounts));
   start_webhooks();
@@ -246,81 +246,85 @@ void node::start_disk(unix_ms horizon_ms) {
   auto& db = *db_;
   store_sizes_.emplace([&db] { return db.sizes(); },
                        limits::store_sizes_interval);
-  world_->audit.sink = write_audit;
-  keep(system_->spawn<event_writer_impl>(world_, write_event));
+  services_->audit.sink = write_audit;
+  keep(system_->spawn<event_writer_impl>(services_, write_event));
   const auto new_reader = [&] {
     return keep(spawn_reader(*system_, &db.state(), &db.log(), die,
-                             &world_->reads, &world_->adds));
+                             &services_->reads, &services_->adds));
   };
   for (std::size_t i = 0; i < settings_.reader_threads; ++i)
-    world_->readers.push_back(new_reader());
-  world_->recovery = new_reader();
+    services_->readers.push_back(new_reader());
+  services_->recovery = new_reader();
   auto keeper = keep(spawn_horizon_keeper(*system_, &db.node(), die));
-  world_->applier
+  services_->applier
     = keep(spawn_applier(*system_, &db.state(), apply_stats_, die));
-  world_->log_writer
+  services_->log_writer
     = keep(spawn_log_writer(*system_, &db.log(), log_stats_, die));
-  world_->sequencer
-    = keep(spawn_sequencer(*system_, {world_->node, world_->now, horizon_ms,
-                                      keeper, &world_->events}));
-  world_->snapshots = &db.snapshots();
-  world_->snapshot_source
-    = keep(spawn_snapshot_source(*system_, world_->snapshots));
-  world_->snapshot_fetch
-    = keep(spawn_snapshot_fetch(*system_, world_, world_->snapshots, die));
-  world_->backup = keep(spawn_backup(
-    *system_, {world_, std::bind_front(copy_store_to, std::ref(db))}));
+  services_->sequencer
+    = keep(spawn_sequencer(*system_, {services_->node, services_->now,
+                                      horizon_ms, keeper, &services_->events}));
+  services_->snapshots = &db.snapshots();
+  services_->snapshot_source
+    = keep(spawn_snapshot_source(*system_, services_->snapshots));
+  services_->snapshot_fetch = keep(
+    spawn_snapshot_fetch(*system_, services_, services_->snapshots, die));
+  services_->backup = keep(spawn_backup(
+    *system_, {services_, std::bind_front(copy_store_to, std::ref(db))}));
 }
 
 void node::start_pusher(push::accounts accounts) {
   auto sender = push::start_sender({settings_.push.private_addresses});
   if (!accounts.apns)
-    world_->unreachable.push_back(push_kind::apns);
+    services_->unreachable.push_back(push_kind::apns);
   if (accounts.fcm)
     sender = push::with_fcm_tokens(*accounts.fcm, std::move(sender), now_ms);
   else
-    world_->unreachable.push_back(push_kind::fcm);
+    services_->unreachable.push_back(push_kind::fcm);
   push_maker_
     = std::make_shared<const push::request_maker>(std::move(accounts));
-  world_->pusher
-    = keep(spawn_pusher(*system_, {world_, &db_->state(), std::move(sender),
+  services_->pusher
+    = keep(spawn_pusher(*system_, {services_, &db_->state(), std::move(sender),
                                    push_maker_, push_stats_, random_seed()}));
 }
 
 /// Its own sender, so that slow receivers do not delay pushes.
 void node::start_webhooks() {
-  world_->webhooks = keep(spawn_webhooks(
-    *system_, {world_, push::start_sender({settings_.push.private_addresses}),
-               random_seed()}));
+  services_->webhooks = keep(spawn_webhooks(
+    *system_,
+    {services_, push::start_sender({settings_.push.private_addresses}),
+     random_seed()}));
 }
 
 /// The shards must end before their replicas, so they are registered last.
 void node::start_shards(std::vector<shard_log> logs) {
   for (std::uint16_t i = 0; i < limits::group_count; ++i) {
     replica_deps deps;
-    deps.world = world_;
+    deps.services = services_;
     deps.shard = shard_id{i};
     deps.found = std::move(logs[i]);
     deps.options.id = deps.found.replica;
     deps.options.seed = random_seed();
     deps.options.election = limits::raft_election;
     deps.options.heartbeat = limits::raft_heartbeat;
-    deps.owner
-      = world_->shards.emplace_back(spawn_shard(*system_, world_, shard_id{i}));
-    world_->replicas.push_back(keep(spawn_replica(*system_, std::move(deps))));
+    deps.owner = services_->shards.emplace_back(
+      spawn_shard(*system_, services_, shard_id{i}));
+    services_->replicas.push_back(
+      keep(spawn_replica(*system_, std::move(deps))));
   }
-  world_->courier = keep(spawn_courier(*system_, world_, random_seed()));
-  world_->router = keep(spawn_router(*system_, world_));
-  for (const auto& shard : world_->shards)
+  services_->outbox_worker
+    = keep(spawn_outbox_worker(*system_, services_, random_seed()));
+  services_->router = keep(spawn_router(*system_, services_));
+  for (const auto& shard : services_->shards)
     keep(shard);
 }
 
 void node::start_jobs() {
-  world_->job_runner
-    = keep(spawn_job_runner(*system_, {world_, &db_->state(), &db_->purges(),
+  services_->job_runner
+    = keep(spawn_job_runner(*system_, {services_, &db_->state(), &db_->purges(),
                                        settings_.purge_interval}));
-  world_->purger = keep(spawn_purger(*system_, world_, &db_->purges()));
-  world_->purge_coordinator = keep(spawn_purge_coordinator(*system_, world_));
+  services_->purger = keep(spawn_purger(*system_, services_, &db_->purges()));
+  services_->purge_coordinator
+    = keep(spawn_purge_coordinator(*system_, services_));
 }
 
 void node::start_sockets() {
@@ -332,10 +336,10 @@ void node::start_sockets() {
       *system_, [&context](std::function<void()> work) {
         boost::asio::post(context, std::move(work));
       }));
-    auto relay = keep(spawn_relay(*units_.back(), world_));
-    world_->relays.push_back(relay);
-    auto shared = std::make_shared<connection_world>();
-    shared->services = world_;
+    auto relay = keep(spawn_relay(*units_.back(), services_));
+    services_->relays.push_back(relay);
+    auto shared = std::make_shared<connection_services>();
+    shared->node_services = services_;
     shared->relay = relay;
     shared->tokens = tokens_;
     shared->limits = settings_.access.limits;
@@ -356,15 +360,15 @@ void node::start_sockets() {
 }
 
 void node::start_accounts() {
-  accounts_deps deps{world_, tokens_, {}, settings_.access.mode()};
+  accounts_deps deps{services_, tokens_, {}, settings_.access.mode()};
   for (std::size_t i = 0; i < settings_.account_threads; ++i)
     deps.hashers.push_back(keep(spawn_hasher(*system_)));
   auto accounts = keep(spawn_accounts(*system_, std::move(deps)));
-  frontend_.open({world_, std::move(accounts), tokens_,
+  frontend_.open({services_, std::move(accounts), tokens_,
                   [this] { return metrics_text(); }, push_stats_,
                   push_maker_->public_key(), settings_.access.mode(),
-                  world_->controller, world_->backup, world_->router,
-                  world_->purge_coordinator});
+                  services_->controller, services_->backup, services_->router,
+                  services_->purge_coordinator});
 }
 
 // -- the node's part in the cluster -------------------------------------------
@@ -374,14 +378,14 @@ void node::start_accounts() {
 void node::leave() {
   if (removed_.exchange(true))
     return;
-  spdlog::error("what=removed why=\"the cluster has removed this node\"");
-  if (!world_->stopping) // a second signal would cut the stop short
+  spdlog::error("msg=removed reason=\"the cluster has removed this node\"");
+  if (!services_->stopping) // a second signal would cut the stop short
     ::kill(::getpid(), SIGTERM);
 }
 
 void node::start_disk_guard() {
   disk_guard_deps deps;
-  deps.world = world_;
+  deps.services = services_;
   deps.writers = {log_stats_, apply_stats_};
   deps.free = [dir = settings_.data, db = db_.get()] {
     std::error_code unknown;
@@ -397,24 +401,24 @@ void node::start_disk_guard() {
 }
 
 void node::start_cluster() {
-  world_->steward
-    = keep(spawn_steward(*system_, world_, identity_.map, random_seed()));
+  services_->rebalancer
+    = keep(spawn_rebalancer(*system_, services_, identity_.map, random_seed()));
   controller_deps deps;
   if (settings_.cluster.listen) {
     keeper_ = keep(spawn_link_keeper(
       *system_,
-      link_keeper_deps{.self = world_->node,
+      link_keeper_deps{.self = services_->node,
                        .cluster = identity_.cluster,
                        .boot = boot_id{random_number()},
-                       .world = world_,
+                       .services = services_,
                        .new_dialer = [this] { return spawn_dialer(*system_); },
                        .on_report = link_log{},
                        .on_removed = [this] { leave(); }}));
     deps.keeper = keeper_;
     deps.dialer = keep(spawn_dialer(*system_));
-    deps.places = address_finder(discovery_, identity_.cluster);
+    deps.addresses = address_finder(discovery_, identity_.cluster);
   }
-  deps.world = world_;
+  deps.services = services_;
   deps.cluster = identity_.cluster;
   deps.cluster_name = settings_.cluster.name;
   deps.token_secret = secret_;
@@ -431,9 +435,9 @@ void node::start_cluster() {
   deps.fatal = die;
   deps.on_removed = [this] { leave(); };
   deps.keys = keys_;
-  world_->controller = keep(spawn_controller(*system_, std::move(deps)));
+  services_->controller = keep(spawn_controller(*system_, std::move(deps)));
   if (keeper_)
-    gate_ = keep(spawn_gate(*system_, keeper_, world_->controller));
+    gate_ = keep(spawn_gate(*system_, keeper_, services_->controller));
 }
 
 /// Opens the cluster port: from here on other nodes can connect.
@@ -447,7 +451,7 @@ std::string node::open_cluster() {
     return *error;
   gate_port_ = std::get<std::uint16_t>(opened);
   discovery_->announce(identity_.cluster);
-  spdlog::info("what=cluster_port address={} cluster={:x} tls={}",
+  spdlog::info("msg=cluster_port address={} cluster={:x} tls={}",
                settings_.cluster.advertise, identity_.cluster.value(),
                remoting_.tls.any());
   return {};
@@ -456,7 +460,7 @@ std::string node::open_cluster() {
 // -- stopping -----------------------------------------------------------------
 
 void node::stop() {
-  world_->stopping = true;
+  services_->stopping = true;
   server_->stop_accepting();
   if (discovery_)
     discovery_->fall_silent(); // no node should be sent here
@@ -474,29 +478,29 @@ void node::hand_over() {
     return;
   constexpr auto limit = limits::quiesce_time + 1s;
   caf::scoped_actor self{*system_};
-  self->request(world_->steward, caf::timespan{limit}, quiesce{})
+  self->request(services_->rebalancer, caf::timespan{limit}, quiesce{})
     .receive(
       [](std::uint32_t left) {
         if (left > 0)
-          spdlog::info("what=still_led groups={}", left);
+          spdlog::info("msg=still_led groups={}", left);
       },
       [](const caf::error& why) {
-        spdlog::warn("what=not_handed_over why=\"{}\"", caf::to_string(why));
+        spdlog::warn("msg=not_handed_over reason=\"{}\"", caf::to_string(why));
       });
 }
 
 /// Tells all clients to leave, and waits for them for `farewell` at most.
 void node::send_clients_away() {
   caf::scoped_actor self{*system_};
-  for (const auto& relay : world_->relays)
+  for (const auto& relay : services_->relays)
     self->send(relay, go_away{come_back_ms, {}});
   const auto until = self->clock().now() + farewell;
-  for (const auto& relay : world_->relays) {
+  for (const auto& relay : services_->relays) {
     const auto left = std::max(0ns, caf::timespan{until - self->clock().now()});
     self->request(relay, left, caf::join_atom_v)
       .receive([](bool) {},
                [](const caf::error&) {
-                 spdlog::warn("what=clients_cut why=\"some clients did not "
+                 spdlog::warn("msg=clients_cut reason=\"some clients did not "
                               "answer the close frame in time\"");
                });
   }
@@ -521,9 +525,9 @@ void node::end_actors() {
   gate_ = nullptr;
   keeper_ = nullptr;
   system_->await_all_actors_done();
-  for (const auto& line : world_->events.take_all())
+  for (const auto& line : services_->events.take_all())
     write_event(line);
-  world_->clear(); // not earlier: actors use it until they end
+  services_->clear(); // not earlier: actors use it until they end
 }
 
 std::string node::metrics_text() {
@@ -531,27 +535,27 @@ std::string node::metrics_text() {
   append_numbers(
     out,
     {{"caucus_ready_shards", "Shards that some node is known to serve.",
-      world_->shards_ready},
+      services_->shards_ready},
      {"caucus_writes_refused",
       "Whether clients' writes are refused because less than --min-free is "
       "free.",
-      world_->room != disk_room::enough},
+      services_->room != disk_room::enough},
      {"caucus_histories_read_here_total",
       "Histories that this node's own tables answered.",
-      world_->histories.here},
+      services_->histories.here},
      {"caucus_histories_passed_total",
       "Histories that the shard's leader was asked for.",
-      world_->histories.passed},
+      services_->histories.passed},
      {"caucus_service_commands_total",
       "Ordinary reads and sends of services, which the audit log leaves out.",
-      world_->audit.ordinary},
+      services_->audit.ordinary},
      {"caucus_work_units_total", "Units of work that clients have paid for.",
-      world_->units_paid}});
+      services_->units_paid}});
   append_token_metrics(out, *refusals_);
   append_push_metrics(out, *push_stats_);
-  append_webhook_metrics(out, world_->hooks, world_->now());
-  append_job_metrics(out, world_->jobs);
-  gauges_.append(out, world_->links);
+  append_webhook_metrics(out, services_->hooks, services_->now());
+  append_job_metrics(out, services_->jobs);
+  gauges_.append(out, services_->links);
   append_server_metrics(out, server_->counts());
   append_disk_metrics(out, "caucus_log_writer", *log_stats_);
   append_disk_metrics(out, "caucus_applier", *apply_stats_);

@@ -5,11 +5,11 @@
 #include "actors/interfaces.hpp"
 #include "actors/link/held_port.hpp"
 #include "actors/link/remoting.hpp"
-#include "actors/runtime/pinned.hpp"
 #include "actors/push/push_stats.hpp"
 #include "actors/replica/disk_stats.hpp"
-#include "actors/services/services.hpp"
+#include "actors/runtime/pinned.hpp"
 #include "actors/runtime/supervisor.hpp"
+#include "actors/services/services.hpp"
 #include "auth/issuer.hpp"
 #include "auth/key_registry.hpp"
 #include "auth/token.hpp"
@@ -17,8 +17,8 @@
 #include "net/discovery/discovery.hpp"
 #include "net/socket/server.hpp"
 #include "node/config/config.hpp"
-#include "node/http_frontend.hpp"
 #include "node/data_folder/identity.hpp"
+#include "node/http_frontend.hpp"
 #include "node/metrics.hpp"
 #include "node/refreshed_text.hpp"
 #include "push/request_maker.hpp"
@@ -73,7 +73,7 @@ public:
 
   /// The node's number in the cluster, after `start`.
   [[nodiscard]] std::uint16_t number() const noexcept {
-    return world_->node.value();
+    return services_->node.value();
   }
 
   /// Whether the cluster has removed this node, which then stops. Any thread.
@@ -136,9 +136,10 @@ private:
   http_frontend frontend_;
   std::unique_ptr<net::server> server_;
   std::string secret_; // signs tokens
-  std::shared_ptr<auth::issuer_book> issuers_
-    = std::make_shared<auth::issuer_book>();
-  std::shared_ptr<auth::key_book> keys_ = std::make_shared<auth::key_book>();
+  std::shared_ptr<auth::issuer_registry> issuers_
+    = std::make_shared<auth::issuer_registry>();
+  std::shared_ptr<auth::key_registry> keys_
+    = std::make_shared<auth::key_registry>();
   std::shared_ptr<auth::token_refusals> refusals_; // null before `start`
   std::shared_ptr<const auth::token_authority> tokens_;
   std::shared_ptr<disk_stats> log_stats_ = std::make_shared<disk_stats>();
@@ -148,7 +149,7 @@ private:
   caf::actor_system_config caf_config_;
   std::unique_ptr<caf::actor_system> system_;
   std::vector<std::unique_ptr<io_unit>> units_;
-  services_ptr world_ = std::make_shared<services>();
+  services_ptr services_ = std::make_shared<node_services>();
   std::vector<std::shared_ptr<net::session_acceptor>> acceptors_;
   /// Long-lived actors, the disk's first. They end in the reverse order.
   std::vector<core_actor> core_;

@@ -72,7 +72,7 @@ private:
     if (problem.code == errc::node_taken || problem.code == errc::node_removed)
       stop_with(problem.text);
     if (problem.text != last_problem_)
-      spdlog::info("what=not_joined why=\"{}\"", problem.text);
+      spdlog::info("msg=not_joined reason=\"{}\"", problem.text);
     last_problem_ = std::move(problem.text);
     return std::nullopt;
   }
@@ -82,7 +82,7 @@ private:
     if (now < next_log_)
       return;
     next_log_ = now + limits::discovery_say_interval;
-    spdlog::info("what=looking_for_cluster name={} addresses={}",
+    spdlog::info("msg=looking_for_cluster name={} addresses={}",
                  request_.cluster_name, schedule_.size());
   }
 
@@ -154,7 +154,7 @@ void node::start_discovery() {
   options.multicast = given.multicast;
   options.interface = given.interface;
   options.on_other = [](const std::string& address, cluster_id other) {
-    spdlog::warn("what=another_cluster_of_this_name address={} cluster={:x}",
+    spdlog::warn("msg=another_cluster_of_this_name address={} cluster={:x}",
                  address, other.value());
   };
   discovery_ = std::make_shared<net::discovery>(std::move(options));
@@ -186,7 +186,7 @@ void node::join(const std::function<bool()>& stopped) {
   stop_if(
     auth::store_secret(settings_.data / "token.key", joined->token_secret));
   identity_ = {joined->node, joined->cluster, joined->map};
-  spdlog::info("what=joined node={} cluster={:x}", joined->node.value(),
+  spdlog::info("msg=joined node={} cluster={:x}", joined->node.value(),
                joined->cluster.value());
   stop_if(save_identity(db_->node(), identity_));
 }
@@ -209,14 +209,14 @@ void node::load_secret() {
   stop_if(secret.error);
   secret_ = secret.bytes;
   refusals_ = std::make_shared<auth::token_refusals>(
-    [world = world_](const auth::token_refusal& refusal) {
+    [services = services_](const auth::token_refusal& refusal) {
       // Each claim has its own line, so that a stranger's bad tokens cannot
       // hide other faults.
       const auto claim
         = auth::token_fault_names[static_cast<std::size_t>(refusal.fault)];
-      world->events.add(log_level::warning,
-                        "token_refused claim=" + std::string{claim}, {},
-                        refusal.why);
+      services->events.add(log_level::warning,
+                           "token_refused claim=" + std::string{claim}, {},
+                           refusal.why);
     });
   (void)keys_->take(identity_.map.keys); // no session exists yet
   tokens_ = std::make_shared<auth::token_authority>(std::move(secret.bytes),
@@ -240,9 +240,9 @@ std::string node::load_issuers() {
 void node::reload() {
   const auto tell = [](const char* part, const std::string& error) {
     if (error.empty())
-      spdlog::info("what={}_reloaded", part);
+      spdlog::info("msg={}_reloaded", part);
     else
-      spdlog::error("what={}_kept why=\"{}\"", part, error);
+      spdlog::error("msg={}_kept reason=\"{}\"", part, error);
   };
   if (settings_.access.tls())
     tell("certificate", server_->reload_tls());

@@ -212,11 +212,11 @@ private:
 
   void finish_done() {
     int left = 0;
-    while (const auto* news = curl_multi_info_read(multi_, &left)) {
-      if (news->msg != CURLMSG_DONE)
+    while (const auto* message = curl_multi_info_read(multi_, &left)) {
+      if (message->msg != CURLMSG_DONE)
         continue;
-      const auto code = news->data.result;
-      const auto i = under_way_.find(news->easy_handle);
+      const auto code = message->data.result;
+      const auto i = under_way_.find(message->easy_handle);
       const auto call = std::move(i->second);
       under_way_.erase(i);
       read_result(*call, code);

@@ -1,9 +1,9 @@
 // Builds the request that notifies a device.
 #include "push/request_maker.hpp"
 
+#include "push/web_push.hpp"
 #include "support/base64url.hpp"
 #include "support/text.hpp"
-#include "push/web_push.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,8 +1,8 @@
 // Signs webhooks as the Standard Webhooks specification says.
 #include "push/webhook_signature.hpp"
 
-#include "support/base64url.hpp"
 #include "push/keys.hpp"
+#include "support/base64url.hpp"
 
 #include <algorithm>
 #include <stdexcept>

@@ -13,8 +13,8 @@ namespace caucus::redis {
 /// Thread safe.
 class accounts : public net::http_service, public net::admin_service {
 public:
-  accounts(caf::actor_system& sys, const world& shared)
-    : sys_(sys), world_(shared) {}
+  accounts(caf::actor_system& sys, const hub_services& shared)
+    : sys_(sys), services_(shared) {}
 
   void register_user(net::credentials who, on_account done) override {
     if (!valid_own_name(who.user) || !auth::is_acceptable(who.password))
@@ -52,7 +52,7 @@ public:
   /// Gives a new token for a valid one. No token can be revoked.
   void with_token(net::token_request request, on_account done) override {
     auth::claims who;
-    const auto code = world_.tokens.verify(request.token, now_ms(), who);
+    const auto code = services_.tokens.verify(request.token, now_ms(), who);
     if (code != errc::none)
       done(account_failure(code));
     else if (request.action == net::token_request::kind::refresh)
@@ -96,7 +96,7 @@ private:
     answer out{.error = errc::unavailable};
     caf::scoped_actor self{sys_};
     self
-      ->request(world_.data, caf::infinite,
+      ->request(services_.data, caf::infinite,
                 query{.words = std::move(words), .is_light = true})
       .receive([&out](const answer& got) { out = got; },
                [](const caf::error&) {});
@@ -117,12 +117,12 @@ private:
     out.user = user;
     out.expires_ms = now + in_ms(limits::token_lifetime);
     out.expires_ms -= out.expires_ms % 1000; // a token stores whole seconds
-    out.token = world_.tokens.issue({user, out.expires_ms}, now);
+    out.token = services_.tokens.issue({user, out.expires_ms}, now);
     return out;
   }
 
   caf::actor_system& sys_;
-  const world& world_;
+  const hub_services& services_;
   /// Half of the cores stay free for the clients and for Redis.
   password_workers workers_{
     std::max(std::thread::hardware_concurrency() / 2, 1U)};

@@ -50,14 +50,14 @@ class client_state {
 public:
   static inline const char* name = "client";
 
-  client_state(client_actor::pointer self, world* shared,
-               std::shared_ptr<net::outbox> socket)
-    : self_(self), world_(*shared), socket_(std::move(socket)) {}
+  client_state(client_actor::pointer self, hub_services* shared,
+               std::shared_ptr<net::frame_sink> socket)
+    : self_(self), services_(*shared), socket_(std::move(socket)) {}
 
   ~client_state() {
     client_.leave();
     if (user_ != nullptr)
-      world_.here.leave(*user_, socket_.get());
+      services_.here.leave(*user_, socket_.get());
     socket_->close(net::close_code::internal); // unless it has closed
   }
 
@@ -130,12 +130,12 @@ private:
     ++in_flight_;
     pages_in_flight_ += pages;
     self_
-      ->request(world_.data, caf::infinite,
+      ->request(services_.data, caf::infinite,
                 query{.words = eval(script, user_->user, std::move(arguments)),
                       .user = user_->user,
                       .may_refuse = true,
                       .is_light = kind == load::light,
-                      .client = kind == load::page ? client_ : asker{}})
+                      .client = kind == load::page ? client_ : cancel_token{}})
       .then([=, this](const answer& got) {
         --in_flight_;
         pages_in_flight_ -= pages;
@@ -158,13 +158,13 @@ private:
   /// Steps 1 and 2: the WebSocket is open, and the token says who it is.
   void on(rid_type rid, const frame::hello& hello) {
     auth::claims who;
-    const auto code = world_.tokens.verify(hello.token, now_ms(), who);
+    const auto code = services_.tokens.verify(hello.token, now_ms(), who);
     if (code != errc::none) {
       fail(rid, code);
       return socket_->close(net::close_code::unauthorized);
     }
-    user_ = &world_.here.enter(who.user);
-    if (const auto max = world_.limits.connections_per_user;
+    user_ = &services_.here.enter(who.user);
+    if (const auto max = services_.limits.connections_per_user;
         max != 0 && user_->clients > max) {
       fail(rid, errc::rate_limited,
            static_cast<std::uint32_t>(in_ms(limits::crowded_wait)));
@@ -182,7 +182,7 @@ private:
     frame::hello_ok ok{user_->user, session_id{std::random_device{}()}, {}};
     ok.ping_s = static_cast<std::uint32_t>(in_ms(limits::ping_interval) / 1000);
     ok.token_s = static_cast<std::uint32_t>(left.count() / 1000);
-    ok.limits = world_.limits;
+    ok.limits = services_.limits;
     ok.resumed = hello.since.has_value();
     const auto chosen = status_of(found[0].text);
     if (hello.status || chosen != presence_status::offline)
@@ -193,10 +193,10 @@ private:
     if (hello.since) // it asks for what it has missed
       push(net::encode_event(frame::resync_event{0}));
     for (const auto& room : found[1].items)
-      world_.here.add_room(*user_, room.text);
+      services_.here.add_room(*user_, room.text);
     user_->sockets.push_back(socket_.get());
     if (!hello.quiet) // step 7: Bob is published to those who share a room
-      world_.here.show(topic_member_add, *user_, ok.status);
+      services_.here.show(topic_member_add, *user_, ok.status);
     for (const auto& command : std::exchange(held_, {}))
       run(command);
   }
@@ -209,7 +209,7 @@ private:
         [=, this](const found& found) {
           std::vector<frame::conv_summary> rows;
           for (const auto& row : found[1].items) {
-            world_.here.add_room(*user_, row.items[0].text);
+            services_.here.add_room(*user_, row.items[0].text);
             rows.push_back(read_row(user_->user, row));
           }
           then(std::move(rows), found[0].text);
@@ -278,16 +278,16 @@ private:
 
   // -- stage 2: Bob writes to Alice -------------------------------------------
 
-  /// Steps 1 and 2. Alice gets the message from the topic (hall.cpp).
+  /// Steps 1 and 2. Alice gets the message from the topic (hub.cpp).
   void on(rid_type rid, const frame::msg_send& message) {
     const auto room = room_of(message.conv);
     ask(rid, load::light, script_send,
         {room, write_message(user_->user, message), R"({"room":")" + room + '"',
-         std::to_string(world_.limits.user_bytes_per_day)},
-        [=, this, conv = message.conv](const found& place) { // seq and score
-          const auto seq = number_of(place[0]);
+         std::to_string(services_.limits.user_bytes_per_day)},
+        [=, this, conv = message.conv](const found& position) { // seq and score
+          const auto seq = number_of(position[0]);
           reply(rid, frame::msg_sent{conv, message_seq{seq}, message_id{seq},
-                                     ms_of(place[1].text)});
+                                     ms_of(position[1].text)});
         });
   }
 
@@ -322,15 +322,15 @@ private:
                       ? direct_conv_id(own, others.empty() ? own : others[0])
                     : wanted.cid.empty()
                       ? auth::new_group_id()
-                      : auth::group_id_for(world_.secret, own, wanted.cid);
+                      : auth::group_id_for(services_.secret, own, wanted.cid);
     const auto room = is_direct ? id.value() : id.value().substr(2); // no `g:`
     command create{room, wanted.title,
-                   std::to_string(world_.limits.user_bytes_per_day)};
+                   std::to_string(services_.limits.user_bytes_per_day)};
     for (const auto& user : others)
       create.push_back(user.value());
     ask(rid, load::heavy, script_create, std::move(create),
         [=, this](const found& is_new) {
-          world_.here.add_room(*user_, room); // the topic may be slower
+          services_.here.add_room(*user_, room); // the topic may be slower
           reply(rid, frame::conv_created{conv_of(room), is_new[0].text == "1"});
         });
   }
@@ -350,14 +350,14 @@ private:
   }
 
   client_actor::pointer self_;
-  world& world_;
-  std::shared_ptr<net::outbox> socket_;
+  hub_services& services_;
+  std::shared_ptr<net::frame_sink> socket_;
   person* user_ = nullptr; // null before `hello`
   bool greeted_ = false;
   std::vector<frame::command> held_; // until `greeted_`
   std::size_t in_flight_ = 0;
   std::size_t pages_in_flight_ = 0;
-  asker client_ = asker::of_client();
+  cancel_token client_ = cancel_token::of_client();
 };
 
 // -- sockets ------------------------------------------------------------------
@@ -365,12 +365,12 @@ private:
 /// Makes an actor for one socket, and passes the socket's events to it.
 class socket_owner : public net::session_events {
 public:
-  socket_owner(caf::actor_system& sys, io_unit& unit, world& shared)
-    : sys_(sys), unit_(unit), world_(shared) {}
+  socket_owner(caf::actor_system& sys, io_unit& unit, hub_services& shared)
+    : sys_(sys), unit_(unit), services_(shared) {}
 
-  void on_open(std::shared_ptr<net::outbox> out) override {
+  void on_open(std::shared_ptr<net::frame_sink> out) override {
     using impl = pinned<client_actor::stateful_impl<client_state>>;
-    client_ = spawn_pinned<impl>(sys_, unit_, &world_, std::move(out));
+    client_ = spawn_pinned<impl>(sys_, unit_, &services_, std::move(out));
   }
   void on_message(std::string_view text) override {
     caf::anon_send(client_, std::string{text});
@@ -383,7 +383,7 @@ public:
 private:
   caf::actor_system& sys_;
   io_unit& unit_;
-  world& world_;
+  hub_services& services_;
   client_actor client_;
 };
 

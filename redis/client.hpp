@@ -8,23 +8,23 @@
 namespace caucus::redis {
 
 /// What all clients and accounts share. Lives as long as the process.
-struct world {
+struct hub_services {
   data_actor data;
   std::string secret;
   client_limits limits;
   auth::token_authority tokens{secret};
-  hall here{data}; // only for the I/O thread
+  hub here{data}; // only for the I/O thread
 };
 
 /// Makes an actor for each new client.
 struct acceptor : net::session_acceptor {
-  acceptor(caf::actor_system& sys, io_unit& unit, world& shared)
+  acceptor(caf::actor_system& sys, io_unit& unit, hub_services& shared)
     : sys(sys), unit(unit), shared(shared) {}
   std::shared_ptr<net::session_events> accept() override;
 
   caf::actor_system& sys;
   io_unit& unit;
-  world& shared;
+  hub_services& shared;
 };
 
 } // namespace caucus::redis

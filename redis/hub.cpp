@@ -34,14 +34,14 @@ void push(const person& person, const net::outgoing& event) {
 
 // -- who is here --------------------------------------------------------------
 
-person& hall::enter(const user_id& user) {
+person& hub::enter(const user_id& user) {
   auto& person = people_[user];
   person.user = user;
   ++person.clients;
   return person;
 }
 
-void hall::leave(person& person, net::outbox* socket) {
+void hub::leave(person& person, net::frame_sink* socket) {
   std::erase(person.sockets, socket);
   if (--person.clients > 0)
     return;
@@ -54,19 +54,19 @@ void hall::leave(person& person, net::outbox* socket) {
   people_.erase(user_id{person.user});
 }
 
-void hall::add_room(person& person, const std::string& room) {
+void hub::add_room(person& person, const std::string& room) {
   if (person.rooms.insert(room).second)
     rooms_[room].push_back(&person);
 }
 
-void hall::show(const char* topic, person& person, presence_status status) {
+void hub::show(const char* topic, person& person, presence_status status) {
   person.status = status;
   caf::anon_send(data_, query{eval(script_show, person.user,
                                    {topic, std::string{to_string(status)}}),
                               person.user});
 }
 
-void hall::renew() {
+void hub::renew() {
   for (const auto& [user, person] : people_)
     if (person.status != offline)
       caf::anon_send(
@@ -76,7 +76,7 @@ void hall::renew() {
               .is_light = true});
 }
 
-void hall::say_goodbye() {
+void hub::say_goodbye() {
   for (auto& [user, person] : people_) {
     for (auto* socket : person.sockets)
       socket->close(net::close_code::going_away);
@@ -87,15 +87,15 @@ void hall::say_goodbye() {
 
 // -- what was published -------------------------------------------------------
 
-void hall::tell(const std::string& room, const net::outgoing& event,
-                const user_id& except) const {
+void hub::tell(const std::string& room, const net::outgoing& event,
+               const user_id& except) const {
   if (const auto found = rooms_.find(room); found != rooms_.end())
     for (const auto* person : found->second)
       if (person->user != except)
         push(*person, event);
 }
 
-void hall::take(const news& heard) {
+void hub::take(const publication& heard) {
   if (heard.topic.empty())
     return on_gap();
   auto in = field_reader::of_body(heard.text); // anybody may publish anything
@@ -110,7 +110,7 @@ void hall::take(const news& heard) {
 }
 
 /// Clients ask for what they have missed.
-void hall::on_gap() {
+void hub::on_gap() {
   const auto event = frame_of(frame::resync_event{static_cast<std::uint32_t>(
                                 in_ms(limits::resync_spread))},
                               net::traffic::control);
@@ -122,7 +122,7 @@ void hall::on_gap() {
 }
 
 /// Stage 2, step 3: Alice's clients get the message.
-void hall::on_message(field_reader& in, const std::string& text) {
+void hub::on_message(field_reader& in, const std::string& text) {
   const auto room = in.text("room", limits::conv_bytes_max);
   const auto seq = in.seq("seq", 1);
   const auto score = in.text("score", limits::cid_bytes_max);
@@ -134,7 +134,7 @@ void hall::on_message(field_reader& in, const std::string& text) {
                       net::traffic::message, conv, seq));
 }
 
-void hall::on_room(field_reader& in) {
+void hub::on_room(field_reader& in) {
   const auto room = in.text("room", limits::conv_bytes_max);
   frame::conv_added_event event;
   event.members
@@ -156,7 +156,7 @@ void hall::on_room(field_reader& in) {
 }
 
 /// Stage 1, step 8: the others see that Bob is online.
-void hall::on_presence(field_reader& in) {
+void hub::on_presence(field_reader& in) {
   frame::presence_row row;
   row.user = in.user("user");
   row.status = status_of(in.text("status", limits::cid_bytes_max));
@@ -182,7 +182,7 @@ void hall::on_presence(field_reader& in) {
     push(*person, presence_frame(row));
 }
 
-void hall::on_typing(field_reader& in) {
+void hub::on_typing(field_reader& in) {
   const auto room = in.text("room", limits::conv_bytes_max);
   const auto user = in.user("user");
   const auto on = in.flag("on");
@@ -197,33 +197,32 @@ void hall::on_typing(field_reader& in) {
 
 namespace {
 
-class hall_state {
+class hub_state {
 public:
-  static inline const char* name = "hall";
+  static inline const char* name = "hub";
 
-  hall_state(hall_actor::pointer self, hall* here)
-    : self_(self), hall_(*here) {}
+  hub_state(hub_actor::pointer self, hub* here) : self_(self), hub_(*here) {}
 
-  hall_actor::behavior_type make_behavior() {
+  hub_actor::behavior_type make_behavior() {
     self_->delayed_send(self_, heartbeat, caf::tick_atom_v);
-    return {[this](const news& heard) { hall_.take(heard); },
+    return {[this](const publication& heard) { hub_.take(heard); },
             [this](caf::tick_atom) {
-              hall_.renew();
+              hub_.renew();
               self_->delayed_send(self_, heartbeat, caf::tick_atom_v);
             },
-            [this](caf::close_atom) { hall_.say_goodbye(); }};
+            [this](caf::close_atom) { hub_.say_goodbye(); }};
   }
 
 private:
-  hall_actor::pointer self_;
-  hall& hall_;
+  hub_actor::pointer self_;
+  hub& hub_;
 };
 
 } // namespace
 
-hall_actor spawn_hall(caf::actor_system& sys, io_unit& unit, hall& here) {
-  return spawn_pinned<pinned<hall_actor::stateful_impl<hall_state>>>(sys, unit,
-                                                                     &here);
+hub_actor spawn_hub(caf::actor_system& sys, io_unit& unit, hub& here) {
+  return spawn_pinned<pinned<hub_actor::stateful_impl<hub_state>>>(sys, unit,
+                                                                   &here);
 }
 
 } // namespace caucus::redis

@@ -1,5 +1,5 @@
 // Who is connected to this process, and who of them hears what. Other processes
-// on the same Redis have a hall of their own.
+// on the same Redis have a hub of their own.
 #pragma once
 
 #include "actors/runtime/pinned.hpp"
@@ -18,7 +18,7 @@ namespace caucus::redis {
 struct person {
   user_id user{};
   std::size_t clients = 0;
-  std::vector<net::outbox*> sockets{}; // of clients that have said hello
+  std::vector<net::frame_sink*> sockets{}; // of clients that have said hello
   std::set<std::string> rooms{};
   /// `offline`: no client here has shown the user to others.
   presence_status status = presence_status::offline;
@@ -28,20 +28,20 @@ struct person {
 ///
 /// Thread: the I/O thread, like the clients and their sockets. So nothing here
 /// needs a lock or a message.
-class hall {
+class hub {
 public:
-  explicit hall(data_actor data) : data_(std::move(data)) {}
+  explicit hub(data_actor data) : data_(std::move(data)) {}
 
   /// Counts a client. From now on its user can be added to rooms.
   person& enter(const user_id& user);
   /// If it was the user's last client here, others see the user go.
-  void leave(person& person, net::outbox* socket);
+  void leave(person& person, net::frame_sink* socket);
   void add_room(person& person, const std::string& room);
   /// Publishes the user's status to those who share a room.
   void show(const char* topic, person& person, presence_status status);
 
   /// Turns one published text into events.
-  void take(const news& heard);
+  void take(const publication& heard);
   /// The heartbeat: without it, Redis forgets that these users are online.
   void renew();
   void say_goodbye();
@@ -61,7 +61,7 @@ private:
 };
 
 /// The actor that hears the topics.
-[[nodiscard]] hall_actor spawn_hall(caf::actor_system& sys, io_unit& unit,
-                                    hall& here);
+[[nodiscard]] hub_actor spawn_hub(caf::actor_system& sys, io_unit& unit,
+                                  hub& here);
 
 } // namespace caucus::redis

@@ -1,10 +1,10 @@
 // The program caucus-redis: the first approach of the case study. README.md
 // follows its steps through these files.
 #include "auth/password.hpp"
-#include "support/host_port.hpp"
 #include "net/socket/server.hpp"
 #include "redis/accounts.hpp"
 #include "redis/schema.hpp"
+#include "support/host_port.hpp"
 #include "web/web_assets.hpp"
 
 #include <CLI/CLI.hpp>
@@ -96,9 +96,9 @@ void add_limits(CLI::App& app, client_limits& into) {
   caf::actor_system_config config;
   config.set("caf.scheduler.policy", "sharing");
   caf::actor_system sys{config};
-  world shared{
-    spawn_data_link(sys, where, secret, allowed.user_commands_per_second),
-    secret, allowed};
+  hub_services shared{spawn_redis_connection(sys, where, secret,
+                                             allowed.user_commands_per_second),
+                      secret, allowed};
   accounts people{sys, shared};
   net::server server{options_of(listen), people, people, find_page};
   const auto bound = server.bind();
@@ -107,14 +107,14 @@ void add_limits(CLI::App& app, client_limits& into) {
   io_unit unit{sys, [&](auto work) {
                  boost::asio::post(server.context(0), std::move(work));
                }};
-  const auto doorman = spawn_hall(sys, unit, shared.here);
+  const auto hub = spawn_hub(sys, unit, shared.here);
   // A client must hear of a room before its first message, so these two share a
   // connection. What may come late has its own.
-  spawn_topics_link(sys, where, {topic_messages, topic_room_add}, doorman);
-  spawn_topics_link(sys, where,
-                    {topic_member_add, topic_presence, topic_typing}, doorman);
+  spawn_subscriber(sys, where, {topic_messages, topic_room_add}, hub);
+  spawn_subscriber(sys, where, {topic_member_add, topic_presence, topic_typing},
+                   hub);
   server.start({std::make_shared<acceptor>(sys, unit, shared)});
-  spdlog::info("what=listening url=http://{}:{}/ redis={}:{} pid={}",
+  spdlog::info("msg=listening url=http://{}:{}/ redis={}:{} pid={}",
                listen.host.find(':') != std::string::npos
                  ? '[' + listen.host + ']'
                  : listen.host,
@@ -122,13 +122,13 @@ void add_limits(CLI::App& app, client_limits& into) {
   int signal = 0;
   sigwait(&signals, &signal);
   server.stop_accepting();
-  caf::anon_send(doorman, caf::close_atom_v);
+  caf::anon_send(hub, caf::close_atom_v);
   for (auto left = farewell; left > 0ms; left -= 50ms) {
     std::this_thread::sleep_for(50ms);
     if (server.counts().open == 0)
       break;
   }
-  spdlog::info("what=stopped signal={}", signal);
+  spdlog::info("msg=stopped signal={}", signal);
   end(0);
 }
 

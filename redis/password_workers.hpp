@@ -41,7 +41,7 @@ private:
 
   struct job {
     work run;
-    asker client;
+    cancel_token client;
     clock::time_point deadline;
   };
 

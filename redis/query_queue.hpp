@@ -4,8 +4,8 @@
 
 #include "actors/runtime/fair_queue.hpp"
 #include "net/admission/quota_table.hpp"
-#include "redis/redis_connection.hpp"
 #include "redis/limits.hpp"
+#include "redis/redis_connection.hpp"
 
 #include <functional>
 #include <unordered_map>

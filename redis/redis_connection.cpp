@@ -117,7 +117,7 @@ public:
   /// Logs a problem once, and its end. Empty: there is none.
   void note(const std::string& problem) {
     if (std::exchange(problem_, problem) != problem)
-      spdlog::warn("what=redis_{} why=\"{}\"",
+      spdlog::warn("msg=redis_{} reason=\"{}\"",
                    problem.empty() ? "back" : "fails", problem);
   }
 
@@ -244,18 +244,18 @@ std::string shared_secret(const address& where) {
   return link ? link.open({"GET", secret_key}).text : std::string{};
 }
 
-data_actor spawn_data_link(caf::actor_system& sys, const address& where,
-                           const std::string& secret,
-                           std::uint32_t units_per_second) {
+data_actor spawn_redis_connection(caf::actor_system& sys, const address& where,
+                                  const std::string& secret,
+                                  std::uint32_t units_per_second) {
   return sys.spawn<data_actor::stateful_impl<data_state>, caf::detached>(
     where, secret, units_per_second);
 }
 
 // -- step 4: the connections that listen --------------------------------------
 
-void spawn_topics_link(caf::actor_system& sys, const address& where,
-                       const std::vector<std::string>& topics,
-                       const hall_actor& hall) {
+void spawn_subscriber(caf::actor_system& sys, const address& where,
+                      const std::vector<std::string>& topics,
+                      const hub_actor& hub) {
   command subscribe{"SUBSCRIBE"};
   subscribe.insert(subscribe.end(), topics.begin(), topics.end());
   sys.spawn([=](caf::blocking_actor*) { // lives as long as the process
@@ -263,11 +263,12 @@ void spawn_topics_link(caf::actor_system& sys, const address& where,
       const auto known = reconnects.load();
       link.open(subscribe);
       if (link)
-        caf::anon_send(hall, news{});
+        caf::anon_send(hub, publication{});
       while (link && known == reconnects) {
         const auto got = link.await_input() ? link.read() : answer{};
         if (got.items.size() == 3 && got.items[0].text == "message")
-          caf::anon_send(hall, news{got.items[1].text, got.items[2].text});
+          caf::anon_send(hub,
+                         publication{got.items[1].text, got.items[2].text});
       }
     }
   });

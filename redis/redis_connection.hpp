@@ -3,9 +3,9 @@
 // because hiredis waits for answers.
 #pragma once
 
-#include "support/cancel_token.hpp"
 #include "model/error.hpp"
 #include "model/ids.hpp"
+#include "support/cancel_token.hpp"
 
 #include <caf/all.hpp>
 
@@ -27,7 +27,7 @@ struct query {
   /// It reads and writes only a few rows.
   bool is_light = false;
   /// It is skipped if this client has left.
-  asker client{};
+  cancel_token client{};
 };
 
 /// What Redis answers. Numbers are text, nil is empty.
@@ -43,7 +43,7 @@ struct answer {
 
 /// What was published. No topic: the connection is new, and what was published
 /// before may be lost.
-struct news {
+struct publication {
   std::string topic{};
   std::string text{};
 };
@@ -62,9 +62,9 @@ using data_actor = caf::typed_actor<caf::result<answer>(query),
                                     caf::result<void>(caf::tick_atom)>;
 /// Hears the topics. `tick`: time for a heartbeat. `close`: send all clients
 /// away.
-using hall_actor
-  = caf::typed_actor<caf::result<void>(news), caf::result<void>(caf::tick_atom),
-                     caf::result<void>(caf::close_atom)>;
+using hub_actor = caf::typed_actor<caf::result<void>(publication),
+                                   caf::result<void>(caf::tick_atom),
+                                   caf::result<void>(caf::close_atom)>;
 
 /// Returns the secret that signs tokens. The first process creates it, and all
 /// share it. Empty: Redis cannot be reached, and the log says why.
@@ -72,24 +72,24 @@ using hall_actor
 
 /// `secret`: stored again if Redis has lost its data. `units_per_second`: the
 /// work that one user may cause; 0: no limit.
-[[nodiscard]] data_actor spawn_data_link(caf::actor_system& sys,
-                                         const address& where,
-                                         const std::string& secret,
-                                         std::uint32_t units_per_second);
+[[nodiscard]] data_actor spawn_redis_connection(caf::actor_system& sys,
+                                                const address& where,
+                                                const std::string& secret,
+                                                std::uint32_t units_per_second);
 
-/// Sends `hall` everything that is published on these topics, in that order.
-void spawn_topics_link(caf::actor_system& sys, const address& where,
-                       const std::vector<std::string>& topics,
-                       const hall_actor& hall);
+/// Sends `hub` everything that is published on these topics, in that order.
+void spawn_subscriber(caf::actor_system& sys, const address& where,
+                      const std::vector<std::string>& topics,
+                      const hub_actor& hub);
 
 } // namespace caucus::redis
 
 CAF_BEGIN_TYPE_ID_BLOCK(caucus_redis, caf::first_custom_type_id)
   CAF_ADD_TYPE_ID(caucus_redis, (caucus::redis::answer))
-  CAF_ADD_TYPE_ID(caucus_redis, (caucus::redis::news))
+  CAF_ADD_TYPE_ID(caucus_redis, (caucus::redis::publication))
   CAF_ADD_TYPE_ID(caucus_redis, (caucus::redis::query))
 CAF_END_TYPE_ID_BLOCK(caucus_redis)
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::redis::answer)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::redis::news)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::redis::publication)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::redis::query)

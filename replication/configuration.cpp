@@ -4,8 +4,8 @@
 // bounds, so it must only get bytes that `decode_configuration` has accepted.
 #include "replication/configuration.hpp"
 
-#include "support/bytes.hpp"
 #include "replication/invariant.hpp"
+#include "support/bytes.hpp"
 
 #include <algorithm>
 

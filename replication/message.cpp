@@ -1,9 +1,9 @@
 // Encodes and decodes messages between replicas.
 #include "replication/message.hpp"
 
+#include "replication/configuration.hpp"
 #include "support/bytes.hpp"
 #include "support/codec.hpp"
-#include "replication/configuration.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -88,7 +88,7 @@ announce() {
   while IFS= read -r line; do
     printf '%s\n' "$line" >&2
     case "$line" in
-      *what=listening*)
+      *msg=listening*)
         url="${line#*url=}"
         say "Caucus is at ${url%% *} (Ctrl-C stops it)"
         ;;

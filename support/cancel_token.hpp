@@ -9,16 +9,16 @@ namespace caucus {
 /// Travels with expensive work, which is skipped once the client has left.
 /// Copies share one state. Never crosses a link: other nodes assume that the
 /// client still waits.
-class asker {
+class cancel_token {
 public:
   using never_encoded = void; // for support/codec.hpp
 
   /// A client that never leaves: `leave` does nothing.
-  asker() = default;
+  cancel_token() = default;
 
   /// The client waits until somebody calls `leave`.
-  [[nodiscard]] static asker of_client() {
-    asker result;
+  [[nodiscard]] static cancel_token of_client() {
+    cancel_token result;
     result.gone_ = std::make_shared<std::atomic<bool>>(false);
     return result;
   }

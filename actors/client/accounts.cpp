@@ -1,17 +1,17 @@
 // Registers users and logs them in, and issues and revokes their tokens.
 #include "actors/client/accounts.hpp"
 
-#include "actors/runtime/actor_clock.hpp"
-#include "actors/runtime/blocking.hpp"
 #include "actors/client/retry_policy.hpp"
 #include "actors/client/wrong_passwords.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
 #include "actors/runtime/fair_queue.hpp"
 #include "actors/runtime/fresh_seed.hpp"
 #include "actors/services/messaging.hpp"
-#include "actors/messages/type_ids.hpp"
 #include "auth/password.hpp"
-#include "model/log/command.hpp"
 #include "model/limits.hpp"
+#include "model/log/command.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -98,7 +98,7 @@ public:
   static inline const char* name = "accounts";
 
   accounts_state(accounts_actor::pointer self, accounts_deps deps)
-    : self_(self), world_(std::move(deps.world)),
+    : self_(self), services_(std::move(deps.services)),
       tokens_(std::move(deps.tokens)), mode_(deps.mode),
       idle_(std::move(deps.hashers)) {}
 
@@ -109,7 +109,7 @@ public:
   }
 
 private:
-  struct asker {
+  struct requester {
     account_callback done; // gets an error if the job is dropped
     net::caller from;
     std::string user;
@@ -117,7 +117,7 @@ private:
   };
 
   struct job {
-    asker who;
+    requester who;
     mono_ms until = 0;
     bool is_guess = false;
     std::function<void(const hasher_actor&)> work;
@@ -135,7 +135,7 @@ private:
   void ask_with_retries(Message message, retry_policy policy,
                         std::function<void(const Answer&)> on_answer,
                         error_handler on_failure) {
-    self_->request(world_->router, limits::command_timeout, message)
+    self_->request(services_->router, limits::command_timeout, message)
       .then([on_answer](const Answer& answer) { on_answer(answer); },
             [=, this](const caf::error& error) mutable {
               const auto why = to_errc(error);
@@ -176,8 +176,8 @@ private:
                                   "Registration is closed on this server."));
     create_user row{user, who.name.empty() ? who.user : who.name};
     row.claims = !who.invitation.empty()
-                 && tokens_->verify_invitation(who.invitation, user,
-                                               world_->now(), &row.invited_ms)
+                 && tokens_->verify_invitation(
+                      who.invitation, user, services_->now(), &row.invited_ms)
                       == errc::none;
     if (auto text = credentials_fault(who, row.claims); !text.empty())
       return done(account_refusal(errc::bad_request, text));
@@ -211,7 +211,7 @@ private:
   void create(create_user row, std::string hash, account_callback done) {
     const auto user = row.user;
     row.password_hash = hash;
-    row.now_ms = world_->now();
+    row.now_ms = services_->now();
     propose_with_retries(
       user, row, retry_kind::idempotent,
       [this, user, hash, done](const apply_result& result) {
@@ -262,7 +262,7 @@ private:
   }
 
   net::account_answer issue(const storage::credentials_row& row) {
-    const auto now = world_->now();
+    const auto now = services_->now();
     auto ok = account_success(row.user);
     ok.expires_ms = now + in_ms(limits::token_lifetime);
     ok.expires_ms -= ok.expires_ms % 1000; // a token stores whole seconds
@@ -280,7 +280,7 @@ private:
   template <class F>
   void with_token(const std::string& token, const account_callback& done, F f) {
     auth::claims who;
-    if (const auto code = tokens_->verify(token, world_->now(), who);
+    if (const auto code = tokens_->verify(token, services_->now(), who);
         code != errc::none)
       return done(account_refusal(code));
     if (who.role != user_role::member)
@@ -308,7 +308,7 @@ private:
       read(
         user,
         [this, then](const storage::credentials_row& row) {
-          end_sessions(self_, *world_, row);
+          end_sessions(self_, *services_, row);
           then(row);
         },
         refuse_with(done));
@@ -327,7 +327,7 @@ private:
           return;
         // It may still be committed, so wait for an empty command that follows
         // it in the log. A new leader has all sessions checked anyway.
-        propose_command(self_, *world_, shard_of(user), finish_outbox{},
+        propose_command(self_, *services_, shard_of(user), finish_outbox{},
                         [close_sessions](const apply_result&) {
                           close_sessions(
                             [](const storage::credentials_row&) {});
@@ -344,7 +344,7 @@ private:
                  // sure that the token of this request is revoked, too.
                  const end_tokens end{
                    who.user, everywhere ? 0 : who.token.hash, who.expires_ms,
-                   std::max(world_->now(), who.token.issued_ms)};
+                   std::max(services_->now(), who.token.issued_ms)};
                  revoke(who.user, end, retry_kind::idempotent, done,
                         [done](const storage::credentials_row& row) {
                           done(account_success(row.user));
@@ -380,7 +380,7 @@ private:
                                "the issuer of this token has the password"));
           return;
         }
-        const asker user{done, request.from, who.user.value(), true};
+        const requester user{done, request.from, who.user.value(), true};
         check_password(
           user, row.password_hash, request.password,
           [this, done, user, row, fresh = request.new_password](bool good) {
@@ -400,7 +400,8 @@ private:
     // unnoticed, a second one would find that the epoch has changed.
     revoke(
       row.user,
-      set_password{row.user, std::move(hash), row.tokens.epoch, world_->now()},
+      set_password{row.user, std::move(hash), row.tokens.epoch,
+                   services_->now()},
       retry_kind::once, done,
       [this, done](const storage::credentials_row& now) { done(issue(now)); });
   }
@@ -408,8 +409,8 @@ private:
   // -- which password the hashers work on next --------------------------------
 
   /// Calls `then` with true if the password is right. Counts wrong passwords.
-  void check_password(const asker& who, std::string hash, std::string password,
-                      std::function<void(bool)> then) {
+  void check_password(const requester& who, std::string hash,
+                      std::string password, std::function<void(bool)> then) {
     wait_for_turn<bool>(who, check_hash{std::move(hash), std::move(password)},
                         [this, user = who.user, address = who.from.address,
                          then = std::move(then)](bool good) {
@@ -422,7 +423,7 @@ private:
   }
 
   /// Calls `then` with the password's hash, unless there is no memory for it.
-  void make_password(const asker& who, std::string password,
+  void make_password(const requester& who, std::string password,
                      std::function<void(std::string)> then) {
     wait_for_turn<std::string>(
       who, make_hash{std::move(password)},
@@ -436,7 +437,7 @@ private:
   }
 
   template <class R, class Request, class F>
-  void wait_for_turn(const asker& who, Request request, F then) {
+  void wait_for_turn(const requester& who, Request request, F then) {
     const auto work = [this, done = who.done, request = std::move(request),
                        then = std::move(then)](const hasher_actor& hasher) {
       self_->request(hasher, caf::infinite, request)
@@ -508,7 +509,7 @@ private:
   }
 
   accounts_actor::pointer self_;
-  services_ptr world_;
+  services_ptr services_;
   std::shared_ptr<const auth::token_authority> tokens_;
   const registration mode_;
   /// Requests that wait for their next try. They are not kept in CAF's timer,

@@ -11,7 +11,7 @@ namespace caucus {
 hasher_actor spawn_hasher(caf::actor_system& system);
 
 struct accounts_deps {
-  services_ptr world;
+  services_ptr services;
   std::shared_ptr<const auth::token_authority> tokens;
   std::vector<hasher_actor> hashers{};
   registration mode = registration::open;

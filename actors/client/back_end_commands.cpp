@@ -13,13 +13,13 @@ namespace {
 void issue_token(client_calls& client, command_ref ref,
                  const frame::user_token& request, std::uint64_t epoch) {
   constexpr auto longest = in_ms(limits::token_lifetime);
-  const auto now = client.world().services->now();
+  const auto now = client.services().node_services->now();
   auto expires = now + longest;
   if (request.ttl_s != 0)
     expires = now + std::min(longest, unix_ms{request.ttl_s} * 1000);
   expires -= expires % 1000; // a token stores whole seconds
   const auto token
-    = client.world().tokens->issue({request.user, expires, {0, epoch}}, now);
+    = client.services().tokens->issue({request.user, expires, {0, epoch}}, now);
   if (token.empty())
     return client.fail(ref, {errc::internal, {}});
   client.answer(ref, frame::token_made{request.user, token, expires});
@@ -91,7 +91,7 @@ void run_for_back_end(client_calls& client, command_ref ref, const person&,
     else
       client.answer(ref, *reply);
   };
-  list_events query{std::move(request), client.user(), client.as_asker()};
+  list_events query{std::move(request), client.user(), client.cancellation()};
   client.begin({}, {caf::make_message(std::move(query)), ref, std::move(then)});
 }
 

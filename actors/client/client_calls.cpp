@@ -20,9 +20,9 @@ const conv_call* as_send(const client_calls::call& call) {
 } // namespace
 
 client_calls::client_calls(connection_actor::pointer self,
-                           std::shared_ptr<const connection_world> world,
-                           std::shared_ptr<net::outbox> out)
-  : self_(self), world_(std::move(world)), out_(std::move(out)),
+                           std::shared_ptr<const connection_services> services,
+                           std::shared_ptr<net::frame_sink> out)
+  : self_(self), services_(std::move(services)), out_(std::move(out)),
     rng_(fresh_seed()) {}
 
 client_calls::~client_calls() = default;
@@ -39,7 +39,7 @@ void client_calls::call_conversation(command_ref ref, const person& by,
   call.hidden = by.hidden;
   call.privileged = by.role == user_role::service || by.needs_role;
   if (ref.is_page)
-    call.by = as_asker();
+    call.by = cancellation();
   begin(std::move(key), {caf::make_message(std::move(call)), ref,
                          std::move(then), may_escalate});
 }
@@ -50,15 +50,15 @@ void client_calls::call_user(command_ref ref, const user_id& user, frame::op op,
   user_call call{user, session_, std::move(op)};
   call.makers = makers_;
   if (is_page)
-    call.by = as_asker();
+    call.by = cancellation();
   begin(user.value(),
         {caf::make_message(std::move(call)), ref, std::move(then)});
 }
 
-asker client_calls::as_asker() {
-  if (!asker_)
-    asker_ = asker::of_client();
-  return asker_;
+cancel_token client_calls::cancellation() {
+  if (!cancel_token_)
+    cancel_token_ = cancel_token::of_client();
+  return cancel_token_;
 }
 
 void client_calls::begin(std::string key, call call) {
@@ -81,7 +81,7 @@ void client_calls::send(calls::ticket id) {
     return;
   name_earlier_message(id);
   ++requests_;
-  request_shared<frame::reply>(self_, world_->services->router,
+  request_shared<frame::reply>(self_, services_->node_services->router,
                                calls_.call(id).message)
     .then(
       [this, id](const frame::reply& reply) {
@@ -127,8 +127,8 @@ bool client_calls::escalate(calls::ticket id, errc why) {
 }
 
 void client_calls::audit(const frame::op& op, const user_id& as) const {
-  world_->services->audit.add(user_.value(), to_string(role_),
-                              audit_text(op, as));
+  services_->node_services->audit.add(user_.value(), to_string(role_),
+                                      audit_text(op, as));
 }
 
 void client_calls::failed(calls::ticket id, const caf::error& why) {
@@ -172,7 +172,7 @@ void client_calls::arm_tick() {
     return;
   tick_at_ = due;
   const auto wait = std::max<mono_ms>(*due - mono_now(self_), 1);
-  self_->send(world_->relay, wake_me{static_cast<std::uint32_t>(wait)},
+  self_->send(services_->relay, wake_me{static_cast<std::uint32_t>(wait)},
               connection_actor{self_});
 }
 

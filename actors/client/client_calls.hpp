@@ -2,11 +2,11 @@
 // no leader, and writes their answers.
 #pragma once
 
-#include "actors/runtime/actor_clock.hpp"
 #include "actors/client/connection.hpp"
 #include "actors/client/pending_calls.hpp"
 #include "actors/client/rights.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "model/limits.hpp"
 
 #include <random>
@@ -57,7 +57,7 @@ public:
   void begin(std::string key, call call);
 
   /// Travels with reads of pages, so that readers skip them if the client left.
-  [[nodiscard]] asker as_asker();
+  [[nodiscard]] cancel_token cancellation();
 
   /// These three write the answer to the client, and end the command: call
   /// exactly one of them. `fail` and `pass_error` add the standard text if the
@@ -66,16 +66,16 @@ public:
   void fail(command_ref ref, frame::failure why);
   void pass_error(command_ref ref, const caf::error& why);
 
-  [[nodiscard]] const connection_world& world() const noexcept {
-    return *world_;
+  [[nodiscard]] const connection_services& services() const noexcept {
+    return *services_;
   }
   [[nodiscard]] const user_id& user() const noexcept { return user_; }
   [[nodiscard]] user_role role() const noexcept { return role_; }
 
 protected:
   client_calls(connection_actor::pointer self,
-               std::shared_ptr<const connection_world> world,
-               std::shared_ptr<net::outbox> out);
+               std::shared_ptr<const connection_services> services,
+               std::shared_ptr<net::frame_sink> out);
 
   client_calls(const client_calls&) = delete;
   client_calls& operator=(const client_calls&) = delete;
@@ -99,11 +99,11 @@ protected:
   void wake();
 
   connection_actor::pointer self_;
-  std::shared_ptr<const connection_world> world_;
-  std::shared_ptr<net::outbox> out_; // null: the socket is gone
-  user_id user_;                     // empty before hello
+  std::shared_ptr<const connection_services> services_;
+  std::shared_ptr<net::frame_sink> out_; // null: the socket is gone
+  user_id user_;                         // empty before hello
   session_id session_;
-  asker asker_; // created for the first page
+  cancel_token cancel_token_; // created for the first page
   /// The keys behind the rights of a service or an admin. Empty for members.
   key_list makers_;
   user_role role_ = user_role::member;

@@ -25,10 +25,11 @@ struct client_session::pending_hello {
   std::vector<frame::command> behind{};  // came during the check
 };
 
-client_session::client_session(connection_actor::pointer self,
-                               std::shared_ptr<const connection_world> world,
-                               std::shared_ptr<net::outbox> out)
-  : client_calls(self, std::move(world), std::move(out)) {}
+client_session::client_session(
+  connection_actor::pointer self,
+  std::shared_ptr<const connection_services> services,
+  std::shared_ptr<net::frame_sink> out)
+  : client_calls(self, std::move(services), std::move(out)) {}
 
 client_session::~client_session() = default;
 
@@ -43,7 +44,8 @@ std::uint32_t client_session::charge(std::size_t units) {
     return 0;
   const auto now = self_->clock().now().time_since_epoch();
   quota_.owe(now, static_cast<std::uint32_t>(units));
-  world_->services->units_paid.fetch_add(units, std::memory_order_relaxed);
+  services_->node_services->units_paid.fetch_add(units,
+                                                 std::memory_order_relaxed);
   return quota_.use(now, 0);
 }
 
@@ -51,7 +53,8 @@ std::uint32_t client_session::prepay(std::size_t units) {
   const auto wait = quota_.use(self_->clock().now().time_since_epoch(),
                                static_cast<std::uint32_t>(units));
   if (wait == 0)
-    world_->services->units_paid.fetch_add(units, std::memory_order_relaxed);
+    services_->node_services->units_paid.fetch_add(units,
+                                                   std::memory_order_relaxed);
   return wait;
 }
 
@@ -79,8 +82,8 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   if (hello_)
     return fail(ref, {errc::already_hello, {}});
   auth::claims claims;
-  const auto code
-    = world_->tokens->verify(hello.token, world_->services->now(), claims);
+  const auto code = services_->tokens->verify(
+    hello.token, services_->node_services->now(), claims);
   if (code != errc::none)
     return turn_away(ref, code);
   set_expiry(claims.expires_ms); // ends limits::hello_timeout
@@ -132,7 +135,7 @@ bool client_session::admit_user() {
   if (std::exchange(hello_->is_admitted, true))
     return true;
   const auto now = self_->clock().now().time_since_epoch();
-  auto admitted = (is_program() ? world_->programs : world_->users)
+  auto admitted = (is_program() ? services_->programs : services_->users)
                     ->enter(hello_->user, now);
   quota_ = std::move(admitted.held);
   frame::failure why{errc::rate_limited, "too many connections of this user",
@@ -172,19 +175,19 @@ void client_session::begin_session() {
   if (!stays)
     return;
   user_ = hello->user;
-  session_ = world_->new_session();
+  session_ = services_->new_session();
   // The relay runs on this thread. So it knows the session before anything is
   // sent to the user after this reply.
-  self_->send(world_->relay,
-              session_up{user_, session_, world_->services->node, false,
+  self_->send(services_->relay,
+              session_up{user_, session_, services_->node_services->node, false,
                          hello->quiet || is_program()},
               connection_actor{self_});
   constexpr auto ping_s = in_ms(limits::ping_interval) / 1000;
-  answer(hello->ref, frame::hello_ok{user_, session_, world_->services->node,
-                                     static_cast<std::uint32_t>(ping_s),
-                                     hello->since.has_value(),
-                                     set_expiry(hello->expires_ms),
-                                     world_->limits, status_});
+  answer(hello->ref,
+         frame::hello_ok{
+           user_, session_, services_->node_services->node,
+           static_cast<std::uint32_t>(ping_s), hello->since.has_value(),
+           set_expiry(hello->expires_ms), services_->limits, status_});
   if (hello->since)
     resume(*hello->since);
   run_all(hello->behind);
@@ -207,7 +210,7 @@ void client_session::on_hello_check_failed(errc why) {
   const auto hello = std::exchange(hello_, nullptr);
   quota_ = {};
   // No such user: the token is from another cluster with the same secret.
-  if (world_->tokens->refuse(why) == errc::bad_token)
+  if (services_->tokens->refuse(why) == errc::bad_token)
     return turn_away(hello->ref, errc::bad_token);
   fail(hello->ref, {why, {}}); // the client may say hello again
   run_all(hello->behind);
@@ -220,11 +223,11 @@ void client_session::create_external_user() {
   const auto& user = hello_->user;
   const create_user row{.user = user,
                         .name = user.value(),
-                        .now_ms = world_->services->now(),
+                        .now_ms = services_->node_services->now(),
                         .issuer = token_.issuer,
                         .claims = true};
   propose_command(
-    self_, *world_->services, shard_of(user), row,
+    self_, *services_->node_services, shard_of(user), row,
     [this](const apply_result& made) {
       if (made.error == errc::none || made.error == errc::user_exists)
         check_hello(caf::make_message(check_token{hello_->user, token_}));
@@ -244,7 +247,7 @@ void client_session::resume(const frame::since_list& since) {
   frame::op op = frame::sync{since, {}};
   const auto now = self_->clock().now().time_since_epoch();
   charge(frame::cost_of(op).units);
-  bucket_.owe(rate::per_second(world_->limits.commands_per_second), now, 1);
+  bucket_.owe(rate::per_second(services_->limits.commands_per_second), now, 1);
   call_user({}, user_, std::move(op),
             [this](const frame::reply* reply, const caf::error&) {
               const auto* page = std::get_if<frame::sync_page>(reply);
@@ -261,7 +264,8 @@ void client_session::resume(const frame::since_list& since) {
 
 /// Ends the session at `expires_ms`. Returns the seconds until then.
 std::uint32_t client_session::set_expiry(unix_ms expires_ms) {
-  const auto left = std::max<unix_ms>(expires_ms - world_->services->now(), 1);
+  const auto left
+    = std::max<unix_ms>(expires_ms - services_->node_services->now(), 1);
   if (out_)
     out_->identified(std::chrono::milliseconds{left});
   return static_cast<std::uint32_t>(
@@ -271,9 +275,10 @@ std::uint32_t client_session::set_expiry(unix_ms expires_ms) {
 void client_session::on_renew(command_ref ref,
                               const frame::token_renew& request) {
   auth::claims claims;
-  auto code = renewal_ ? errc::too_many_in_flight
-                       : world_->tokens->verify(
-                         request.token, world_->services->now(), claims);
+  auto code = renewal_
+                ? errc::too_many_in_flight
+                : services_->tokens->verify(
+                  request.token, services_->node_services->now(), claims);
   const bool is_key = claims.role != user_role::member;
   if (code == errc::none && (claims.user != user_ || is_key != has_key_))
     code = errc::forbidden;
@@ -290,7 +295,7 @@ void client_session::on_renew(command_ref ref,
                 const frame::reply* reply, const caf::error& why) {
     const auto token = std::exchange(renewal_, nullptr);
     if (reply == nullptr)
-      return fail(ref, {world_->tokens->refuse(to_errc(why)), text_of(why)});
+      return fail(ref, {services_->tokens->refuse(to_errc(why)), text_of(why)});
     if (closing_)
       return;
     token_ = *token;
@@ -324,7 +329,7 @@ void client_session::recheck_token() {
     if (reply != nullptr) {
       learn_user_row(*reply);
     } else if (code == errc::bad_token || code == errc::forbidden) {
-      (void)world_->tokens->refuse(code);
+      (void)services_->tokens->refuse(code);
       close(net::close_code::unauthorized);
     } // after any other error, the next change of leader repeats the check
   };

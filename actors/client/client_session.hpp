@@ -15,8 +15,8 @@ namespace caucus {
 class client_session : public client_calls {
 protected:
   client_session(connection_actor::pointer self,
-                 std::shared_ptr<const connection_world> world,
-                 std::shared_ptr<net::outbox> out);
+                 std::shared_ptr<const connection_services> services,
+                 std::shared_ptr<net::frame_sink> out);
 
   ~client_session() override;
 

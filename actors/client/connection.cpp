@@ -7,8 +7,8 @@
 #include "actors/client/command_order.hpp"
 #include "actors/client/daily_bytes.hpp"
 #include "actors/client/rights.hpp"
-#include "actors/services/event_frames.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/services/event_frames.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "net/session/frame_sink.hpp"
@@ -33,9 +33,9 @@ public:
   static inline const char* name = "connection";
 
   connection_state(connection_actor::pointer self,
-                   std::shared_ptr<const connection_world> world,
-                   std::shared_ptr<net::outbox> out)
-    : client_session(self, std::move(world), std::move(out)) {}
+                   std::shared_ptr<const connection_services> services,
+                   std::shared_ptr<net::frame_sink> out)
+    : client_session(self, std::move(services), std::move(out)) {}
 
   ~connection_state() override {
     quota_.end_commands(in_flight_);
@@ -45,7 +45,7 @@ public:
   }
 
   connection_actor::behavior_type make_behavior() {
-    self_->send(world_->relay, caf::open_atom_v, connection_actor{self_});
+    self_->send(services_->relay, caf::open_atom_v, connection_actor{self_});
     return {
       [this](const frame_in& frame) { on_frame(frame); },
       [this](const delivery& delivery) { on_delivery(delivery); },
@@ -101,7 +101,7 @@ private:
   }
 
   void on_socket_closed() {
-    asker_.leave();
+    cancel_token_.leave();
     out_ = nullptr;
     closing_ = true;
     quit_if_paid();
@@ -136,7 +136,7 @@ private:
     if (const auto* hello = std::get_if<frame::hello>(&command.op))
       return on_hello({command.rid}, *hello);
     if (auto* written = quota_.bytes(); written != nullptr && !is_program())
-      count_written(self_->system(), *world_, user_, cost.bytes, *written);
+      count_written(self_->system(), *services_, user_, cost.bytes, *written);
     enqueue(std::move(command));
     start_due_commands();
   }
@@ -174,8 +174,8 @@ private:
     const auto day = written != nullptr ? written->wait_ms(now) : 0;
     if (day != 0 && cost.bytes > 0)
       return {errc::quota_exceeded,
-              quota_text(world_->limits.user_bytes_per_day, day), day};
-    const auto limit = rate::per_second(world_->limits.commands_per_second);
+              quota_text(services_->limits.user_bytes_per_day, day), day};
+    const auto limit = rate::per_second(services_->limits.commands_per_second);
     const auto wait = is_program() ? 0 : bucket_.take(limit, now);
     return {wait == 0 ? errc::none : errc::rate_limited, {}, wait};
   }
@@ -283,7 +283,7 @@ private:
       return fail(ref, std::move(why));
     switch (audit_of(role_, command)) {
       case audit_step::none: break;
-      case audit_step::count: ++world_->services->audit.ordinary; break;
+      case audit_step::count: ++services_->node_services->audit.ordinary; break;
       case audit_step::log: audit(command.op, command.as); break;
     }
     std::visit([&](auto& request) { on(ref, waiting.by, request); },
@@ -338,7 +338,7 @@ private:
   [[nodiscard]] conv_id id_of(const frame::conv_create& request,
                               const user_id& creator) const {
     if (request.kind == conv_kind::group)
-      return world_->new_group(creator, request.cid);
+      return services_->new_group(creator, request.cid);
     const auto other = std::ranges::find_if(
       request.members, [&](const user_id& user) { return user != creator; });
     return direct_conv_id(creator,
@@ -376,7 +376,7 @@ private:
     if (reply != nullptr)
       pay(reply->units);
     else if (!closing_ && (code == errc::unavailable || code == errc::timeout))
-      world_->services->events.add(
+      services_->node_services->events.add(
         log_level::warning, "retry_given_up", {},
         "clients' commands found no leader that answers in time: is a majority "
         "of the nodes up and connected? (caucus admin status)");
@@ -436,7 +436,8 @@ private:
       = users.empty()
           ? nullptr
           : std::make_shared<const std::vector<user_id>>(std::move(users));
-    self_->send(world_->relay, watch_list{watched_}, connection_actor{self_});
+    self_->send(services_->relay, watch_list{watched_},
+                connection_actor{self_});
     if (request.on)
       call_user(ref, user_, std::move(request)); // answers their presence
     else
@@ -460,8 +461,8 @@ private:
         pass_error(ref, why);
     };
     self_
-      ->request(world_->relay, caf::infinite, caucus::watch_group{request.conv},
-                connection_actor{self_})
+      ->request(services_->relay, caf::infinite,
+                caucus::watch_group{request.conv}, connection_actor{self_})
       .then([this, ref, by, request,
              then] { call_conversation(ref, by, request.conv, request, then); },
             [this, ref](const caf::error& why) {
@@ -472,7 +473,7 @@ private:
   /// Starts or ends the watch of a group. Empty `conv`: all groups.
   void watch_relay(const conv_id& conv, bool on) {
     using step = caucus::watch_group::step;
-    self_->send(world_->relay,
+    self_->send(services_->relay,
                 caucus::watch_group{conv, on ? step::grant : step::drop},
                 connection_actor{self_});
   }
@@ -489,11 +490,12 @@ private:
 /// Passes the events of one socket to its connection actor.
 class socket_bridge : public net::session_events {
 public:
-  socket_bridge(io_unit& unit, std::shared_ptr<const connection_world> world)
-    : unit_(unit), world_(std::move(world)) {}
+  socket_bridge(io_unit& unit,
+                std::shared_ptr<const connection_services> services)
+    : unit_(unit), services_(std::move(services)) {}
 
-  void on_open(std::shared_ptr<net::outbox> out) override {
-    connection_ = spawn_connection(unit_, std::move(world_), std::move(out));
+  void on_open(std::shared_ptr<net::frame_sink> out) override {
+    connection_ = spawn_connection(unit_, std::move(services_), std::move(out));
   }
 
   void on_message(std::string_view text) override {
@@ -508,21 +510,22 @@ public:
 
 private:
   io_unit& unit_;
-  std::shared_ptr<const connection_world> world_; // until on_open
+  std::shared_ptr<const connection_services> services_; // until on_open
   connection_actor connection_;
 };
 
 } // namespace
 
 std::shared_ptr<net::session_events> connection_spawner::accept() {
-  return std::make_shared<socket_bridge>(unit_, world_);
+  return std::make_shared<socket_bridge>(unit_, services_);
 }
 
-connection_actor spawn_connection(io_unit& unit,
-                                  std::shared_ptr<const connection_world> world,
-                                  std::shared_ptr<net::outbox> out) {
+connection_actor
+spawn_connection(io_unit& unit,
+                 std::shared_ptr<const connection_services> services,
+                 std::shared_ptr<net::frame_sink> out) {
   using impl = pinned<connection_actor::stateful_impl<connection_state>>;
-  return spawn_pinned<impl>(unit.system(), unit, std::move(world),
+  return spawn_pinned<impl>(unit.system(), unit, std::move(services),
                             std::move(out));
 }
 

@@ -24,8 +24,8 @@ make_user_quotas(const client_limits& limits) {
 }
 
 /// Constant data that all connections of one I/O thread share.
-struct connection_world {
-  services_ptr services;
+struct connection_services {
+  services_ptr node_services;
   relay_actor relay;
   std::shared_ptr<const auth::token_authority> tokens;
   /// Creates a session id that was never used. Call it on the I/O thread.
@@ -42,9 +42,10 @@ struct connection_world {
 };
 
 /// Starts the actor of a new socket, on the socket's I/O thread.
-connection_actor spawn_connection(io_unit& unit,
-                                  std::shared_ptr<const connection_world> world,
-                                  std::shared_ptr<net::outbox> out);
+connection_actor
+spawn_connection(io_unit& unit,
+                 std::shared_ptr<const connection_services> services,
+                 std::shared_ptr<net::frame_sink> out);
 
 /// Makes a connection actor for each new WebSocket of one I/O thread.
 ///
@@ -52,14 +53,14 @@ connection_actor spawn_connection(io_unit& unit,
 class connection_spawner : public net::session_acceptor {
 public:
   connection_spawner(io_unit& unit,
-                     std::shared_ptr<const connection_world> world)
-    : unit_(unit), world_(std::move(world)) {}
+                     std::shared_ptr<const connection_services> services)
+    : unit_(unit), services_(std::move(services)) {}
 
   std::shared_ptr<net::session_events> accept() override;
 
 private:
   io_unit& unit_;
-  std::shared_ptr<const connection_world> world_;
+  std::shared_ptr<const connection_services> services_;
 };
 
 } // namespace caucus

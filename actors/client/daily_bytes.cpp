@@ -28,25 +28,25 @@ std::string quota_text(std::uint64_t max, std::uint32_t wait_ms) {
          + " min.";
 }
 
-void count_written(caf::actor_system& system, const connection_world& world,
-                   const user_id& user, std::uint64_t bytes,
-                   byte_count& written) {
-  const auto max = world.limits.user_bytes_per_day;
+void count_written(caf::actor_system& system,
+                   const connection_services& services, const user_id& user,
+                   std::uint64_t bytes, byte_count& written) {
+  const auto max = services.limits.user_bytes_per_day;
   if (bytes == 0 || max == 0)
     return;
   const auto sum = written.add(
     bytes, std::max<std::uint64_t>(max / limits::user_bytes_parts, 1));
   if (sum == 0)
     return;
-  const auto wall = world.services->now();
+  const auto wall = services.node_services->now();
   const auto day = wall / day_ms;
   const auto end = system.clock().now().time_since_epoch()
                    + std::chrono::milliseconds{(day + 1) * day_ms - wall};
   const count_bytes command{user, static_cast<std::uint32_t>(day), sum, max};
   // A new actor takes the answer, because an HTTP client is gone by then.
-  system.spawn([services = world.services, users = world.users, command,
-                end](caf::event_based_actor* self) {
-    propose_command(self, *services, shard_of(command.user), command,
+  system.spawn([node_services = services.node_services, users = services.users,
+                command, end](caf::event_based_actor* self) {
+    propose_command(self, *node_services, shard_of(command.user), command,
                     [self, users, command, end](const apply_result& counted) {
                       if (counted.error == errc::quota_exceeded)
                         users->with_bytes(

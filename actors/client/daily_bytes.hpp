@@ -11,8 +11,8 @@ namespace caucus {
 /// Counts the bytes of an accepted command in `written`, and reports larger
 /// sums to the user's shard, which adds up the bytes of all nodes on disk. If
 /// the user has reached the limit, this node refuses more until the day ends.
-void count_written(caf::actor_system& system, const connection_world& world,
-                   const user_id& user, std::uint64_t bytes,
-                   byte_count& written);
+void count_written(caf::actor_system& system,
+                   const connection_services& services, const user_id& user,
+                   std::uint64_t bytes, byte_count& written);
 
 } // namespace caucus

@@ -13,7 +13,7 @@ namespace caucus {
 using connection_actor = caf::typed_actor<
   // A text frame from the socket: decodes it and acts on each command.
   caf::result<void>(frame_in),
-  // Puts a frame for the client into its outbox.
+  // Puts a frame for the client into its frame sink.
   caf::result<void>(delivery),
   // From the relay: the presence of people whom the user knows, for the client.
   caf::result<void>(session_greeting),

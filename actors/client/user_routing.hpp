@@ -10,7 +10,7 @@ namespace caucus {
 /// goes, only its users move. `usable(node)` tells whether clients can be sent
 /// there now. Null if there is no such node.
 template <class Usable>
-const node_row* place_user(const cluster_map& map, const user_id& user,
+const node_row* route_user(const cluster_map& map, const user_id& user,
                            Usable usable) {
   const node_row* best = nullptr;
   std::uint64_t best_draw = 0;

@@ -1,10 +1,10 @@
 // Slows down password guessing: how long to wait after wrong passwords.
 #pragma once
 
-#include "support/bytes.hpp"
 #include "model/limits.hpp"
 #include "model/time.hpp"
 #include "net/admission/client_address.hpp"
+#include "support/bytes.hpp"
 
 #include <algorithm>
 #include <string>

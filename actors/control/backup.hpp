@@ -8,7 +8,7 @@
 namespace caucus {
 
 struct backup_deps {
-  services_ptr world;
+  services_ptr services;
   /// Copies this node's store into a new folder. Blocks. Answers empty, or an
   /// error text for people; after an error nothing is left of the folder.
   std::function<std::string(const std::string&)> copy;

@@ -2,11 +2,11 @@
 // long: one actor, whose duties all read and change the cluster map.
 #include "actors/control/controller.hpp"
 
+#include "actors/control/node_reports.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
-#include "actors/control/node_reports.hpp"
 #include "actors/services/messaging.hpp"
-#include "actors/messages/type_ids.hpp"
 #include "cluster/client_drain.hpp"
 #include "cluster/join_memory.hpp"
 #include "cluster/key_rules.hpp"
@@ -75,7 +75,7 @@ private:
   };
 
   [[nodiscard]] bool is_up(node_id node) const {
-    return deps_.world->reaches(node);
+    return deps_.services->reaches(node);
   }
 
   /// It leads, and its map has all that was committed before.
@@ -112,7 +112,7 @@ private:
     take_keys();
     if (auto why = deps_.keep(map_); !why.empty()) {
       ended_ = true;
-      deps_.fatal("what=map_not_kept why=\"" + why + '"', false);
+      deps_.fatal("msg=map_not_kept reason=\"" + why + '"', false);
       return;
     }
     share_map_here();
@@ -124,7 +124,7 @@ private:
   void share_map_here() {
     if (map_.version == 0)
       return;
-    if (!cluster::may_speak(map_, deps_.world->node))
+    if (!cluster::may_speak(map_, deps_.services->node))
       return leave_cluster();
     // A removed node must still get this map, so its link ends a bit later.
     const auto leaving
@@ -134,8 +134,8 @@ private:
     keeper_at_ = mono_now(self_) + interval;
     if (!leaving)
       tell_keeper();
-    self_->send(deps_.world->steward, map_);
-    deps_.world->map.put(map_);
+    self_->send(deps_.services->rebalancer, map_);
+    deps_.services->map.put(map_);
   }
 
   /// This node was removed from the cluster.
@@ -146,7 +146,7 @@ private:
 
   /// Sends the map to all nodes. Repeated every limits::control_interval.
   void publish() {
-    deps_.world->links.each(
+    deps_.services->links.each(
       [this](node_id, const link_actor& link) { self_->send(link, map_); });
   }
 
@@ -156,7 +156,8 @@ private:
       return;
     }
     report_at_ = std::min(report_at_, mono_now(self_)); // with the next tick
-    if (const auto link = deps_.world->links.find(change.peer); link && ready())
+    if (const auto link = deps_.services->links.find(change.peer);
+        link && ready())
       self_->send(link, map_);
   }
 
@@ -164,11 +165,11 @@ private:
 
   /// Reports to the leading controller. If it is unknown, to all that may lead.
   void report() {
-    self_->request(deps_.world->steward, caf::infinite, read_replicas{})
+    self_->request(deps_.services->rebalancer, caf::infinite, read_replicas{})
       .then(
         [this](const std::vector<replica_brief>& replicas) {
-          const auto work = deps_.world->jobs.get();
-          const node_report mine{deps_.world->node,
+          const auto work = deps_.services->jobs.get();
+          const node_report mine{deps_.services->node,
                                  map_.version,
                                  deps_.address.cluster_address,
                                  deps_.address.client_url,
@@ -185,7 +186,7 @@ private:
             self_->send(link, mine);
         },
         [](const caf::error&) {
-          // The steward is going down, and this node with it.
+          // The rebalancer is going down, and this node with it.
         });
   }
 
@@ -199,7 +200,7 @@ private:
   std::vector<link_actor> leading_links() {
     std::vector<link_actor> found;
     const auto add = [&](node_id node) {
-      if (auto link = deps_.world->links.find(node))
+      if (auto link = deps_.services->links.find(node))
         found.push_back(std::move(link));
     };
     if (leader_ != replica_id{})
@@ -213,7 +214,7 @@ private:
   // -- clients that leave -----------------------------------------------------
 
   void drain(mono_ms now) {
-    const auto self = deps_.world->node;
+    const auto self = deps_.services->node;
     const auto* row = cluster::find_node(map_, self);
     cluster::drain_facts facts;
     facts.draining = row != nullptr && row->state == node_state::draining;
@@ -226,7 +227,7 @@ private:
   }
 
   void send_away(std::size_t clients) {
-    const auto& relays = deps_.world->relays;
+    const auto& relays = deps_.services->relays;
     if (relays.empty())
       return;
     const auto share = (clients + relays.size() - 1) / relays.size();
@@ -239,7 +240,7 @@ private:
   std::string next_client_url() {
     std::vector<const node_row*> found;
     for (const auto& row : map_.nodes)
-      if (row.state == node_state::active && row.node != deps_.world->node
+      if (row.state == node_state::active && row.node != deps_.services->node
           && is_up(row.node))
         found.push_back(&row);
     return found.empty() ? std::string{}
@@ -252,7 +253,7 @@ private:
   void ask_who_leads() {
     if (std::exchange(asked_, true))
       return;
-    const auto& replica = deps_.world->replicas.at(control_shard.value());
+    const auto& replica = deps_.services->replicas.at(control_shard.value());
     self_->request(replica, caf::infinite, read_status{control_shard})
       .then(
         [this](const replica_status& seen) {
@@ -283,7 +284,7 @@ private:
               if (result.error == errc::conflict) {
                 ended_ = true;
                 deps_.fatal(
-                  "what=foreign_folder why=\"the control group on this "
+                  "msg=foreign_folder reason=\"the control group on this "
                   "disk is of another cluster\"",
                   false);
               }
@@ -307,27 +308,28 @@ private:
 
   /// Calls `then` after the commit, when this node's map is up to date.
   void write(const command& command, written then) {
-    propose_command(
-      self_, *deps_.world, control_shard, command,
-      [this, then = std::move(then)](const apply_result& result) {
-        if (result.error != errc::none)
-          return then(result);
-        self_->request(deps_.world->background(), caf::infinite, read_cluster{})
-          .then(
-            [this, then, result](const cluster_map& found) {
-              take_map(found);
-              then(result);
-            },
-            // The next duty reads the map again.
-            [then, result](const caf::error&) { then(result); });
-      });
+    propose_command(self_, *deps_.services, control_shard, command,
+                    [this, then = std::move(then)](const apply_result& result) {
+                      if (result.error != errc::none)
+                        return then(result);
+                      self_
+                        ->request(deps_.services->background(), caf::infinite,
+                                  read_cluster{})
+                        .then(
+                          [this, then, result](const cluster_map& found) {
+                            take_map(found);
+                            then(result);
+                          },
+                          // The next duty reads the map again.
+                          [then, result](const caf::error&) { then(result); });
+                    });
   }
 
   cluster::duty_facts facts() const {
     cluster::duty_facts known;
-    known.self = deps_.world->node;
+    known.self = deps_.services->node;
     known.attempt = deps_.attempt;
-    known.now = deps_.world->now();
+    known.now = deps_.services->now();
     known.said[known.self] = deps_.address;
     for (const auto& [node, report] : reports_) {
       known.said[node] = {report.cluster_address, report.client_url};
@@ -360,9 +362,9 @@ private:
 
   /// Of two nodes the one with the higher number dials. If this node has moved,
   /// those nodes would dial its old address for ever, so it reports the new
-  /// one. If all nodes have moved at once, only `places` can find them.
+  /// one. If all nodes have moved at once, only `addresses` can find them.
   void introduce() {
-    const auto self = deps_.world->node;
+    const auto self = deps_.services->node;
     bool misses = false;
     std::vector<std::string> known;
     for (const auto& row : map_.nodes) {
@@ -376,24 +378,24 @@ private:
       if (row.node > self && !is_up_at(at)) // another node is there now
         known.push_back(at);
     }
-    if (!misses || !deps_.dialer || deps_.world->stopping || introducing_)
+    if (!misses || !deps_.dialer || deps_.services->stopping || introducing_)
       return;
-    const auto place = next_address(known);
-    if (place.empty())
+    const auto address = next_address(known);
+    if (address.empty())
       return;
     introducing_ = true;
-    self_->request(deps_.dialer, caf::infinite, place)
+    self_->request(deps_.dialer, caf::infinite, address)
       .then([this](const gate_actor& gate) { introduce_at(gate); },
-            // The links log the problem, as "what=link_down".
+            // The links log the problem, as "msg=link_down".
             [this](const caf::error&) { end_introduction(); });
   }
 
   /// The next address to report to. Empty: there is none now.
   std::string next_address(const std::vector<std::string>& known) {
     const auto now = mono_now(self_);
-    if (addresses_to_try_.empty() && deps_.places && now >= discover_at_) {
+    if (addresses_to_try_.empty() && deps_.addresses && now >= discover_at_) {
       discover_at_ = now + interval;
-      addresses_to_try_ = deps_.places();
+      addresses_to_try_ = deps_.addresses();
       std::erase_if(addresses_to_try_,
                     [this](const auto& at) { return is_up_at(at); });
     }
@@ -402,9 +404,9 @@ private:
       return known[turn / 2 % known.size()];
     if (addresses_to_try_.empty())
       return {};
-    auto place = std::move(addresses_to_try_.back());
+    auto address = std::move(addresses_to_try_.back());
     addresses_to_try_.pop_back();
-    return place;
+    return address;
   }
 
   /// Goes on at once if there are more addresses to try, else with the next
@@ -425,7 +427,7 @@ private:
     self_
       ->request(gate, limits::join_timeout,
                 join_request{deps_.cluster_name, deps_.address.cluster_address,
-                             deps_.address.client_url, deps_.world->node,
+                             deps_.address.client_url, deps_.services->node,
                              deps_.attempt})
       .then(
         [this](const join_answer& answer) {
@@ -452,7 +454,7 @@ private:
     if (!ready())
       return pass_on<join_answer>(request);
     // The first node's number counts as free until the node is in the map.
-    if (cluster::find_node(map_, deps_.world->node) == nullptr)
+    if (cluster::find_node(map_, deps_.services->node) == nullptr)
       return caf::make_error(errc::unavailable,
                              std::string{"the cluster is only just beginning"});
     auto promise = self_->make_response_promise<join_answer>();
@@ -461,7 +463,8 @@ private:
       return promise;
     }
     const admit_node wish{request.cluster_address, request.client_url,
-                          request.wanted, deps_.world->now(), request.attempt};
+                          request.wanted, deps_.services->now(),
+                          request.attempt};
     write(wish, [this, request, promise](const apply_result& result) {
       joins_.keep(request.attempt, request.wanted, result);
       finish_join(promise, request, result);
@@ -580,7 +583,7 @@ private:
   admin_answer answer() const {
     admin_answer found{map_.cluster,
                        map_.version,
-                       deps_.world->node,
+                       deps_.services->node,
                        {},
                        unsettled(map_, reports_),
                        map_.keys,
@@ -609,7 +612,7 @@ private:
   /// sessions, so that none can begin in between.
   void take_keys() {
     for (const auto& gone : deps_.keys->take(map_.keys))
-      for (const auto& relay : deps_.world->relays)
+      for (const auto& relay : deps_.services->relays)
         self_->send(
           relay, revoke_sessions{user_id{gone.name}, auth::rule_against(gone)});
   }
@@ -644,16 +647,16 @@ private:
     const user_id user{key.name};
     const create_user row{.user = user,
                           .name = key.name,
-                          .now_ms = deps_.world->now(),
+                          .now_ms = deps_.services->now(),
                           .issuer = key_issuer(),
                           .role = key.role};
     propose_command(
-      self_, *deps_.world, shard_of(user), row,
+      self_, *deps_.services, shard_of(user), row,
       [this, user, then = std::move(then)](const apply_result& made) {
         if (made.error != errc::user_exists)
           return then(made.error);
         self_
-          ->request(deps_.world->router, limits::command_timeout,
+          ->request(deps_.services->router, limits::command_timeout,
                     read_credentials{user})
           .then(
             [then](const storage::credentials_row& owner) {
@@ -683,7 +686,7 @@ private:
   bool introducing_ = false;
   std::size_t introductions_ = 0; // tries so far
   std::vector<std::string> addresses_to_try_;
-  mono_ms discover_at_ = 0; // when to ask `places` for more
+  mono_ms discover_at_ = 0; // when to ask `addresses` for more
   bool ended_ = false;
 
   // the control group, as its replica on this node described it last

@@ -11,7 +11,7 @@
 namespace caucus {
 
 struct controller_deps {
-  services_ptr world;
+  services_ptr services;
   cluster_id cluster;
   std::string cluster_name;
   std::string token_secret;
@@ -30,14 +30,15 @@ struct controller_deps {
   link_keeper_actor keeper; // null: this node has no links
   dialer_actor dialer;      // null: this node has no links
   /// Finds further addresses, for nodes that have moved. Null: finds none.
-  std::function<std::vector<std::string>()> places;
+  std::function<std::vector<std::string>()> addresses;
   /// Called when the disk failed, or holds another cluster's control group.
   fatal_handler fatal;
   /// Called once when this node was removed from the cluster: the node must
   /// stop. Thread safe.
   std::function<void()> on_removed;
   /// Gets the service keys of each newer map.
-  std::shared_ptr<auth::key_book> keys = std::make_shared<auth::key_book>();
+  std::shared_ptr<auth::key_registry> keys
+    = std::make_shared<auth::key_registry>();
 };
 
 /// The leading controller commits what cluster/control_duty decides, admits

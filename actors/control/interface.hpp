@@ -31,9 +31,9 @@ using join_actor = caf::typed_actor<
   // cluster), errc::node_taken (the number is in use) and errc::node_removed.
   caf::result<join_answer>(join_request)>;
 
-/// STEWARD: one per node: moves the replicas of the groups led here to the
+/// REBALANCER: one per node: moves the replicas of the groups led here to the
 /// nodes that the map names, one small step at a time.
-using steward_actor = caf::typed_actor<
+using rebalancer_actor = caf::typed_actor<
   // From the controller of this node.
   caf::result<void>(cluster_map),
   // From the router.
@@ -42,9 +42,9 @@ using steward_actor = caf::typed_actor<
   caf::result<std::vector<replica_brief>>(read_replicas),
   // Hands over the groups led here. Answers how many are still led here.
   caf::result<std::uint32_t>(quiesce),
-  // From the disk guard of this node, and from the others' stewards.
+  // From the disk guard of this node, and from the others' rebalancers.
   caf::result<void>(node_fitness),
-  // INTERNAL: every limits::steward_tick.
+  // INTERNAL: every limits::rebalancer_tick.
   caf::result<void>(caf::tick_atom)>;
 
 /// BACKUP: one per node: copies its store, and asks other nodes to do the same.

@@ -2,8 +2,8 @@
 // into accounts.
 #include "actors/control/key_trace.hpp"
 
-#include "actors/services/messaging.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>
@@ -19,7 +19,7 @@ namespace {
 class key_tracer : public std::enable_shared_from_this<key_tracer> {
 public:
   struct parts {
-    services_ptr world;
+    services_ptr services;
     controller_actor controller;
     router_actor router;
     key_trace_request request;
@@ -129,7 +129,7 @@ private:
   }
 
   void fence_shards() {
-    const fence_key fence{key_, std::max(parts_.world->now(), created_ms_)};
+    const fence_key fence{key_, std::max(parts_.services->now(), created_ms_)};
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       commit(shard_id{i}, fence, [] {});
   }
@@ -178,7 +178,7 @@ private:
     const auto user = account.user;
     page_.accounts.push_back(std::move(account));
     if (revokes())
-      commit(shard_of(user), revoke_grants{user, key_, parts_.world->now()},
+      commit(shard_of(user), revoke_grants{user, key_, parts_.services->now()},
              [this, user] { tell_sessions(user); });
   }
 
@@ -186,7 +186,7 @@ private:
   void tell_sessions(const user_id& user) {
     ask<storage::credentials_row>(parts_.router, read_credentials{user},
                                   [this](const storage::credentials_row& row) {
-                                    end_sessions(self_, *parts_.world, row);
+                                    end_sessions(self_, *parts_.services, row);
                                   });
   }
 
@@ -202,11 +202,11 @@ private:
 
 } // namespace
 
-void trace_key(services_ptr world, controller_actor controller,
+void trace_key(services_ptr services, controller_actor controller,
                router_actor router, key_trace_request request,
                std::function<void(const key_trace&)> done) {
   auto& system = router->home_system();
-  key_tracer::parts parts{std::move(world), std::move(controller),
+  key_tracer::parts parts{std::move(services), std::move(controller),
                           std::move(router), std::move(request),
                           std::move(done)};
   system.spawn([parts = std::move(parts)](caf::event_based_actor* self) {

@@ -33,7 +33,7 @@ struct key_trace {
 /// Makes one page in an actor of its own, and calls `done` there. With
 /// `revokes`, the key and everything on the page are gone by then. After an
 /// error it is safe to repeat the request.
-void trace_key(services_ptr world, controller_actor controller,
+void trace_key(services_ptr services, controller_actor controller,
                router_actor router, key_trace_request request,
                std::function<void(const key_trace&)> done);
 

@@ -1,9 +1,9 @@
 // Moves the replicas of the groups led here to the nodes that the map names.
 #include "actors/control/rebalancer.hpp"
 
+#include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/backoff.hpp"
-#include "actors/messages/type_ids.hpp"
 #include "cluster/leader_balance.hpp"
 #include "cluster/map_rules.hpp"
 #include "cluster/membership_step.hpp"
@@ -34,20 +34,20 @@ std::uint64_t progress_mark(const replica_status& seen) {
   return mark;
 }
 
-class steward_state {
+class rebalancer_state {
 public:
-  static inline const char* name = "steward";
+  static inline const char* name = "rebalancer";
 
-  steward_state(steward_actor::pointer self, services_ptr world,
-                cluster_map kept, std::uint32_t seed)
-    : self_(self), world_(std::move(world)), map_(std::move(kept)), rng_(seed),
-      groups_(limits::group_count) {
+  rebalancer_state(rebalancer_actor::pointer self, services_ptr services,
+                   cluster_map kept, std::uint32_t seed)
+    : self_(self), services_(std::move(services)), map_(std::move(kept)),
+      rng_(seed), groups_(limits::group_count) {
     for (std::uint16_t i = 0; i < limits::group_count; ++i)
       groups_[i].seen.shard = shard_id{i};
   }
 
-  steward_actor::behavior_type make_behavior() {
-    self_->delayed_send(self_, limits::steward_tick, caf::tick_atom_v);
+  rebalancer_actor::behavior_type make_behavior() {
+    self_->delayed_send(self_, limits::rebalancer_tick, caf::tick_atom_v);
     return {
       [this](const cluster_map& map) {
         if (map.version > map_.version)
@@ -87,10 +87,10 @@ private:
   // -- looking ----------------------------------------------------------------
 
   void tick() {
-    self_->delayed_send(self_, limits::steward_tick, caf::tick_atom_v);
+    self_->delayed_send(self_, limits::rebalancer_tick, caf::tick_atom_v);
     ++ticks_;
     end_quiesce();
-    const auto all = quiesce_since_ || !may_lead(world_->node);
+    const auto all = quiesce_since_ || !may_lead(services_->node);
     for (std::uint16_t i = 0; i < limits::group_count; ++i)
       if (i % ticks_per_round == ticks_ % ticks_per_round || all
           || slots_.has(shard_id{i}))
@@ -104,7 +104,7 @@ private:
     if (std::exchange(at(shard).asked, true))
       return;
     self_
-      ->request(world_->replicas.at(shard.value()), caf::infinite,
+      ->request(services_->replicas.at(shard.value()), caf::infinite,
                 read_status{shard})
       .then([this](const replica_status& status) { handle_status(status); },
             // A replica fails only when the node goes down.
@@ -142,7 +142,7 @@ private:
       ask_soon(work);
     } else if (work.waits > 0 || work.seen_at < work.not_before) {
       return; // a step is under way, or has failed
-    } else if (quiesce_since_ || !may_lead(world_->node)) {
+    } else if (quiesce_since_ || !may_lead(services_->node)) {
       resign_leadership(work);
     } else {
       advance(work);
@@ -161,8 +161,8 @@ private:
 
   [[nodiscard]] cluster::step_facts facts(const group& work) const {
     return {map_, cluster::nodes_of(map_, work.seen.shard),
-            [this](node_id node) { return world_->reaches(node); }, work.opened,
-            [this](node_id node) { return may_lead(node); }};
+            [this](node_id node) { return services_->reaches(node); },
+            work.opened, [this](node_id node) { return may_lead(node); }};
   }
 
   [[nodiscard]] std::vector<replica_brief> briefs() const {
@@ -183,7 +183,7 @@ private:
       if (!work.seen.leads() || !work.settled || work.waits > 0)
         continue;
       const auto known = facts(work);
-      if (known.wanted.empty() || known.wanted.front() == world_->node)
+      if (known.wanted.empty() || known.wanted.front() == services_->node)
         continue;
       const auto to = cluster::successor(view(work), known);
       if (to != replica_id{} && node_of(to) == known.wanted.front())
@@ -210,7 +210,7 @@ private:
     cluster::group_member best;
     for (const auto& one : work.seen.members)
       if (one.voter && one.id != work.seen.self
-          && world_->reaches(node_of(one.id)) && one.match >= best.match)
+          && services_->reaches(node_of(one.id)) && one.match >= best.match)
         best = one;
     return best.id;
   }
@@ -224,7 +224,7 @@ private:
     if (to != replica_id{})
       hand_over({work.seen.shard, work.seen.term}, to,
                 quiesce_since_ ? "this node stops"
-                               : name_of(unfit_.at(world_->node)));
+                               : name_of(unfit_.at(services_->node)));
   }
 
   void end_quiesce() {
@@ -249,18 +249,18 @@ private:
   // -- nodes that should not lead ---------------------------------------------
 
   void on_fitness(const node_fitness& fitness) {
-    world_->low_disks.put(fitness.node,
-                          fitness.obstacle == lead_obstacle::low_disk);
+    services_->low_disks.put(fitness.node,
+                             fitness.obstacle == lead_obstacle::low_disk);
     if (fitness.obstacle == lead_obstacle::none)
       unfit_.erase(fitness.node);
     else
       unfit_[fitness.node] = fitness.obstacle;
-    if (fitness.node != world_->node)
+    if (fitness.node != services_->node)
       return;
-    world_->links.each([this, &fitness](node_id, const link_actor& link) {
+    services_->links.each([this, &fitness](node_id, const link_actor& link) {
       self_->send(link, fitness);
     });
-    if (!may_lead(world_->node))
+    if (!may_lead(services_->node))
       for (const auto& work : groups_)
         if (work.seen.leads())
           ask_status(work.seen.shard); // now, not with the next tick
@@ -272,10 +272,10 @@ private:
     balance_.link_changed(change.peer, change.up, mono_now(self_));
     if (!change.up) {
       unfit_.erase(change.peer);
-      world_->low_disks.put(change.peer, false);
+      services_->low_disks.put(change.peer, false);
     }
-    const auto link = world_->links.find(change.peer);
-    if (const auto i = unfit_.find(world_->node); link && i != unfit_.end())
+    const auto link = services_->links.find(change.peer);
+    if (const auto i = unfit_.find(services_->node); link && i != unfit_.end())
       self_->send(link, node_fitness{i->first, i->second});
   }
 
@@ -332,7 +332,7 @@ private:
   }
 
   void open_on_node(group_term where, node_id node) {
-    const auto link = world_->links.find(node);
+    const auto link = services_->links.find(node);
     if (link == nullptr)
       return step_failed(where);
     ++at(where.shard).waits;
@@ -356,7 +356,7 @@ private:
       work.search_at = 0; // a member leaves: look for its replica soon
     ++work.waits;
     self_
-      ->request(world_->replicas.at(where.shard.value()), caf::infinite,
+      ->request(services_->replicas.at(where.shard.value()), caf::infinite,
                 std::move(request))
       .then([this, where] { step_done(where); },
             [this, where](const caf::error&) { step_failed(where); });
@@ -367,10 +367,10 @@ private:
     if (!leaving_.enter(where.shard, mono_now(self_)))
       return;
     ++at(where.shard).waits;
-    world_->events.add(log_level::info, "hand_over",
-                       {"shard", where.shard.value()}, why);
+    services_->events.add(log_level::info, "hand_over",
+                          {"shard", where.shard.value()}, why);
     self_
-      ->request(world_->replicas.at(where.shard.value()), caf::infinite,
+      ->request(services_->replicas.at(where.shard.value()), caf::infinite,
                 transfer_leader{where.shard, to})
       .then(
         [this, where] {
@@ -386,7 +386,8 @@ private:
 
   /// This node no longer leads the group.
   void end_hand_over(shard_id shard) {
-    if (!leaving_.leave(shard) || (!quiesce_since_ && may_lead(world_->node)))
+    if (!leaving_.leave(shard)
+        || (!quiesce_since_ && may_lead(services_->node)))
       return;
     const auto now = mono_now(self_);
     for (const auto& work : groups_)
@@ -409,9 +410,9 @@ private:
       return;
     work->waits -= std::min<std::size_t>(work->waits, 1);
     work->not_before = mono_now(self_) + work->delay.next(rng_).count();
-    world_->events.add(log_level::info, "move_delayed",
-                       {"shard", where.shard.value()},
-                       "a step towards their places failed; it is tried again");
+    services_->events.add(
+      log_level::info, "move_delayed", {"shard", where.shard.value()},
+      "a step towards their placement failed; it is tried again");
   }
 
   // -- replicas that no group needs any more ----------------------------------
@@ -420,7 +421,7 @@ private:
     const auto wanted = cluster::nodes_of(map_, work.seen.shard);
     const auto is_there
       = [node](const auto& one) { return node_of(one.id) == node; };
-    return node == world_->node || std::ranges::count(wanted, node) > 0
+    return node == services_->node || std::ranges::count(wanted, node) > 0
            || std::ranges::any_of(work.seen.members, is_there);
   }
 
@@ -431,7 +432,7 @@ private:
     work.search_at = now + in_ms(limits::orphan_interval);
     const group_term where{work.seen.shard, work.seen.term};
     for (const auto& row : map_.nodes) {
-      const auto link = world_->links.find(row.node);
+      const auto link = services_->links.find(row.node);
       if (link == nullptr || may_keep_replica(work, row.node))
         continue;
       ++work.waits;
@@ -448,7 +449,7 @@ private:
 
   void close_on_node(group_term where, node_id node, replica_id found) {
     auto* work = find(where);
-    const auto link = world_->links.find(node);
+    const auto link = services_->links.find(node);
     if (work == nullptr || link == nullptr || may_keep_replica(*work, node))
       return;
     ++work->waits;
@@ -459,8 +460,8 @@ private:
             [this, where](const caf::error&) { step_failed(where); });
   }
 
-  steward_actor::pointer self_;
-  services_ptr world_;
+  rebalancer_actor::pointer self_;
+  services_ptr services_;
   cluster_map map_;
   std::minstd_rand rng_;
   std::vector<group> groups_; // by shard
@@ -476,10 +477,11 @@ private:
 
 } // namespace
 
-steward_actor spawn_steward(caf::actor_system& system, services_ptr world,
-                            cluster_map kept, std::uint32_t seed) {
-  return system.spawn<steward_actor::stateful_impl<steward_state>>(
-    std::move(world), std::move(kept), seed);
+rebalancer_actor spawn_rebalancer(caf::actor_system& system,
+                                  services_ptr services, cluster_map kept,
+                                  std::uint32_t seed) {
+  return system.spawn<rebalancer_actor::stateful_impl<rebalancer_state>>(
+    std::move(services), std::move(kept), seed);
 }
 
 } // namespace caucus

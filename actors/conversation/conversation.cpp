@@ -3,16 +3,16 @@
 // long: one class, with a part for each kind of command.
 #include "actors/conversation/conversation.hpp"
 
-#include "actors/runtime/actor_clock.hpp"
 #include "actors/conversation/call_deadlines.hpp"
 #include "actors/conversation/conversation_log.hpp"
 #include "actors/conversation/entries.hpp"
 #include "actors/conversation/id_pool.hpp"
-#include "actors/services/messaging.hpp"
 #include "actors/messages/type_ids.hpp"
-#include "model/log/command.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/services/messaging.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "model/log/command.hpp"
 #include "model/snowflake.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "net/session/frame_sink.hpp"
@@ -63,9 +63,9 @@ class conversation_state {
 public:
   static inline const char* name = "conversation";
 
-  conversation_state(conversation_actor::pointer self, services_ptr world,
+  conversation_state(conversation_actor::pointer self, services_ptr services,
                      conv_id conv, shard_actor shard, log_term term)
-    : self_(self), world_(std::move(world)), conv_(std::move(conv)),
+    : self_(self), services_(std::move(services)), conv_(std::move(conv)),
       shard_(std::move(shard)), origin_{shard_of(conv_), term} {}
 
   conversation_actor::behavior_type make_behavior() {
@@ -145,7 +145,7 @@ private:
   /// Reads the conversation from disk at the first call. Further calls wait.
   void load() {
     phase_ = phase::loading;
-    self_->request(world_->reader(), caf::infinite, read_conversation{conv_})
+    self_->request(services_->reader(), caf::infinite, read_conversation{conv_})
       .then(
         [this](const conv_snapshot& found) {
           if (found.row)
@@ -260,7 +260,7 @@ private:
       .content = {std::move(how)}, .except = std::move(except), .by = origin_};
     for (const auto& list : receivers) {
       frame.users = list;
-      send_to_users(self_, *world_, frame);
+      send_to_users(self_, *services_, frame);
     }
   }
 
@@ -278,7 +278,7 @@ private:
   /// of date.
   template <class F>
   void commit(const command& command, F then) {
-    propose_to(self_, world_->replicas.at(origin_.shard.value()),
+    propose_to(self_, services_->replicas.at(origin_.shard.value()),
                make_proposal(origin_.shard, command, origin_.term),
                std::move(then));
   }
@@ -291,7 +291,7 @@ private:
       std::erase(query.users, caller);
     if (query.users.empty())
       return then();
-    ask(world_->router, std::move(query), promise,
+    ask(services_->router, std::move(query), promise,
         [this, caller, promise, then](std::vector<user_id>& missing) {
           std::erase(missing, caller);
           if (missing.empty())
@@ -313,10 +313,10 @@ private:
 
   /// Updates the caller's own list of conversations, and then answers. If that
   /// fails, the outbox does it later.
-  void link_caller(const user_id& caller, conversation_link link,
+  void link_caller(const user_id& caller, membership_row membership,
                    reply_promise promise, frame::reply reply) {
-    propose_command(self_, *world_, shard_of(caller),
-                    link_conversation{caller, std::move(link)},
+    propose_command(self_, *services_, shard_of(caller),
+                    put_membership{caller, std::move(membership)},
                     [this, promise, reply = std::move(reply)](
                       const apply_result&) { finish(promise, reply); });
   }
@@ -335,7 +335,7 @@ private:
           reply_promise promise) {
     start_deadline(promise);
     commit(
-      delete_conversation{conv_, call.user, call.privileged, world_->now()},
+      delete_conversation{conv_, call.user, call.privileged, services_->now()},
       [this, promise](const apply_result& result) {
         if (!is_committed(result, promise))
           return;
@@ -352,7 +352,7 @@ private:
                  query = read_history{call.user, request, call.by,
                                       call.privileged}]() mutable {
       --pending_; // the reader answers
-      promise.delegate(world_->reader(), std::move(query));
+      promise.delegate(services_->reader(), std::move(query));
     };
     if (!request.linearizable)
       return read();
@@ -360,7 +360,7 @@ private:
     start_deadline(promise);
     const auto shard = shard_of(conv_);
     self_
-      ->request(world_->replicas.at(shard.value()), caf::infinite,
+      ->request(services_->replicas.at(shard.value()), caf::infinite,
                 read_barrier{shard})
       .then([read](const apply_result&) mutable { read(); },
             [this, promise](const caf::error& why) {
@@ -383,7 +383,7 @@ private:
     presence_query query;
     for (const auto& member : members)
       query.users.push_back(member.user);
-    ask(world_->router, std::move(query), promise,
+    ask(services_->router, std::move(query), promise,
         [this, promise, members = std::move(members),
          next = std::move(next)](const presence_rows& known) mutable {
           auto page = page_of(conv_, std::move(members), known);
@@ -440,10 +440,10 @@ private:
   /// The unread counts come from the tables, so a reader builds the answer.
   void on(const conv_call& call, const frame::conv_info&,
           reply_promise promise) {
-    const conversation_link link{
-      .conv = conv_, .kind = cached_->row().kind, .since_ms = world_->now()};
-    ask(world_->reader(),
-        read_summaries{call.user, {link}, {}, call.privileged}, promise,
+    const membership_row membership{
+      .conv = conv_, .kind = cached_->row().kind, .since_ms = services_->now()};
+    ask(services_->reader(),
+        read_summaries{call.user, {membership}, {}, call.privileged}, promise,
         [this, promise](std::vector<frame::conv_summary>& rows) {
           if (rows.empty())
             refuse(promise, errc::conv_not_found); // the user has left
@@ -494,7 +494,7 @@ private:
   }
 
   void propose(const std::shared_ptr<draft>& made, message_id id) {
-    const auto ts = snowflake::ts_beside(id, world_->now());
+    const auto ts = snowflake::ts_beside(id, services_->now());
     made->entry.id = id;
     std::visit(
       [id, ts](auto& command) {
@@ -513,7 +513,7 @@ private:
     if (std::exchange(leasing_, true))
       return;
     self_
-      ->request(world_->sequencer, caf::infinite,
+      ->request(services_->sequencer, caf::infinite,
                 lease_ids{ids_.want(drafts_.size()), cached_->floor()})
       .then(
         [this](const id_lease& got) {
@@ -600,7 +600,7 @@ private:
       link_caller(entry.from,
                   {.conv = conv_,
                    .kind = conv_kind::group,
-                   .since_ms = world_->now(),
+                   .since_ms = services_->now(),
                    .version = entry.seq,
                    .gone = !people->add,
                    .adder = adder_of(*people)},
@@ -655,7 +655,7 @@ private:
       .creator = creator,
       .title = request.title,
       .members = direct ? std::vector{creator} : members,
-      .now_ms = world_->now(),
+      .now_ms = services_->now(),
       .open = request.open,
       .data = request.data,
       .privileged = named,
@@ -690,7 +690,7 @@ private:
                     reply_promise promise) {
     if (cached_) // another call created it at the same time
       return finish_create(command, fresh, promise);
-    ask(world_->reader(), read_conversation{conv_}, promise,
+    ask(services_->reader(), read_conversation{conv_}, promise,
         [this, command, fresh, promise](const conv_snapshot& found) {
           if (!cached_ && !found.row) // committed, but not on disk
             return refuse(promise, errc::internal);
@@ -719,22 +719,23 @@ private:
     }
     if (cached_->member(caller) == nullptr)
       return finish(promise, frame::conv_created{conv_, fresh});
-    // The same link as the store makes. `peer` is the other person. It is the
-    // caller in notes to oneself, and until somebody has written.
+    // The same membership as the store makes. `peer` is the other person. It is
+    // the caller in notes to oneself, and until somebody has written.
     const auto& row = cached_->row();
-    conversation_link link{.conv = conv_,
-                           .kind = row.kind,
-                           .since_ms = fresh ? command.now_ms : row.created_ms,
-                           .version = row.start,
-                           .adder = command.adder};
+    membership_row membership{.conv = conv_,
+                              .kind = row.kind,
+                              .since_ms
+                              = fresh ? command.now_ms : row.created_ms,
+                              .version = row.start,
+                              .adder = command.adder};
     if (direct)
-      link.peer = row.unannounced ? caller : peer_in(conv_, caller);
-    link_caller(caller, std::move(link), promise,
+      membership.peer = row.unannounced ? caller : peer_in(conv_, caller);
+    link_caller(caller, std::move(membership), promise,
                 frame::conv_created{conv_, fresh});
   }
 
   conversation_actor::pointer self_;
-  services_ptr world_;
+  services_ptr services_;
   conv_id conv_;
   shard_actor shard_;
   frame_origin origin_;
@@ -760,10 +761,10 @@ private:
 } // namespace
 
 conversation_actor spawn_conversation(caf::actor_system& system,
-                                      services_ptr world, conv_id conv,
+                                      services_ptr services, conv_id conv,
                                       shard_actor shard, log_term term) {
   return system.spawn<conversation_actor::stateful_impl<conversation_state>>(
-    std::move(world), std::move(conv), std::move(shard), term);
+    std::move(services), std::move(conv), std::move(shard), term);
 }
 
 } // namespace caucus

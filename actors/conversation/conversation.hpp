@@ -7,7 +7,7 @@ namespace caucus {
 
 /// `term`: the term in which this node leads the conversation's shard.
 conversation_actor spawn_conversation(caf::actor_system& system,
-                                      services_ptr world, conv_id conv,
+                                      services_ptr services, conv_id conv,
                                       shard_actor shard, log_term term);
 
 } // namespace caucus

@@ -1,9 +1,9 @@
 // The node's only source of message ids.
 #include "actors/conversation/sequencer.hpp"
 
+#include "actors/conversation/sequencer_logic.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
-#include "actors/conversation/sequencer_logic.hpp"
 #include "model/limits.hpp"
 #include "support/text.hpp"
 
@@ -25,7 +25,7 @@ public:
         = store_->put(fact_sequencer_horizon, std::to_string(horizon_ms));
       if (status.ok())
         return horizon_ms;
-      fatal_("what=horizon_write_failed error=\"" + status.error + "\"",
+      fatal_("msg=horizon_write_failed error=\"" + status.error + "\"",
              status.damaged);
       return caf::make_error(errc::internal);
     }};

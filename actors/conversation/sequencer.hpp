@@ -2,9 +2,9 @@
 #pragma once
 
 #include "actors/conversation/interface.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "actors/runtime/event_log.hpp"
 #include "actors/runtime/fatal.hpp"
-#include "actors/messages/type_ids.hpp"
 #include "model/snowflake.hpp"
 #include "storage/rocks/database.hpp"
 

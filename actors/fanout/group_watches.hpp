@@ -74,9 +74,9 @@ public:
       const auto i = groups_.find(conv);
       if (i == groups_.end())
         continue;
-      if (i->second.news.empty())
+      if (i->second.changes.empty())
         wait(conv, i->second, now);
-      i->second.news.insert_or_assign(row.user, row);
+      i->second.changes.insert_or_assign(row.user, row);
     }
   }
 
@@ -91,10 +91,11 @@ public:
       const auto [due, conv] = std::move(waiting_.front());
       waiting_.pop_front();
       const auto i = groups_.find(conv);
-      if (i == groups_.end() || i->second.due != due || i->second.news.empty())
+      if (i == groups_.end() || i->second.due != due
+          || i->second.changes.empty())
         continue; // all watchers left in between
       auto one = take(conv, i->second);
-      if (!i->second.news.empty())
+      if (!i->second.changes.empty())
         wait(conv, i->second, now);
       if (!one.who.empty())
         result.push_back(std::move(one));
@@ -111,8 +112,8 @@ public:
 private:
   struct group {
     std::vector<std::pair<watcher, bool>> watchers; // true: allowed
-    std::map<user_id, frame::presence_row> news;
-    mono_ms due = 0; // when `news` is sent
+    std::map<user_id, frame::presence_row> changes;
+    mono_ms due = 0; // when `changes` is sent
   };
 
   void wait(const conv_id& conv, group& watched, mono_ms now) {
@@ -123,9 +124,9 @@ private:
   static batch take(const conv_id& conv, group& watched) {
     batch result{{conv, {}}, {}};
     auto& rows = result.event.rows;
-    while (!watched.news.empty() && rows.size() < limits::presence_batch_max)
+    while (!watched.changes.empty() && rows.size() < limits::presence_batch_max)
       rows.push_back(
-        std::move(watched.news.extract(watched.news.begin()).mapped()));
+        std::move(watched.changes.extract(watched.changes.begin()).mapped()));
     for (const auto& [who, allowed] : watched.watchers)
       if (allowed)
         result.who.push_back(who);
@@ -134,7 +135,7 @@ private:
 
   std::unordered_map<conv_id, group> groups_;
   std::unordered_map<watcher, std::vector<conv_id>> of_watcher_;
-  /// Groups with news, the next one that is due first.
+  /// Groups with changes, the next one that is due first.
   std::deque<std::pair<mono_ms, conv_id>> waiting_;
 };
 

@@ -1,11 +1,11 @@
 // Passes frames to the sessions of one I/O thread.
 #include "actors/fanout/relay.hpp"
 
-#include "actors/runtime/actor_clock.hpp"
 #include "actors/fanout/group_watches.hpp"
 #include "actors/fanout/local_members.hpp"
 #include "actors/fanout/recent_revocations.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
 
@@ -29,8 +29,8 @@ class relay_state {
 public:
   static inline const char* name = "relay";
 
-  relay_state(relay_actor::pointer self, services_ptr world)
-    : self_(self), world_(std::move(world)) {}
+  relay_state(relay_actor::pointer self, services_ptr services)
+    : self_(self), services_(std::move(services)) {}
 
   relay_actor::behavior_type make_behavior() {
     self_->set_down_handler([this](caf::down_msg& down) { on_down(down); });
@@ -94,7 +94,7 @@ private:
     i->second.quiet = session.quiet;
     by_shard_[shard_of(session.user).value()].insert(conn.id());
     if (!session.quiet)
-      self_->send(world_->router, session);
+      self_->send(services_->router, session);
   }
 
   /// A link keeps the frames of one leader in order, but a frame of the old
@@ -137,7 +137,7 @@ private:
     // A relaxed load, because it runs for each frame. It is enough: the frame
     // came after its event, and readers set the flag before they read the feed.
     if (const auto awaited
-        = world_->feed_awaited.load(std::memory_order_relaxed);
+        = services_->feed_awaited.load(std::memory_order_relaxed);
         awaited != 0)
       tell_feed(broadcast, awaited);
   }
@@ -145,19 +145,19 @@ private:
   /// Wakes the readers of the event feed once for a stored event. Passes on
   /// each mark, typing or presence event, unless only its own user may see it.
   void tell_feed(const fan_out& broadcast, unsigned awaited) {
-    constexpr auto stored = services::stored_event;
+    constexpr auto stored = node_services::stored_event;
     if (broadcast.content.outgoing.kind != net::traffic::ephemeral) {
       if ((awaited & stored) != 0
-          && (world_->feed_awaited.fetch_and(~stored) & stored) != 0)
-        self_->send(world_->router, broadcast.content);
+          && (services_->feed_awaited.fetch_and(~stored) & stored) != 0)
+        self_->send(services_->router, broadcast.content);
       return;
     }
     const bool shown = broadcast.users->size() > 1
                        || !broadcast.about.row.user.value().empty();
-    const bool first
-      = !world_->relays.empty() && world_->relays.front() == relay_actor{self_};
-    if ((awaited & services::live_event) != 0 && shown && first)
-      self_->send(world_->router, broadcast.content);
+    const bool first = !services_->relays.empty()
+                       && services_->relays.front() == relay_actor{self_};
+    if ((awaited & node_services::live_event) != 0 && shown && first)
+      self_->send(services_->router, broadcast.content);
   }
 
   void on_greeting(const session_greeting& greeting) {
@@ -188,12 +188,13 @@ private:
     for (const auto id : by_shard_.at(announcement.shard.value())) {
       const auto& client = clients_.at(id);
       if (!client.quiet)
-        self_->send(world_->router, session_up{client.user, client.session,
-                                               world_->node, true});
+        self_->send(services_->router, session_up{client.user, client.session,
+                                                  services_->node, true});
       enqueue_shared(client.handle, caf::make_message(announcement));
     }
-    self_->send(world_->router, sessions_told{announcement.shard, world_->node,
-                                              announcement.term});
+    self_->send(
+      services_->router,
+      sessions_told{announcement.shard, services_->node, announcement.term});
   }
 
   void on_revoke(const revoke_sessions& revocation) {
@@ -209,9 +210,9 @@ private:
     const auto spread = in_ms(limits::resync_spread)
                         + static_cast<std::int64_t>(clients_.size()) * 1000
                             / limits::resync_per_second;
-    const frame::resync_event news{static_cast<std::uint32_t>(spread)};
+    const frame::resync_event event{static_cast<std::uint32_t>(spread)};
     const auto msg = caf::make_message(
-      delivery{{std::make_shared<const std::string>(net::encode_event(news)),
+      delivery{{std::make_shared<const std::string>(net::encode_event(event)),
                 net::traffic::control,
                 {},
                 {}}});
@@ -280,9 +281,9 @@ private:
     if (i == clients_.end())
       return;
     if (down.reason && down.reason != caf::exit_reason::user_shutdown)
-      world_->events.add(log_level::warning, "connection_failed", {},
-                         "the client comes back by itself: "
-                           + caf::to_string(down.reason));
+      services_->events.add(log_level::warning, "connection_failed", {},
+                            "the client comes back by itself: "
+                              + caf::to_string(down.reason));
     unwatch(i->second.handle);
     group_watches_.drop_all(down.source.id());
     forget(i->second);
@@ -310,8 +311,8 @@ private:
     members_.went(gone.user, gone.handle);
     by_shard_[shard_of(gone.user).value()].erase(gone.handle.id());
     if (!gone.quiet)
-      self_->send(world_->router,
-                  session_down{gone.user, gone.session, world_->node});
+      self_->send(services_->router,
+                  session_down{gone.user, gone.session, services_->node});
   }
 
   // -- watching the presence of others ----------------------------------------
@@ -401,7 +402,7 @@ private:
   }
 
   relay_actor::pointer self_;
-  services_ptr world_;
+  services_ptr services_;
   std::unordered_map<caf::actor_id, client> clients_;
   std::unordered_map<user_id, std::vector<connection_actor>> by_user_;
   local_members<connection_actor> members_;
@@ -423,9 +424,9 @@ private:
 
 } // namespace
 
-relay_actor spawn_relay(io_unit& unit, services_ptr world) {
+relay_actor spawn_relay(io_unit& unit, services_ptr services) {
   using impl = pinned<relay_actor::stateful_impl<relay_state>>;
-  return spawn_pinned<impl>(unit.system(), unit, std::move(world));
+  return spawn_pinned<impl>(unit.system(), unit, std::move(services));
 }
 
 } // namespace caucus

@@ -7,6 +7,6 @@
 namespace caucus {
 
 /// Starts the relay of the I/O thread that runs `unit`.
-relay_actor spawn_relay(io_unit& unit, services_ptr world);
+relay_actor spawn_relay(io_unit& unit, services_ptr services);
 
 } // namespace caucus

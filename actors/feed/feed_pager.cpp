@@ -2,9 +2,9 @@
 #include "actors/feed/feed_pager.hpp"
 
 #include "actors/feed/feed_merge.hpp"
+#include "model/limits/feed.hpp"
 #include "support/base64url.hpp"
 #include "support/codec.hpp"
-#include "model/limits/feed.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -14,17 +14,18 @@ namespace caucus {
 namespace {
 
 constexpr std::uint8_t cursor_version = 1;
-constexpr feed_place number_mask = (feed_place{1} << feed_number_bits) - 1;
+constexpr feed_position number_mask
+  = (feed_position{1} << feed_number_bits) - 1;
 
-/// Most places are at the start of a log entry: their number needs no byte.
-void put_place(encoder& to, feed_place place) {
-  const auto number = place & number_mask;
-  to.put_number(place >> feed_number_bits << 1 | (number != 0 ? 1 : 0));
+/// Most positions are at the start of a log entry: their number needs no byte.
+void put_position(encoder& to, feed_position position) {
+  const auto number = position & number_mask;
+  to.put_number(position >> feed_number_bits << 1 | (number != 0 ? 1 : 0));
   if (number != 0)
     to.put_number(number);
 }
 
-feed_place get_place(decoder& from) {
+feed_position get_position(decoder& from) {
   std::uint64_t index = 0;
   std::uint64_t number = 0;
   from.get(index);
@@ -62,20 +63,20 @@ errc read_cursor(std::string_view text, cluster_id cluster,
   from.get(version);
   from.get(made_by);
   for (auto& start : into)
-    start.place = get_place(from);
+    start.position = get_position(from);
   if (version != cursor_version || !from.done())
     return errc::bad_request;
   return made_by == cluster ? errc::none : errc::cursor_expired;
 }
 
-std::string write_cursor(const std::vector<feed_start>& places,
+std::string write_cursor(const std::vector<feed_start>& positions,
                          cluster_id cluster) {
   std::string bytes;
   encoder to{bytes};
   to.put(cursor_version);
   to.put(cluster);
-  for (const auto& start : places)
-    put_place(to, start.place);
+  for (const auto& start : positions)
+    put_position(to, start.position);
   return to_base64url(bytes);
 }
 
@@ -107,11 +108,12 @@ errc feed_pager::check_parts() {
         return errc::forbidden;
       if (shard.begin < shard.bounds.begin)
         return errc::cursor_expired;
-      from_[shard.shard.value()] = {.shard = shard.shard, .place = shard.begin};
+      from_[shard.shard.value()]
+        = {.shard = shard.shard, .position = shard.begin};
     }
   // Nobody would know later where the page began in these shards.
   const auto is_unknown = [](const feed_start& start) {
-    return start.since || start.place == feed_end;
+    return start.since || start.position == feed_end;
   };
   return std::ranges::any_of(from_, is_unknown) ? errc::unavailable
                                                 : errc::none;
@@ -119,31 +121,31 @@ errc feed_pager::check_parts() {
 
 feed_pager::result feed_pager::finish() {
   result out{.error = check_parts()};
-  std::vector<feed_lane<feed_item>> lanes(from_.size());
+  std::vector<shard_feed<feed_item>> feeds(from_.size());
   std::size_t answered = 0;
   for (auto& part : std::exchange(parts_, {})) {
     out.more |= part.more;
     answered += part.shards.size();
     for (const auto& shard : part.shards)
-      lanes[shard.shard.value()].next = shard.next;
+      feeds[shard.shard.value()].next = shard.next;
     for (auto& event : part.events)
-      lanes[event.shard.value()].items.push_back(std::move(event));
+      feeds[event.shard.value()].items.push_back(std::move(event));
   }
   if (out.error != errc::none)
     return out;
   std::size_t bytes = 0;
   auto& events = out.page.events;
-  const bool all = take_events(lanes, [&](const auto&, feed_item& event) {
+  const bool all = take_events(feeds, [&](const auto&, feed_item& event) {
     bytes += event.json.size();
     if (events.size() == limit_
         || (!events.empty() && bytes > limits::feed_page_bytes_max))
       return false;
-    from_[event.shard.value()].place = event.place + 1;
+    from_[event.shard.value()].position = event.position + 1;
     events.push_back({std::move(event.json), write_cursor(from_, cluster_)});
     return true;
   });
-  for (std::size_t i = 0; i < lanes.size(); ++i)
-    from_[i].place = std::max(from_[i].place, lanes[i].left());
+  for (std::size_t i = 0; i < feeds.size(); ++i)
+    from_[i].position = std::max(from_[i].position, feeds[i].left());
   if (events.empty() && !out.more && answered < from_.size())
     out.error = errc::unavailable;
   out.page.more = out.more || !all || answered < from_.size();

@@ -1,4 +1,4 @@
-// Makes pages of the event feed: a cursor has a place in the feed of each
+// Makes pages of the event feed: a cursor has a position in the feed of each
 // shard, and a page merges what the shards' leaders have found there. Pure
 // logic.
 #pragma once
@@ -18,8 +18,8 @@ namespace caucus {
 [[nodiscard]] errc read_cursor(std::string_view text, cluster_id cluster,
                                std::vector<feed_start>& into);
 
-/// The cursor with these places, in base64url. Ignores `since`.
-[[nodiscard]] std::string write_cursor(const std::vector<feed_start>& places,
+/// The cursor with these positions, in base64url. Ignores `since`.
+[[nodiscard]] std::string write_cursor(const std::vector<feed_start>& positions,
                                        cluster_id cluster);
 
 /// Whether the event has one of these names. Each event begins with its name.
@@ -27,9 +27,9 @@ namespace caucus {
                             const std::vector<std::string>& types);
 
 /// Merges the answers of several nodes. A shard without an answer keeps its
-/// place, so the next page has its events: none is lost, and the other shards
-/// need not wait. But a page is empty only if all shards have answered, so that
-/// it means "nothing new".
+/// position, so the next page has its events: none is lost, and the other
+/// shards need not wait. But a page is empty only if all shards have answered,
+/// so that it means "nothing new".
 class feed_pager {
 public:
   /// `limit` 0: limits::feed_page_default.

@@ -1,10 +1,10 @@
 // Reads pages of the event feed, and lets readers wait for the next event.
 #include "actors/feed/feed_readers.hpp"
 
-#include "actors/runtime/actor_clock.hpp"
 #include "actors/feed/feed_pager.hpp"
-#include "actors/services/messaging.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/services/messaging.hpp"
 #include "model/limits/feed.hpp"
 
 #include <map>
@@ -17,9 +17,9 @@ struct feed_readers::feed_job {
   list_events query;
   feed_pager pager;
   mono_ms until = 0;
-  bool waits = false;     // for news
-  std::size_t open = 0;   // nodes that have not answered
-  std::uint64_t news = 0; // `news_` when they were asked
+  bool waits = false;            // for events
+  std::size_t open = 0;          // nodes that have not answered
+  std::uint64_t events_seen = 0; // `events_` when they were asked
   feed_pager::result found{};
   std::vector<std::string> live{}; // events that are not stored
 
@@ -32,7 +32,7 @@ struct feed_readers::feed_job {
 };
 
 caf::result<frame::reply> feed_readers::read(const list_events& query) {
-  const auto map = world_.map.get();
+  const auto map = services_.map.get();
   const auto cluster = map ? map->cluster : cluster_id{};
   if (cluster == cluster_id{}) // the node has just started
     return caf::make_error(errc::unavailable);
@@ -73,7 +73,7 @@ bool feed_readers::has_room_for(const user_id& user) {
 void feed_readers::add_waiting_reader(const feed_job_ptr& job) {
   waiting_.push_back(job);
   if (job->wants_live())
-    world_.feed_awaited |= services::live_event;
+    services_.feed_awaited |= node_services::live_event;
   self_->run_delayed(std::chrono::seconds{job->query.request.wait_s},
                      [this, weak = std::weak_ptr{job}] {
                        const auto late = weak.lock();
@@ -89,12 +89,12 @@ void feed_readers::read_feeds(const feed_job_ptr& job) {
     if (const auto node = leaders_.server(start.shard))
       parts[*node].push_back(start);
   job->open = 1; // for this function, until the loop ends
-  job->news = news_;
+  job->events_seen = events_;
   if (job->waits)
-    world_.feed_awaited |= services::stored_event;
+    services_.feed_awaited |= node_services::stored_event;
   for (auto& [node, from] : parts) {
     const auto target = find_receiver<feed_part, read_feed>(
-      world_, node, [this] { return world_.reader(); });
+      services_, node, [this] { return services_.reader(); });
     if (!target)
       continue;
     ++job->open;
@@ -119,7 +119,7 @@ void feed_readers::finish_feeds(const feed_job_ptr& job) {
     return;
   job->found = job->pager.finish();
   const auto& page = job->found.page;
-  // Without `next`, the places in some shards are not known yet.
+  // Without `next`, the positions in some shards are not known yet.
   const bool goes_on = page.events.empty() && !page.next.empty()
                        && job->live.empty() && !job->query.by.has_left()
                        && mono_now(self_) < job->until;
@@ -127,7 +127,7 @@ void feed_readers::finish_feeds(const feed_job_ptr& job) {
     read_feeds(job);
   else if (!goes_on || !job->waits)
     answer_reader(job);
-  else if (job->news != news_)
+  else if (job->events_seen != events_)
     wake_readers();
   else if (job->found.error != errc::none // a node has not answered
            && !std::exchange(retry_planned_, true))
@@ -147,25 +147,25 @@ void feed_readers::answer_reader(feed_job_ptr job) {
   job->to.deliver(frame::reply{std::move(page)});
 }
 
-void feed_readers::on_news(const delivery& news) {
-  if (news.outgoing.kind != net::traffic::ephemeral)
+void feed_readers::on_event(const delivery& event) {
+  if (event.outgoing.kind != net::traffic::ephemeral)
     return note_event();
   for (const auto& job : std::vector(waiting_)) { // answers remove some
-    if (!has_type(*news.outgoing.frame, job->query.request.types))
+    if (!has_type(*event.outgoing.frame, job->query.request.types))
       continue;
     if (job->live.size() < job->pager.limit())
-      job->live.push_back(*news.outgoing.frame);
+      job->live.push_back(*event.outgoing.frame);
     if (job->open == 0)
       answer_reader(job);
   }
   if (std::ranges::none_of(waiting_, &feed_job::wants_live))
-    world_.feed_awaited &= ~services::live_event;
+    services_.feed_awaited &= ~node_services::live_event;
 }
 
 void feed_readers::note_event() {
   if (waiting_.empty())
     return;
-  ++news_;
+  ++events_;
   wake_readers();
 }
 
@@ -176,7 +176,7 @@ void feed_readers::wake_readers() {
   if (now >= next_wake_) {
     next_wake_ = now + in_ms(limits::feed_pause);
     for (const auto& job : std::vector(waiting_))
-      if (job->open == 0 && job->news != news_)
+      if (job->open == 0 && job->events_seen != events_)
         read_feeds(job);
   } else if (!std::exchange(wake_planned_, true)) {
     self_->run_delayed(std::chrono::milliseconds{next_wake_ - now}, [this] {

@@ -1,8 +1,8 @@
 // Reads pages of the event feed, and lets readers wait for the next event.
 #pragma once
 
-#include "actors/services/services.hpp"
 #include "actors/services/leader_table.hpp"
+#include "actors/services/services.hpp"
 
 namespace caucus {
 
@@ -12,15 +12,15 @@ namespace caucus {
 class feed_readers {
 public:
   /// The arguments must outlive this object.
-  feed_readers(router_actor::pointer self, services& world,
+  feed_readers(router_actor::pointer self, node_services& services,
                const leader_table& leaders)
-    : self_(self), world_(world), leaders_(leaders) {}
+    : self_(self), services_(services), leaders_(leaders) {}
 
   /// Fails with errc::overloaded beyond the key's share of
   /// limits::feed_readers.
   caf::result<frame::reply> read(const list_events& query);
   /// A relay has seen this frame.
-  void on_news(const delivery& news);
+  void on_event(const delivery& event);
   /// The feed may have an event that the readers have not seen.
   void note_event();
 
@@ -36,10 +36,10 @@ private:
   void wake_readers();
 
   router_actor::pointer self_;
-  services& world_;
+  node_services& services_;
   const leader_table& leaders_;
   std::vector<feed_job_ptr> waiting_; // those that may wait for events
-  std::uint64_t news_ = 0;            // events noted while readers waited
+  std::uint64_t events_ = 0;          // events noted while readers waited
   mono_ms next_wake_ = 0;
   bool wake_planned_ = false;
   bool retry_planned_ = false;

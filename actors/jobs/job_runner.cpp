@@ -22,7 +22,7 @@ public:
   job_runner_actor::behavior_type make_behavior() {
     return {[this](const read_jobs&) {
               publish();
-              return deps_.world->jobs.get();
+              return deps_.services->jobs.get();
             },
             [this](caf::tick_atom) { tick(); }};
   }
@@ -46,7 +46,7 @@ private:
     if (proposing_.contains(shard))
       return;
     const auto queue = deps_.state->jobs(shard);
-    const auto now = deps_.world->now();
+    const auto now = deps_.services->now();
     if (queue.needs_purge(now, deps_.purge_interval))
       propose_here(shard, start_purge{now});
     else if (queue.size() > 0)
@@ -56,7 +56,7 @@ private:
   void propose_here(shard_id shard, const command& step) {
     proposing_.insert(shard);
     self_
-      ->request(deps_.world->replicas.at(shard.value()), caf::infinite,
+      ->request(deps_.services->replicas.at(shard.value()), caf::infinite,
                 make_proposal(shard, step))
       .then(
         [this, shard](const apply_result&) {
@@ -79,7 +79,7 @@ private:
         jobs.push_back({shard, std::string{job->name()}, job->done, job->total,
                         queue.size() - 1});
     }
-    deps_.world->jobs.put(std::move(jobs), deps_.purges->states());
+    deps_.services->jobs.put(std::move(jobs), deps_.purges->states());
   }
 
   job_runner_actor::pointer self_;

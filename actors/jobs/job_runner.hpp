@@ -10,7 +10,7 @@
 namespace caucus {
 
 struct job_runner_deps {
-  services_ptr world;
+  services_ptr services;
   storage::state_store* state = nullptr;
   const storage::purge_store* purges = nullptr;
   std::chrono::milliseconds purge_interval{};

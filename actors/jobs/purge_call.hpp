@@ -2,8 +2,8 @@
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
-#include "model/limits/jobs.hpp"
 #include "model/limits.hpp"
+#include "model/limits/jobs.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,8 +1,8 @@
 // Purges all shards now, when an operator asks for it.
 #include "actors/jobs/purge_coordinator.hpp"
 
-#include "actors/runtime/actor_clock.hpp"
 #include "actors/jobs/purge_call.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
 
 #include <list>
@@ -16,8 +16,8 @@ public:
   static inline const char* name = "purge_coordinator";
 
   purge_coordinator_state(purge_coordinator_actor::pointer self,
-                          services_ptr world)
-    : self_(self), world_(std::move(world)) {}
+                          services_ptr services)
+    : self_(self), services_(std::move(services)) {}
 
   purge_coordinator_actor::behavior_type make_behavior() {
     return {[this](const purge_now&) { return accept(); },
@@ -37,8 +37,8 @@ private:
       return caf::make_error(errc::unavailable,
                              std::string{"too many purges are waiting"});
     // A new cluster of one is not in its map yet.
-    std::vector nodes{world_->node};
-    if (const auto map = world_->map.get())
+    std::vector nodes{services_->node};
+    if (const auto map = services_->map.get())
       for (const auto& row : map->nodes)
         if (row.state != node_state::removed)
           nodes.push_back(row.node);
@@ -71,9 +71,9 @@ private:
     if (!shards.empty())
       return false;
     for (const auto node : call.progress.nodes_to_ask())
-      if (node == world_->node)
-        ask_node(world_->job_runner, node, call);
-      else if (const auto link = world_->links.find(node))
+      if (node == services_->node)
+        ask_node(services_->job_runner, node, call);
+      else if (const auto link = services_->links.find(node))
         ask_node(link, node, call);
       else
         call.progress.unreachable(node);
@@ -83,8 +83,8 @@ private:
   void start_in(shard_id shard, waiting_call& call) {
     ++call.open_requests;
     self_
-      ->request(world_->router, caf::timespan{limits::command_timeout},
-                make_proposal(shard, start_purge{world_->now()}))
+      ->request(services_->router, caf::timespan{limits::command_timeout},
+                make_proposal(shard, start_purge{services_->now()}))
       .then(
         [&call, shard](const apply_result& result) {
           --call.open_requests;
@@ -109,7 +109,7 @@ private:
   }
 
   purge_coordinator_actor::pointer self_;
-  services_ptr world_;
+  services_ptr services_;
   tick_timer timer_;
   std::list<waiting_call> calls_;
 };
@@ -117,10 +117,10 @@ private:
 } // namespace
 
 purge_coordinator_actor spawn_purge_coordinator(caf::actor_system& system,
-                                                services_ptr world) {
+                                                services_ptr services) {
   return system
     .spawn<purge_coordinator_actor::stateful_impl<purge_coordinator_state>>(
-      std::move(world));
+      std::move(services));
 }
 
 } // namespace caucus

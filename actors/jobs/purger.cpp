@@ -1,9 +1,9 @@
 // Takes removed text out of this node's files.
 #include "actors/jobs/purger.hpp"
 
+#include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
-#include "actors/messages/type_ids.hpp"
 #include "model/limits/jobs.hpp"
 
 namespace caucus {
@@ -14,9 +14,9 @@ class purger_state {
 public:
   static inline const char* name = "purger";
 
-  purger_state(purger_actor::pointer self, services_ptr world,
+  purger_state(purger_actor::pointer self, services_ptr services,
                storage::purge_store* store)
-    : self_(self), world_(std::move(world)), store_(store) {}
+    : self_(self), services_(std::move(services)), store_(store) {}
 
   purger_actor::behavior_type make_behavior() {
     return {[this](caf::tick_atom) {
@@ -38,13 +38,13 @@ private:
       if (store_->is_ready(task))
         ready_.push_back(task);
       else
-        self_->send(world_->replicas.at(task.shard.value()),
+        self_->send(services_->replicas.at(task.shard.value()),
                     cut_log{task.through});
     if (!ready_.empty() && ready_.size() <= before) {
       if (const auto status = store_->begin(ready_); !status.ok())
         return fail(status.error);
       is_running_ = true;
-      world_->jobs.set_problem({});
+      services_->jobs.set_problem({});
     }
     return tasks.empty() ? limits::job_poll : limits::purge_poll;
   }
@@ -52,7 +52,8 @@ private:
   pause take_step() {
     using progress = storage::purge_store::progress;
     auto now = progress::working;
-    if (const auto status = store_->step(world_->stopping, now); !status.ok())
+    if (const auto status = store_->step(services_->stopping, now);
+        !status.ok())
       return fail(status.error);
     if (now == progress::done)
       finish();
@@ -61,29 +62,29 @@ private:
 
   void finish() {
     is_running_ = false;
-    ++world_->jobs.purges_done;
+    ++services_->jobs.purges_done;
     for (const auto& task : std::exchange(ready_, {}))
-      world_->events.add(log_level::info, "purged",
-                         {"shard", task.shard.value()},
-                         "their removed text has left this node's files");
+      services_->events.add(log_level::info, "purged",
+                            {"shard", task.shard.value()},
+                            "their removed text has left this node's files");
   }
 
   /// A failed write of the log or the tables ends the node elsewhere.
   pause fail(const std::string& problem) {
     is_running_ = false;
-    if (!world_->stopping) {
-      ++world_->jobs.purges_failed;
-      world_->jobs.set_problem(problem);
-      world_->events.add(log_level::error, "purge_failed", {},
-                         "removed text stays in this node's files until "
-                         "another try succeeds: "
-                           + problem);
+    if (!services_->stopping) {
+      ++services_->jobs.purges_failed;
+      services_->jobs.set_problem(problem);
+      services_->events.add(log_level::error, "purge_failed", {},
+                            "removed text stays in this node's files until "
+                            "another try succeeds: "
+                              + problem);
     }
     return limits::purge_retry;
   }
 
   purger_actor::pointer self_;
-  services_ptr world_;
+  services_ptr services_;
   storage::purge_store* store_;
   std::vector<storage::purge_task> ready_;
   bool is_running_ = false;
@@ -91,10 +92,10 @@ private:
 
 } // namespace
 
-purger_actor spawn_purger(caf::actor_system& system, services_ptr world,
+purger_actor spawn_purger(caf::actor_system& system, services_ptr services,
                           storage::purge_store* store) {
   return spawn_blocking<purger_actor::stateful_impl<purger_state>>(
-    system, std::move(world), store);
+    system, std::move(services), store);
 }
 
 } // namespace caucus

@@ -13,7 +13,7 @@ namespace caucus {
 /// A step blocks for seconds, so it has a thread of its own. Starts with its
 /// first tick.
 [[nodiscard]] purger_actor spawn_purger(caf::actor_system& system,
-                                        services_ptr world,
+                                        services_ptr services,
                                         storage::purge_store* store);
 
 } // namespace caucus

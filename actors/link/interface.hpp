@@ -44,10 +44,10 @@ using link_actor = caf::typed_actor<
   caf::result<void>(fan_out), caf::result<void>(session_greeting),
   caf::result<void>(resync_clients), caf::result<void>(revoke_sessions),
   // To the peer's router.
-  caf::result<void>(leader_news), caf::result<void>(leader_report),
+  caf::result<void>(leader_change), caf::result<void>(leader_report),
   // To the peer's webhooks actor.
   caf::result<webhook_answer>(webhook_call),
-  // To the peer's steward.
+  // To the peer's rebalancer.
   caf::result<void>(node_fitness),
   // To the peer's controller.
   caf::result<void>(cluster_map), caf::result<void>(node_report),
@@ -74,7 +74,7 @@ using link_core_actor = caf::typed_actor<
   caf::result<void>(link_ping), caf::result<void>(link_bye),
   // A message between two links that travels through a third node. This node is
   // either the third one, or the receiver.
-  caf::result<void>(link_relay),
+  caf::result<void>(link_forward),
   // From the gate: the peer has dialed. The link is up now, or errc::forbidden.
   caf::result<link_welcome, link_peer_actor>(link_hello, link_peer_actor),
   // From the keeper: the peer's row in the cluster map, with its address.

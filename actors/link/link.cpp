@@ -2,15 +2,15 @@
 // long: one actor, whose parts all work on the state of the current epoch.
 #include "actors/link/link.hpp"
 
-#include "actors/runtime/actor_clock.hpp"
-#include "actors/runtime/backoff.hpp"
-#include "actors/runtime/fresh_seed.hpp"
 #include "actors/link/link_heads.hpp"
 #include "actors/link/link_items.hpp"
 #include "actors/link/link_session.hpp"
 #include "actors/link/link_target.hpp"
 #include "actors/link/list_slots.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/backoff.hpp"
+#include "actors/runtime/fresh_seed.hpp"
 
 #include <caf/all.hpp>
 
@@ -67,7 +67,7 @@ public:
   }
 
   link_core_actor::behavior_type make_behavior() {
-    deps_.world->links.add_link(peer_.node, self_as<link_actor>());
+    deps_.services->links.add_link(peer_.node, self_as<link_actor>());
     return {
       [this](const link_batch& batch) { on_batch(batch); },
       [this](const link_ack& ack) { on_ack(ack); },
@@ -76,7 +76,7 @@ public:
         if (is_current(bye.epoch))
           down("the peer ended it");
       },
-      [this](const link_relay& relayed) { on_relay(relayed); },
+      [this](const link_forward& relayed) { on_relay(relayed); },
       [this](const link_hello& hello, const link_peer_actor& peer) {
         return accept(hello, peer);
       },
@@ -95,7 +95,7 @@ public:
   /// Called when the actor ends. Answers everyone who still waits.
   void end() {
     ended_ = true;
-    deps_.world->links.remove_link(peer_.node, self_as<link_actor>());
+    deps_.services->links.remove_link(peer_.node, self_as<link_actor>());
     down("this node ends it");
     if (deps_.dialer)
       caf::anon_send_exit(deps_.dialer, caf::exit_reason::user_shutdown);
@@ -107,7 +107,7 @@ public:
   }
 
 private:
-  struct asker {
+  struct requester {
     caf::strong_actor_ptr who;
     caf::message_id id;
     /// The shard of a client's command. Empty for other requests.
@@ -120,7 +120,7 @@ private:
   }
 
   [[nodiscard]] bool is_dialer() const noexcept {
-    return deps_.world->node > peer_.node;
+    return deps_.services->node > peer_.node;
   }
 
   [[nodiscard]] bool is_current(std::uint64_t epoch) const noexcept {
@@ -154,11 +154,11 @@ private:
   std::size_t add_item(link_item_kind kind, std::uint64_t number,
                        const caf::message& message) {
     const auto bytes = writer_.add(kind, number, message,
-                                   message.match_elements<link_relay>()
+                                   message.match_elements<link_forward>()
                                      ? relayed_batch_bytes_max
                                      : limits::link_item_bytes_max);
     if (bytes == 0)
-      deps_.world->events.add(
+      deps_.services->events.add(
         log_level::error, "link_item_refused", {"node", peer_.node.value()},
         "a message is too large for a link, which is a bug: "
           + caf::to_string(message));
@@ -172,7 +172,7 @@ private:
       // These may be dropped: Raft resends its messages, a relayed link
       // restarts, and presence events are allowed to get lost.
       if (message.match_elements<raft_mail>()
-          || message.match_elements<link_relay>()
+          || message.match_elements<link_forward>()
           || message.match_elements<session_greeting>())
         return;
       if (message.match_elements<fan_out>()
@@ -180,8 +180,8 @@ private:
         must_resync_ |= !heads_.dropped(message.get_as<fan_out>(0));
         return;
       }
-      // All else is sent even without credit: news of sessions, of leaders and
-      // of people who left a group must not get lost while the link is up.
+      // All else is sent even without credit: changes of sessions, of leaders
+      // and of people who left a group must not get lost while the link is up.
     }
     auto item = message;
     std::uint16_t list = 0;
@@ -228,7 +228,7 @@ private:
     // The log positions are read last, so they cover all that the items tell.
     send_to_peer(
       caf::make_message(link_batch{session_->epoch(), seq, writer_.take(),
-                                   floor_told_.take(deps_.world->reads)}));
+                                   floor_told_.take(deps_.services->reads)}));
   }
 
   /// Tells the peer's clients what they have missed while there was no credit.
@@ -248,18 +248,18 @@ private:
   /// once, so that they are retried. Proposals wait: not all may be repeated.
   void on_shard_moved(shard_id shard) {
     const auto waiting = requests_.take_if(
-      [shard](const asker& one) { return one.shard == shard; });
+      [shard](const requester& one) { return one.shard == shard; });
     for (const auto& each : waiting)
       refuse(each, errc::timeout);
   }
 
-  void answer(const asker& to, caf::message message) {
+  void answer(const requester& to, caf::message message) {
     if (to.who)
       to.who->enqueue(self_->ctrl(), to.id.response_id(), std::move(message),
                       self_->context());
   }
 
-  void refuse(const asker& to, errc why) {
+  void refuse(const requester& to, errc why) {
     answer(to, caf::make_message(caf::make_error(why)));
   }
 
@@ -289,7 +289,7 @@ private:
     if (!session_->arrived(batch.seq))
       return down("a batch was lost");
     for (const auto& position : batch.seen)
-      deps_.world->reads.heard(position); // before any item is delivered
+      deps_.services->reads.heard(position); // before any item is delivered
     link_items_reader items{batch.items};
     link_item item;
     while (session_ && items.next(item))
@@ -328,12 +328,12 @@ private:
     if (message.match_elements<fan_out>()
         && !lists_got_.restore(message.get_mutable_as<fan_out>(0)))
       return down("a list of members never came");
-    const auto to = target_of(*deps_.world, message);
+    const auto to = target_of(*deps_.services, message);
     if (to.one)
       to.one->enqueue(nullptr, caf::make_message_id(), message,
                       self_->context());
     if (to.relays)
-      for (const auto& relay : deps_.world->relays)
+      for (const auto& relay : deps_.services->relays)
         caf::actor_cast<caf::strong_actor_ptr>(relay)->enqueue(
           nullptr, caf::make_message_id(), message, self_->context());
   }
@@ -341,7 +341,7 @@ private:
   void hand_on_request(link_item& item) {
     if (item.number == 0 || item.number > number_mask)
       return down("a request had no number");
-    const auto to = target_of(*deps_.world, item.message);
+    const auto to = target_of(*deps_.services, item.message);
     if (!to.one)
       return answer_error(item.number, errc::unavailable, "nobody is there");
     to.one->enqueue(self_->ctrl(),
@@ -377,7 +377,7 @@ private:
 
   void dial() {
     const auto direct = session_ && !via_;
-    if (direct || dialing_ || ended_ || deps_.world->stopping)
+    if (direct || dialing_ || ended_ || deps_.services->stopping)
       return;
     if (via_ && mono_now(self_) < distrust_until_)
       return dial_later();
@@ -451,7 +451,7 @@ private:
     } else {
       self_->monitor(remote_);
     }
-    deps_.world->links.put(peer_.node, self_as<link_actor>());
+    deps_.services->links.put(peer_.node, self_as<link_actor>());
     tell_router(true);
     report({});
   }
@@ -459,7 +459,7 @@ private:
   void down(const std::string& why) {
     if (!session_)
       return;
-    deps_.world->links.drop(peer_.node);
+    deps_.services->links.drop(peer_.node);
     if (!via_) {
       self_->demonitor(remote_);
       if (mono_now(self_) - up_at_ >= limits::link_trust_time.count())
@@ -492,7 +492,7 @@ private:
     pulse_.tick(now);
     if (!session_)
       return;
-    if (session_->dead(now) || (via_ && !deps_.world->links.find(*via_))) {
+    if (session_->dead(now) || (via_ && !deps_.services->links.find(*via_))) {
       down(via_ ? "the node between says nothing" : "the peer says nothing");
       seek_third_node();
       return;
@@ -513,7 +513,7 @@ private:
   }
 
   void tell_router(bool is_up) {
-    if (const auto& router = deps_.world->router)
+    if (const auto& router = deps_.services->router)
       self_->send(router, link_changed{peer_.node, peer_boot_, is_up});
   }
 
@@ -531,19 +531,20 @@ private:
   }
 
   void send_via(node_id via, const caf::message& message) {
-    const auto link = deps_.world->links.find(via);
+    const auto link = deps_.services->links.find(via);
     if (!link || via == peer_.node)
       return;
     link_items_writer writer;
     writer.add(link_item_kind::post, 0, message, relayed_batch_bytes_max);
-    self_->send(caf::actor_cast<link_core_actor>(link),
-                link_relay{deps_.world->node, peer_.node, via, writer.take()});
+    self_->send(
+      caf::actor_cast<link_core_actor>(link),
+      link_forward{deps_.services->node, peer_.node, via, writer.take()});
   }
 
   /// Sends through every other node. Those that cannot reach the peer drop it.
   void send_via_all(const caf::message& message) {
     std::vector<node_id> others;
-    deps_.world->links.each(
+    deps_.services->links.each(
       [&others](node_id node, const link_actor&) { others.push_back(node); });
     for (const auto node : others)
       send_via(node, message);
@@ -551,18 +552,18 @@ private:
 
   void seek_third_node() {
     if (!is_dialer() || session_ || awaits_welcome_ || ended_
-        || deps_.world->stopping)
+        || deps_.services->stopping)
       return;
     send_via_all(caf::make_message(hello(++next_epoch_)));
   }
 
   [[nodiscard]] link_hello hello(std::uint64_t epoch) const {
-    return {link_version, deps_.cluster, deps_.world->node,
+    return {link_version, deps_.cluster, deps_.services->node,
             peer_.node,   deps_.boot,    epoch};
   }
 
-  void on_relay(const link_relay& relayed) {
-    if (relayed.to != deps_.world->node) {
+  void on_relay(const link_forward& relayed) {
+    if (relayed.to != deps_.services->node) {
       if (!via_) // at most one node in between, so no loops
         carry_post(caf::make_message(relayed));
       return;
@@ -645,13 +646,13 @@ private:
   std::optional<node_id> via_;
   boot_id peer_boot_;
   std::uint64_t tag_ = 0;
-  link_requests<asker> requests_;
+  link_requests<requester> requests_;
   link_items_writer writer_;
   link_heads heads_;
   bool must_resync_ = false; // heads cannot replace all dropped frames
   list_slots_out lists_sent_;
   list_slots_in lists_got_;
-  floor_news floor_told_;
+  told_positions floor_told_;
   bool flush_due_ = false;
 };
 

@@ -9,7 +9,7 @@ namespace caucus {
 struct link_deps {
   cluster_id cluster;
   boot_id boot;
-  services_ptr world;
+  services_ptr services;
   link_keeper_actor keeper;
   /// Belongs to this link and ends with it. Null on the node with the lower
   /// number, which never dials.

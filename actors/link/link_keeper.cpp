@@ -86,7 +86,7 @@ private:
     const bool dials = deps_.self > peer.row.node;
     peer.link
       = spawn_link(self_,
-                   link_deps{deps_.cluster, deps_.boot, deps_.world,
+                   link_deps{deps_.cluster, deps_.boot, deps_.services,
                              link_keeper_actor{self_},
                              dials ? deps_.new_dialer() : dialer_actor{}},
                    peer.row);

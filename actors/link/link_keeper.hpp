@@ -12,7 +12,7 @@ struct link_keeper_deps {
   node_id self;
   cluster_id cluster;
   boot_id boot;
-  services_ptr world;
+  services_ptr services;
   /// Starts a dialer for one link. That link also ends the dialer.
   std::function<dialer_actor()> new_dialer;
   /// Called on every change of a link, for the log. Any thread.

@@ -165,7 +165,7 @@ private:
 
 /// Remembers who waits for an answer from the peer. Numbers rise and are unique
 /// in an epoch. They also show which requests have been sent.
-template <class Asker>
+template <class CancelToken>
 class link_requests {
 public:
   [[nodiscard]] bool full() const noexcept {
@@ -174,8 +174,8 @@ public:
 
   [[nodiscard]] std::size_t size() const noexcept { return waiting_.size(); }
 
-  std::uint64_t add(Asker asker) {
-    waiting_.emplace(++last_, std::move(asker));
+  std::uint64_t add(CancelToken requester) {
+    waiting_.emplace(++last_, std::move(requester));
     return last_;
   }
 
@@ -183,17 +183,17 @@ public:
   void all_sent() noexcept { sent_ = last_; }
 
   /// Removes a request and returns who asked. Empty if nobody waits for it.
-  [[nodiscard]] std::optional<Asker> take(std::uint64_t number) {
+  [[nodiscard]] std::optional<CancelToken> take(std::uint64_t number) {
     auto found = waiting_.extract(number);
     if (!found)
       return {};
     return std::move(found.mapped());
   }
 
-  /// Removes and returns all askers for which `fits(asker)` is true.
+  /// Removes and returns all requesters for which `fits(requester)` is true.
   template <class Fits>
-  [[nodiscard]] std::vector<Asker> take_if(Fits fits) {
-    std::vector<Asker> result;
+  [[nodiscard]] std::vector<CancelToken> take_if(Fits fits) {
+    std::vector<CancelToken> result;
     std::erase_if(waiting_, [&](auto& one) {
       const bool taken = fits(one.second);
       if (taken)
@@ -204,16 +204,17 @@ public:
   }
 
   struct leftovers {
-    std::vector<Asker> sent;   // outcome unknown
-    std::vector<Asker> unsent; // nothing was done
+    std::vector<CancelToken> sent;   // outcome unknown
+    std::vector<CancelToken> unsent; // nothing was done
   };
 
-  /// The link broke: removes and returns all askers. Numbers start at 1 again.
+  /// The link broke: removes and returns all requesters. Numbers start at 1
+  /// again.
   [[nodiscard]] leftovers take_all() {
     leftovers result;
-    for (auto& [number, asker] : waiting_)
+    for (auto& [number, requester] : waiting_)
       (number <= sent_ ? result.sent : result.unsent)
-        .push_back(std::move(asker));
+        .push_back(std::move(requester));
     waiting_.clear();
     last_ = 0;
     sent_ = 0;
@@ -221,7 +222,7 @@ public:
   }
 
 private:
-  std::unordered_map<std::uint64_t, Asker> waiting_;
+  std::unordered_map<std::uint64_t, CancelToken> waiting_;
   std::uint64_t last_ = 0;
   std::uint64_t sent_ = 0;
 };

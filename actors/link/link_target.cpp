@@ -19,14 +19,15 @@ link_target to_one_of(const std::vector<Handle>& handles, shard_id shard) {
                                         : link_target{};
 }
 
-link_target to_reader(const services& world) {
-  return world.readers.empty() ? link_target{} : to(world.reader());
+link_target to_reader(const node_services& services) {
+  return services.readers.empty() ? link_target{} : to(services.reader());
 }
 
 /// This node is either the receiver, or the third node that passes it on.
-link_target to_link(const services& world, const link_relay& relayed) {
-  return to(relayed.to == world.node ? world.links.find_link(relayed.from)
-                                     : world.links.find(relayed.to));
+link_target to_link(const node_services& services,
+                    const link_forward& relayed) {
+  return to(relayed.to == services.node ? services.links.find_link(relayed.from)
+                                        : services.links.find(relayed.to));
 }
 
 /// All users of one query are in one shard, because the router has split it.
@@ -41,12 +42,14 @@ const T& as(const caf::message& message) {
 
 } // namespace
 
-link_target target_of(const services& world, const caf::message& message) {
+link_target target_of(const node_services& services,
+                      const caf::message& message) {
   if (message.size() != 1)
     return {};
-  const auto shard = [&](shard_id id) { return to_one_of(world.shards, id); };
+  const auto shard
+    = [&](shard_id id) { return to_one_of(services.shards, id); };
   const auto replica
-    = [&](shard_id id) { return to_one_of(world.replicas, id); };
+    = [&](shard_id id) { return to_one_of(services.replicas, id); };
   switch (message.type_at(0)) {
     case caf::type_id_v<conv_call>:
       return shard(shard_of(as<conv_call>(message).conv));
@@ -80,25 +83,25 @@ link_target target_of(const services& world, const caf::message& message) {
     case caf::type_id_v<read_members>:
     case caf::type_id_v<read_feed>:
     case caf::type_id_v<read_credentials>:
-    case caf::type_id_v<check_token>: return to_reader(world);
+    case caf::type_id_v<check_token>: return to_reader(services);
     case caf::type_id_v<snapshot_chunk_request>:
-      return to(world.snapshot_source);
-    case caf::type_id_v<copy_store>: return to(world.backup);
-    case caf::type_id_v<read_jobs>: return to(world.job_runner);
+      return to(services.snapshot_source);
+    case caf::type_id_v<copy_store>: return to(services.backup);
+    case caf::type_id_v<read_jobs>: return to(services.job_runner);
     case caf::type_id_v<fan_out>:
     case caf::type_id_v<session_greeting>:
     case caf::type_id_v<revoke_sessions>:
     case caf::type_id_v<resync_clients>: return {nullptr, true};
-    case caf::type_id_v<link_relay>:
-      return to_link(world, as<link_relay>(message));
-    case caf::type_id_v<webhook_call>: return to(world.webhooks);
-    case caf::type_id_v<node_fitness>: return to(world.steward);
-    case caf::type_id_v<leader_news>:
-    case caf::type_id_v<leader_report>: return to(world.router);
+    case caf::type_id_v<link_forward>:
+      return to_link(services, as<link_forward>(message));
+    case caf::type_id_v<webhook_call>: return to(services.webhooks);
+    case caf::type_id_v<node_fitness>: return to(services.rebalancer);
+    case caf::type_id_v<leader_change>:
+    case caf::type_id_v<leader_report>: return to(services.router);
     case caf::type_id_v<cluster_map>:
     case caf::type_id_v<node_report>:
     case caf::type_id_v<admin_call>:
-    case caf::type_id_v<join_request>: return to(world.controller);
+    case caf::type_id_v<join_request>: return to(services.controller);
     default: return {};
   }
 }

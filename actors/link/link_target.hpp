@@ -13,8 +13,8 @@ struct link_target {
   bool relays = false;
 };
 
-/// Finds the receiver. Only a link_relay goes on to another node from there.
-[[nodiscard]] link_target target_of(const services& world,
+/// Finds the receiver. Only a link_forward goes on to another node from there.
+[[nodiscard]] link_target target_of(const node_services& services,
                                     const caf::message& message);
 
 /// The shard of a client's command. Empty for other messages.

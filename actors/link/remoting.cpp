@@ -14,9 +14,9 @@
 
 #include "actors/link/middleman.hpp"
 #include "actors/messages/type_ids.hpp"
-#include "support/host_port.hpp"
 #include "net/admission/client_address.hpp"
 #include "net/discovery/probe.hpp"
+#include "support/host_port.hpp"
 
 #include <caf/io/all.hpp>
 

@@ -4,14 +4,14 @@
 // support/codec.hpp holds: new fields go at the end and have a default.
 #pragma once
 
-#include "support/cancel_token.hpp"
-#include "model/log/command.hpp"
 #include "model/frames/frame.hpp"
 #include "model/limits.hpp"
+#include "model/log/command.hpp"
 #include "model/token_rule.hpp"
 #include "net/http/http_service.hpp"
 #include "net/session/frame_sink.hpp"
 #include "push/sender.hpp"
+#include "support/cancel_token.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -30,7 +30,7 @@ struct conv_call {
   user_id user;
   session_id session;
   frame::op op;
-  asker by{};
+  cancel_token by{};
   /// The user is invisible, so others do not see typing and marks.
   bool hidden = false;
   /// A service or an admin does this: may do what an owner may do, and need not
@@ -47,7 +47,7 @@ struct user_call {
   user_id user;
   session_id session;
   frame::op op;
-  asker by{};
+  cancel_token by{};
   key_list makers{}; // the keys behind the sender
 };
 
@@ -111,7 +111,7 @@ struct list_users {
 struct list_events {
   frame::event_list request;
   user_id user{}; // whose turn it is at a reader. Empty: webhooks
-  asker by{};
+  cancel_token by{};
 };
 
 /// Answers a row for each of these users that is or ever was online.
@@ -124,7 +124,8 @@ struct presence_query {
 /// One encoded frame for one connection. All receivers share its bytes.
 struct delivery {
   net::outgoing outgoing;
-  /// The status that the receiving user has chosen. `offline`: no news of it.
+  /// The status that the receiving user has chosen. `offline`: it is not
+  /// reported.
   presence_status own = presence_status::offline;
 };
 
@@ -136,7 +137,7 @@ struct frame_origin {
 };
 
 /// The user whose presence a frame reports, for sessions that watch the user.
-struct presence_news {
+struct presence_update {
   frame::presence_row row;     // no user: not about presence
   std::vector<conv_id> groups; // the user's groups
 };
@@ -152,7 +153,7 @@ struct fan_out {
   std::uint16_t list = 0;
   frame_origin by = {};
   /// Sessions that watch this user get the frame, too. `users` is sorted then.
-  presence_news about = {};
+  presence_update about = {};
   /// `users` have left the frame's conversation, so they stop watching it.
   bool leaves = false;
 

@@ -1,5 +1,5 @@
 // Messages that keep the cluster together: between replicas, links, controllers
-// and stewards, and about who leads. Most go to other nodes, so the rule of
+// and rebalancers, and about who leads. Most go to other nodes, so the rule of
 // support/codec.hpp holds: new fields go at the end and have a default.
 #pragma once
 
@@ -116,7 +116,7 @@ struct leadership {
 
 /// Whether `node` leads a shard. The node sends this to all others on each
 /// change. When a link comes up it sends a leader_report instead.
-struct leader_news {
+struct leader_change {
   shard_id shard;
   log_term term;
   node_id node;
@@ -128,7 +128,7 @@ struct leader_news {
 /// does not serve any shard that is missing here.
 struct leader_report {
   node_id node;
-  std::vector<leader_news> led;
+  std::vector<leader_change> led;
 };
 
 /// A peer became reachable or unreachable.
@@ -138,9 +138,9 @@ struct link_changed {
   bool up = false;
 };
 
-/// Whether a node should lead now. Goes to the node's own steward, which tells
-/// the other stewards on each change and when a link comes up. A node with an
-/// obstacle is given no leadership.
+/// Whether a node should lead now. Goes to the node's own rebalancer, which
+/// tells the other rebalancers on each change and when a link comes up. A node
+/// with an obstacle is given no leadership.
 struct node_fitness {
   node_id node;
   lead_obstacle obstacle = lead_obstacle::none;
@@ -251,7 +251,7 @@ struct link_bye {
 
 /// A message from the link of `from` to the link of `to`. A third node forwards
 /// it, because the two cannot reach each other.
-struct link_relay {
+struct link_forward {
   node_id from;
   node_id to;
   node_id via;
@@ -316,7 +316,8 @@ struct purge_report {
   std::vector<shard_id> missing{};
 };
 
-// -- controllers, stewards and operators --------------------------------------
+// -- controllers, rebalancers and operators
+// --------------------------------------
 
 /// One replica, as its node sees it.
 struct replica_brief {
@@ -413,10 +414,10 @@ struct backup_report {
   std::vector<node_copy> nodes;
 };
 
-/// Asks a steward for a replica_brief of each replica on its node.
+/// Asks a rebalancer for a replica_brief of each replica on its node.
 struct read_replicas {};
 
-/// To the steward of a node that stops: hands over all that is led here.
+/// To the rebalancer of a node that stops: hands over all that is led here.
 /// Answers how many groups are still led here when nothing more can be done, at
 /// the latest after limits::quiesce_time.
 struct quiesce {};

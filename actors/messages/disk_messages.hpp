@@ -1,14 +1,14 @@
 // Messages to the actors that read and write the disk, and their answers. Some
-// go to other nodes, so the rule of support/codec.hpp holds: new fields go at the
-// end and have a default.
+// go to other nodes, so the rule of support/codec.hpp holds: new fields go at
+// the end and have a default.
 #pragma once
 
-#include "support/cancel_token.hpp"
 #include "model/feed.hpp"
 #include "model/frames/frame.hpp"
 #include "model/limits.hpp"
 #include "model/log/log.hpp"
 #include "storage/rocks/state_store.hpp"
+#include "support/cancel_token.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -37,12 +37,12 @@ struct read_conversation {
 struct read_history {
   user_id user;
   frame::msg_history request;
-  asker by{};
+  cancel_token by{};
   bool privileged = false; // as in conv_call
 };
 
 /// Answers the conversations that the user is in.
-struct read_links {
+struct read_memberships {
   user_id user;
   std::string after;
   std::size_t limit = 0;
@@ -50,29 +50,30 @@ struct read_links {
   std::vector<conv_id> left_among{};
 };
 
-/// Answers one frame::conv_summary per link whose conversation exists here, in
-/// order; ends with the first row that exceeds limits::page_bytes_max. Leaves
-/// out those that the user is not in, unless the call is `privileged`.
+/// Answers one frame::conv_summary per membership whose conversation exists
+/// here, in order; ends with the first row that exceeds limits::page_bytes_max.
+/// Leaves out those that the user is not in, unless the call is `privileged`.
 struct read_summaries {
   user_id user;
-  std::vector<conversation_link> links;
-  asker by{};
+  std::vector<membership_row> memberships;
+  cancel_token by{};
   bool privileged = false; // as in conv_call
 };
 
-/// Answers one frame::sync_row per link with news, within the page bounds.
+/// Answers one frame::sync_row per membership with changes, within the page
+/// bounds.
 struct read_sync {
   user_id user;
-  std::vector<conversation_link> links;
+  std::vector<membership_row> memberships;
   frame::since_list since;
-  asker by{};
+  cancel_token by{};
 };
 
 /// The rows of a frame::sync_page, and whether a limit cut them short.
 struct sync_rows {
   std::vector<frame::sync_row> rows;
   bool more = false;
-  reading work{}; // also for conversations without news
+  reading work{}; // also for conversations without changes
 };
 
 /// Answers the rows of those users that exist.
@@ -134,12 +135,12 @@ struct setting_value {
   std::optional<std::string> value;
 };
 
-/// Where to begin in a shard's event feed: at a place, at its end, or at a
+/// Where to begin in a shard's event feed: at a position, at its end, or at a
 /// time.
 struct feed_start {
   shard_id shard{};
-  feed_place place = feed_end;
-  std::optional<unix_ms> since{}; // instead of `place`: this time and later
+  feed_position position = feed_end;
+  std::optional<unix_ms> since{}; // instead of `position`: this time and later
   /// Instead of both: the first event that is not older, in the shard's own
   /// time. So a wrong clock cannot make events old.
   std::optional<std::uint32_t> age_s{};
@@ -152,12 +153,12 @@ struct read_feed {
   std::vector<feed_start> from;
   std::size_t limit = 0;
   std::vector<std::string> types{};
-  asker by{};
+  cancel_token by{};
 };
 
 struct feed_item {
   shard_id shard;
-  feed_place place = 0;
+  feed_position position = 0;
   unix_ms at_ms = 0;
   std::string json; // the event as clients get it
 };
@@ -165,9 +166,9 @@ struct feed_item {
 /// How far a shard's feed was read.
 struct feed_progress {
   shard_id shard;
-  feed_place begin = 0; // where the reader began
-  feed_place next = 0;  // every event before it is in `events`, or has no type
-                        // that was asked for
+  feed_position begin = 0; // where the reader began
+  feed_position next = 0;  // every event before it is in `events`, or has no
+                          // type that was asked for
   feed_bounds bounds{};
 };
 

@@ -41,9 +41,10 @@ constexpr bool
 template <class T>
 constexpr bool crosses_links
   = (handles<T, link_actor>) || (handles<T, link_peer_actor>)
-    || (handles<T, gate_actor>) || (std::is_same_v<T, link_relay>);
+    || (handles<T, gate_actor>) || (std::is_same_v<T, link_forward>);
 
-/// Encodes a message with support/codec.hpp, and passes it to CAF as one string.
+/// Encodes a message with support/codec.hpp, and passes it to CAF as one
+/// string.
 template <class T>
 struct message_access {
   static bool apply(caf::binary_serializer& sink,

@@ -1,4 +1,4 @@
-// The messages of the courier.
+// The messages of the outbox worker.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -8,9 +8,9 @@
 
 namespace caucus {
 
-/// COURIER: one per node: does the work in the durable outbox of the shards led
-/// here, with retries. Every piece of work is idempotent.
-using courier_actor = caf::typed_actor<
+/// OUTBOX WORKER: one per node: does the work in the durable outbox of the
+/// shards led here, with retries. Every piece of work is idempotent.
+using outbox_worker_actor = caf::typed_actor<
   // A shard's outbox has rows.
   caf::result<void>(outbox_ready),
   // This node begins or ceases to lead a shard.

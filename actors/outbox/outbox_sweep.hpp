@@ -11,7 +11,8 @@
 
 namespace caucus {
 
-/// What the courier must do next for a shard. It reports back to the sweep.
+/// What the outbox worker must do next for a shard. It reports back to the
+/// sweep.
 struct sweep_step {
   enum class kind : std::uint8_t {
     wait,   // until the work under way is done
@@ -43,7 +44,8 @@ public:
 
   /// The rows that a read has found. `limit`: how many the read asked for.
   [[nodiscard]] sweep_step found(std::vector<outbox_row> rows,
-                                 std::size_t limit = limits::courier_window) {
+                                 std::size_t limit
+                                 = limits::outbox_worker_window) {
     window_full_ = rows.size() >= limit;
     if (rows.empty())
       return end_of_window();

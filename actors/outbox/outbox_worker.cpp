@@ -1,17 +1,17 @@
 // Does the work in the outboxes on disk: tells other shards what has changed.
 #include "actors/outbox/outbox_worker.hpp"
 
+#include "actors/messages/type_ids.hpp"
+#include "actors/outbox/outbox_sweep.hpp"
+#include "actors/reading/reader_queries.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/backoff.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/messaging.hpp"
-#include "actors/outbox/outbox_sweep.hpp"
-#include "actors/reading/reader_queries.hpp"
-#include "actors/messages/type_ids.hpp"
-#include "model/log/command.hpp"
-#include "model/limits/feed.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "model/limits/feed.hpp"
+#include "model/log/command.hpp"
 
 #include <algorithm>
 #include <map>
@@ -22,15 +22,15 @@ namespace caucus {
 
 namespace {
 
-class courier_state {
+class outbox_worker_state {
 public:
-  static inline const char* name = "courier";
+  static inline const char* name = "outbox_worker";
 
-  courier_state(courier_actor::pointer self, services_ptr world,
-                std::uint32_t seed)
-    : self_(self), world_(std::move(world)), rng_(seed) {}
+  outbox_worker_state(outbox_worker_actor::pointer self, services_ptr services,
+                      std::uint32_t seed)
+    : self_(self), services_(std::move(services)), rng_(seed) {}
 
-  courier_actor::behavior_type make_behavior() {
+  outbox_worker_actor::behavior_type make_behavior() {
     return {[this](const outbox_ready& ready) {
               if (ready.untold)
                 wake_feed_readers();
@@ -46,7 +46,8 @@ private:
     /// Numbers this leadership. Late results of earlier ones are ignored.
     std::uint64_t epoch = 0;
     outbox_sweep sweep{};
-    backoff delay{limits::courier_retry_min, limits::courier_retry_max};
+    backoff delay{limits::outbox_worker_retry_min,
+                  limits::outbox_worker_retry_max};
     std::optional<mono_ms> retry_at{};
     /// New members by conversation, from the current window.
     std::map<conv_id, std::vector<user_id>> fresh{};
@@ -61,8 +62,8 @@ private:
   // -- shards that are led here -----------------------------------------------
 
   void on_leadership(const leadership& leadership) {
-    if (leadership.shard == control_shard && world_->webhooks)
-      self_->send(world_->webhooks, leadership);
+    if (leadership.shard == control_shard && services_->webhooks)
+      self_->send(services_->webhooks, leadership);
     if (!leadership.leading) {
       led_.erase(leadership.shard);
     } else if (leadership.applied_all) {
@@ -112,12 +113,12 @@ private:
   /// The log's time decides how old an event is. So a node whose clock is days
   /// ahead does not delete events that back ends have not read.
   void trim_one_feed(shard_epoch at) {
-    const bool off = world_->feed_ms == 0;
+    const bool off = services_->feed_ms == 0;
     const feed_start oldest{
       .shard = at.shard,
-      .age_s = static_cast<std::uint32_t>(world_->feed_ms / 1000)};
+      .age_s = static_cast<std::uint32_t>(services_->feed_ms / 1000)};
     self_
-      ->request(world_->background(), caf::infinite,
+      ->request(services_->background(), caf::infinite,
                 read_feed{.user = {}, .from = {oldest}, .limit = 0})
       .then(
         [this, at, off](const feed_part& found) {
@@ -126,7 +127,7 @@ private:
           const auto& feed = found.shards.front();
           if (feed.bounds.off != off
               || (!off && feed.begin > feed.bounds.begin))
-            propose_command(self_, *world_, at.shard,
+            propose_command(self_, *services_, at.shard,
                             trim_feed{feed.begin, off},
                             [](const apply_result&) {});
         },
@@ -142,7 +143,7 @@ private:
                               conv_id{"feed"},
                               {}};
     send_to_users(
-      self_, *world_,
+      self_, *services_,
       fan_out{std::make_shared<const std::vector<user_id>>(), {frame}, {}});
   }
 
@@ -172,14 +173,15 @@ private:
   [[nodiscard]] std::size_t window() const {
     const auto busy = std::ranges::count_if(
       led_, [](const auto& one) { return one.second.sweep.is_busy(); });
-    return std::clamp(limits::courier_rows_max / static_cast<std::size_t>(busy),
-                      limits::courier_window_min, limits::courier_window);
+    return std::clamp(
+      limits::outbox_worker_rows_max / static_cast<std::size_t>(busy),
+      limits::outbox_worker_window_min, limits::outbox_worker_window);
   }
 
   void read_rows(shard_epoch at, std::uint64_t after) {
     const auto limit = window();
     self_
-      ->request(world_->background(), caf::infinite,
+      ->request(services_->background(), caf::infinite,
                 read_outbox{at.shard, after, limit})
       .then(
         [this, at, limit](const std::vector<outbox_row>& rows) {
@@ -226,18 +228,18 @@ private:
       return put_watcher(at, row);
     if (row.reach)
       return put_reach(at, row);
-    ask(
-      at, row, world_->router,
-      make_proposal(shard_of(row.user), link_conversation{row.user, row.link}),
-      [this, at, row](const apply_result& result) {
-        link_done(at, row, result);
-      });
+    ask(at, row, services_->router,
+        make_proposal(shard_of(row.user),
+                      put_membership{row.user, row.membership}),
+        [this, at, row](const apply_result& result) {
+          membership_done(at, row, result);
+        });
   }
 
   void put_watcher(shard_epoch at, const outbox_row& row) {
     watcher_row watcher = *row.watcher;
     watcher.version = row.row;
-    ask(at, row, world_->router,
+    ask(at, row, services_->router,
         make_proposal(shard_of(row.user),
                       note_watcher{row.user, std::move(watcher)}),
         [this, at, row](const apply_result& result) {
@@ -250,33 +252,33 @@ private:
 
   /// Tells a new watcher the user's presence now. Later changes follow.
   void show_presence(shard_epoch at, const outbox_row& row) {
-    ask(at, row, world_->router, presence_query{{row.user}},
+    ask(at, row, services_->router, presence_query{{row.user}},
         [this, at, row](const std::vector<frame::presence_row>& found) {
           const auto watcher = std::make_shared<const std::vector<user_id>>(
             1, row.watcher->watcher);
           for (const auto& one : found)
-            send_to_users(self_, *world_,
+            send_to_users(self_, *services_,
                           fan_out{watcher, {presence_frame(one)}, {}});
           row_done(at, row.row, true);
         });
   }
 
-  void link_done(shard_epoch at, const outbox_row& row,
-                 const apply_result& result) {
+  void membership_done(shard_epoch at, const outbox_row& row,
+                       const apply_result& result) {
     auto* shard = find(at);
     if (shard == nullptr)
       return;
     const bool linked = result.error == errc::none;
-    if (linked && row.link.gone) {
-      if (const auto i = shard->fresh.find(row.link.conv);
+    if (linked && row.membership.gone) {
+      if (const auto i = shard->fresh.find(row.membership.conv);
           i != shard->fresh.end())
         std::erase(i->second, row.user); // added and removed at once
       return tell_gone(at, row);
     }
     // An earlier try may have updated the list, and told nobody. Then a session
     // whose `sync` came before that does not know the conversation.
-    if (linked && (result.fresh || result.seq == row.link.version))
-      shard->fresh[row.link.conv].push_back(row.user);
+    if (linked && (result.fresh || result.seq == row.membership.version))
+      shard->fresh[row.membership.conv].push_back(row.user);
     // A refusal by apply is final: another try would be refused as well.
     row_done(at, row.row, true);
   }
@@ -293,7 +295,7 @@ private:
 
   void finish(shard_epoch at, std::vector<std::uint64_t> rows) {
     propose_command(
-      self_, *world_, at.shard, finish_outbox{std::move(rows)},
+      self_, *services_, at.shard, finish_outbox{std::move(rows)},
       [this, at](const apply_result& result) {
         if (auto* shard = find(at))
           take_step(at, shard->sweep.finished(result.error == errc::none));
@@ -304,9 +306,9 @@ private:
     if (shard.retry_at)
       return;
     shard.retry_at = mono_now(self_) + shard.delay.next(rng_).count();
-    world_->events.add(log_level::info, "outbox_delayed", {},
-                       "what other shards must know (new conversations, "
-                       "contacts) did not reach them; it is tried again");
+    services_->events.add(log_level::info, "outbox_delayed", {},
+                          "what other shards must know (new conversations, "
+                          "contacts) did not reach them; it is tried again");
     timer_.arm(self_, *shard.retry_at);
   }
 
@@ -317,7 +319,7 @@ private:
       auto whom
         = std::make_shared<const std::vector<user_id>>(std::move(users));
       self_
-        ->request(world_->background(), caf::infinite,
+        ->request(services_->background(), caf::infinite,
                   read_conversation{conv, true})
         .then(
           [this, whom](const conv_snapshot& found) { tell_added(found, whom); },
@@ -331,7 +333,8 @@ private:
   /// may have crashed before it told the user. Skips a user who has joined
   /// again.
   void tell_gone(shard_epoch at, const outbox_row& row) {
-    ask(at, row, world_->background(), read_summaries{row.user, {row.link}},
+    ask(at, row, services_->background(),
+        read_summaries{row.user, {row.membership}},
         [this, at, row](const std::vector<frame::conv_summary>& found) {
           if (find(at) == nullptr)
             return; // the next leader does it
@@ -342,13 +345,14 @@ private:
   }
 
   void tell_removed(const outbox_row& row) {
-    const frame::conv_removed_event news{row.link.conv};
-    auto frame = ordered_frame(news, row.link.conv, row.link.version);
+    const frame::conv_removed_event event{row.membership.conv};
+    auto frame
+      = ordered_frame(event, row.membership.conv, row.membership.version);
     fan_out broadcast{std::make_shared<const std::vector<user_id>>(1, row.user),
                       {std::move(frame)},
                       {}};
     broadcast.leaves = true;
-    send_to_users(self_, *world_, broadcast);
+    send_to_users(self_, *services_, broadcast);
   }
 
   void tell_added(const conv_snapshot& conv,
@@ -359,7 +363,7 @@ private:
       return;
     const auto frame
       = ordered_frame(added_event(conv), conv.row->conv, conv.row->head);
-    send_to_users(self_, *world_, fan_out{std::move(users), {frame}, {}});
+    send_to_users(self_, *services_, fan_out{std::move(users), {frame}, {}});
   }
 
   // -- who can be reached by push ---------------------------------------------
@@ -385,9 +389,9 @@ private:
   }
 
   void read_reached(const std::shared_ptr<reach_job>& job) {
-    ask(job->at, job->row, world_->background(),
-        read_links{job->row.user, job->after, limits::list_page_max},
-        [this, job](const std::vector<conversation_link>& found) {
+    ask(job->at, job->row, services_->background(),
+        read_memberships{job->row.user, job->after, limits::list_page_max},
+        [this, job](const std::vector<membership_row>& found) {
           job->last = found.size() < limits::list_page_max;
           if (!found.empty())
             job->after = found.back().conv.value();
@@ -396,16 +400,16 @@ private:
   }
 
   void tell_reached(const std::shared_ptr<reach_job>& job,
-                    const std::vector<conversation_link>& where) {
+                    const std::vector<membership_row>& where) {
     job->open = 1; // for the page itself, until the loop ends
-    for (const auto& link : where) {
+    for (const auto& membership : where) {
       ++job->open;
-      propose_command(
-        self_, *world_, shard_of(link.conv),
-        note_reach{link.conv, job->row.user, job->row.row, job->row.reach->on},
-        [this, job](const apply_result& result) {
-          count_reach_answer(job, result.error == errc::none);
-        });
+      propose_command(self_, *services_, shard_of(membership.conv),
+                      note_reach{membership.conv, job->row.user, job->row.row,
+                                 job->row.reach->on},
+                      [this, job](const apply_result& result) {
+                        count_reach_answer(job, result.error == errc::none);
+                      });
     }
     count_reach_answer(job, true);
   }
@@ -420,8 +424,8 @@ private:
       read_reached(job);
   }
 
-  courier_actor::pointer self_;
-  services_ptr world_;
+  outbox_worker_actor::pointer self_;
+  services_ptr services_;
   std::minstd_rand rng_;
   std::uint64_t last_epoch_ = 0;
   std::unordered_map<shard_id, led_shard> led_;
@@ -431,10 +435,11 @@ private:
 
 } // namespace
 
-courier_actor spawn_courier(caf::actor_system& system, services_ptr world,
-                            std::uint32_t seed) {
-  return system.spawn<courier_actor::stateful_impl<courier_state>>(
-    std::move(world), seed);
+outbox_worker_actor spawn_outbox_worker(caf::actor_system& system,
+                                        services_ptr services,
+                                        std::uint32_t seed) {
+  return system.spawn<outbox_worker_actor::stateful_impl<outbox_worker_state>>(
+    std::move(services), seed);
 }
 
 } // namespace caucus

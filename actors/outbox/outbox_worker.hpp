@@ -15,8 +15,8 @@ namespace caucus {
 /// groups do not delay clients' commands.
 ///
 /// `seed`: for the jitter of retries.
-[[nodiscard]] courier_actor spawn_courier(caf::actor_system& system,
-                                          services_ptr world,
-                                          std::uint32_t seed);
+[[nodiscard]] outbox_worker_actor spawn_outbox_worker(caf::actor_system& system,
+                                                      services_ptr services,
+                                                      std::uint32_t seed);
 
 } // namespace caucus

@@ -1,11 +1,11 @@
 // The actor of one user who is online.
 #include "actors/presence/presence.hpp"
 
-#include "actors/services/event_frames.hpp"
-#include "actors/runtime/fresh_seed.hpp"
-#include "actors/services/messaging.hpp"
-#include "actors/presence/presence_logic.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/presence/presence_logic.hpp"
+#include "actors/runtime/fresh_seed.hpp"
+#include "actors/services/event_frames.hpp"
+#include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
 #include "net/session/frame_sink.hpp"
 
@@ -28,10 +28,10 @@ class presence_state {
 public:
   static inline const char* name = "presence";
 
-  presence_state(presence_actor::pointer self, services_ptr world,
+  presence_state(presence_actor::pointer self, services_ptr services,
                  const frame::presence_row& before, shard_actor shard,
                  log_term term)
-    : self_(self), world_(std::move(world)), user_(before.user),
+    : self_(self), services_(std::move(services)), user_(before.user),
       shard_(std::move(shard)), origin_{shard_of(user_), term}, logic_(before),
       me_(std::make_shared<const std::vector<user_id>>(1, user_)),
       peers_(std::make_shared<const std::vector<user_id>>()), told_(peers_),
@@ -56,7 +56,7 @@ private:
   /// Uses `await`: other messages wait until the answer is there. So an
   /// invisible user is not visible even for a moment.
   void read_choice() {
-    self_->request(world_->reader(), caf::infinite, read_users{{user_}})
+    self_->request(services_->reader(), caf::infinite, read_users{{user_}})
       .await(
         [this](const std::vector<user_row>& found) {
           if (found.empty())
@@ -64,7 +64,7 @@ private:
           const auto& counts = found.front().conversations;
           price_ = presence_units(counts.all, counts.groups, 0);
           wanted_ = found.front().chosen;
-          logic_.recall(found.front(), world_->now());
+          logic_.recall(found.front(), services_->now());
         },
         // The shard starts a new actor.
         [this](const caf::error& why) { self_->quit(why); });
@@ -81,12 +81,12 @@ private:
     const auto status = op->status;
     if (std::exchange(wanted_, status) == status && choosing_ == 0)
       return frame::reply{frame::done{}};
-    const auto now = world_->now();
+    const auto now = services_->now();
     auto promise = self_->make_response_promise<frame::reply>();
     ++choosing_;
     ++saving_;
     propose_command(
-      self_, *world_, shard_of(user_), choose_status{user_, status, now},
+      self_, *services_, shard_of(user_), choose_status{user_, status, now},
       [this, status, now, promise](const apply_result& result) mutable {
         --choosing_;
         --saving_;
@@ -113,7 +113,7 @@ private:
 
   void on_up(const session_up& session) {
     ++handled_;
-    logic_.up(session.session, world_->now());
+    logic_.up(session.session, services_->now());
     leaving_ = false;
     if (!session.again)
       newcomers_.emplace_back(session.session, session.node);
@@ -125,7 +125,7 @@ private:
 
   void on_down(const session_down& session) {
     ++handled_;
-    logic_.down(session.session, world_->now());
+    logic_.down(session.session, services_->now());
     report();
   }
 
@@ -133,7 +133,7 @@ private:
     if (logic_.has_sessions())
       return;
     leaving_ = true;
-    if (logic_.expire(world_->now())) {
+    if (logic_.expire(services_->now())) {
       report();
       refresh();
       save();
@@ -163,7 +163,7 @@ private:
   void announce() {
     const auto shown = logic_.shown();
     if (std::exchange(announced_, shown.status) != shown.status)
-      send_to_users(self_, *world_,
+      send_to_users(self_, *services_,
                     {.users = told_,
                      .content = {presence_frame(shown)},
                      .by = origin_,
@@ -178,7 +178,7 @@ private:
     if (newcomers_.empty())
       return;
     self_
-      ->request(world_->reader(), caf::infinite,
+      ->request(services_->reader(), caf::infinite,
                 read_contacts{user_, {}, limits::contacts_max})
       .then(
         [this, sessions = std::exchange(newcomers_, {}),
@@ -194,7 +194,7 @@ private:
   void greet_with(const newcomers& sessions, people peers) {
     if (peers->empty())
       return tell_newcomers(sessions, {});
-    self_->request(world_->router, caf::infinite, presence_query{*peers})
+    self_->request(services_->router, caf::infinite, presence_query{*peers})
       .then(
         [this, sessions](std::vector<frame::presence_row>& rows) {
           greet_failures_ = 0;
@@ -229,12 +229,12 @@ private:
     if (rows.empty())
       return;
     for (const auto& [session, node] : sessions)
-      send_to_session(self_, *world_, node,
+      send_to_session(self_, *services_, node,
                       session_greeting{user_, session, rows});
   }
 
   void tell_own_sessions(const frame::presence_row& row) {
-    send_to_users(self_, *world_,
+    send_to_users(self_, *services_,
                   {.users = me_,
                    .content = {presence_frame(row), row.status},
                    .by = origin_});
@@ -250,7 +250,7 @@ private:
     if (std::exchange(saved_online_, online) == online)
       return;
     ++saving_;
-    propose_command(self_, *world_, shard_of(user_),
+    propose_command(self_, *services_, shard_of(user_),
                     set_last_seen{user_, own.last_seen_ms, own.status},
                     [this, online](const apply_result& result) {
                       if (result.error != errc::none)
@@ -279,26 +279,27 @@ private:
     load_failures_ = 0;
     found_peers_.clear();
     groups_.clear();
-    links_read_ = 0;
+    memberships_read_ = 0;
     read_peers({});
   }
 
   /// Reads the user's conversations, page by page.
   void read_peers(const std::string& after) {
     self_
-      ->request(world_->reader(), caf::infinite,
-                read_links{user_, after, limits::list_page_max})
+      ->request(services_->reader(), caf::infinite,
+                read_memberships{user_, after, limits::list_page_max})
       .then(
-        [this](const std::vector<conversation_link>& links) {
-          for (const auto& link : links)
-            if (link.kind == conv_kind::group)
-              groups_.push_back(link.conv);
-            else if (!link.peer.value().empty() && link.peer != user_)
-              found_peers_.push_back(link.peer);
-          links_read_ += links.size();
-          if (links.size() == limits::list_page_max
-              && links_read_ < limits::presence_peers_max)
-            read_peers(links.back().conv.value());
+        [this](const std::vector<membership_row>& memberships) {
+          for (const auto& membership : memberships)
+            if (membership.kind == conv_kind::group)
+              groups_.push_back(membership.conv);
+            else if (!membership.peer.value().empty()
+                     && membership.peer != user_)
+              found_peers_.push_back(membership.peer);
+          memberships_read_ += memberships.size();
+          if (memberships.size() == limits::list_page_max
+              && memberships_read_ < limits::presence_peers_max)
+            read_peers(memberships.back().conv.value());
           else
             ask_members();
         },
@@ -308,7 +309,7 @@ private:
   void ask_members() {
     if (groups_.empty())
       return read_watchers();
-    self_->request(world_->router, caf::infinite, read_members{groups_})
+    self_->request(services_->router, caf::infinite, read_members{groups_})
       .then(
         [this](const std::vector<user_id>& members) {
           found_peers_.insert(found_peers_.end(), members.begin(),
@@ -322,9 +323,10 @@ private:
   void retry_members() {
     if (++load_failures_ > limits::presence_peer_tries_max) {
       // Gives up, and tells those who were known before.
-      world_->events.add(log_level::warning, "presence_incomplete", {},
-                         "who is to be told of a user's presence could not be "
-                         "found out: a shard has had no leader for long");
+      services_->events.add(
+        log_level::warning, "presence_incomplete", {},
+        "who is to be told of a user's presence could not be "
+        "found out: a shard has had no leader for long");
       found_peers_.insert(found_peers_.end(), peers_->begin(), peers_->end());
       read_watchers();
       return;
@@ -335,7 +337,8 @@ private:
 
   void read_watchers() {
     self_
-      ->request(world_->reader(), caf::infinite, caucus::read_watchers{user_})
+      ->request(services_->reader(), caf::infinite,
+                caucus::read_watchers{user_})
       .then(
         [this](std::vector<user_id>& watchers) {
           // Without watchers, both share one list.
@@ -351,7 +354,7 @@ private:
 
   void finish_refresh() {
     loading_ = false;
-    price_ = presence_units(links_read_, groups_.size(), 0);
+    price_ = presence_units(memberships_read_, groups_.size(), 0);
     announce();
     greet();
     leave_if_done();
@@ -368,7 +371,7 @@ private:
   }
 
   presence_actor::pointer self_;
-  services_ptr world_;
+  services_ptr services_;
   user_id user_;
   shard_actor shard_;
   frame_origin origin_;
@@ -386,7 +389,7 @@ private:
   bool loading_ = false;
   std::vector<user_id> found_peers_; // people found so far
   std::vector<conv_id> groups_;      // the user's groups, when last read
-  std::size_t links_read_ = 0;
+  std::size_t memberships_read_ = 0;
   std::uint32_t price_ = 0; // of `refresh`, as far as the user's list is known
   int load_failures_ = 0;
   /// The status proposed last. `offline`: what is on disk is unknown.
@@ -399,11 +402,11 @@ private:
 
 } // namespace
 
-presence_actor spawn_presence(caf::actor_system& system, services_ptr world,
+presence_actor spawn_presence(caf::actor_system& system, services_ptr services,
                               const frame::presence_row& before,
                               shard_actor shard, log_term term) {
   return system.spawn<presence_actor::stateful_impl<presence_state>>(
-    std::move(world), before, std::move(shard), term);
+    std::move(services), before, std::move(shard), term);
 }
 
 } // namespace caucus

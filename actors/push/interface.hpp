@@ -13,7 +13,7 @@ namespace caucus {
 /// PUSHER: one per node, on a thread of its own: notifies the devices of users
 /// who are away and lack messages, in the shards led here.
 using pusher_actor = caf::typed_actor<
-  // A shard may have news or pushes.
+  // A shard may have unpushed messages or pushes.
   caf::result<void>(outbox_ready),
   // This node begins or ceases to lead a shard.
   caf::result<void>(leadership),
@@ -28,7 +28,8 @@ using webhooks_actor = caf::typed_actor<
   // From the router. errc::unavailable: this node does not lead, or another
   // change is under way. errc::user_not_found: there is no such webhook.
   caf::result<webhook_answer>(webhook_call),
-  // From the courier: this node begins or ceases to lead the control group.
+  // From the outbox worker: this node begins or ceases to lead the control
+  // group.
   caf::result<void>(leadership),
   // INTERNAL: from the sender's thread: the receiver's answer.
   caf::result<void>(push_done),

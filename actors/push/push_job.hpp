@@ -37,9 +37,10 @@ enum class push_outcome : std::uint8_t {
   return push_outcome::refused;
 }
 
-/// The push of one conversation's news to one user's devices. Each device is
-/// told once and retried on its own, so one that fails delays no other. A newer
-/// message is told to all again. Time and random numbers are arguments.
+/// The push of one conversation's new messages to one user's devices. Each
+/// device is told once and retried on its own, so one that fails delays no
+/// other. A newer message is told to all again. Time and random numbers are
+/// arguments.
 class push_job {
 public:
   enum class step : std::uint8_t {

@@ -1,11 +1,11 @@
 // Notifies the devices of users who are away that there is something new.
 #include "actors/push/pusher.hpp"
 
+#include "actors/messages/type_ids.hpp"
+#include "actors/push/push_job.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/messaging.hpp"
-#include "actors/push/push_job.hpp"
-#include "actors/messages/type_ids.hpp"
 
 #include <random>
 
@@ -13,7 +13,7 @@ namespace caucus {
 
 namespace {
 
-/// Works on two tables of the shards that are led here. `news` has
+/// Works on two tables of the shards that are led here. `unpushed` has
 /// conversations with messages that members with a device may lack: the pusher
 /// tells the shards of these members, once for many messages. `push` has users
 /// who lack messages: if they are offline, the pusher tells their devices how
@@ -63,13 +63,13 @@ private:
 
   struct led_shard {
     std::optional<mono_ms> check_at{};
-    /// Where the last check of `news` ended. The next one begins there, so that
-    /// busy conversations do not hide others.
-    conv_id news_after{};
+    /// Where the last check of `unpushed` ended. The next one begins there, so
+    /// that busy conversations do not hide others.
+    conv_id unpushed_after{};
   };
 
-  /// Tells a conversation's members that there is news, one page at a time.
-  struct news_job {
+  /// Tells a conversation's members of new messages, one page at a time.
+  struct fan_out_job {
     conv_id conv;
     message_seq seq;
     user_id after{};
@@ -119,7 +119,7 @@ private:
         due.push_back(shard);
       }
     for (const auto shard : due) {
-      check_news(shard);
+      check_unpushed(shard);
       check_pushes(shard);
     }
     for (const auto& [shard, led] : led_)
@@ -127,25 +127,25 @@ private:
         schedule_check(shard, *led.check_at);
   }
 
-  // -- news of conversations --------------------------------------------------
+  // -- unpushed messages ------------------------------------------------------
 
-  void check_news(shard_id shard) {
-    auto& after = led_.at(shard).news_after;
-    const auto found = deps_.state->news(shard, after, limits::push_page);
+  void check_unpushed(shard_id shard) {
+    auto& after = led_.at(shard).unpushed_after;
+    const auto found = deps_.state->unpushed(shard, after, limits::push_page);
     const bool last = found.size() < limits::push_page;
     if (!last || !after.value().empty())
       schedule_check(shard, mono_now(self_) + in_ms(limits::push_delay));
     after = last ? conv_id{} : found.back().conv;
     for (const auto& item : found) {
-      if (news_.contains(item.conv))
+      if (unpushed_.contains(item.conv))
         continue; // checked again when that job ends
-      auto job = std::make_shared<news_job>(item.conv, item.seq);
-      news_.emplace(item.conv, job);
+      auto job = std::make_shared<fan_out_job>(item.conv, item.seq);
+      unpushed_.emplace(item.conv, job);
       tell_members(job);
     }
   }
 
-  void tell_members(const std::shared_ptr<news_job>& job) {
+  void tell_members(const std::shared_ptr<fan_out_job>& job) {
     const auto users
       = deps_.state->reachable(job->conv, job->after, limits::push_page);
     job->last = users.size() < limits::push_page;
@@ -156,36 +156,38 @@ private:
         continue;
       ++job->open;
       ++job->told;
-      propose_command(self_, *deps_.world, shard_of(user),
-                      note_news{user, job->conv, job->seq, deps_.world->now()},
-                      [this, job](const apply_result& result) {
-                        member_told(job, result.error == errc::none);
-                      });
+      propose_command(
+        self_, *deps_.services, shard_of(user),
+        queue_push{user, job->conv, job->seq, deps_.services->now()},
+        [this, job](const apply_result& result) {
+          member_told(job, result.error == errc::none);
+        });
     }
     member_told(job, true); // the page itself
   }
 
-  void member_told(const std::shared_ptr<news_job>& job, bool ok) {
+  void member_told(const std::shared_ptr<fan_out_job>& job, bool ok) {
     job->failed |= !ok;
     if (--job->open > 0)
       return;
     if (job->failed || !led_.contains(shard_of(job->conv))) {
-      drop_news(job->conv, limits::push_retry_min);
+      drop_unpushed(job->conv, limits::push_retry_min);
     } else if (job->last) {
-      finish_news_job(job);
+      finish_fan_out_job(job);
     } else {
       job->open = 1;
       tell_members(job);
     }
   }
 
-  /// Deletes the row, unless there is newer news. Then the conversation rests.
-  void finish_news_job(const std::shared_ptr<news_job>& job) {
+  /// Deletes the row, unless there is a newer message. Then the conversation
+  /// rests.
+  void finish_fan_out_job(const std::shared_ptr<fan_out_job>& job) {
     propose_command(
-      self_, *deps_.world, shard_of(job->conv),
-      finish_news{{}, job->conv, job->seq}, [this, job](const apply_result&) {
+      self_, *deps_.services, shard_of(job->conv),
+      finish_push{{}, job->conv, job->seq}, [this, job](const apply_result&) {
         self_->run_delayed(job->told * limits::push_member_rest, [this, job] {
-          drop_news(job->conv, limits::push_delay);
+          drop_unpushed(job->conv, limits::push_delay);
         });
         schedule_check(shard_of(job->conv),
                        mono_now(self_) + in_ms(limits::push_delay));
@@ -193,8 +195,8 @@ private:
   }
 
   /// Ends the conversation's job, and checks its shard again after `wait`.
-  void drop_news(const conv_id& conv, std::chrono::milliseconds wait) {
-    news_.erase(conv);
+  void drop_unpushed(const conv_id& conv, std::chrono::milliseconds wait) {
+    unpushed_.erase(conv);
     schedule_check(shard_of(conv), mono_now(self_) + wait.count());
   }
 
@@ -255,8 +257,8 @@ private:
   /// Asks the conversation's shard what the user has received and read.
   void read_summary(const job_key& key, const job_ptr& job) {
     self_
-      ->request(deps_.world->router, limits::command_timeout,
-                read_summaries{key.user, {conversation_link{.conv = key.conv}}})
+      ->request(deps_.services->router, limits::command_timeout,
+                read_summaries{key.user, {membership_row{.conv = key.conv}}})
       .then(
         [this, key, job](const std::vector<frame::conv_summary>& found) {
           if (is_current(key, job))
@@ -323,7 +325,7 @@ private:
 
   void send_one(std::uint64_t number, const request_row& row) {
     auto request
-      = deps_.maker->make(row.device, row.notice, deps_.world->now());
+      = deps_.maker->make(row.device, row.notice, deps_.services->now());
     if (!request) {
       push::answer none{.forbidden = true, .text = "no way to this device"};
       self_->send(self_, push_done{number, std::move(none)});
@@ -340,7 +342,7 @@ private:
     if (row.empty())
       return;
     --under_way_;
-    const auto& [key, job, device, news] = row.mapped();
+    const auto& [key, job, device, notice] = row.mapped();
     const auto outcome = judge(done.answer);
     auto why = done.answer.status == 0 ? done.answer.text
                                        : std::to_string(done.answer.status);
@@ -351,14 +353,14 @@ private:
     if (outcome == push_outcome::gone) {
       ++deps_.stats->gone;
       // Removes it only if it was not registered with a new target since.
-      propose_command(self_, *deps_.world, key.shard,
+      propose_command(self_, *deps_.services, key.shard,
                       set_device{key.user, device, false},
                       [](const apply_result&) {
                         // If this fails, the next push gets the same answer.
                       });
     } else if (outcome == push_outcome::refused) {
       deps_.stats->give_up(
-        {deps_.world->now(), key.user, key.conv, device.device, why});
+        {deps_.services->now(), key.user, key.conv, device.device, why});
     }
     job->answered(device.device, done.answer, std::move(why), mono_now(self_),
                   rng_);
@@ -371,7 +373,7 @@ private:
     const auto step = job->next([this] { return is_crowded(); });
     for (const auto& [device, why] : job->take_given_up())
       deps_.stats->give_up(
-        {deps_.world->now(), key.user, key.conv, device, why});
+        {deps_.services->now(), key.user, key.conv, device, why});
     if (step == push_job::step::retry)
       schedule_check(key.shard, job->due());
     else if (step == push_job::step::finish)
@@ -391,8 +393,8 @@ private:
   /// Deletes the job's row, unless it has newer messages: then checks it again.
   void finish(const job_key& key, const job_ptr& job) {
     propose_command(
-      self_, *deps_.world, key.shard,
-      finish_news{key.user, key.conv, job->seq()},
+      self_, *deps_.services, key.shard,
+      finish_push{key.user, key.conv, job->seq()},
       [this, key, job](const apply_result& result) {
         if (!is_current(key, job))
           return;
@@ -451,7 +453,7 @@ private:
   std::minstd_rand rng_;
   std::map<shard_id, led_shard> led_;
   tick_timer timer_;
-  std::map<conv_id, std::shared_ptr<news_job>> news_;
+  std::map<conv_id, std::shared_ptr<fan_out_job>> unpushed_;
   std::map<job_key, job_ptr> jobs_;
   /// By rising number. Those above `last_sent_` have not been sent yet.
   std::map<std::uint64_t, request_row> requests_;

@@ -9,7 +9,7 @@
 namespace caucus {
 
 struct pusher_deps {
-  services_ptr world;
+  services_ptr services;
   storage::state_store* state = nullptr;
   std::shared_ptr<push::sender> sender;
   std::shared_ptr<const push::request_maker> maker;

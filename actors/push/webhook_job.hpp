@@ -3,8 +3,8 @@
 
 #include "actors/runtime/backoff.hpp"
 #include "model/error.hpp"
-#include "model/limits/feed.hpp"
 #include "model/frames/frame.hpp"
+#include "model/limits/feed.hpp"
 #include "model/webhook.hpp"
 #include "net/encoding/json_reader.hpp"
 #include "net/encoding/json_writer.hpp"

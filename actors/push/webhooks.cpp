@@ -1,12 +1,12 @@
 // Sends the event feed to the webhooks.
 #include "actors/push/webhooks.hpp"
 
+#include "actors/messages/type_ids.hpp"
+#include "actors/push/webhook_job.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
-#include "actors/push/webhook_job.hpp"
-#include "actors/messages/type_ids.hpp"
-#include "support/codec.hpp"
 #include "push/webhook_signature.hpp"
+#include "support/codec.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -96,7 +96,7 @@ private:
   void load(std::string setting, F f) {
     ++loading_;
     self_
-      ->request(deps_.world->background(), caf::infinite,
+      ->request(deps_.services->background(), caf::infinite,
                 read_setting{std::move(setting)})
       .then([this, term = term_, f](const setting_value& found) {
         if (term != term_)
@@ -129,7 +129,7 @@ private:
       return refuse(errc::unavailable, not_here);
     if (call.op == webhook_op::put)
       if (const auto fault
-          = push::url_fault(call.hook.url, deps_.world->push_private);
+          = push::url_fault(call.hook.url, deps_.services->push_private);
           !fault.empty())
         return refuse(errc::bad_request, "`url` " + fault);
     const auto caller = self_->make_response_promise<webhook_answer>();
@@ -152,7 +152,7 @@ private:
 
   /// Returns why the change is impossible. Otherwise answers `caller` later.
   caf::error change(const webhook_call& call, promise caller) {
-    const auto now = deps_.world->now();
+    const auto now = deps_.services->now();
     change_job change{.caller = std::move(caller),
                       .term = term_,
                       .name = call.hook.name,
@@ -186,8 +186,8 @@ private:
   }
 
   /// Stores the progress first: a webhook without it would begin at the wrong
-  /// place after a crash. A removed webhook's progress is deleted last. The old
-  /// job stops first, so that it cannot store an older progress afterwards.
+  /// position after a crash. A removed webhook's progress is deleted last. The
+  /// old job stops first, so that it cannot store an older progress afterwards.
   void begin(const std::shared_ptr<change_job>& change) {
     writes_ = true;
     if (const auto found = jobs_.extract(change->name); !found.empty())
@@ -230,7 +230,7 @@ private:
 
   void store(std::string setting, std::string value,
              std::function<void(errc)> then) {
-    propose_command(self_, *deps_.world, control_shard,
+    propose_command(self_, *deps_.services, control_shard,
                     set_setting{std::move(setting), std::move(value)},
                     [then](const apply_result& result) { then(result.error); });
   }
@@ -269,7 +269,7 @@ private:
       const auto since = running->job.progress().caught_up_ms;
       oldest = oldest == 0 ? since : std::min(oldest, since);
     }
-    deps_.world->hooks.caught_up_ms = oldest;
+    deps_.services->hooks.caught_up_ms = oldest;
   }
 
   /// Whether the job was not replaced or ended in the meantime.
@@ -298,18 +298,18 @@ private:
 
   void read(const job_ptr& job) {
     self_
-      ->request(deps_.world->router, caf::infinite,
+      ->request(deps_.services->router, caf::infinite,
                 list_events{job->job.question()})
       .then(
         [this, job](frame::reply& reply) {
           job->job.found(std::get<frame::event_page>(std::move(reply)),
                          push::new_webhook_id(), mono_now(self_),
-                         deps_.world->now());
+                         deps_.services->now());
           run(job);
         },
         [this, job](const caf::error& why) {
           if (to_errc(why) == errc::cursor_expired) {
-            ++deps_.world->hooks.expired;
+            ++deps_.services->hooks.expired;
             warn(job, "webhook_events_lost",
                  "events were deleted before the receiver took them");
           }
@@ -320,7 +320,7 @@ private:
 
   void send(const job_ptr& job) {
     deps_.sender->send(
-      job->job.request(deps_.world->now()),
+      job->job.request(deps_.services->now()),
       [number = job->number, me = webhooks_actor{self_}](push::answer got) {
         caf::anon_send(me, push_done{number, std::move(got)});
       });
@@ -333,7 +333,7 @@ private:
     if (found == jobs_.end())
       return;
     const auto job = found->second;
-    auto& counts = deps_.world->hooks;
+    auto& counts = deps_.services->hooks;
     const auto outcome = job->job.answered(done.answer, mono_now(self_), rng_);
     counts.events += outcome.taken;
     if (outcome.taken == 0)
@@ -349,7 +349,7 @@ private:
   /// The name is part of the event, so that one webhook cannot hide another.
   void warn(const job_ptr& job, const std::string& event,
             std::string_view why) {
-    deps_.world->events.add(
+    deps_.services->events.add(
       log_level::warning, event + " webhook=" + job->job.hook().name, {}, why);
   }
 

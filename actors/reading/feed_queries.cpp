@@ -15,8 +15,8 @@ namespace caucus {
 namespace {
 
 /// After everything that is applied.
-feed_place end_of_feed(storage::state_store& store, shard_id shard) {
-  return place_of(log_index{store.applied(shard).value() + 1}, 0);
+feed_position end_of_feed(storage::state_store& store, shard_id shard) {
+  return position_of(log_index{store.applied(shard).value() + 1}, 0);
 }
 
 std::optional<frame::event> load_event(storage::state_store& store,
@@ -43,11 +43,11 @@ std::optional<frame::event> load_event(storage::state_store& store,
   return std::nullopt;
 }
 
-/// The place of the first row for which `fits` is true. It must also be true
+/// The position of the first row for which `fits` is true. It must also be true
 /// for all later ones.
 template <class Fits>
-feed_place find_row(storage::state_store& store, shard_id shard,
-                    feed_place high, Fits fits) {
+feed_position find_row(storage::state_store& store, shard_id shard,
+                       feed_position high, Fits fits) {
   auto low = store.bounds_of_feed(shard).begin;
   high = std::max(low, high);
   while (low < high) {
@@ -56,15 +56,15 @@ feed_place find_row(storage::state_store& store, shard_id shard,
     if (found.empty() || fits(found.front()))
       high = middle;
     else
-      low = found.front().place + 1;
+      low = found.front().position + 1;
   }
   return low;
 }
 
 /// `end`: after all rows. The times of a shard's events rise, apart from the
 /// small differences between clocks.
-feed_place find_begin(storage::state_store& store, const feed_start& start,
-                      feed_place end) {
+feed_position find_begin(storage::state_store& store, const feed_start& start,
+                         feed_position end) {
   if (start.age_s)
     return find_row(
       store, start.shard, end,
@@ -76,63 +76,64 @@ feed_place find_begin(storage::state_store& store, const feed_start& start,
     return find_row(store, start.shard, end, [&start](const feed_row& row) {
       return row.at_ms >= *start.since;
     });
-  return start.place == feed_end ? end : start.place;
+  return start.position == feed_end ? end : start.position;
 }
 
 /// Finds the rows to begin with.
-feed_lane<feed_row> open_lane(storage::state_store& store,
-                              const feed_start& start, std::size_t limit,
-                              feed_progress& progress) {
+shard_feed<feed_row> open_feed(storage::state_store& store,
+                               const feed_start& start, std::size_t limit,
+                               feed_progress& progress) {
   const auto shard = start.shard;
   const auto end = end_of_feed(store, shard); // before reading the rows
-  feed_lane<feed_row> lane{.shard = shard};
+  shard_feed<feed_row> feed{.shard = shard};
   progress.shard = shard;
   progress.begin = find_begin(store, start, end);
   if (progress.begin < end)
-    lane.items = store.feed(shard, progress.begin, limit);
+    feed.items = store.feed(shard, progress.begin, limit);
   const auto read
-    = lane.items.empty() ? progress.begin : lane.items.back().place + 1;
-  lane.next = lane.items.size() == limit ? read : std::max(read, end);
+    = feed.items.empty() ? progress.begin : feed.items.back().position + 1;
+  feed.next = feed.items.size() == limit ? read : std::max(read, end);
   // After reading the rows: none of them was deleted before that.
   progress.bounds = store.bounds_of_feed(shard);
-  return lane;
+  return feed;
 }
 
 } // namespace
 
 feed_part load_feed(storage::state_store& store, const read_feed& query) {
   feed_part out;
-  std::vector<feed_lane<feed_row>> lanes;
+  std::vector<shard_feed<feed_row>> feeds;
   // A filter may skip some rows.
   const auto rows_max
     = query.limit == 0 ? 0 : std::max(query.limit, limits::feed_page_default);
   for (const auto& start : query.from) {
     if (start.shard.value() >= limits::shard_count)
       continue; // from a broken node
-    lanes.push_back(
-      open_lane(store, start, rows_max, out.shards.emplace_back()));
-    out.more |= lanes.back().items.size() == rows_max;
+    feeds.push_back(
+      open_feed(store, start, rows_max, out.shards.emplace_back()));
+    out.more |= feeds.back().items.size() == rows_max;
   }
   std::size_t rows = 0;
   std::size_t bytes = 0;
-  const bool all = take_events(
-    lanes, [&](const auto& lane, const feed_row& row) {
-      if (out.events.size() == query.limit || rows == limits::feed_rows_max)
-        return false;
-      ++rows;
-      const auto event = load_event(store, row);
-      auto json = event ? net::encode_event(*event) : std::string{};
-      if (!event || !(query.types.empty() || has_type(json, query.types)))
+  const bool all
+    = take_events(feeds, [&](const auto& feed, const feed_row& row) {
+        if (out.events.size() == query.limit || rows == limits::feed_rows_max)
+          return false;
+        ++rows;
+        const auto event = load_event(store, row);
+        auto json = event ? net::encode_event(*event) : std::string{};
+        if (!event || !(query.types.empty() || has_type(json, query.types)))
+          return true;
+        bytes += json.size();
+        if (!out.events.empty() && bytes > limits::feed_page_bytes_max)
+          return false;
+        out.events.push_back(
+          {feed.shard, row.position, row.at_ms, std::move(json)});
         return true;
-      bytes += json.size();
-      if (!out.events.empty() && bytes > limits::feed_page_bytes_max)
-        return false;
-      out.events.push_back({lane.shard, row.place, row.at_ms, std::move(json)});
-      return true;
-    });
+      });
   out.more |= !all;
-  for (std::size_t i = 0; i < lanes.size(); ++i)
-    out.shards[i].next = lanes[i].left();
+  for (std::size_t i = 0; i < feeds.size(); ++i)
+    out.shards[i].next = feeds[i].left();
   return out;
 }
 

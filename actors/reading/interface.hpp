@@ -12,7 +12,7 @@ namespace caucus {
 using reader_actor
   = caf::typed_actor<caf::result<conv_snapshot>(read_conversation),
                      caf::result<frame::reply>(read_history),
-                     caf::result<std::vector<conversation_link>>(read_links),
+                     caf::result<std::vector<membership_row>>(read_memberships),
                      caf::result<std::vector<frame::conv_summary>>(
                        read_summaries),
                      caf::result<sync_rows>(read_sync),

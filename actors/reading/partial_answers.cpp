@@ -58,16 +58,17 @@ frame::user_page make_user_page(std::vector<std::vector<user_row>> parts,
 }
 
 std::vector<frame::conv_summary>
-merge_summaries(const shares<conversation_link>& asked,
-                const std::vector<conversation_link>& links,
+merge_summaries(const shares<membership_row>& asked,
+                const std::vector<membership_row>& memberships,
                 std::vector<std::vector<frame::conv_summary>> parts) {
   std::vector<std::size_t> next(parts.size(), 0);
   std::vector<frame::conv_summary> out;
   page_budget budget;
-  for (std::size_t i = 0; i < links.size(); ++i) {
+  for (std::size_t i = 0; i < memberships.size(); ++i) {
     const auto at = asked.part_of[i];
     auto& part = parts[at];
-    if (next[at] == part.size() || part[next[at]].conv.conv != links[i].conv)
+    if (next[at] == part.size()
+        || part[next[at]].conv.conv != memberships[i].conv)
       continue; // that node has no row for it
     auto& row = part[next[at]++];
     if (!budget.take(net::encoded_size(row)))
@@ -77,14 +78,14 @@ merge_summaries(const shares<conversation_link>& asked,
   return out;
 }
 
-sync_rows merge_sync(const shares<conversation_link>& asked,
-                     const std::vector<conversation_link>& links,
+sync_rows merge_sync(const shares<membership_row>& asked,
+                     const std::vector<membership_row>& memberships,
                      std::vector<sync_rows> parts) {
   std::vector<std::size_t> next(parts.size(), 0);
   sync_rows out;
   for (const auto& part : parts)
     out.work += part.work;
-  for (std::size_t i = 0; i < links.size(); ++i) {
+  for (std::size_t i = 0; i < memberships.size(); ++i) {
     auto& part = parts[asked.part_of[i]];
     auto& at = next[asked.part_of[i]];
     if (at == part.rows.size() && part.more) {
@@ -92,7 +93,7 @@ sync_rows merge_sync(const shares<conversation_link>& asked,
       break;
     }
     if (at < part.rows.size()
-        && part.rows[at].summary.conv.conv == links[i].conv)
+        && part.rows[at].summary.conv.conv == memberships[i].conv)
       out.rows.push_back(std::move(part.rows[at++]));
   }
   return out;

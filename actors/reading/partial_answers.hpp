@@ -57,17 +57,18 @@ void add_users(std::vector<user_row>& page, std::vector<user_row> more,
 [[nodiscard]] frame::user_page
 make_user_page(std::vector<std::vector<user_row>> parts, std::size_t limit);
 
-/// The rows of all parts, in the order of `links`, up to
+/// The rows of all parts, in the order of `memberships`, up to
 /// limits::page_bytes_max. A node that stops early has sent a row beyond that
 /// limit, so no row in between is missing.
 [[nodiscard]] std::vector<frame::conv_summary>
-merge_summaries(const shares<conversation_link>& asked,
-                const std::vector<conversation_link>& links,
+merge_summaries(const shares<membership_row>& asked,
+                const std::vector<membership_row>& memberships,
                 std::vector<std::vector<frame::conv_summary>> parts);
 
 /// The same for `sync`. Ends, with `more`, where a node had no room for a row.
-[[nodiscard]] sync_rows merge_sync(const shares<conversation_link>& asked,
-                                   const std::vector<conversation_link>& links,
-                                   std::vector<sync_rows> parts);
+[[nodiscard]] sync_rows
+merge_sync(const shares<membership_row>& asked,
+           const std::vector<membership_row>& memberships,
+           std::vector<sync_rows> parts);
 
 } // namespace caucus

@@ -1,12 +1,12 @@
 // Answers reads that may wait for the disk.
 #include "actors/reading/reader.hpp"
 
+#include "actors/messages/type_ids.hpp"
+#include "actors/reading/feed_queries.hpp"
+#include "actors/reading/reader_queries.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/runtime/fair_queue.hpp"
-#include "actors/reading/feed_queries.hpp"
-#include "actors/reading/reader_queries.hpp"
-#include "actors/messages/type_ids.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>
@@ -68,14 +68,14 @@ caf::result<std::vector<user_row>> load_users(storage::state_store& store,
   return out;
 }
 
-std::vector<conversation_link> load_links(storage::state_store& store,
-                                          const read_links& query) {
+std::vector<membership_row> load_memberships(storage::state_store& store,
+                                             const read_memberships& query) {
   if (query.left_among.empty())
     return store.conversations_of(query.user, query.after, query.limit);
-  std::vector<conversation_link> out;
+  std::vector<membership_row> out;
   for (const auto& conv : query.left_among)
-    if (auto link = store.left(query.user, conv))
-      out.push_back(std::move(*link));
+    if (auto membership = store.left(query.user, conv))
+      out.push_back(std::move(*membership));
   return out;
 }
 
@@ -113,11 +113,11 @@ public:
       [this](const read_history& query) {
         return in_turn<frame::reply>(query, answer_history);
       },
-      [this](const read_links& query)
-        -> caf::result<std::vector<conversation_link>> {
+      [this](const read_memberships& query)
+        -> caf::result<std::vector<membership_row>> {
         if (is_outdated(query))
           return caf::make_error(errc::unavailable);
-        return load_links(*state_, query);
+        return load_memberships(*state_, query);
       },
       [this](const read_summaries& query) {
         return in_turn<std::vector<frame::conv_summary>>(query, load_summaries);
@@ -173,7 +173,7 @@ private:
   /// A page that a client waits for.
   struct page {
     std::function<void(errc)> finish; // errc::none: reads and answers
-    asker by;
+    cancel_token by;
     mono_ms until = 0; // after this nobody waits for it
   };
 
@@ -181,10 +181,11 @@ private:
   bool is_outdated(const Query& query) const {
     if (floor_ == nullptr)
       return false;
-    if constexpr (requires { query.links; })
-      return std::ranges::any_of(query.links, [this](const auto& link) {
-        return floor_->lacks(shard_of(link.conv));
-      });
+    if constexpr (requires { query.memberships; })
+      return std::ranges::any_of(
+        query.memberships, [this](const auto& membership) {
+          return floor_->lacks(shard_of(membership.conv));
+        });
     else if constexpr (requires { query.from; })
       return std::ranges::any_of(query.from, [this](const feed_start& start) {
         return floor_->lacks(start.shard);
@@ -242,7 +243,7 @@ private:
     auto status
       = log_->read(query.shard, query.from, query.to, query.bytes_max, out);
     if (!status.ok()) {
-      fatal_("what=log_read_failed error=\"" + status.error + "\"",
+      fatal_("msg=log_read_failed error=\"" + status.error + "\"",
              status.damaged);
       return caf::make_error(errc::internal);
     }

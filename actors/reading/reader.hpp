@@ -1,10 +1,10 @@
 // Answers reads that may wait for the disk.
 #pragma once
 
+#include "actors/reading/interface.hpp"
 #include "actors/runtime/fatal.hpp"
 #include "actors/services/pending_adds.hpp"
 #include "actors/services/read_floor.hpp"
-#include "actors/reading/interface.hpp"
 #include "storage/rocks/log_store.hpp"
 #include "storage/rocks/state_store.hpp"
 

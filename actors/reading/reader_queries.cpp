@@ -149,12 +149,12 @@ namespace {
 /// not in it gets the row of a new member, who has nothing unread.
 std::optional<frame::conv_summary> summarize(storage::state_store& store,
                                              const user_id& user,
-                                             const conversation_link& link,
+                                             const membership_row& membership,
                                              bool privileged = false) {
-  auto row = store.conversation(link.conv);
+  auto row = store.conversation(membership.conv);
   if (!row)
     return std::nullopt;
-  auto self = store.member(link.conv, user);
+  auto self = store.member(membership.conv, user);
   if (!self && privileged)
     self = member_row{.user = user,
                       .delivered = row->head,
@@ -164,16 +164,16 @@ std::optional<frame::conv_summary> summarize(storage::state_store& store,
     return std::nullopt;
   frame::conv_summary out;
   out.conv = std::move(*row);
-  out.peer = peer_in(link.conv, user); // empty for a group
+  out.peer = peer_in(membership.conv, user); // empty for a group
   if (out.conv.unannounced) // the other user may have created it earlier
-    out.conv.created_ms = link.since_ms;
+    out.conv.created_ms = membership.since_ms;
   // The row was read first: the marks may be newer than the head.
   out.conv.head = std::max({out.conv.head, self->read, self->delivered});
   out.delivered = self->delivered;
   out.read = self->read;
   out.role = self->role;
-  const auto deleted
-    = store.deleted_between(link.conv, self->read_ordinal, out.conv.ordinal);
+  const auto deleted = store.deleted_between(
+    membership.conv, self->read_ordinal, out.conv.ordinal);
   const auto counted = self->read_ordinal + deleted;
   out.unread = out.conv.ordinal - std::min(out.conv.ordinal, counted);
   return out;
@@ -185,12 +185,12 @@ std::vector<frame::conv_summary> load_summaries(storage::state_store& store,
                                                 const read_summaries& query) {
   std::vector<frame::conv_summary> out;
   page_budget budget;
-  for (const auto& link : query.links) {
-    auto row = summarize(store, query.user, link, query.privileged);
+  for (const auto& membership : query.memberships) {
+    auto row = summarize(store, query.user, membership, query.privileged);
     if (!row)
       continue;
     if (row->conv.last_message.value() > 0)
-      row->last = load_message(store, link.conv, row->conv.last_message);
+      row->last = load_message(store, membership.conv, row->conv.last_message);
     out.push_back(std::move(*row));
     if (!budget.take(net::encoded_size(out.back())))
       break;
@@ -262,7 +262,8 @@ void fill(storage::state_store& store, std::optional<message_seq> since,
 
 using since_map = std::unordered_map<conv_id, message_seq>;
 
-/// Adds the link's row, if it has news. Answers whether the page is full.
+/// Adds the membership's row, if it has changes. Answers whether the page is
+/// full.
 bool add_row(storage::state_store& store, const since_map& since,
              page_budget& budget, frame::conv_summary summary,
              std::vector<frame::sync_row>& out) {
@@ -294,9 +295,9 @@ sync_rows load_sync(storage::state_store& store, const read_sync& query) {
   const since_map since{query.since.begin(), query.since.end()};
   sync_rows out;
   auto budget = page_budget::of_sync();
-  for (const auto& link : query.links) {
+  for (const auto& membership : query.memberships) {
     out.work.rows += summary_rows;
-    auto summary = summarize(store, query.user, link);
+    auto summary = summarize(store, query.user, membership);
     if (!summary)
       continue;
     out.more = add_row(store, since, budget, std::move(*summary), out.rows);

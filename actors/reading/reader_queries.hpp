@@ -31,8 +31,8 @@ load_entry(storage::state_store& store, const conv_id& conv, message_seq seq);
 /// The event for new members, and for back ends. `conv.row` must not be empty.
 [[nodiscard]] frame::conv_added_event added_event(const conv_snapshot& conv);
 
-/// A row of `conv.list` for each link whose conversation exists here and has
-/// the user as a member. Ends with the first row that exceeds
+/// A row of `conv.list` for each membership whose conversation exists here and
+/// has the user as a member. Ends with the first row that exceeds
 /// limits::page_bytes_max, so whoever merges the rows ends there too.
 [[nodiscard]] std::vector<frame::conv_summary>
 load_summaries(storage::state_store& store, const read_summaries& query);
@@ -57,8 +57,8 @@ load_members(storage::state_store& store, const std::vector<conv_id>& convs);
 /// The rows of a `sync` page; see `read_sync`. A conversation in `since` gets
 /// the entries above its seq there, oldest first. Any other gets its newest
 /// limits::sync_unknown_messages_max. `more`: limits::sync_messages_max or
-/// limits::sync_bytes_max was reached, and links after the last row were not
-/// read.
+/// limits::sync_bytes_max was reached, and memberships after the last row were
+/// not read.
 [[nodiscard]] sync_rows load_sync(storage::state_store& store,
                                   const read_sync& query);
 

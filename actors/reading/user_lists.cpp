@@ -8,25 +8,28 @@
 
 namespace caucus {
 
-using links = std::vector<conversation_link>;
+using memberships = std::vector<membership_row>;
 
 // -- conv.list ----------------------------------------------------------------
-// Reads a page of the user's links, then the summary of each conversation.
+// Reads a page of the user's memberships, then the summary of each
+// conversation.
 
 caf::result<frame::reply> list_conversations(shard_actor::pointer self,
-                                             const services_ptr& world,
+                                             const services_ptr& services,
                                              const user_call& call,
                                              const frame::conv_list& request) {
   const auto limit = page_rows(request.limit);
   auto to = self->make_response_promise<frame::reply>();
-  auto summarise = [self, world, to, user = call.user, by = call.by,
-                    limit](const links& found) mutable {
+  auto summarise = [self, services, to, user = call.user, by = call.by,
+                    limit](const memberships& found) mutable {
     frame::conv_page page;
     if (found.empty())
       return to.deliver(frame::reply{std::move(page)});
     if (found.size() == limit)
       page.next = found.back().conv.value();
-    self->request(world->router, caf::infinite, read_summaries{user, found, by})
+    self
+      ->request(services->router, caf::infinite,
+                read_summaries{user, found, by})
       .then(
         [to, page, last = found.back().conv,
          work = reading{.rows = found.size() * summary_rows}](
@@ -40,25 +43,25 @@ caf::result<frame::reply> list_conversations(shard_actor::pointer self,
         pass_error_to(to));
   };
   self
-    ->request(world->reader(), caf::infinite,
-              read_links{call.user, request.after, limit})
+    ->request(services->reader(), caf::infinite,
+              read_memberships{call.user, request.after, limit})
     .then(std::move(summarise), pass_error_to(to));
   return to;
 }
 
 // -- sync ---------------------------------------------------------------------
-// Reads page after page of the user's links, until the answer is full.
+// Reads page after page of the user's memberships, until the answer is full.
 
 namespace {
 
-/// One `sync` under way: all links of the user, a page at a time.
+/// One `sync` under way: all memberships of the user, a page at a time.
 class sync_job : public std::enable_shared_from_this<sync_job> {
 public:
-  sync_job(shard_actor::pointer self, services_ptr world, const user_call& call,
-           const frame::sync& request)
-    : self_(self), world_(std::move(world)), user_(call.user), by_(call.by),
-      since_(request.since), begin_(request.after), after_(request.after),
-      to_(self->make_response_promise<frame::reply>()) {}
+  sync_job(shard_actor::pointer self, services_ptr services,
+           const user_call& call, const frame::sync& request)
+    : self_(self), services_(std::move(services)), user_(call.user),
+      by_(call.by), since_(request.since), begin_(request.after),
+      after_(request.after), to_(self->make_response_promise<frame::reply>()) {}
 
   caf::result<frame::reply> start() {
     auto promise = to_;
@@ -71,14 +74,14 @@ private:
     if (by_.has_left())
       return fail(caf::make_error(errc::overloaded));
     self_
-      ->request(world_->reader(), caf::infinite,
-                read_links{user_, after_, limits::list_page_max})
+      ->request(services_->reader(), caf::infinite,
+                read_memberships{user_, after_, limits::list_page_max})
       .then(
-        [me = shared_from_this()](const links& found) { me->add(found); },
+        [me = shared_from_this()](const memberships& found) { me->add(found); },
         [me = shared_from_this()](const caf::error& why) { me->fail(why); });
   }
 
-  void add(const links& found) {
+  void add(const memberships& found) {
     if (found.empty())
       return find_gone(true);
     const bool last = found.size() < limits::list_page_max;
@@ -86,13 +89,13 @@ private:
     work_.messages += found.size(); // they lie side by side, as messages do
     looked_at_ += found.size();
     frame::since_list since;
-    for (const auto& link : found)
-      if (const auto seq = known(link.conv)) {
-        since.emplace_back(link.conv, *seq);
-        listed_.push_back(link.conv);
+    for (const auto& membership : found)
+      if (const auto seq = known(membership.conv)) {
+        since.emplace_back(membership.conv, *seq);
+        listed_.push_back(membership.conv);
       }
     self_
-      ->request(world_->router, caf::infinite,
+      ->request(services_->router, caf::infinite,
                 read_sync{user_, found, std::move(since), by_})
       .then(
         [me = shared_from_this(), last](sync_rows& rows) {
@@ -112,16 +115,18 @@ private:
   /// Finds out which of the conversations that the client knows, and that were
   /// not in the user's list, the user has left. `at_end`: all of it was read.
   void find_gone(bool at_end) {
-    read_links query{user_, {}};
+    read_memberships query{user_, {}};
     for (const auto& [conv, seq] : since_)
       if (conv.value() > begin_ && (at_end || conv.value() <= after_)
           && !std::ranges::binary_search(listed_, conv))
         query.left_among.push_back(conv);
     if (query.left_among.empty())
       return finish({});
-    self_->request(world_->reader(), caf::infinite, std::move(query))
+    self_->request(services_->reader(), caf::infinite, std::move(query))
       .then(
-        [me = shared_from_this()](const links& left) { me->finish(left); },
+        [me = shared_from_this()](const memberships& left) {
+          me->finish(left);
+        },
         [me = shared_from_this()](const caf::error& why) { me->fail(why); });
   }
 
@@ -134,14 +139,14 @@ private:
                                                  : std::nullopt;
   }
 
-  void finish(const links& left) {
+  void finish(const memberships& left) {
     auto page = budget_.take();
     if (stops_early_) {
       page.more = true;
       page.next = after_;
     }
-    for (const auto& link : left)
-      page.gone.push_back(link.conv);
+    for (const auto& membership : left)
+      page.gone.push_back(membership.conv);
     for (const auto& row : page.conversations)
       if (is_former(row.summary.conv,
                     known(row.summary.conv.conv).value_or(message_seq{})))
@@ -154,12 +159,12 @@ private:
   }
 
   shard_actor::pointer self_; // outlives this object: only its handlers hold it
-  services_ptr world_;
+  services_ptr services_;
   user_id user_;
-  asker by_;
+  cancel_token by_;
   frame::since_list since_;
   std::string begin_; // the request's `after`
-  std::string after_; // the last link that was read
+  std::string after_; // the last membership that was read
   caf::typed_response_promise<frame::reply> to_;
   sync_budget budget_;
   std::vector<conv_id> listed_; // those of `since_` that the user is in; sorted
@@ -171,10 +176,10 @@ private:
 } // namespace
 
 caf::result<frame::reply> sync_conversations(shard_actor::pointer self,
-                                             const services_ptr& world,
+                                             const services_ptr& services,
                                              const user_call& call,
                                              const frame::sync& request) {
-  return std::make_shared<sync_job>(self, world, call, request)->start();
+  return std::make_shared<sync_job>(self, services, call, request)->start();
 }
 
 } // namespace caucus

@@ -1,9 +1,9 @@
 // Writes the log and the tables of all shards, and watches the disk.
 #include "actors/replica/disk_writers.hpp"
 
+#include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
-#include "actors/messages/type_ids.hpp"
 #include "cluster/disk_judge.hpp"
 #include "model/limits.hpp"
 #include "replication/invariant.hpp"
@@ -62,7 +62,7 @@ private:
 
   void fail(const char* step, const storage::io_status& status) {
     failed_ = true;
-    fatal_(std::string{"what=log_write_failed step="} + step + " error=\""
+    fatal_(std::string{"msg=log_write_failed step="} + step + " error=\""
              + status.error + "\"",
            status.damaged);
   }
@@ -96,7 +96,7 @@ private:
     if (jobs_waiting_++ == 0)
       self_->send(self_, caf::flush_atom_v);
     const auto [at, fresh]
-      = place_of_.try_emplace(job.request.shard, requests_.size());
+      = position_of_.try_emplace(job.request.shard, requests_.size());
     if (fresh) {
       from_.push_back(job.from);
       requests_.push_back(job.request);
@@ -111,7 +111,7 @@ private:
     const auto from = std::exchange(from_, {});
     const auto requests = std::exchange(requests_, {});
     const auto jobs = std::exchange(jobs_waiting_, 0);
-    place_of_.clear();
+    position_of_.clear();
     std::size_t entries = 0;
     for (const auto& request : requests)
       entries += request.entries.size();
@@ -119,8 +119,7 @@ private:
     const disk_batch timer{*stats_, self_};
     if (auto status = store_->apply(requests, out); !status.ok()) {
       failed_ = true;
-      fatal_("what=apply_failed error=\"" + status.error + "\"",
-             status.damaged);
+      fatal_("msg=apply_failed error=\"" + status.error + "\"", status.damaged);
       return;
     }
     replication::require(out.size() == requests.size(),
@@ -138,7 +137,7 @@ private:
   /// Both have the same length: `from_[i]` asked for `requests_[i]`.
   std::vector<replica_actor> from_;
   std::vector<storage::apply_request> requests_;
-  std::unordered_map<shard_id, std::size_t> place_of_;
+  std::unordered_map<shard_id, std::size_t> position_of_;
   bool failed_ = false;
 };
 
@@ -158,9 +157,10 @@ private:
   void look() {
     self_->delayed_send(self_, limits::disk_look_interval, caf::tick_atom_v);
     judge_.look(facts(), mono_now(self_));
-    deps_.world->room.store(judge_.room(), std::memory_order_relaxed);
+    deps_.services->room.store(judge_.room(), std::memory_order_relaxed);
     if (const auto now = judge_.obstacle(); now != std::exchange(told_, now)) {
-      self_->send(deps_.world->steward, node_fitness{deps_.world->node, now});
+      self_->send(deps_.services->rebalancer,
+                  node_fitness{deps_.services->node, now});
       log(now);
     }
   }
@@ -178,7 +178,7 @@ private:
   }
 
   void log(lead_obstacle now) {
-    auto& events = deps_.world->events;
+    auto& events = deps_.services->events;
     if (now == lead_obstacle::none)
       events.add(log_level::info, "disk_well", {},
                  "writes are taken, and this node may lead again");

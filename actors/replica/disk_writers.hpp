@@ -2,8 +2,8 @@
 // that watches their disk. All three block, so each has a thread of its own.
 #pragma once
 
-#include "actors/runtime/fatal.hpp"
 #include "actors/replica/disk_stats.hpp"
+#include "actors/runtime/fatal.hpp"
 #include "actors/services/services.hpp"
 #include "storage/rocks/log_store.hpp"
 #include "storage/rocks/state_store.hpp"
@@ -38,7 +38,7 @@ applier_actor spawn_applier(caf::actor_system& system,
                             fatal_handler fatal);
 
 struct disk_guard_deps {
-  services_ptr world;
+  services_ptr services;
   /// The statistics of the log writer and the applier.
   std::vector<std::shared_ptr<const disk_stats>> writers;
   /// Bytes that the node can still write. Empty: unknown.
@@ -47,7 +47,7 @@ struct disk_guard_deps {
 };
 
 /// Checks every limits::disk_look_interval whether the disk is fast enough and
-/// has room. Sets services::room, and tells the steward when the node should
+/// has room. Sets services::room, and tells the rebalancer when the node should
 /// stop leading and when it may lead again.
 disk_guard_actor spawn_disk_guard(caf::actor_system& system,
                                   disk_guard_deps deps);

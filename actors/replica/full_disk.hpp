@@ -3,8 +3,8 @@
 
 #include "actors/messages/type_ids.hpp"
 #include "cluster/disk_judge.hpp"
-#include "model/log/command.hpp"
 #include "model/limits.hpp"
+#include "model/log/command.hpp"
 #include "model/time.hpp"
 
 #include <caf/error.hpp>

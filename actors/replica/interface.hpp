@@ -69,7 +69,7 @@ using applier_actor = caf::typed_actor<
   caf::result<void>(caf::flush_atom)>;
 
 /// DISK GUARD: one per node: checks whether the disk is fast enough and has
-/// room, and tells the steward.
+/// room, and tells the rebalancer.
 using disk_guard_actor = caf::typed_actor<
   // INTERNAL: every limits::disk_look_interval.
   caf::result<void>(caf::tick_atom)>;

@@ -2,10 +2,10 @@
 // long: one class, whose parts all drive the same Raft server.
 #include "actors/replica/live_replica.hpp"
 
-#include "actors/runtime/actor_clock.hpp"
 #include "actors/messages/type_ids.hpp"
-#include "model/limits/jobs.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "model/limits.hpp"
+#include "model/limits/jobs.hpp"
 #include "replication/guards.hpp"
 #include "storage/rocks/snapshot_store.hpp"
 
@@ -18,23 +18,23 @@ using std::chrono::milliseconds;
 
 live_replica::live_replica(replica_actor::pointer self,
                            const replica_deps& deps, std::uint64_t ticket)
-  : self_(self), world_(deps.world), shard_(deps.shard), id_(deps.options.id),
-    owner_(deps.owner), jitter_(deps.options.seed), retention_(deps.bounds),
-    raft_(deps.options,
-          [this](log_index from, log_index to) {
-            return entries_for_followers(from, to);
-          }),
+  : self_(self), services_(deps.services), shard_(deps.shard),
+    id_(deps.options.id), owner_(deps.owner), jitter_(deps.options.seed),
+    retention_(deps.bounds), raft_(deps.options,
+                                   [this](log_index from, log_index to) {
+                                     return entries_for_followers(from, to);
+                                   }),
     last_ticket_(ticket), durable_ticket_(ticket), state_ticket_(ticket) {
-  if (world_->snapshots != nullptr)
+  if (services_->snapshots != nullptr)
     raft_.set_snapshot_source([this] {
-      return world_->snapshots->offer(shard_, tables_.snapshot(),
-                                      mono_now(self_));
+      return services_->snapshots->offer(shard_, tables_.snapshot(),
+                                         mono_now(self_));
     });
 }
 
 void live_replica::start(const shard_log& found) {
   tables_ = table_progress{found};
-  world_->reads.showing(shard_, found.applied);
+  services_->reads.showing(shard_, found.applied);
   carry_out(raft_.start(found, mono_now(self_)));
   arm_timer();
 }
@@ -58,8 +58,8 @@ caf::result<apply_result> live_replica::accept(const propose& proposal) {
 /// refused would hold up all deletions behind it. So the leader must keep the
 /// reserve of the majority that it needs.
 disk_room live_replica::room_of_group() const {
-  const auto own = world_->room.load(std::memory_order_relaxed);
-  const auto low = world_->low_disks.get();
+  const auto own = services_->room.load(std::memory_order_relaxed);
+  const auto low = services_->low_disks.get();
   if (own != disk_room::enough || low.empty())
     return own;
   std::size_t voters = 0;
@@ -74,7 +74,7 @@ disk_room live_replica::room_of_group() const {
 caf::result<apply_result> live_replica::barrier() {
   if (!leads_ || batch_.full())
     return caf::make_error(errc::unavailable);
-  if (world_->room == disk_room::exhausted)
+  if (services_->room == disk_room::exhausted)
     return full_disk_.refuse(alone(), mono_now(self_));
   auto answer = self_->make_response_promise<apply_result>();
   batch_.add_barrier(answer);
@@ -100,7 +100,7 @@ void live_replica::answer(std::vector<promise> whom, errc why) {
 
 void live_replica::stop() {
   stopped_ = true;
-  world_->reads.gone(shard_);
+  services_->reads.gone(shard_);
 }
 
 /// Whether this replica is the only member of its group: it has no followers.
@@ -113,7 +113,7 @@ bool live_replica::alone() const {
 /// data that is in memory already. A paused follower can go on later, but a
 /// failed write would end the node.
 bool live_replica::is_paused() const {
-  return !leads_ && world_->room == disk_room::exhausted;
+  return !leads_ && services_->room == disk_room::exhausted;
 }
 
 void live_replica::receive(const raft_mail& message) {
@@ -129,7 +129,7 @@ void live_replica::receive(const raft_mail& message) {
 // -- what the Raft server asks for --------------------------------------------
 
 void live_replica::carry_out(replication::output output) {
-  world_->reads.committed(shard_, stopped_ ? log_index{} : output.commit);
+  services_->reads.committed(shard_, stopped_ ? log_index{} : output.commit);
   write_log(output);
   follow_role(output);
   if (output.leader.value() != 0 && !std::exchange(met_leader_, true))
@@ -167,10 +167,10 @@ void live_replica::follow_role(const replication::output& output) {
     retention_.forget_followers();
   }
   if (lost && !stopped_)
-    world_->events.add(log_level::info, "leader_lost",
-                       {"shard", shard_.value()},
-                       "another node leads them, or will; what was under way "
-                       "is tried again");
+    services_->events.add(
+      log_level::info, "leader_lost", {"shard", shard_.value()},
+      "another node leads them, or will; what was under way "
+      "is tried again");
   if (leads_)
     ready_at_ = raft_.last_index();
   if (leads_ || lost)
@@ -179,17 +179,17 @@ void live_replica::follow_role(const replication::output& output) {
 }
 
 void live_replica::announce(bool applied_all) {
-  const leadership news{shard_, leads_, applied_all, term_};
-  self_->send(owner_, news);
-  tell_couriers(news);
+  const leadership message{shard_, leads_, applied_all, term_};
+  self_->send(owner_, message);
+  tell_outbox_workers(message);
 }
 
 /// Tells the two actors that handle the outbox of each shard that is led here.
-template <class News>
-void live_replica::tell_couriers(const News& news) {
-  self_->send(world_->courier, news);
-  if (world_->pusher)
-    self_->send(world_->pusher, news);
+template <class Message>
+void live_replica::tell_outbox_workers(const Message& message) {
+  self_->send(services_->outbox_worker, message);
+  if (services_->pusher)
+    self_->send(services_->pusher, message);
 }
 
 void live_replica::announce_if_ready() {
@@ -263,7 +263,7 @@ void live_replica::submit_write(log_write write, std::function<void()> then) {
   if (!write.entries.empty())
     flight.end = {write.entries.back().index, write.entries.back().term};
   writes_.push_back(std::move(flight));
-  self_->send(world_->log_writer,
+  self_->send(services_->log_writer,
               log_job{replica_actor{self_},
                       std::make_shared<const log_write>(std::move(write)),
                       last_ticket_});
@@ -293,7 +293,7 @@ void live_replica::release_messages() {
   for (; !held_.empty() && held_.front().ticket <= durable_ticket_;
        held_.pop_front())
     for (auto& one : held_.front().messages)
-      if (auto link = world_->links.find(node_of(one.to)))
+      if (auto link = services_->links.find(node_of(one.to)))
         self_->send(link, raft_mail{shard_, id_, one.to, std::move(one.bytes)});
 }
 
@@ -323,7 +323,7 @@ void live_replica::read_for_followers() {
       };
   self_
     ->request(
-      world_->background(), caf::infinite,
+      services_->background(), caf::infinite,
       read_log{shard_, job->from, job->to, limits::follower_read_bytes_max})
     .then([came](std::vector<log_entry>& found) { came(std::move(found)); },
           [came](const caf::error&) { came({}); });
@@ -345,8 +345,8 @@ void live_replica::apply_committed() {
 void live_replica::apply(std::vector<log_entry> entries) {
   for (const auto& entry : entries)
     tables_.send(entry);
-  world_->reads.showing(shard_, tables_.sent());
-  self_->send(world_->applier,
+  services_->reads.showing(shard_, tables_.sent());
+  self_->send(services_->applier,
               apply_job{replica_actor{self_}, {shard_, std::move(entries)}});
 }
 
@@ -364,7 +364,8 @@ void live_replica::read_from_disk(log_index from) {
     return ours ? here : nullptr;
   };
   self_
-    ->request(world_->background(), caf::infinite, read_log{shard_, from, to})
+    ->request(services_->background(), caf::infinite,
+              read_log{shard_, from, to})
     .then(
       [current](const std::vector<log_entry>& found) {
         if (auto here = current())
@@ -398,7 +399,7 @@ void live_replica::applied(const entries_applied& done) {
                   alone() ? 0 : limits::log_window_bytes_max);
   announce_if_ready();
   if (leads_ && (work.rows > 0 || work.untold))
-    tell_couriers(work);
+    tell_outbox_workers(work);
   if (change_ && change_->index.value() == 0 && tables_.applied_term() == term_)
     submit_change();
   install_when_idle();
@@ -409,7 +410,7 @@ void live_replica::applied(const entries_applied& done) {
 /// Allows reads of the applied entries, before anybody hears their results.
 void live_replica::open_reads() {
   if (met_leader_ && !stopped_)
-    world_->reads.applied(shard_, tables_.applied());
+    services_->reads.applied(shard_, tables_.applied());
 }
 
 void live_replica::finish(const storage::applied_entry& entry) {
@@ -433,7 +434,7 @@ void live_replica::finish(const storage::applied_entry& entry) {
 }
 
 // -- who is in the group, who leads it ----------------------------------------
-// The steward decides on the changes, and raft_peer refuses unsafe ones.
+// The rebalancer decides on the changes, and raft_peer refuses unsafe ones.
 
 replica_status live_replica::status() const {
   replica_status out;
@@ -528,7 +529,7 @@ void live_replica::consider_snapshot() {
       || !retention_.due(tables_.applied(), tables_.snapshot()))
     return;
   // While another replica fetches our tables, keep the log that follows them.
-  if (world_->snapshots != nullptr && world_->snapshots->held(shard_))
+  if (services_->snapshots != nullptr && services_->snapshots->held(shard_))
     return;
   take_snapshot();
 }
@@ -563,7 +564,7 @@ void live_replica::cut(const cut_log& request) {
   const auto through = request.through;
   // The last entry stays in the log, and a quiet shard gets no later one.
   if (leads_ && through == raft_.last_index()
-      && world_->room != disk_room::exhausted)
+      && services_->room != disk_room::exhausted)
     return carry_out(raft_.submit(entry_kind::barrier,
                                   std::make_shared<const std::string>(),
                                   mono_now(self_)));
@@ -582,15 +583,15 @@ void live_replica::cut(const cut_log& request) {
 
 /// Whether a cut now would cost another replica a whole copy of the tables.
 bool live_replica::is_needed_by_others(log_index through) {
-  if (world_->snapshots != nullptr
-      && world_->snapshots->held(shard_).value_or(through) < through)
+  if (services_->snapshots != nullptr
+      && services_->snapshots->held(shard_).value_or(through) < through)
     return true;
   const auto now = mono_now(self_);
   if (std::exchange(cut_through_, through) != through)
     cut_asked_at_ = now;
   const auto lacks_entries = [&](const replication::member& one) {
     return one.id != id_ && raft_.match_index(one.id) < through
-           && world_->reaches(node_of(one.id));
+           && services_->reaches(node_of(one.id));
   };
   return leads_ && now - cut_asked_at_ < in_ms(limits::purge_follower_wait)
          && std::ranges::any_of(raft_.members(), lacks_entries);
@@ -603,10 +604,10 @@ void live_replica::consider_offer(const raft_mail& message,
   if (raft_.has(offered.index, offered.term) || tables_.has_fetched(offered))
     return carry_out(
       raft_.receive(message.from, message.bytes, mono_now(self_)));
-  if (!world_->snapshot_fetch || !tables_.fetch())
+  if (!services_->snapshot_fetch || !tables_.fetch())
     return;
   self_
-    ->request(world_->snapshot_fetch, caf::infinite,
+    ->request(services_->snapshot_fetch, caf::infinite,
               fetch_snapshot{shard_, message.from, offered})
     .then(
       [weak = weak_from_this(), message, offered] {
@@ -622,7 +623,7 @@ void live_replica::consider_offer(const raft_mail& message,
         if (!here)
           return;
         here->tables_.fetch_failed();
-        here->world_->events.add(
+        here->services_->events.add(
           log_level::warning, "copy_given_up", {"shard", here->shard_.value()},
           "a copy from the leader did not come to its end, and begins anew "
           "with its next offer: "
@@ -635,7 +636,7 @@ void live_replica::install_when_idle() {
   const auto* meta = tables_.install();
   if (meta == nullptr)
     return;
-  world_->reads.showing(shard_, meta->index);
+  services_->reads.showing(shard_, meta->index);
   submit_write({.install = *meta}, [this] { installed(); });
 }
 

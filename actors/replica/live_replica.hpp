@@ -95,8 +95,8 @@ private:
   void follow_role(const replication::output& output);
   void announce(bool applied_all);
   void announce_if_ready();
-  template <class News>
-  void tell_couriers(const News& news);
+  template <class Message>
+  void tell_outbox_workers(const Message& message);
 
   // to and from the log writer, to other replicas
   void write_log(const replication::output& output);
@@ -127,7 +127,7 @@ private:
   void installed();
 
   replica_actor::pointer self_;
-  services_ptr world_;
+  services_ptr services_;
   shard_id shard_;
   replica_id id_;
   shard_actor owner_;

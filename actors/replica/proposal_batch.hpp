@@ -1,8 +1,8 @@
 // Puts commands of a shard into shared log entries.
 #pragma once
 
-#include "model/log/command.hpp"
 #include "model/limits.hpp"
+#include "model/log/command.hpp"
 #include "model/log/log.hpp"
 #include "replication/invariant.hpp"
 
@@ -41,7 +41,7 @@ public:
   }
 
   /// Call this only if not `full`. The barrier waits for the next entry, which
-  /// may have no commands. It is answered with the place `no_command`.
+  /// may have no commands. It is answered with the position `no_command`.
   void add_barrier(Promise promise) {
     replication::require(!full(), "a full batch takes no barrier");
     barriers_.push_back(std::move(promise));
@@ -90,8 +90,8 @@ public:
       ++committed_;
   }
 
-  /// Entry `index` is applied: calls `answer(promise, place in the batch)` for
-  /// each of its commands and barriers. Nothing if the entry is not ours.
+  /// Entry `index` is applied: calls `answer(promise, position in the batch)`
+  /// for each of its commands and barriers. Nothing if the entry is not ours.
   template <class Answer>
   void applied(log_index index, Answer answer) {
     if (flights_.empty() || flights_.front().index != index)
@@ -137,7 +137,8 @@ private:
     std::size_t commands = 0;
   };
 
-  /// The Raft server refuses more. One place stays free for a term's barrier.
+  /// The Raft server refuses more. One position stays free for a term's
+  /// barrier.
   static constexpr std::size_t uncommitted_max
     = limits::raft_uncommitted_max - 1;
 

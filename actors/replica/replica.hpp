@@ -8,7 +8,7 @@
 namespace caucus {
 
 struct replica_deps {
-  services_ptr world;
+  services_ptr services;
   shard_id shard;
   /// What log_store::load found. Without a replica id, this node has none yet.
   shard_log found;

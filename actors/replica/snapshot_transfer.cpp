@@ -1,10 +1,10 @@
 // Copies a shard's tables from one node to another.
 #include "actors/replica/snapshot_transfer.hpp"
 
+#include "actors/messages/type_ids.hpp"
+#include "actors/replica/snapshot_pull.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
-#include "actors/replica/snapshot_pull.hpp"
-#include "actors/messages/type_ids.hpp"
 #include "model/limits.hpp"
 #include "storage/format/checksum.hpp"
 
@@ -57,9 +57,10 @@ class snapshot_fetch_state {
 public:
   static inline const char* name = "snapshot_fetch";
 
-  snapshot_fetch_state(snapshot_fetch_actor::pointer self, services_ptr world,
-                       storage::snapshot_store* store, fatal_handler fatal)
-    : self_(self), world_(std::move(world)), store_(store),
+  snapshot_fetch_state(snapshot_fetch_actor::pointer self,
+                       services_ptr services, storage::snapshot_store* store,
+                       fatal_handler fatal)
+    : self_(self), services_(std::move(services)), store_(store),
       fatal_(std::move(fatal)), pace_(limits::snapshot_bytes_per_second) {}
 
   snapshot_fetch_actor::behavior_type make_behavior() {
@@ -114,8 +115,8 @@ private:
 
   void ask() {
     asked_ = ++last_number_;
-    const auto link = world_->links.find(node_of(pull_->fetch().from));
-    if (!link || world_->room != disk_room::enough)
+    const auto link = services_->links.find(node_of(pull_->fetch().from));
+    if (!link || services_->room != disk_room::enough)
       return failed(asked_);
     self_->request(link, limits::snapshot_chunk_timeout, pull_->request())
       .then([this, number = asked_](
@@ -191,12 +192,12 @@ private:
 
   void die(const storage::io_status& why) {
     dead_ = true;
-    fatal_("what=snapshot_write_failed error=\"" + why.error + "\"",
+    fatal_("msg=snapshot_write_failed error=\"" + why.error + "\"",
            why.damaged);
   }
 
   snapshot_fetch_actor::pointer self_;
-  services_ptr world_;
+  services_ptr services_;
   storage::snapshot_store* store_;
   fatal_handler fatal_;
   std::deque<job> jobs_; // the first one is under way
@@ -220,12 +221,12 @@ snapshot_source_actor spawn_snapshot_source(caf::actor_system& system,
 }
 
 snapshot_fetch_actor spawn_snapshot_fetch(caf::actor_system& system,
-                                          services_ptr world,
+                                          services_ptr services,
                                           storage::snapshot_store* store,
                                           fatal_handler fatal) {
   return spawn_blocking<
     snapshot_fetch_actor::stateful_impl<snapshot_fetch_state>>(
-    system, std::move(world), store, std::move(fatal));
+    system, std::move(services), store, std::move(fatal));
 }
 
 } // namespace caucus

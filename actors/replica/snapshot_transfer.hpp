@@ -18,7 +18,7 @@ snapshot_source_actor spawn_snapshot_source(caf::actor_system& system,
 /// Each shard's replica asks for one snapshot at a time. A failed write ends
 /// the process.
 snapshot_fetch_actor spawn_snapshot_fetch(caf::actor_system& system,
-                                          services_ptr world,
+                                          services_ptr services,
                                           storage::snapshot_store* store,
                                           fatal_handler fatal);
 

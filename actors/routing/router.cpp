@@ -2,12 +2,12 @@
 // user.
 #include "actors/routing/router.hpp"
 
-#include "actors/runtime/actor_clock.hpp"
-#include "actors/services/messaging.hpp"
 #include "actors/feed/feed_readers.hpp"
-#include "actors/routing/scatter_gather.hpp"
-#include "actors/services/leader_table.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/routing/scatter_gather.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/services/leader_table.hpp"
+#include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
 
 #include <cstdlib>
@@ -25,20 +25,20 @@ class router_state {
   // stays here. `reader()` is round robin: an unused call would skip a reader.
   [[nodiscard]] auto shard_here(shard_id shard) const {
     return [this, shard]() -> const shard_actor& {
-      return world_->shards.at(shard.value());
+      return services_->shards.at(shard.value());
     };
   }
   [[nodiscard]] auto reader_here() const {
-    return [this]() -> const reader_actor& { return world_->reader(); };
+    return [this]() -> const reader_actor& { return services_->reader(); };
   }
 
 public:
   static inline const char* name = "router";
 
-  router_state(router_actor::pointer self, services_ptr world)
-    : self_(self), world_(std::move(world)) {
-    if (world_->shards.size() != limits::group_count
-        || world_->replicas.size() != limits::group_count)
+  router_state(router_actor::pointer self, services_ptr services)
+    : self_(self), services_(std::move(services)) {
+    if (services_->shards.size() != limits::group_count
+        || services_->replicas.size() != limits::group_count)
       std::abort(); // a bug in the node's wiring
   }
 
@@ -55,20 +55,24 @@ public:
         const auto shard = proposal.shard;
         return forward_to_leader<apply_result>(
           proposal, shard, [this, shard]() -> const replica_actor& {
-            return world_->replicas.at(shard.value());
+            return services_->replicas.at(shard.value());
           });
       },
-      [this](const find_users& query) { return gatherer_.ask(query); },
-      [this](const list_users& query) { return gatherer_.ask(query); },
-      [this](const presence_query& query) { return gatherer_.ask(query); },
-      [this](const read_summaries& query) { return gatherer_.ask(query); },
-      [this](const read_sync& query) { return gatherer_.ask(query); },
-      [this](const read_members& query) { return gatherer_.ask(query); },
+      [this](const find_users& query) { return scatter_gather_.ask(query); },
+      [this](const list_users& query) { return scatter_gather_.ask(query); },
+      [this](const presence_query& query) {
+        return scatter_gather_.ask(query);
+      },
+      [this](const read_summaries& query) {
+        return scatter_gather_.ask(query);
+      },
+      [this](const read_sync& query) { return scatter_gather_.ask(query); },
+      [this](const read_members& query) { return scatter_gather_.ask(query); },
       [this](const list_events& query) { return feed_.read(query); },
       [this](const webhook_call& call) {
         return forward_to_leader<webhook_answer>(
           call, control_shard,
-          [this]() -> const webhooks_actor& { return world_->webhooks; });
+          [this]() -> const webhooks_actor& { return services_->webhooks; });
       },
       [this](const read_credentials& query) {
         return forward_to_leader<storage::credentials_row>(
@@ -79,11 +83,11 @@ public:
                                                reader_here());
       },
       [this](const leadership& leadership) { on_leadership(leadership); },
-      [this](const leader_news& news) { on_news(news); },
+      [this](const leader_change& change) { on_leader_change(change); },
       [this](const leader_report& report) { on_report(report); },
       [this](const link_changed& change) { on_link(change); },
       [this](const sessions_told& told) { count_finished_relay(told); },
-      [this](const delivery& news) { feed_.on_news(news); },
+      [this](const delivery& event) { feed_.on_event(event); },
     };
   }
 
@@ -96,7 +100,7 @@ private:
   caf::result<R> forward_to_leader(const Message& message, shard_id shard,
                                    Local local) {
     const auto target
-      = find_receiver<R, Message>(*world_, leaders_.server(shard), local);
+      = find_receiver<R, Message>(*services_, leaders_.server(shard), local);
     if (!target)
       return caf::make_error(errc::unavailable);
     return forward(self_, target, message);
@@ -107,7 +111,7 @@ private:
   void forward_session(const Message& message) {
     const auto shard = shard_of(message.user);
     if (const auto target = find_receiver<void, Message>(
-          *world_, leaders_.server(shard), shard_here(shard)))
+          *services_, leaders_.server(shard), shard_here(shard)))
       forward(self_, target, message);
   }
 
@@ -119,20 +123,20 @@ private:
     if (page == nullptr)
       return forward_to_leader<frame::reply>(call, shard, shard_here(shard));
     const auto admitted
-      = page->linearizable ? std::nullopt : world_->reads.admit(shard);
+      = page->linearizable ? std::nullopt : services_->reads.admit(shard);
     if (!admitted) {
-      ++world_->histories.passed;
+      ++services_->histories.passed;
       return forward_to_leader<frame::reply>(call, shard, shard_here(shard));
     }
     auto to = self_->make_response_promise<frame::reply>();
     self_
-      ->request(world_->reader(), caf::infinite,
+      ->request(services_->reader(), caf::infinite,
                 read_history{call.user, *page, call.by, call.privileged})
       .then(
         [this, to, call, shard, life = *admitted](frame::reply& found) mutable {
-          if (!world_->reads.intact(shard, life))
+          if (!services_->reads.intact(shard, life))
             return forward_history(std::move(to), call);
-          ++world_->histories.here;
+          ++services_->histories.here;
           to.deliver(std::move(found));
         },
         [this, to, call](const caf::error& why) mutable {
@@ -145,10 +149,10 @@ private:
   }
 
   void forward_history(promise to, const conv_call& call) {
-    ++world_->histories.passed;
+    ++services_->histories.passed;
     const auto shard = shard_of(call.conv);
     if (const auto target = find_receiver<frame::reply, conv_call>(
-          *world_, leaders_.server(shard), shard_here(shard)))
+          *services_, leaders_.server(shard), shard_here(shard)))
       to.delegate(target, call);
     else
       to.deliver(caf::make_error(errc::unavailable));
@@ -161,35 +165,37 @@ private:
     // The term in which this node led: a later one may belong to another node.
     const auto term
       = serving ? leadership.term : leaders_.term(leadership.shard);
-    const leader_news news{leadership.shard, term, world_->node, serving};
-    if (!serving && leaders_.server(leadership.shard) != world_->node)
+    const leader_change change{leadership.shard, term, services_->node,
+                               serving};
+    if (!serving && leaders_.server(leadership.shard) != services_->node)
       return;
-    learn(news);
-    world_->links.each([this, &news](node_id, const link_actor& link) {
-      self_->send(link, news);
+    learn(change);
+    services_->links.each([this, &change](node_id, const link_actor& link) {
+      self_->send(link, change);
     });
   }
 
-  void on_news(const leader_news& news) {
-    if (news.node != world_->node && news.shard.value() < limits::group_count)
-      learn(news);
+  void on_leader_change(const leader_change& change) {
+    if (change.node != services_->node
+        && change.shard.value() < limits::group_count)
+      learn(change);
   }
 
   void on_report(const leader_report& report) {
-    if (report.node == world_->node)
+    if (report.node == services_->node)
       return;
     if (missed_.contains(report.node)) { // clients resync below, once is enough
       unserved_.clear();
       cut_off_ = false;
     }
     std::set<shard_id> led;
-    for (const auto& news : report.led)
-      led.insert(news.shard);
-    for (const auto& news : leaders_.led_by(report.node))
-      if (!led.contains(news.shard))
-        leaders_.forget(news.shard, report.node);
-    for (const auto& news : report.led)
-      on_news(news);
+    for (const auto& change : report.led)
+      led.insert(change.shard);
+    for (const auto& change : leaders_.led_by(report.node))
+      if (!led.contains(change.shard))
+        leaders_.forget(change.shard, report.node);
+    for (const auto& change : report.led)
+      on_leader_change(change);
     count_served();
     // We did not know this peer, but it led shards before. Clients may have
     // come to us before its link was up, and have missed its frames.
@@ -200,30 +206,30 @@ private:
 
   /// Tells all clients of this node to sync.
   void resync() {
-    for (const auto& relay : world_->relays)
+    for (const auto& relay : services_->relays)
       self_->send(relay, resync_clients{});
   }
 
   /// Stores who leads a shard.
-  void learn(const leader_news& news) {
-    const auto before = leaders_.server(news.shard);
-    const bool changed = leaders_.learn(news);
+  void learn(const leader_change& change) {
+    const auto before = leaders_.server(change.shard);
+    const bool changed = leaders_.learn(change);
     count_served();
     if (!changed)
       return;
-    request_sessions(news.shard, news.term);
+    request_sessions(change.shard, change.term);
     feed_.note_event(); // we may have missed the old leader's last frames
-    if (before && *before != news.node)
-      if (const auto link = world_->links.find(*before))
+    if (before && *before != change.node)
+      if (const auto link = services_->links.find(*before))
         self_->send(caf::actor_cast<link_core_actor>(link),
-                    shard_moved{news.shard});
+                    shard_moved{change.shard});
   }
 
   /// Counts the served shards. After a crash, a new leader comes soon and sends
   /// the newest heads again. After a longer gap our clients resync: the old
   /// leader may have gone on working while we could not reach it.
   void count_served() {
-    world_->shards_ready.store(leaders_.served(), std::memory_order_relaxed);
+    services_->shards_ready.store(leaders_.served(), std::memory_order_relaxed);
     constexpr auto soon = in_ms(2 * limits::link_timeout);
     const auto now = mono_now(self_);
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
@@ -242,19 +248,19 @@ private:
     count_served();
     if (!change.up && known_.contains(change.peer))
       missed_.insert(change.peer);
-    for (const auto& shard : world_->shards)
+    for (const auto& shard : services_->shards)
       self_->send(shard, change);
-    if (world_->controller)
-      self_->send(world_->controller, change);
-    if (world_->steward)
-      self_->send(world_->steward, change);
+    if (services_->controller)
+      self_->send(services_->controller, change);
+    if (services_->rebalancer)
+      self_->send(services_->rebalancer, change);
     if (!change.up)
       return;
     // Send this after the shards have heard of the link: the peer answers with
     // its sessions, and by then the shards must know that the link is up.
-    if (const auto link = world_->links.find(change.peer))
-      self_->send(link,
-                  leader_report{world_->node, leaders_.led_by(world_->node)});
+    if (const auto link = services_->links.find(change.peer))
+      self_->send(
+        link, leader_report{services_->node, leaders_.led_by(services_->node)});
   }
 
   // -- who has told its sessions ----------------------------------------------
@@ -268,10 +274,10 @@ private:
     auto& round = session_rounds_[shard];
     if (round.term != term)
       round = {term};
-    round.missing += world_->relays.size();
-    if (world_->relays.empty())
+    round.missing += services_->relays.size();
+    if (services_->relays.empty())
       confirm_sessions(shard, term);
-    for (const auto& relay : world_->relays)
+    for (const auto& relay : services_->relays)
       self_->send(relay, announce_sessions{shard, term});
   }
 
@@ -287,15 +293,15 @@ private:
   void confirm_sessions(shard_id shard, log_term term) {
     session_rounds_.erase(shard);
     if (const auto leader = find_receiver<void, sessions_told>(
-          *world_, leaders_.server(shard), shard_here(shard)))
-      self_->send(leader, sessions_told{shard, world_->node, term});
+          *services_, leaders_.server(shard), shard_here(shard)))
+      self_->send(leader, sessions_told{shard, services_->node, term});
   }
 
   router_actor::pointer self_;
-  services_ptr world_;
+  services_ptr services_;
   leader_table leaders_;
-  gatherer gatherer_{self_, *world_, leaders_};
-  feed_readers feed_{self_, *world_, leaders_};
+  scatter_gather scatter_gather_{self_, *services_, leaders_};
+  feed_readers feed_{self_, *services_, leaders_};
   /// How many relays have not told a new leader their sessions yet.
   struct session_round {
     log_term term;
@@ -313,9 +319,9 @@ private:
 
 } // namespace
 
-router_actor spawn_router(caf::actor_system& system, services_ptr world) {
+router_actor spawn_router(caf::actor_system& system, services_ptr services) {
   return system.spawn<router_actor::stateful_impl<router_state>>(
-    std::move(world));
+    std::move(services));
 }
 
 } // namespace caucus

@@ -14,6 +14,6 @@ namespace caucus {
 /// Life: as long as the node. If the router fails the node ends, because a new
 /// router would not know the leaders. Thread: CAF's pool.
 [[nodiscard]] router_actor spawn_router(caf::actor_system& system,
-                                        services_ptr world);
+                                        services_ptr services);
 
 } // namespace caucus

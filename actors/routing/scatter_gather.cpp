@@ -1,10 +1,10 @@
 // Asks several nodes for their parts of an answer.
 #include "actors/routing/scatter_gather.hpp"
 
-#include "actors/services/messaging.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "actors/reading/partial_answers.hpp"
 #include "actors/reading/user_lists.hpp"
-#include "actors/messages/type_ids.hpp"
+#include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
 
 #include <functional>
@@ -44,8 +44,8 @@ void ask_part(router_actor::pointer self,
 } // namespace
 
 template <class Whole, class Part, class Item, class Make, class Merge>
-caf::result<Whole> gatherer::scatter(const std::vector<Item>& items, Make make,
-                                     Merge merge) {
+caf::result<Whole> scatter_gather::scatter(const std::vector<Item>& items,
+                                           Make make, Merge merge) {
   auto asked = share_out(items, [this](const Item& item) {
     if constexpr (std::is_same_v<Item, shard_id>)
       return leaders_.server(item);
@@ -69,13 +69,13 @@ caf::result<Whole> gatherer::scatter(const std::vector<Item>& items, Make make,
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     auto query = make(std::move(parts[i]));
     const auto target = find_receiver<Part, decltype(query)>(
-      world_, nodes[i], [this] { return world_.reader(); });
+      services_, nodes[i], [this] { return services_.reader(); });
     ask_part(self_, job, i, target, std::move(query));
   }
   return job->to;
 }
 
-caf::result<std::vector<user_id>> gatherer::ask(const find_users& query) {
+caf::result<std::vector<user_id>> scatter_gather::ask(const find_users& query) {
   return scatter<std::vector<user_id>, std::vector<user_row>>(
     query.users,
     [&](auto part) {
@@ -86,7 +86,7 @@ caf::result<std::vector<user_id>> gatherer::ask(const find_users& query) {
     });
 }
 
-caf::result<frame::reply> gatherer::ask(const list_users& query) {
+caf::result<frame::reply> scatter_gather::ask(const list_users& query) {
   std::vector<shard_id> shards;
   for (std::uint16_t i = 0; i < limits::shard_count; ++i)
     shards.emplace_back(i);
@@ -101,39 +101,40 @@ caf::result<frame::reply> gatherer::ask(const list_users& query) {
     });
 }
 
-caf::result<std::vector<user_id>> gatherer::ask(const read_members& query) {
+caf::result<std::vector<user_id>>
+scatter_gather::ask(const read_members& query) {
   return scatter<std::vector<user_id>, std::vector<user_id>>(
     query.convs, [](auto part) { return read_members{std::move(part)}; },
     [](const auto&, auto found) { return merge_members(std::move(found)); });
 }
 
 caf::result<std::vector<frame::conv_summary>>
-gatherer::ask(const read_summaries& query) {
+scatter_gather::ask(const read_summaries& query) {
   using rows = std::vector<frame::conv_summary>;
   return scatter<rows, rows>(
-    query.links,
+    query.memberships,
     [&](auto part) {
       return read_summaries{query.user, std::move(part), query.by,
                             query.privileged};
     },
-    [links = query.links](const auto& asked, auto found) {
-      return merge_summaries(asked, links, std::move(found));
+    [memberships = query.memberships](const auto& asked, auto found) {
+      return merge_summaries(asked, memberships, std::move(found));
     });
 }
 
-caf::result<sync_rows> gatherer::ask(const read_sync& query) {
+caf::result<sync_rows> scatter_gather::ask(const read_sync& query) {
   return scatter<sync_rows, sync_rows>(
-    query.links,
+    query.memberships,
     [&](auto part) {
       return read_sync{query.user, std::move(part), query.since, query.by};
     },
-    [links = query.links](const auto& asked, auto found) {
-      return merge_sync(asked, links, std::move(found));
+    [memberships = query.memberships](const auto& asked, auto found) {
+      return merge_sync(asked, memberships, std::move(found));
     });
 }
 
-caf::result<gatherer::presence_rows>
-gatherer::ask(const presence_query& query) {
+caf::result<scatter_gather::presence_rows>
+scatter_gather::ask(const presence_query& query) {
   if (query.users.empty())
     return presence_rows{};
   std::map<shard_id, presence_query> parts;
@@ -153,8 +154,8 @@ gatherer::ask(const presence_query& query) {
     ask_part(
       self_, job, at++,
       find_receiver<presence_rows, presence_query>(
-        world_, leaders_.server(shard),
-        [this, index = shard.value()] { return world_.shards.at(index); }),
+        services_, leaders_.server(shard),
+        [this, index = shard.value()] { return services_.shards.at(index); }),
       std::move(part));
   return job->to;
 }

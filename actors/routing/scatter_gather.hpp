@@ -1,21 +1,21 @@
 // Asks several nodes for their parts of an answer.
 #pragma once
 
-#include "actors/services/services.hpp"
 #include "actors/services/leader_table.hpp"
+#include "actors/services/services.hpp"
 
 namespace caucus {
 
 /// The part of the router that answers questions about many shards. Each fails
 /// with errc::unavailable if one of its shards has no known leader.
-class gatherer {
+class scatter_gather {
 public:
   using presence_rows = std::vector<frame::presence_row>;
 
   /// The arguments must outlive this object.
-  gatherer(router_actor::pointer self, const services& world,
-           const leader_table& leaders)
-    : self_(self), world_(world), leaders_(leaders) {}
+  scatter_gather(router_actor::pointer self, const node_services& services,
+                 const leader_table& leaders)
+    : self_(self), services_(services), leaders_(leaders) {}
 
   caf::result<std::vector<user_id>> ask(const find_users& query);
   caf::result<frame::reply> ask(const list_users& query);
@@ -34,7 +34,7 @@ private:
                              Merge merge);
 
   router_actor::pointer self_;
-  const services& world_;
+  const node_services& services_;
   const leader_table& leaders_;
 };
 

@@ -24,7 +24,7 @@ struct audit_log {
            std::string_view action) const {
     if (!sink)
       return;
-    std::string line = "what=audit";
+    std::string line = "msg=audit";
     if (!by.empty())
       line.append(" by=").append(by);
     sink(line.append(" role=").append(role).append(" ").append(action));

@@ -81,14 +81,14 @@ std::vector<event_log::line> event_log::take_all() {
 
 event_log::line event_log::line_of(const std::string& event,
                                    const group& events) {
-  auto text = "what=" + event;
+  auto text = "msg=" + event;
   if (!events.numbers.empty())
     text += ' ' + events.kind + (events.numbers.size() > 1 ? "s=" : "=")
             + ranges(events.numbers);
   if (events.times > std::max<std::size_t>(events.numbers.size(), 1))
     text += " times=" + std::to_string(events.times);
   if (!events.why.empty())
-    text += " why=" + quoted(events.why);
+    text += " reason=" + quoted(events.why);
   return {events.level, std::move(text)};
 }
 

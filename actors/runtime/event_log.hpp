@@ -28,7 +28,7 @@ class event_log {
 public:
   struct line {
     log_level level;
-    std::string text; // what=leader_gained shards=0-12,40 why="..."
+    std::string text; // msg=leader_gained shards=0-12,40 reason="..."
   };
 
   /// `event` is the event's fixed name. `why` says what happened and, if

@@ -23,14 +23,14 @@ public:
   std::optional<Job> push(const Key& key, Job job) {
     const auto [found, fresh] = by_key_.try_emplace(key);
     if (fresh)
-      found->second = lanes_.insert(lanes_.end(), lane{key, {}});
+      found->second = flows_.insert(flows_.end(), flow{key, {}});
     found->second->jobs.push_back(std::move(job));
     if (++size_ <= jobs_max_)
       return std::nullopt;
-    // Of equal lanes, the last one loses a job: a new key, not an old one.
+    // Of equal flows, the last one loses a job: a new key, not an old one.
     const auto longest
-      = std::prev(std::max_element(lanes_.rbegin(), lanes_.rend(),
-                                   [](const lane& a, const lane& b) {
+      = std::prev(std::max_element(flows_.rbegin(), flows_.rend(),
+                                   [](const flow& a, const flow& b) {
                                      return a.jobs.size() < b.jobs.size();
                                    })
                     .base());
@@ -43,12 +43,12 @@ public:
 
   /// Takes the next job. Empty: nobody waits.
   std::optional<Job> pop() {
-    if (lanes_.empty())
+    if (flows_.empty())
       return std::nullopt;
-    const auto first = lanes_.begin();
+    const auto first = flows_.begin();
     auto job = std::move(first->jobs.front());
     first->jobs.pop_front();
-    lanes_.splice(lanes_.end(), lanes_, first);
+    flows_.splice(flows_.end(), flows_, first);
     erase_if_empty(first);
     --size_;
     return job;
@@ -57,22 +57,22 @@ public:
   [[nodiscard]] bool empty() const noexcept { return size_ == 0; }
 
 private:
-  struct lane {
+  struct flow {
     Key key;
     std::deque<Job> jobs; // never empty
   };
-  using lane_iterator = typename std::list<lane>::iterator;
+  using flow_iterator = typename std::list<flow>::iterator;
 
-  void erase_if_empty(lane_iterator position) {
+  void erase_if_empty(flow_iterator position) {
     if (!position->jobs.empty())
       return;
     by_key_.erase(position->key);
-    lanes_.erase(position);
+    flows_.erase(position);
   }
 
   const std::size_t jobs_max_;
-  std::list<lane> lanes_; // the next turn first
-  std::unordered_map<Key, lane_iterator> by_key_;
+  std::list<flow> flows_; // the next turn first
+  std::unordered_map<Key, flow_iterator> by_key_;
   std::size_t size_ = 0;
 };
 

@@ -27,8 +27,8 @@ public:
 
   supervisor_actor::behavior_type make_behavior() {
     self_->set_down_handler([this](const caf::down_msg& down) {
-      fatal_("what=actor_failed actor=" + names_[down.source.id()]
-               + " why=" + caf::to_string(down.reason),
+      fatal_("msg=actor_failed actor=" + names_[down.source.id()]
+               + " reason=" + caf::to_string(down.reason),
              false);
     });
     return {[this](caf::monitor_atom, const caf::strong_actor_ptr& actor,

@@ -14,18 +14,18 @@ namespace caucus {
 /// serves nothing. Not thread safe.
 class leader_table {
 public:
-  /// Takes a node's news about itself. Returns true if it starts to serve the
+  /// Takes a node's change about itself. Returns true if it starts to serve the
   /// shard, even if not for the first time: it must be told all sessions.
-  bool learn(const leader_news& news) {
-    auto& row = rows_.at(news.shard.value());
-    if (!news.serving) {
-      if (row.node == news.node && row.term <= news.term)
+  bool learn(const leader_change& change) {
+    auto& row = rows_.at(change.shard.value());
+    if (!change.serving) {
+      if (row.node == change.node && row.term <= change.term)
         row.serving = false;
       return false;
     }
-    if (news.term < row.term || (news.term == row.term && row.serving))
+    if (change.term < row.term || (change.term == row.term && row.serving))
       return false;
-    row = {news.term, news.node, true};
+    row = {change.term, change.node, true};
     return true;
   }
 
@@ -51,8 +51,8 @@ public:
   }
 
   /// The shards that `node` serves.
-  [[nodiscard]] std::vector<leader_news> led_by(node_id node) const {
-    std::vector<leader_news> out;
+  [[nodiscard]] std::vector<leader_change> led_by(node_id node) const {
+    std::vector<leader_change> out;
     for (std::uint16_t i = 0; i < limits::group_count; ++i)
       if (rows_[i].serving && rows_[i].node == node)
         out.push_back({shard_id{i}, rows_[i].term, node, true});

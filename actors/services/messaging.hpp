@@ -1,8 +1,8 @@
 // How an actor reaches another actor, a shard's log, or the sessions of users.
 #pragma once
 
-#include "actors/services/services.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/services/services.hpp"
 #include "model/log/command.hpp"
 
 #include <caf/all.hpp>
@@ -90,10 +90,10 @@ void propose_to(Self* self, const Handle& receiver, propose proposal, F f) {
 /// outcome is unknown, or another code if nothing was done. There is no time
 /// limit: a caller that answers a client must set its own.
 template <class Self>
-void propose_command(Self* self, const services& world, shard_id shard,
+void propose_command(Self* self, const node_services& services, shard_id shard,
                      const command& command,
                      std::function<void(const apply_result&)> then) {
-  propose_to(self, world.router, make_proposal(shard, command),
+  propose_to(self, services.router, make_proposal(shard, command),
              std::move(then));
 }
 
@@ -102,43 +102,43 @@ void propose_command(Self* self, const services& world, shard_id shard,
 /// Sends a message to all relays of all nodes that can be reached. `Self` is
 /// the sending actor.
 template <class Self>
-void send_to_relays(Self* self, const services& world,
+void send_to_relays(Self* self, const node_services& services,
                     const caf::message& message) { // one allocation for all
   const auto give = [self, &message](const auto& whom) {
     caf::actor_cast<caf::abstract_actor*>(whom)->enqueue(
       nullptr, caf::make_message_id(), message, self->context());
   };
-  for (const auto& relay : world.relays)
+  for (const auto& relay : services.relays)
     give(relay);
-  world.links.each([&give](node_id, const auto& link) { give(link); });
+  services.links.each([&give](node_id, const auto& link) { give(link); });
 }
 
 /// Ends the sessions whose tokens this user's row no longer allows.
 template <class Self>
-void end_sessions(Self* self, const services& world,
+void end_sessions(Self* self, const node_services& services,
                   const storage::credentials_row& row) {
-  send_to_relays(self, world,
+  send_to_relays(self, services,
                  caf::make_message(revoke_sessions{row.user, row.tokens}));
 }
 
 /// Sends one frame to every session of `users`, on all threads of all nodes
 /// that can be reached.
 template <class Self>
-void send_to_users(Self* self, const services& world,
+void send_to_users(Self* self, const node_services& services,
                    const fan_out& broadcast) {
-  send_to_relays(self, world, caf::make_message(broadcast));
+  send_to_relays(self, services, caf::make_message(broadcast));
 }
 
 /// Sends to one session on `node`. Lost if the session or the node is gone.
 template <class Self>
-void send_to_session(Self* self, const services& world, node_id node,
+void send_to_session(Self* self, const node_services& services, node_id node,
                      const session_greeting& greeting) {
-  if (node != world.node) {
-    if (const auto link = world.links.find(node))
+  if (node != services.node) {
+    if (const auto link = services.links.find(node))
       self->send(link, greeting);
     return;
   }
-  for (const auto& relay : world.relays)
+  for (const auto& relay : services.relays)
     self->send(relay, greeting);
 }
 
@@ -149,13 +149,13 @@ using receiver = caf::typed_actor<caf::result<R>(Message)>;
 /// Returns `local()` if `node` is this node, otherwise the link to it. Returns
 /// null if the node is unknown or unreachable.
 template <class R, class Message, class Local>
-receiver<R, Message> find_receiver(const services& world,
+receiver<R, Message> find_receiver(const node_services& services,
                                    std::optional<node_id> node, Local local) {
   if (!node)
     return {};
-  if (*node == world.node)
+  if (*node == services.node)
     return local();
-  return world.links.find(*node);
+  return services.links.find(*node);
 }
 
 } // namespace caucus

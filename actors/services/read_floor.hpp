@@ -123,15 +123,15 @@ private:
 };
 
 /// The log positions that one link has told its peer.
-class floor_news {
+class told_positions {
 public:
   /// The positions that have changed since the last call.
   [[nodiscard]] std::vector<log_position> take(const read_floor& from) {
-    std::vector<log_position> news;
+    std::vector<log_position> changed;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       if (const auto now = from.known(shard_id{i}); now > told_[i])
-        news.push_back({shard_id{i}, told_[i] = now});
-    return news;
+        changed.push_back({shard_id{i}, told_[i] = now});
+    return changed;
   }
 
   /// The peer may have forgotten all: the next `take` returns everything.

@@ -1,21 +1,21 @@
 // What all actors of a node share.
 #pragma once
 
-#include "actors/runtime/audit_log.hpp"
 #include "actors/control/interface.hpp"
 #include "actors/conversation/interface.hpp"
-#include "actors/runtime/event_log.hpp"
 #include "actors/fanout/interface.hpp"
-#include "actors/services/job_board.hpp"
 #include "actors/jobs/interface.hpp"
+#include "actors/outbox/interface.hpp"
+#include "actors/push/interface.hpp"
+#include "actors/reading/interface.hpp"
+#include "actors/replica/interface.hpp"
+#include "actors/routing/interface.hpp"
+#include "actors/runtime/audit_log.hpp"
+#include "actors/runtime/event_log.hpp"
+#include "actors/services/job_board.hpp"
 #include "actors/services/link_table.hpp"
 #include "actors/services/pending_adds.hpp"
-#include "actors/push/interface.hpp"
 #include "actors/services/read_floor.hpp"
-#include "actors/replica/interface.hpp"
-#include "actors/outbox/interface.hpp"
-#include "actors/reading/interface.hpp"
-#include "actors/routing/interface.hpp"
 #include "actors/shard/interface.hpp"
 #include "model/limits/feed.hpp"
 #include "model/message.hpp"
@@ -31,8 +31,8 @@ class snapshot_store;
 
 namespace caucus {
 
-/// The nodes in reach whose disks are nearly full, for any thread. The steward
-/// sets them.
+/// The nodes in reach whose disks are nearly full, for any thread. The
+/// rebalancer sets them.
 class low_disk_nodes {
 public:
   [[nodiscard]] std::set<node_id> get() const {
@@ -94,13 +94,13 @@ struct node_actors {
   sequencer_actor sequencer;
   log_writer_actor log_writer;
   applier_actor applier;
-  courier_actor courier;
+  outbox_worker_actor outbox_worker;
   pusher_actor pusher;     // null in most tests
   webhooks_actor webhooks; // null in most tests
   snapshot_source_actor snapshot_source;
   snapshot_fetch_actor snapshot_fetch;
   controller_actor controller;
-  steward_actor steward;
+  rebalancer_actor rebalancer;
   backup_actor backup;
   job_runner_actor job_runner;
   purger_actor purger;
@@ -120,7 +120,7 @@ struct node_actors {
 /// The node's long-lived actors, its clock, and shared state. The node fills it
 /// before any message flows. Then it is constant, unless a member says
 /// otherwise.
-struct services : node_actors {
+struct node_services : node_actors {
   node_id node;
   wall_clock now;
   /// Push services without an operator account: their devices are refused.
@@ -190,6 +190,6 @@ private:
   mutable std::atomic<std::size_t> next_reader_{0};
 };
 
-using services_ptr = std::shared_ptr<services>;
+using services_ptr = std::shared_ptr<node_services>;
 
 } // namespace caucus

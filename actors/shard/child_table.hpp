@@ -94,11 +94,11 @@ private:
     std::uint64_t forwarded;
     mono_ms used;
   };
-  using place = typename std::list<child>::iterator;
+  using position = typename std::list<child>::iterator;
 
   std::list<child> children_; // the longest idle first
-  std::unordered_map<Key, place> by_key_;
-  std::unordered_map<child_id, place> by_id_;
+  std::unordered_map<Key, position> by_key_;
+  std::unordered_map<child_id, position> by_id_;
 };
 
 } // namespace caucus

@@ -2,9 +2,9 @@
 // leaders.
 #include "actors/shard/missed_heads.hpp"
 
+#include "actors/messages/type_ids.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/messaging.hpp"
-#include "actors/messages/type_ids.hpp"
 
 #include <algorithm>
 
@@ -17,15 +17,15 @@ void ignore_failure(const caf::error&) {}
 
 class missed_heads : public std::enable_shared_from_this<missed_heads> {
 public:
-  missed_heads(shard_actor::pointer self, services_ptr world,
+  missed_heads(shard_actor::pointer self, services_ptr services,
                const frame_origin& leadership, std::function<bool()> serves)
-    : self_(self), world_(std::move(world)), leadership_(leadership),
+    : self_(self), services_(std::move(services)), leadership_(leadership),
       serves_(std::move(serves)) {}
 
   void start() {
     const auto shard = leadership_.shard;
     self_
-      ->request(world_->replicas.at(shard.value()), caf::infinite,
+      ->request(services_->replicas.at(shard.value()), caf::infinite,
                 read_status{shard})
       .then(
         [me = shared_from_this()](const replica_status& found) {
@@ -54,7 +54,7 @@ private:
   void collect(const std::vector<log_entry>& entries, log_index last) {
     changed_.add(entries);
     if (changed_.too_many())
-      return send_to_relays(self_, *world_,
+      return send_to_relays(self_, *services_,
                             caf::make_message(resync_clients{}));
     if (entries.empty() || entries.back().index >= last) {
       convs_ = changed_.take();
@@ -69,7 +69,7 @@ private:
   void read(log_index from, log_index last,
             std::function<void(const std::vector<log_entry>&)> then) {
     self_
-      ->request(world_->background(), caf::infinite,
+      ->request(services_->background(), caf::infinite,
                 read_log{leadership_.shard, from, last})
       .then([me = shared_from_this(),
              then](const std::vector<log_entry>& entries) { then(entries); },
@@ -82,7 +82,8 @@ private:
       return;
     auto conv = std::move(convs_.back());
     convs_.pop_back();
-    self_->request(world_->background(), caf::infinite, read_conversation{conv})
+    self_
+      ->request(services_->background(), caf::infinite, read_conversation{conv})
       .then(
         [me = shared_from_this()](const conv_snapshot& found) {
           if (found.row)
@@ -97,15 +98,15 @@ private:
     for (const auto& member : found.members)
       users->push_back(member.user);
     const auto& row = *found.row;
-    const frame::heads_event news{{{row.conv, row.head}}};
-    auto out = ordered_frame(news, row.conv, row.head);
+    const frame::heads_event event{{{row.conv, row.head}}};
+    auto out = ordered_frame(event, row.conv, row.head);
     send_to_users(
-      self_, *world_,
+      self_, *services_,
       fan_out{std::move(users), {std::move(out)}, {}, 0, leadership_});
   }
 
   shard_actor::pointer self_; // outlives this object: only its handlers hold it
-  services_ptr world_;
+  services_ptr services_;
   frame_origin leadership_;
   std::function<bool()> serves_;
   changed_conversations changed_;
@@ -114,14 +115,14 @@ private:
 
 } // namespace
 
-void tell_missed_heads(shard_actor::pointer self, services_ptr world,
+void tell_missed_heads(shard_actor::pointer self, services_ptr services,
                        const frame_origin& leadership,
                        std::function<bool()> serves) {
   // Without a link, no other node led before us, and no client missed anything.
   bool alone = true;
-  world->links.each([&](node_id, const link_actor&) { alone = false; });
+  services->links.each([&](node_id, const link_actor&) { alone = false; });
   if (!alone)
-    std::make_shared<missed_heads>(self, std::move(world), leadership,
+    std::make_shared<missed_heads>(self, std::move(services), leadership,
                                    std::move(serves))
       ->start();
 }

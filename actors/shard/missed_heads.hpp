@@ -3,8 +3,8 @@
 #pragma once
 
 #include "actors/services/services.hpp"
-#include "model/log/command.hpp"
 #include "model/limits.hpp"
+#include "model/log/command.hpp"
 
 #include <functional>
 #include <type_traits>
@@ -14,7 +14,7 @@ namespace caucus {
 
 /// Works in the background of the shard's actor `self`, until it is done or
 /// `serves` returns false: this node no longer leads in this term.
-void tell_missed_heads(shard_actor::pointer self, services_ptr world,
+void tell_missed_heads(shard_actor::pointer self, services_ptr services,
                        const frame_origin& leadership,
                        std::function<bool()> serves);
 

@@ -2,16 +2,16 @@
 // replaces their actors.
 #include "actors/shard/shard.hpp"
 
-#include "actors/runtime/actor_clock.hpp"
 #include "actors/conversation/call_deadlines.hpp"
 #include "actors/conversation/conversation.hpp"
-#include "actors/services/messaging.hpp"
+#include "actors/messages/type_ids.hpp"
 #include "actors/presence/presence.hpp"
 #include "actors/presence/presence_table.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/services/messaging.hpp"
 #include "actors/shard/child_table.hpp"
 #include "actors/shard/missed_heads.hpp"
 #include "actors/shard/user_commands.hpp"
-#include "actors/messages/type_ids.hpp"
 #include "model/limits.hpp"
 
 #include <chrono>
@@ -26,8 +26,8 @@ class shard_state {
 public:
   static inline const char* name = "shard";
 
-  shard_state(shard_actor::pointer self, services_ptr world, shard_id shard)
-    : self_(self), world_(std::move(world)), shard_(shard) {}
+  shard_state(shard_actor::pointer self, services_ptr services, shard_id shard)
+    : self_(self), services_(std::move(services)), shard_(shard) {}
 
   ~shard_state() { end_children(); }
   shard_state(const shard_state&) = delete;
@@ -72,7 +72,7 @@ private:
   }
 
   void make_conversation(const conv_id& conv) {
-    auto handle = spawn_conversation(self_->system(), world_, conv,
+    auto handle = spawn_conversation(self_->system(), services_, conv,
                                      shard_actor{self_}, term_);
     self_->monitor(handle);
     const auto id = handle.id();
@@ -85,7 +85,7 @@ private:
   /// starts a new one. CAF answers the calls in its mailbox with an error.
   void on_down(const caf::down_msg& down) {
     if (down.reason && down.reason != caf::exit_reason::user_shutdown)
-      world_->events.add(
+      services_->events.add(
         log_level::warning, "actor_failed", {"shard", shard_.value()},
         "a conversation or a user's presence ended and is made "
         "anew at the next call: "
@@ -167,7 +167,7 @@ private:
     clearing_ = false;
     for (auto& to : deadlines_.abandon())
       to.deliver(caf::make_error(errc::timeout));
-    self_->send(world_->router, leadership{shard_, false, false, term_});
+    self_->send(services_->router, leadership{shard_, false, false, term_});
   }
 
   // -- who was connected ------------------------------------------------------
@@ -176,7 +176,7 @@ private:
   /// not serve before, because it would report these users as offline.
   void read_names(const std::string& after) {
     self_
-      ->request(world_->background(), caf::infinite,
+      ->request(services_->background(), caf::infinite,
                 read_online{shard_, after, limits::online_page_max})
       .then(
         [this, era = era_](const std::vector<user_id>& names) {
@@ -191,7 +191,7 @@ private:
   }
 
   void read_rows(const std::vector<user_id>& names) {
-    self_->request(world_->background(), caf::infinite, read_users{names})
+    self_->request(services_->background(), caf::infinite, read_users{names})
       .then(
         [this, era = era_, last = names.back(),
          full = names.size()
@@ -216,11 +216,11 @@ private:
   /// Readers fail only when the node stops. If one fails at another time,
   /// nobody serves the shard until its leader changes.
   void take_over_failed(const caf::error& why) {
-    if (!world_->stopping)
-      world_->events.add(log_level::error, "takeover_failed",
-                         {"shard", shard_.value()},
-                         "they are not served here: " + caf::to_string(why)
-                           + ". Restart this node if it stays so");
+    if (!services_->stopping)
+      services_->events.add(log_level::error, "takeover_failed",
+                            {"shard", shard_.value()},
+                            "they are not served here: " + caf::to_string(why)
+                              + ". Restart this node if it stays so");
   }
 
   /// Starts to take calls. The router now announces the new leader, and the
@@ -228,16 +228,17 @@ private:
   /// keep their status.
   void serve() {
     serving_ = true;
-    untold_ = {world_->node};
-    world_->links.each(
+    untold_ = {services_->node};
+    services_->links.each(
       [this](node_id peer, const link_actor&) { untold_.insert(peer); });
     told_by_ = mono_now(self_) + in_ms(limits::presence_recovery);
-    world_->events.add(log_level::info, "leader_gained",
-                       {"shard", shard_.value()}, "this node serves them now");
-    self_->send(world_->router, leadership{shard_, true, true, term_});
+    services_->events.add(log_level::info, "leader_gained",
+                          {"shard", shard_.value()},
+                          "this node serves them now");
+    self_->send(services_->router, leadership{shard_, true, true, term_});
     if (shard_ == control_shard)
       return;
-    tell_missed_heads(self_, world_, {shard_, term_}, [this, term = term_] {
+    tell_missed_heads(self_, services_, {shard_, term_}, [this, term = term_] {
       return serving_ && term_ == term;
     });
     arm_tick();
@@ -307,7 +308,7 @@ private:
     auto& entry = users_.of(user);
     const frame::presence_row before{user, entry.chosen,
                                      entry.row.last_seen_ms};
-    auto handle = spawn_presence(self_->system(), world_, before,
+    auto handle = spawn_presence(self_->system(), services_, before,
                                  shard_actor{self_}, term_);
     self_->monitor(handle);
     const auto id = handle.id();
@@ -321,18 +322,19 @@ private:
   }
 
   /// Ignored while this node does not serve: the next leader gets all sessions.
-  caf::result<void> on_session_up(const session_up& news) {
+  caf::result<void> on_session_up(const session_up& message) {
     if (!serving_)
       return {};
-    auto& entry = users_.up(news.user, news.session, news.node, news.again);
+    auto& entry
+      = users_.up(message.user, message.session, message.node, message.again);
     if (!entry.alive()) {
-      make_presence(news.user);
+      make_presence(message.user);
       return {};
     }
     for (auto& session : entry.sessions)
-      session.greeted = session.greeted || session.id == news.session;
+      session.greeted = session.greeted || session.id == message.session;
     ++entry.forwarded;
-    return forward(self_, entry.handle, news);
+    return forward(self_, entry.handle, message);
   }
 
   void end_session(const session_down& session) {
@@ -389,7 +391,7 @@ private:
     if (absent.users.empty())
       return rows;
     auto to = self_->make_response_promise<presence_rows>();
-    self_->request(world_->reader(), caf::infinite, std::move(absent))
+    self_->request(services_->reader(), caf::infinite, std::move(absent))
       .then(
         [to,
          rows = std::move(rows)](const std::vector<user_row>& found) mutable {
@@ -411,7 +413,7 @@ private:
   }
 
   shard_actor::pointer self_;
-  services_ptr world_;
+  services_ptr services_;
   shard_id shard_;
   bool leads_ = false;   // also while it gets ready to serve
   bool serving_ = false; // accepts calls
@@ -429,15 +431,15 @@ private:
   child_table<conv_id, conversation_actor> conversations_;
   presence_table<presence_actor> users_;
   call_deadlines<answer> deadlines_; // of calls that wait for a commit
-  user_commands commands_{self_, world_, deadlines_};
+  user_commands commands_{self_, services_, deadlines_};
 };
 
 } // namespace
 
-shard_actor spawn_shard(caf::actor_system& system, services_ptr world,
+shard_actor spawn_shard(caf::actor_system& system, services_ptr services,
                         shard_id shard) {
-  return system.spawn<shard_actor::stateful_impl<shard_state>>(std::move(world),
-                                                               shard);
+  return system.spawn<shard_actor::stateful_impl<shard_state>>(
+    std::move(services), shard);
 }
 
 } // namespace caucus

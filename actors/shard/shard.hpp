@@ -14,6 +14,6 @@ namespace caucus {
 /// them. The shard of the control group only reports who leads. Spawned before
 /// its replica, so proposals go through the router. Thread: CAF's pool.
 [[nodiscard]] shard_actor spawn_shard(caf::actor_system& system,
-                                      services_ptr world, shard_id shard);
+                                      services_ptr services, shard_id shard);
 
 } // namespace caucus

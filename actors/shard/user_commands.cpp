@@ -1,9 +1,9 @@
 // Answers the commands about one user, in the user's shard.
 #include "actors/shard/user_commands.hpp"
 
+#include "actors/reading/user_lists.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
-#include "actors/reading/user_lists.hpp"
 #include "push/sender.hpp"
 
 #include <algorithm>
@@ -29,12 +29,12 @@ caf::result<frame::reply> user_commands::handle(const user_call& call) {
 
 caf::result<frame::reply> user_commands::on(const user_call& call,
                                             const frame::conv_list& request) {
-  return list_conversations(self_, world_, call, request);
+  return list_conversations(self_, services_, call, request);
 }
 
 caf::result<frame::reply> user_commands::on(const user_call& call,
                                             const frame::sync& request) {
-  return sync_conversations(self_, world_, call, request);
+  return sync_conversations(self_, services_, call, request);
 }
 
 // -- contacts and push devices ----------------------------------------------
@@ -46,7 +46,8 @@ void user_commands::with_presence(
   std::vector<user_id> users, answer to,
   std::function<frame::reply(presence_rows)> make) {
   self_
-    ->request(world_->router, caf::infinite, presence_query{std::move(users)})
+    ->request(services_->router, caf::infinite,
+              presence_query{std::move(users)})
     .then(
       [to, make = std::move(make)](presence_rows& rows) mutable {
         std::ranges::sort(rows, {}, &frame::presence_row::user);
@@ -63,7 +64,7 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
     return caf::make_error(errc::bad_request,
                            std::string{"nobody is their own contact"});
   auto to = self_->make_response_promise<frame::reply>();
-  self_->request(world_->router, caf::infinite, find_users{{request.user}})
+  self_->request(services_->router, caf::infinite, find_users{{request.user}})
     .then(
       [this, user, request, to](const std::vector<user_id>& missing) mutable {
         if (missing.empty())
@@ -81,7 +82,7 @@ void user_commands::commit(const user_id& user, const command& command,
                            answer to,
                            std::function<void(const apply_result&)> then) {
   deadlines_.add(to, mono_now(self_));
-  propose_command(self_, *world_, shard_of(user), command,
+  propose_command(self_, *services_, shard_of(user), command,
                   [to, then](const apply_result& result) mutable {
                     if (result.error != errc::none)
                       to.deliver(caf::make_error(result.error, result.reason));
@@ -108,18 +109,18 @@ void user_commands::propose_contact(const user_id& user,
 caf::result<frame::reply> user_commands::on(const user_call& call,
                                             const frame::push_set& request) {
   const auto kind = request.device.kind;
-  if (request.on && std::ranges::count(world_->unreachable, kind) > 0)
+  if (request.on && std::ranges::count(services_->unreachable, kind) > 0)
     return caf::make_error(
       errc::forbidden,
       std::string{"this server has no account for such devices"});
   if (request.on && (kind == push_kind::webhook || kind == push_kind::webpush))
     if (const auto fault
-        = push::url_fault(request.device.target, world_->push_private);
+        = push::url_fault(request.device.target, services_->push_private);
         !fault.empty())
       return caf::make_error(errc::bad_request, "`url` " + fault);
   auto to = self_->make_response_promise<frame::reply>();
   const caucus::set_device change{call.user, request.device, request.on,
-                                  call.makers, world_->now()};
+                                  call.makers, services_->now()};
   commit(call.user, change, to, [to](const apply_result& result) mutable {
     to.deliver(frame::with_units(frame::done{}, result.units));
   });
@@ -131,7 +132,7 @@ user_commands::on(const user_call& call, const frame::contact_list& request) {
   const auto limit = page_rows(request.limit);
   auto to = self_->make_response_promise<frame::reply>();
   self_
-    ->request(world_->reader(), caf::infinite,
+    ->request(services_->reader(), caf::infinite,
               read_contacts{call.user, request.after, limit + 1})
     .then(
       [this, to, limit](std::vector<user_id>& found) mutable {
@@ -183,7 +184,7 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
                    .data = request.data,
                    .role = request.role,
                    .disabled = request.disabled,
-                   .now_ms = world_->now(),
+                   .now_ms = services_->now(),
                    .password_hash = request.password_hash,
                    .origin = request.origin,
                    .makers = call.makers};
@@ -192,7 +193,7 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
   // Relays keep the last rule for sessions that begin later, so they must
   // also hear that a user may log in again. Sessions ask for the user's role.
   const bool rights = request.disabled || request.role || request.password_hash;
-  propose_command(self_, *world_, shard_of(user), command,
+  propose_command(self_, *services_, shard_of(user), command,
                   [this, user, rights, to](const apply_result& result) {
                     // A command without an answer may have been committed all
                     // the same. A retry that changes nothing ends the
@@ -212,9 +213,11 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
 caf::result<frame::reply> user_commands::on(const user_call& call,
                                             const frame::user_token&) {
   auto to = self_->make_response_promise<frame::reply>();
-  self_->request(world_->reader(), caf::infinite, read_credentials{call.user})
+  self_
+    ->request(services_->reader(), caf::infinite, read_credentials{call.user})
     .then(
-      [this, to, grant = grant_tokens{call.user, call.makers, world_->now()}](
+      [this, to,
+       grant = grant_tokens{call.user, call.makers, services_->now()}](
         const storage::credentials_row& login) {
         check_grant(grant, login.tokens.epoch, to);
       },
@@ -225,7 +228,7 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
 /// Most tokens need no log entry. Whatever forbids them also erases the grant.
 void user_commands::check_grant(const grant_tokens& grant, std::uint64_t epoch,
                                 answer to) {
-  self_->request(world_->reader(), caf::infinite, read_users{{grant.user}})
+  self_->request(services_->reader(), caf::infinite, read_users{{grant.user}})
     .then(
       [this, grant, epoch, to](const std::vector<user_row>& found) mutable {
         if (!found.empty()
@@ -240,7 +243,7 @@ void user_commands::check_grant(const grant_tokens& grant, std::uint64_t epoch,
 void user_commands::propose_grant(const grant_tokens& grant, answer to) {
   deadlines_.add(to, mono_now(self_));
   propose_command(
-    self_, *world_, shard_of(grant.user), grant,
+    self_, *services_, shard_of(grant.user), grant,
     [to, user = grant.user](const apply_result& result) mutable {
       if (result.error != errc::none)
         to.deliver(caf::make_error(result.error, result.reason));
@@ -252,10 +255,10 @@ void user_commands::propose_grant(const grant_tokens& grant, answer to) {
 /// Tells the user's sessions what has changed, then answers.
 void user_commands::tell_sessions(const user_id& user,
                                   const apply_result& result, answer to) {
-  self_->request(world_->router, caf::infinite, read_credentials{user})
+  self_->request(services_->router, caf::infinite, read_credentials{user})
     .then(
       [this, user, result, to](const storage::credentials_row& row) {
-        end_sessions(self_, *world_, row);
+        end_sessions(self_, *services_, row);
         answer_change(user, result, to);
       },
       pass_error_to(to));
@@ -271,7 +274,7 @@ void user_commands::answer_change(const user_id& user,
 
 void user_commands::answer_row(const user_id& user, const apply_result& change,
                                answer to) {
-  self_->request(world_->reader(), caf::infinite, read_users{{user}})
+  self_->request(services_->reader(), caf::infinite, read_users{{user}})
     .then(
       [to, created = change.created,
        units = change.units](const std::vector<user_row>& found) mutable {

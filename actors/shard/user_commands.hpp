@@ -14,9 +14,9 @@ class user_commands {
 public:
   using answer = caf::typed_response_promise<frame::reply>;
 
-  user_commands(shard_actor::pointer self, services_ptr world,
+  user_commands(shard_actor::pointer self, services_ptr services,
                 call_deadlines<answer>& deadlines)
-    : self_(self), world_(std::move(world)), deadlines_(deadlines) {}
+    : self_(self), services_(std::move(services)), deadlines_(deadlines) {}
 
   caf::result<frame::reply> handle(const user_call& call);
 
@@ -50,7 +50,7 @@ private:
   void answer_row(const user_id& user, const apply_result& change, answer to);
 
   shard_actor::pointer self_;
-  services_ptr world_;
+  services_ptr services_;
   call_deadlines<answer>& deadlines_; // the shard's
 };
 

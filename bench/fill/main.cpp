@@ -4,8 +4,8 @@
 #include "actors/reading/reader_queries.hpp"
 #include "auth/password.hpp"
 #include "cli/load/histogram.hpp"
-#include "model/log/command.hpp"
 #include "model/limits.hpp"
+#include "model/log/command.hpp"
 #include "model/snowflake.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "storage/rocks/database.hpp"
@@ -219,7 +219,8 @@ private:
         snowflake::make(began_ms_ + static_cast<unix_ms>(i), node_id{1}, 0)});
   }
 
-  /// Adds each conversation to its members' lists, as a node's courier does.
+  /// Adds each conversation to its members' lists, as a node's outbox worker
+  /// does.
   void deliver_outbox(shard_id from) {
     constexpr std::size_t rows_at_a_time = 10'000;
     auto& source = shard(from);
@@ -231,7 +232,7 @@ private:
         return source.flush();
       finish_outbox done;
       for (const auto& row : rows) {
-        shard(shard_of(row.user)).add(link_conversation{row.user, row.link});
+        shard(shard_of(row.user)).add(put_membership{row.user, row.membership});
         done.rows.push_back(row.row);
       }
       after = rows.back().row;

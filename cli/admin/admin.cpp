@@ -7,8 +7,8 @@
 #include "cli/commands.hpp"
 #include "cli/http_client.hpp"
 #include "model/ids.hpp"
-#include "model/limits/jobs.hpp"
 #include "model/limits.hpp"
+#include "model/limits/jobs.hpp"
 #include "node/clock.hpp"
 #include "node/data_folder/restore.hpp"
 
@@ -206,7 +206,7 @@ int revoke_key(const admin_options& options) {
                                "node reach the others? (caucus admin status)"};
   std::cerr << "  key " << options.name
             << " is removed, and the ways in that it has made are closed.\n"
-               "  Its other changes stay: search the logs for `what=audit by="
+               "  Its other changes stay: search the logs for `msg=audit by="
             << options.name << "`\n";
   return 0;
 }

@@ -1,8 +1,8 @@
 // `caucus admin certs`: makes the cluster's certificates, as files for caucusd.
 #include "auth/certificates.hpp"
 #include "cli/admin/admin.hpp"
-#include "support/file.hpp"
 #include "node/clock.hpp"
+#include "support/file.hpp"
 
 #include <algorithm>
 #include <ctime>

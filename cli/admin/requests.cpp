@@ -2,8 +2,8 @@
 #include "cli/admin/requests.hpp"
 
 #include "cli/commands.hpp"
-#include "node/data_folder/address_file.hpp"
 #include "node/clock.hpp"
+#include "node/data_folder/address_file.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,9 +1,10 @@
 // Runs `caucus chat`: logs in, then waits for the socket, the keyboard, signals
 // and timers.
 //
-//   client.hpp      speaks the protocol, and keeps all conversations (book.hpp)
-//   presenter.hpp   runs what the user types, and tells the view what happens
-//   view.hpp        draws: plain_view prints lines, screen/ fills the terminal
+//   client.hpp      speaks the protocol, and keeps all conversations
+//   (registry.hpp) presenter.hpp   runs what the user types, and tells the view
+//   what happens view.hpp        draws: plain_view prints lines, screen/ fills
+//   the terminal
 #include "cli/chat/presenter.hpp"
 #include "cli/chat/safe_text.hpp"
 #include "cli/chat/screen/screen_view.hpp"
@@ -11,8 +12,8 @@
 #include "cli/http_client.hpp"
 #include "cli/target.hpp"
 #include "cli/ws_session.hpp"
-#include "support/file.hpp"
 #include "model/ids.hpp"
+#include "support/file.hpp"
 
 #include <boost/asio/error.hpp>
 #include <boost/asio/io_context.hpp>

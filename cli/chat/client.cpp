@@ -57,7 +57,7 @@ void client::set_state(client_state to, const std::string& why) {
 }
 
 void client::later(clock::duration delay, std::function<void()> task) {
-  agenda_.at(now_ + delay, [this, mine = connection_, task = std::move(task)] {
+  timers_.at(now_ + delay, [this, mine = connection_, task = std::move(task)] {
     if (mine == connection_)
       task();
   });
@@ -129,7 +129,7 @@ void client::go_online() {
   attempt_ = 0;
   has_list_ = true;
   set_state(client_state::online);
-  for (auto& [conv, conversation] : book_.all())
+  for (auto& [conv, conversation] : registry_.all())
     plan_fill(conversation, 0ms);
   send_marks();
   send_drafts();
@@ -172,13 +172,13 @@ void client::on_closed(std::uint16_t code, const std::string& why,
     .refused = failure{disconnected, "the connection was lost", true}};
   for (const auto& [rid, request] : std::exchange(requests_, {}))
     request.then(no_answer);
-  outbox_.put_all_back();
-  for (auto& [conv, conversation] : book_.all()) {
+  send_queue_.put_all_back();
+  for (auto& [conv, conversation] : registry_.all()) {
     conversation.filling = false;
     conversation.typists.clear();
   }
   rows_asked_.clear();
-  book_.people.clear();
+  registry_.people.clear();
   if (code == static_cast<std::uint16_t>(net::close_code::unauthorized)) {
     give_up(why);
     return port_.login_needed();
@@ -269,7 +269,7 @@ void client::take_event(const packet& packet) {
   } else if (ev == "mark") {
     take_mark(packet);
   } else if (ev == "presence") {
-    book_.people[packet.user] = packet.status;
+    registry_.people[packet.user] = packet.status;
     watcher_.presence_changed(packet.user);
   } else if (ev == "typing") {
     take_typing(packet);
@@ -290,7 +290,7 @@ void client::take_entry(const entry& entry) {
   if (entry.kind == entry_kind::member_removed
       && std::ranges::count(entry.members, options_.user) > 0)
     return drop(entry.conv, {.code = "not_member"});
-  auto& conversation = book_.ensure(entry.conv, entry.seq - 1);
+  auto& conversation = registry_.ensure(entry.conv, entry.seq - 1);
   if (conversation.known())
     return deliver(conversation, {entry});
   // We lack the conversation's name. Load its row, then fetch the entry again.
@@ -301,7 +301,7 @@ void client::take_entry(const entry& entry) {
 void client::take_row(const row& from) {
   const auto& messages = from.messages;
   const auto start = messages.empty() ? from.head : messages.front().seq - 1;
-  auto& conversation = book_.ensure(from.conv, start);
+  auto& conversation = registry_.ensure(from.conv, start);
   conversation.take_row(from);
   // Marks get no answer. This node lacks ours, so we send it again.
   if (conversation.read > from.read)
@@ -312,7 +312,7 @@ void client::take_row(const row& from) {
 
 void client::take_heads(const packet& packet) {
   for (const auto& [conv, head] : packet.heads) {
-    auto& conversation = book_.ensure(conv, head);
+    auto& conversation = registry_.ensure(conv, head);
     if (!conversation.known())
       load_row(conv);
     conversation.log.note_head(head);
@@ -321,7 +321,7 @@ void client::take_heads(const packet& packet) {
 }
 
 void client::take_mark(const packet& packet) {
-  auto* conversation = book_.at(packet.content.conv);
+  auto* conversation = registry_.at(packet.content.conv);
   if (conversation == nullptr)
     return;
   if (packet.user == options_.user) {
@@ -334,7 +334,7 @@ void client::take_mark(const packet& packet) {
 
 void client::take_typing(const packet& packet) {
   const auto& conv = packet.content.conv;
-  auto* conversation = book_.at(conv);
+  auto* conversation = registry_.at(conv);
   if (conversation == nullptr || packet.user == options_.user)
     return;
   conversation->typists.erase(packet.user);
@@ -342,7 +342,7 @@ void client::take_typing(const packet& packet) {
     return;
   conversation->typists[packet.user] = now_ + typing_shown;
   later(typing_shown, [this, conv] {
-    if (auto* still = book_.at(conv))
+    if (auto* still = registry_.at(conv))
       std::erase_if(still->typists, [this](const auto& typist) {
         return typist.second <= now_;
       });
@@ -356,9 +356,9 @@ void client::deliver(conversation& conversation,
     for (auto& each : conversation.log.offer(entry))
       joined.push_back(std::move(each));
   for (const auto& entry : joined) {
-    // The message is in the log, so the outbox need not send it again.
+    // The message is in the log, so the send queue need not send it again.
     if (entry.from == options_.user && !entry.cid.empty())
-      outbox_.settle(entry.cid);
+      send_queue_.settle(entry.cid);
     else if (entry.kind == entry_kind::message
              && conversation.raise_delivered(entry.seq))
       owe_mark(conversation.conv());
@@ -371,13 +371,13 @@ void client::deliver(conversation& conversation,
 }
 
 void client::drop(const std::string& conv, const failure& why) {
-  const auto* conversation = book_.at(conv);
+  const auto* conversation = registry_.at(conv);
   if (conversation == nullptr)
     return;
-  for (const auto& lost : outbox_.drop(conv))
+  for (const auto& lost : send_queue_.drop(conv))
     watcher_.not_sent(lost, why);
   watcher_.dropped(*conversation);
-  book_.drop(conv);
+  registry_.drop(conv);
 }
 
 void client::mark_read(conversation& conversation) {
@@ -395,7 +395,7 @@ void client::send_marks() {
   if (state_ != client_state::online)
     return; // `go_online` calls this again
   for (const auto& conv : std::exchange(marks_owed_, {}))
-    if (const auto* conversation = book_.at(conv)) {
+    if (const auto* conversation = registry_.at(conv)) {
       // `mark.read` also moves the delivered mark.
       const auto read = conversation->read >= conversation->delivered;
       tell({{"op", read ? "mark.read" : "mark.delivered"},
@@ -409,7 +409,7 @@ void client::send_marks() {
 std::map<std::string, std::uint64_t> client::since(const std::string& after) {
   std::map<std::string, std::uint64_t> result;
   std::size_t bytes = 0;
-  auto& all = book_.all();
+  auto& all = registry_.all();
   for (auto i = after.empty() ? all.begin() : all.upper_bound(after);
        i != all.end() && result.size() < limits::since_max; ++i) {
     bytes += i->first.size() + 25; // quotes, colon, comma, digits
@@ -445,7 +445,7 @@ void client::catch_up(const std::string& after) {
       // older copy. Forget what we have of this conversation.
       const auto before = known.find(row.conv);
       if (before != known.end() && row.head < before->second)
-        book_.drop(row.conv);
+        registry_.drop(row.conv);
       take_row(row);
     }
     if (page.next.empty())
@@ -490,7 +490,7 @@ void client::ask_history(const conversation& of, const char* side,
 }
 
 void client::fill_hole(const std::string& conv) {
-  auto* conversation = book_.at(conv);
+  auto* conversation = registry_.at(conv);
   if (conversation == nullptr)
     return;
   if (conversation->log.missing() > hole_max) {
@@ -506,7 +506,7 @@ void client::fill_hole(const std::string& conv) {
   const auto before = conversation->log.seen();
   ask_history(
     *conversation, "after", before, [this, conv, before](const packet& page) {
-      auto* still = book_.at(conv);
+      auto* still = registry_.at(conv);
       if (still == nullptr || !connected())
         return;
       still->filling = false;
@@ -523,14 +523,14 @@ void client::fill_hole(const std::string& conv) {
 
 void client::load_older(const std::string& conv,
                         std::function<void(const failure*)> then) {
-  auto* conversation = book_.at(conv);
+  auto* conversation = registry_.at(conv);
   if (conversation == nullptr || conversation->log.base() == 0)
     return then(nullptr);
   ask_history(*conversation, "before", conversation->log.base() + 1,
               [this, conv, then = std::move(then)](const packet& page) {
                 if (page.refused)
                   return then(&*page.refused);
-                if (auto* still = book_.at(conv)) {
+                if (auto* still = registry_.at(conv)) {
                   still->log.prepend(page.messages);
                   if (page.messages.empty() && !page.more)
                     still->log.reached_start();
@@ -543,7 +543,7 @@ void client::load_older(const std::string& conv,
 
 bool client::send(const std::string& conv, const std::string& text) {
   const auto cid = options_.cid_prefix + '-' + std::to_string(next_cid_++);
-  if (!outbox_.add({.cid = cid, .conv = conv, .text = text}))
+  if (!send_queue_.add({.cid = cid, .conv = conv, .text = text}))
     return false;
   send_drafts();
   return true;
@@ -552,7 +552,7 @@ bool client::send(const std::string& conv, const std::string& text) {
 void client::send_drafts() {
   if (state_ != client_state::online)
     return;
-  for (const auto& draft : outbox_.take_turn()) {
+  for (const auto& draft : send_queue_.take_turn()) {
     json command{{"op", "msg.send"},
                  {"conv", draft.conv},
                  {"cid", draft.cid},
@@ -565,7 +565,7 @@ void client::send_drafts() {
 
 void client::sent(const draft& draft, const packet& answer) {
   if (!answer.refused) {
-    outbox_.settle(draft.cid);
+    send_queue_.settle(draft.cid);
     // The answer has the `seq`. Do not wait for the event: it may get lost.
     entry own = answer.content;
     own.kind = entry_kind::message;
@@ -573,18 +573,18 @@ void client::sent(const draft& draft, const packet& answer) {
     own.cid = draft.cid;
     own.text = draft.text;
     own.has_body = true;
-    if (auto* conversation = book_.at(draft.conv);
+    if (auto* conversation = registry_.at(draft.conv);
         conversation != nullptr && own.seq > 0)
       deliver(*conversation, {own});
     return send_drafts();
   }
   const auto& why = *answer.refused;
   if (why.code == disconnected)
-    return; // the outbox sends it again after the reconnect
+    return; // the send queue sends it again after the reconnect
   if (!why.retry
       || (why.code == "internal"
-          && outbox_.is_hopeless_after_fault(draft.cid))) {
-    if (outbox_.settle(draft.cid))
+          && send_queue_.is_hopeless_after_fault(draft.cid))) {
+    if (send_queue_.settle(draft.cid))
       watcher_.not_sent(draft, why);
     return send_drafts();
   }
@@ -592,7 +592,7 @@ void client::sent(const draft& draft, const packet& answer) {
   const auto ms = why.retry_after_ms == 0 ? resend_ms : why.retry_after_ms;
   later(std::chrono::milliseconds{ms} + random_up_to(ms / 2),
         [this, cid = draft.cid] {
-          outbox_.put_back(cid);
+          send_queue_.put_back(cid);
           send_drafts();
         });
 }

@@ -1,10 +1,10 @@
 // The chat client: speaks the protocol and stores what it learns.
 #pragma once
 
-#include "cli/timer_queue.hpp"
 #include "cli/chat/conversation_registry.hpp"
-#include "cli/chat/send_queue.hpp"
 #include "cli/chat/packet.hpp"
+#include "cli/chat/send_queue.hpp"
+#include "cli/timer_queue.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -18,7 +18,7 @@
 
 namespace caucus::cli::chat {
 
-using clock = agenda::clock;
+using clock = timer_queue::clock;
 
 /// What a client needs from its owner: a connection, and new tokens.
 class client_port {
@@ -105,11 +105,11 @@ public:
   /// Runs the timers that are due.
   void run(clock::time_point now) {
     now_ = now;
-    agenda_.run(now);
+    timers_.run(now);
   }
   /// When to call `run` next. Empty if there are no timers.
   [[nodiscard]] std::optional<clock::time_point> next_due() const {
-    return agenda_.next();
+    return timers_.next();
   }
   /// Continues with a new token, after `login_needed`.
   void log_in(const std::string& token, clock::time_point now) {
@@ -150,8 +150,12 @@ public:
   [[nodiscard]] const std::string& user() const noexcept {
     return options_.user;
   }
-  [[nodiscard]] chat::book& book() noexcept { return book_; }
-  [[nodiscard]] const outbox& unsent() const noexcept { return outbox_; }
+  [[nodiscard]] chat::conversation_registry& registry() noexcept {
+    return registry_;
+  }
+  [[nodiscard]] const send_queue& unsent() const noexcept {
+    return send_queue_;
+  }
 
 private:
   /// A command without an answer yet.
@@ -215,11 +219,11 @@ private:
   client_port& port_;
   client_watcher& watcher_;
   clock::time_point now_{};
-  agenda agenda_;
+  timer_queue timers_;
   std::map<std::uint64_t, request> requests_; // by `rid`
   std::uint64_t last_rid_ = 0;
-  chat::book book_;
-  outbox outbox_;
+  chat::conversation_registry registry_;
+  send_queue send_queue_;
   std::set<std::string> rows_asked_;
   std::set<std::string> marks_owed_;
   client_state state_ = client_state::stopped;

@@ -78,19 +78,21 @@ const std::string& conversation::name() const noexcept {
   return about.peer.empty() ? about.conv : about.peer;
 }
 
-conversation* book::at(const std::string& conv) {
+conversation* conversation_registry::at(const std::string& conv) {
   const auto i = all_.find(conv);
   return i == all_.end() ? nullptr : &i->second;
 }
 
-conversation& book::ensure(const std::string& conv, std::uint64_t start) {
+conversation& conversation_registry::ensure(const std::string& conv,
+                                            std::uint64_t start) {
   if (auto* known = at(conv))
     return *known;
   return all_.try_emplace(conv, conversation{conv, next_number_++, start})
     .first->second;
 }
 
-found_conversation book::find(const std::string& text, bool allow_prefix) {
+found_conversation conversation_registry::find(const std::string& text,
+                                               bool allow_prefix) {
   if (auto* exact = at(text))
     return {.one = exact};
   const auto number = parse_number<std::size_t>(text);
@@ -116,7 +118,7 @@ found_conversation book::find(const std::string& text, bool allow_prefix) {
                      + " conversations fit; give a number:" + numbers};
 }
 
-std::vector<conversation*> book::sorted() {
+std::vector<conversation*> conversation_registry::sorted() {
   std::vector<conversation*> result;
   for (auto& [conv, one] : all_)
     if (one.known())

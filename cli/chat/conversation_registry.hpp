@@ -59,7 +59,7 @@ struct found_conversation {
   std::string problem{};
 };
 
-class book {
+class conversation_registry {
 public:
   /// Null if the client does not know this conversation.
   [[nodiscard]] conversation* at(const std::string& conv);

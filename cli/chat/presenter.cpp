@@ -62,7 +62,7 @@ presenter::presenter(client_options options, client_port& port, view& shown)
   : view_(shown), client_(std::move(options), port, *this) {}
 
 conversation* presenter::current() {
-  return client_.book().at(current_);
+  return client_.registry().at(current_);
 }
 
 // -- what the user does -------------------------------------------------------
@@ -73,7 +73,7 @@ bool presenter::takes(std::string_view line) const {
     return true;
   if (under_way_ > 0 || client_.unsent().size() >= unsent_pause)
     return false;
-  // The outbox keeps a message until there is a connection.
+  // The send queue keeps a message until there is a connection.
   if (action == verb::send && !current_.empty())
     return true;
   return client_.state() == client_state::online && client_.unsent().empty();
@@ -164,15 +164,15 @@ void presenter::ask(const json& command,
 }
 
 void presenter::list() {
-  const auto all = client_.book().sorted();
+  const auto all = client_.registry().sorted();
   if (all.empty())
     view_.notice("no conversations: /dm USER, /new group TITLE USER...");
   for (const auto* conversation : all)
-    view_.notice(list_line(*conversation, client_.book()));
+    view_.notice(list_line(*conversation, client_.registry()));
 }
 
 void presenter::open_named(const std::string& name, bool may_be_prefix) {
-  const auto found = client_.book().find(name, may_be_prefix);
+  const auto found = client_.registry().find(name, may_be_prefix);
   if (found.one == nullptr)
     return problem(found.problem);
   open(*found.one);
@@ -181,7 +181,7 @@ void presenter::open_named(const std::string& name, bool may_be_prefix) {
 void presenter::open(conversation& conversation) {
   current_ = conversation.conv();
   shown_from_ = conversation.log.seen() + 1;
-  view_.notice("in " + list_line(conversation, client_.book()));
+  view_.notice("in " + list_line(conversation, client_.registry()));
   client_.mark_read(conversation);
   show_older(opening_lines);
 }
@@ -189,7 +189,7 @@ void presenter::open(conversation& conversation) {
 void presenter::open_new(const std::string& conv) {
   ask({{"op", "conv.info"}, {"conv", conv}}, [this](const packet& answer) {
     client_.take_row(answer.info);
-    if (auto* conversation = client_.book().at(answer.info.conv))
+    if (auto* conversation = client_.registry().at(answer.info.conv))
       open(*conversation);
   });
 }
@@ -287,7 +287,7 @@ void presenter::dropped(const conversation& gone) {
 }
 
 void presenter::presence_changed(const std::string& user) {
-  const auto status = presence_of(user, client_.book());
+  const auto status = presence_of(user, client_.registry());
   const auto before = std::exchange(told_[user], status);
   // While we catch up, the node lists who is online. That is no change.
   if (client_.state() == client_state::online && before != status

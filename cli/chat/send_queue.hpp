@@ -21,13 +21,13 @@ struct draft {
 
 /// Keeps the messages in the order of writing. Of each conversation, only one
 /// is under way at a time, so that they also arrive in this order.
-class outbox {
+class send_queue {
 public:
   /// Beyond this, the user must wait.
   static constexpr std::size_t drafts_max = 1000;
   static constexpr int faults_max = 20;
 
-  /// Adds a message. Returns false if the outbox is full.
+  /// Adds a message. Returns false if the send queue is full.
   [[nodiscard]] bool add(draft one) {
     if (drafts_.size() >= drafts_max)
       return false;

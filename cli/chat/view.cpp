@@ -89,12 +89,14 @@ std::string line_of(const entry& one) {
   return begin + safe_text(one.from) + event_text(one);
 }
 
-std::string presence_of(const std::string& user, const book& known) {
+std::string presence_of(const std::string& user,
+                        const conversation_registry& known) {
   const auto i = known.people.find(user);
   return i == known.people.end() ? std::string{} : safe_text(i->second);
 }
 
-std::string list_line(const conversation& one, const book& known) {
+std::string list_line(const conversation& one,
+                      const conversation_registry& known) {
   auto text = std::to_string(one.number) + ' ' + safe_text(one.name());
   if (one.about.kind == "group") {
     text += " (group, " + std::to_string(one.about.members)

@@ -2,8 +2,8 @@
 // lines, and how it writes them. screen/screen_view.hpp has the other view.
 #pragma once
 
-#include "cli/chat/conversation_registry.hpp"
 #include "cli/chat/client.hpp"
+#include "cli/chat/conversation_registry.hpp"
 #include "cli/chat/packet.hpp"
 
 #include <iosfwd>
@@ -18,14 +18,15 @@ namespace caucus::cli::chat {
 [[nodiscard]] std::string line_of(const entry& one);
 
 /// `2 club (group, 3 members, 4 unread) g:...`. The id comes last.
-[[nodiscard]] std::string list_line(const conversation& one, const book& known);
+[[nodiscard]] std::string list_line(const conversation& one,
+                                    const conversation_registry& known);
 
 /// `ann, owner, online`.
 [[nodiscard]] std::string member_line(const member& one);
 
 /// A user's status, such as `online`. Empty if it is unknown.
 [[nodiscard]] std::string presence_of(const std::string& user,
-                                      const book& known);
+                                      const conversation_registry& known);
 
 /// `online as ann`, or `offline (why): next try in 2 s`.
 [[nodiscard]] std::string state_line(const client& of);

@@ -423,8 +423,8 @@ private:
   }
 
   /// Reads all messages, even if they cannot be imported, to count them.
-  void import_room(std::size_t place) {
-    const auto& room = from_.rooms[place];
+  void import_room(std::size_t position) {
+    const auto& room = from_.rooms[position];
     const auto plan = plan_room(room, from_.people, names_teams_);
     message_import messages{node_, from_.people, summary_, plan.conv};
     const bool exists
@@ -437,7 +437,7 @@ private:
       messages.give_up(reason);
     }
     const auto found_before = summary_.messages.found;
-    from_.read(place, [&](old_record record) {
+    from_.read(position, [&](old_record record) {
       messages.add(std::move(record));
       show_();
     });

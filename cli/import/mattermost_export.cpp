@@ -194,12 +194,12 @@ private:
 
   /// The conversation's place in `rooms`. Adds it if it is new.
   std::size_t find_room(old_room room) {
-    const auto [place, is_new] = places_.emplace(room.name, rooms.size());
+    const auto [position, is_new] = places_.emplace(room.name, rooms.size());
     if (is_new) {
       rooms.push_back(std::move(room));
       threads_.emplace_back();
     }
-    return place->second;
+    return position->second;
   }
 
   std::size_t find_channel(json_view team, json_view name) {

@@ -101,8 +101,8 @@ std::vector<std::string> people_directory::assign_ids(
 }
 
 const old_person* people_directory::find(const std::string& key) const {
-  const auto place = places_.find(key);
-  return place == places_.end() ? nullptr : &people_[place->second];
+  const auto position = places_.find(key);
+  return position == places_.end() ? nullptr : &people_[position->second];
 }
 
 } // namespace caucus::cli

@@ -4,8 +4,8 @@
 #include "cli/import/chat_export.hpp"
 #include "model/ids.hpp"
 #include "model/limits/imports.hpp"
-#include "support/text.hpp"
 #include "net/encoding/json_view.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -3,10 +3,10 @@
 // day. The lists may be in any folder: people pack exports again, and
 // Enterprise Grid has a folder for each workspace.
 #include "cli/import/chat_export.hpp"
-#include "model/limits/imports.hpp"
 #include "model/limits.hpp"
-#include "support/text.hpp"
+#include "model/limits/imports.hpp"
 #include "net/slack/slack_text.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 #include <stdexcept>
@@ -181,13 +181,13 @@ private:
     const auto name = entry["name"].text();
     const auto id = net::first_text({entry["id"], entry["name"]});
     // Workspaces that share a channel all list it.
-    const auto place = find_room(slack_prefix + id);
+    const auto position = find_room(slack_prefix + id);
     for (const auto& folder : {name, id})
       if (!folder.empty())
-        folders_[base + folder + '/'].insert(place);
+        folders_[base + folder + '/'].insert(position);
     if (id.empty())
       return;
-    auto& room = rooms[place];
+    auto& room = rooms[position];
     room.kind = kind;
     for (const auto member : entry["members"])
       room.members.insert(member.text());
@@ -208,12 +208,12 @@ private:
 
   /// The conversation's place in `rooms`. Adds it if it is new.
   std::size_t find_room(const std::string& name) {
-    const auto [place, is_new] = places_.emplace(name, rooms.size());
+    const auto [position, is_new] = places_.emplace(name, rooms.size());
     if (is_new) {
       rooms.push_back({.kind = room_kind::unlisted, .name = name});
       days_.emplace_back();
     }
-    return place->second;
+    return position->second;
   }
 
   // -- days -------------------------------------------------------------------
@@ -233,15 +233,15 @@ private:
       return;
     }
     // If two conversations claim a folder, one of them must not get it.
-    const auto place = is_listed && folder->second.size() == 1
-                         ? *folder->second.begin()
-                         : find_room('/' + folder_of(path));
+    const auto position = is_listed && folder->second.size() == 1
+                            ? *folder->second.begin()
+                            : find_room('/' + folder_of(path));
     try {
       std::string content;
       for (const auto message : read_list(file, content))
-        if (rooms[place].kind != room_kind::unlisted)
-          add_author(rooms[place], message);
-      days_[place].push_back(file);
+        if (rooms[position].kind != room_kind::unlisted)
+          add_author(rooms[position], message);
+      days_[position].push_back(file);
       ++total;
     } catch (const std::runtime_error& reason) {
       unreadable.add(reason.what());
@@ -318,10 +318,10 @@ private:
     // Slack shows the name of a private channel only to its members.
     .channel =
       [this](const std::string& id) {
-        const auto place = places_.find(slack_prefix + id);
-        return place != places_.end()
-                   && rooms[place->second].kind == room_kind::public_channel
-                 ? rooms[place->second].title
+        const auto position = places_.find(slack_prefix + id);
+        return position != places_.end()
+                   && rooms[position->second].kind == room_kind::public_channel
+                 ? rooms[position->second].title
                  : "";
       }};
 };

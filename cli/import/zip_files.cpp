@@ -1,8 +1,8 @@
 // Reads the files in a zip archive, with libzip. A small archive can contain
 // files that would fill the memory, so their sizes are checked first.
 #include "cli/import/chat_export.hpp"
-#include "model/limits/imports.hpp"
 #include "model/limits.hpp"
+#include "model/limits/imports.hpp"
 
 #include <filesystem>
 #include <memory>

@@ -1,8 +1,8 @@
 // A fast WebSocket client for load generators, with its own event loop.
 #include "cli/load/lean_session.hpp"
 
-#include "support/bytes.hpp"
 #include "model/limits.hpp"
+#include "support/bytes.hpp"
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>

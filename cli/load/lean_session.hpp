@@ -2,8 +2,8 @@
 // recv() takes everything that has arrived, and frames are parsed in place.
 #pragma once
 
-#include "cli/timer_queue.hpp"
 #include "cli/load/frames.hpp"
+#include "cli/timer_queue.hpp"
 #include "cli/ws_session.hpp"
 #include "support/file.hpp"
 
@@ -38,7 +38,7 @@ enum class pace_step : std::uint8_t { next, wait, end };
 /// fewer system calls.
 class loop {
 public:
-  using clock = agenda::clock;
+  using clock = timer_queue::clock;
   using paced_task = std::function<pace_step(clock::time_point due)>;
 
   /// Resolves the host name. Throws std::runtime_error if that fails.
@@ -76,7 +76,7 @@ private:
   fd poll_;                                          // the epoll descriptor
   std::string buffer_;                               // target of every recv()
   std::vector<std::shared_ptr<lean_session>> eager_; // have something to send
-  agenda timers_;
+  timer_queue timers_;
 };
 
 /// One WebSocket. Use it only on the loop's thread.

@@ -28,13 +28,13 @@ void add_pairs(load_plan& plan, std::size_t sessions, std::size_t users) {
   for (std::size_t i = 0; i < sessions; ++i) {
     const auto other = std::min(i ^ 1U, sessions - 1);
     const std::set<std::size_t> pair{i % users, other % users};
-    const auto [place, fresh] = known.try_emplace(pair, known.size());
+    const auto [position, fresh] = known.try_emplace(pair, known.size());
     if (fresh)
       plan.conversations.push_back(
         {.direct = true, .users = {pair.begin(), pair.end()}, .creator = i});
     plan.user_of_session.push_back(i % users);
-    plan.conversation_of_session.push_back(place->second);
-    plan.speakers.push_back({.session = i, .conversation = place->second});
+    plan.conversation_of_session.push_back(position->second);
+    plan.speakers.push_back({.session = i, .conversation = position->second});
   }
 }
 

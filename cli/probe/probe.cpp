@@ -1,11 +1,11 @@
 // `caucus probe`: measures how long one fdatasync takes, and what it costs to
 // send a frame to a socket. Compare the results of `caucus load` with these
 // limits.
-#include "cli/timer_queue.hpp"
 #include "cli/commands.hpp"
 #include "cli/load/histogram.hpp"
-#include "support/file.hpp"
+#include "cli/timer_queue.hpp"
 #include "node/file_limit.hpp"
+#include "support/file.hpp"
 
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/io_context.hpp>

@@ -603,7 +603,7 @@ paths:
     get:
       operationId: sync
       tags: [commands]
-      summary: "The command `sync`, which can wait for news"
+      summary: "The command `sync`, which can wait for changes"
       security: [{ session: [] }]
       parameters:
         - name: since
@@ -1117,7 +1117,7 @@ components:
       type: integer
       minimum: 0
     Wait:
-      description: "How many seconds to wait for news, plus up to one more. Values above 30 count as 30."
+      description: "How many seconds to wait for changes, plus up to one more. Values above 30 count as 30."
       type: integer
       minimum: 0
     Problem:

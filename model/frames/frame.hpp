@@ -3,8 +3,8 @@
 #pragma once
 
 #include "model/frames/frame_ops.hpp"
-#include "support/large_variant.hpp"
 #include "model/limits.hpp"
+#include "support/large_variant.hpp"
 
 namespace caucus::frame {
 

@@ -1,17 +1,17 @@
 // The commands that clients send (protocol.md), as structs.
 // long: one list, in which each command has its fields, rules and price.
 //
-// Each struct says what its commands are (model/frames/declaration.hpp) and what they
-// cost (model/frames/cost.hpp). Without both it does not compile.
+// Each struct says what its commands are (model/frames/declaration.hpp) and
+// what they cost (model/frames/cost.hpp). Without both it does not compile.
 #pragma once
 
+#include "model/error.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-#include "model/error.hpp"
-#include "model/limits/feed.hpp"
 #include "model/ids.hpp"
-#include "support/large_variant.hpp"
+#include "model/limits/feed.hpp"
 #include "model/message.hpp"
+#include "support/large_variant.hpp"
 
 #include <span>
 #include <variant>

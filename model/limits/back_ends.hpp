@@ -30,7 +30,7 @@ inline constexpr unsigned hash_lanes_max = 16;
 /// Bytes of such a hash. Beyond: `bad_request`.
 inline constexpr std::size_t hash_bytes_max = 127;
 
-/// How long `event.list`, and `sync` over HTTP, wait for news at most.
+/// How long `event.list`, and `sync` over HTTP, wait for changes at most.
 inline constexpr std::chrono::seconds http_wait_max{30};
 
 /// Bytes of the product's own `data` on a user or a conversation. Beyond:

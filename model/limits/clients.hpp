@@ -19,19 +19,19 @@ inline constexpr std::size_t frame_commands_max = 64;
 inline constexpr std::size_t json_depth_max = 32;
 inline constexpr std::size_t json_fields_max = 32;
 /// Bytes that may wait for a socket. Beyond: messages wait as heads only.
-inline constexpr std::size_t outbox_bytes_max = 256 * 1024;
+inline constexpr std::size_t write_queue_bytes_max = 256 * 1024;
 /// Frames that the node sends in one array, and their bytes. Beyond: a new one.
 inline constexpr std::size_t coalesce_frames_max = 64;
 inline constexpr std::size_t coalesce_bytes_max = 64 * 1024;
 /// The newest marks, typing and presence for a slow reader. Beyond: dropped.
-inline constexpr std::size_t outbox_latest_max = 256;
+inline constexpr std::size_t write_queue_latest_max = 256;
 /// Bytes that may wait for a socket, replies included. Beyond: the node reads
 /// nothing more from the client until half of them have left.
-inline constexpr std::size_t outbox_pause_bytes = 512 * 1024;
+inline constexpr std::size_t write_queue_pause_bytes = 512 * 1024;
 /// Conversations whose heads wait for a slow reader. Beyond: close `stalled`.
-inline constexpr std::size_t outbox_heads_max = 1000;
+inline constexpr std::size_t write_queue_heads_max = 1000;
 /// Commands without an answer yet, and those among them whose answer is a page.
-/// The second limit, `outbox_pause_bytes` and the size of a page bound the
+/// The second limit, `write_queue_pause_bytes` and the size of a page bound the
 /// memory for a client that does not read. Beyond: `too_many_in_flight`.
 inline constexpr std::size_t in_flight_max = 256;
 inline constexpr std::size_t pages_in_flight_max = 4;

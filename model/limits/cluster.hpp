@@ -32,16 +32,16 @@ inline constexpr std::size_t placement_nodes_max = 16;
 inline constexpr auto control_tick = 250ms;
 /// How often the leading controller sends its map and plans, and nodes report.
 inline constexpr auto control_interval = 2s;
-/// How often a steward checks the groups that its node leads.
-inline constexpr auto steward_tick = 250ms;
-/// Shards whose replicas one node's steward moves at a time.
+/// How often a rebalancer checks the groups that its node leads.
+inline constexpr auto rebalancer_tick = 250ms;
+/// Shards whose replicas one node's rebalancer moves at a time.
 inline constexpr std::size_t moves_at_a_time = 2;
 /// After this long without progress, a move lets another shard go first.
 inline constexpr auto move_patience = 30s;
 /// Waits after a step that failed (doubled, with jitter).
 inline constexpr auto move_retry_min = 250ms;
 inline constexpr auto move_retry_max = 5s;
-/// How often a steward looks for replicas that their group has removed.
+/// How often a rebalancer looks for replicas that their group has removed.
 inline constexpr auto orphan_interval = 10s;
 /// Groups that one node hands over at a time. It leads the others until then.
 inline constexpr std::size_t hand_overs_at_a_time = 4;

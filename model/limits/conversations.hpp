@@ -25,7 +25,7 @@ inline constexpr auto dedupe_disk_age_max = std::chrono::hours{24 * 30};
 /// clock that jumps by days does not make every `cid` old.
 inline constexpr auto log_step_max = std::chrono::minutes{1};
 
-// -- the sequencer and the courier --------------------------------------------
+// -- the sequencer and the outbox worker --------------------------------------
 
 /// Ids in one lease.
 inline constexpr std::uint32_t lease_ids_max = 64;
@@ -34,13 +34,13 @@ inline constexpr auto lease_age_max = 5ms;
 /// How far the durable limit of ids is ahead of the clock. A restart waits at
 /// most this long, so that its ids do not lie in the future.
 inline constexpr auto sequencer_horizon = 1s;
-/// Outbox rows of one shard that the courier works on at a time.
-inline constexpr std::size_t courier_window = 512;
+/// Outbox rows of one shard that the outbox worker works on at a time.
+inline constexpr std::size_t outbox_worker_window = 512;
 /// The same for all shards together. Each busy shard may have at least
-/// `courier_window_min`, even beyond this.
-inline constexpr std::size_t courier_rows_max = 1024;
-inline constexpr std::size_t courier_window_min = 32;
-inline constexpr auto courier_retry_min = 50ms;
-inline constexpr auto courier_retry_max = 5s;
+/// `outbox_worker_window_min`, even beyond this.
+inline constexpr std::size_t outbox_worker_rows_max = 1024;
+inline constexpr std::size_t outbox_worker_window_min = 32;
+inline constexpr auto outbox_worker_retry_min = 50ms;
+inline constexpr auto outbox_worker_retry_max = 5s;
 
 } // namespace caucus::limits

@@ -25,7 +25,7 @@ inline constexpr std::size_t link_batches_in_flight_max = 8;
 /// heads in place of frames for clients.
 inline constexpr std::size_t link_credit_bytes = 16 * 1024 * 1024;
 /// Bytes not taken yet at which the link is cut and both sides start anew,
-/// because answers and news must not be lost one by one.
+/// because answers and state changes must not be lost one by one.
 inline constexpr std::size_t link_bytes_hard = 2 * link_credit_bytes;
 /// Bytes of an answer that may leave without credit. Beyond: `unavailable`.
 inline constexpr std::size_t link_small_answer_bytes = 4 * 1024;

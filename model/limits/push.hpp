@@ -18,8 +18,8 @@ inline constexpr std::size_t push_secret_bytes_min = 16;
 /// Time from a message to the first check of who lacks it. By then connected
 /// clients have confirmed it, and messages in a row become one push.
 inline constexpr auto push_delay = 1s;
-/// A conversation pauses this long for each member that it told of news: each
-/// costs a log entry, and thousands of a busy group may be away.
+/// A conversation pauses this long for each member that it told of a message:
+/// each costs a log entry, and thousands of a busy group may be away.
 inline constexpr auto push_member_rest = 20ms;
 /// How long the node waits for an online user to confirm a message, as the
 /// connection may be lost unnoticed. Then the message counts as received.

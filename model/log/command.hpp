@@ -3,15 +3,16 @@
 // `seq` is assigned when a command is applied.
 //
 // They are on disk. So new fields go at the end and have a default, and no
-// field is ever removed, reordered or given another meaning (support/codec.hpp).
+// field is ever removed, reordered or given another meaning
+// (support/codec.hpp).
 #pragma once
 
 #include "model/cluster.hpp"
 #include "model/error.hpp"
 #include "model/feed.hpp"
 #include "model/ids.hpp"
-#include "support/large_variant.hpp"
 #include "model/message.hpp"
+#include "support/large_variant.hpp"
 
 #include <span>
 #include <variant>
@@ -62,9 +63,9 @@ struct set_last_seen {
 
 /// Changes the user's own list, in the user's shard. Comes from the outbox.
 /// `fresh` is false if the row there is at least as new.
-struct link_conversation {
+struct put_membership {
   user_id user{};
-  conversation_link link{};
+  membership_row membership{};
 };
 
 /// Creates a conversation, in its own shard, with one outbox row per member. If
@@ -85,7 +86,7 @@ struct create_conversation {
   /// A back end creates a group: `creator` is a member only if `members` says
   /// so, and there is no owner.
   bool privileged = false;
-  user_id adder{}; // as in conversation_link
+  user_id adder{}; // as in membership_row
 };
 
 /// Names a message before it has a `seq`.
@@ -324,7 +325,7 @@ struct set_device {
 };
 
 /// Records in the conversation's shard whether a member has a device. From the
-/// outbox. `fresh` is false if this is old news or the user is not a member.
+/// outbox. `fresh` is false if this is out of date or the user is not a member.
 struct note_reach {
   conv_id conv{};
   user_id user{};
@@ -334,17 +335,17 @@ struct note_reach {
 
 /// Records in the user's shard that the user lacks messages up to `seq`.
 /// `fresh` is false if that is known, or if the user has no device.
-struct note_news {
+struct queue_push {
   user_id user{};
   conv_id conv{};
   message_seq seq{};
   unix_ms now_ms = 0;
 };
 
-/// Marks the news up to `seq` as handled, and keeps newer news. Without `user`:
-/// the conversation has told its members' shards. With `user`: the push is
-/// done.
-struct finish_news {
+/// Marks the messages up to `seq` as pushed, but not newer ones. Without
+/// `user`: the conversation has told its members' shards. With `user`: the push
+/// is done.
+struct finish_push {
   user_id user{};
   conv_id conv{};
   message_seq seq{};
@@ -365,7 +366,7 @@ struct count_bytes {
 /// Deletes the rows of the shard's event feed before `begin`. `off`: deletes
 /// all rows, and the shard writes no more until the next such command.
 struct trim_feed {
-  feed_place begin = 0;
+  feed_position begin = 0;
   bool off = false;
 };
 
@@ -377,7 +378,8 @@ struct choose_status {
   unix_ms now_ms = 0;
 };
 
-// -- long jobs (model/log/job.hpp) ------------------------------------------------
+// -- long jobs (model/log/job.hpp)
+// ------------------------------------------------
 
 /// Takes one step of the shard's oldest job. `fresh` is false if there is none.
 struct advance_job {};
@@ -434,11 +436,11 @@ struct set_setting {
 
 /// The index in this variant is on disk: append new kinds at the end only.
 using command = large_variant<std::variant<
-  create_user, set_last_seen, link_conversation, create_conversation,
+  create_user, set_last_seen, put_membership, create_conversation,
   append_message, advance_mark, finish_outbox, admit_node, set_node_state,
   set_node_address, place_shards, set_setting, edit_message, react_message,
   change_people, set_roles, update_conversation, set_contact, note_watcher,
-  end_tokens, set_password, set_device, note_reach, note_news, finish_news,
+  end_tokens, set_password, set_device, note_reach, queue_push, finish_push,
   count_bytes, choose_status, pin_message, put_user, delete_conversation,
   trim_feed, import_messages, grant_tokens, fence_key, revoke_grants,
   advance_job, start_purge>>;
@@ -452,7 +454,7 @@ struct apply_result {
   message_id id{};         // append_message: the first one's id for a duplicate
   message_seq delivered{}; // advance_mark: where the marks stand now
   message_seq read{};
-  /// New rows with work for the courier or the pusher.
+  /// New rows with work for the outbox worker or the pusher.
   std::uint32_t outbox_rows = 0;
   node_id node{};               // admit_node
   std::vector<user_id> users{}; // whom the command added, removed or changed
@@ -466,7 +468,8 @@ struct apply_result {
   std::uint64_t epoch = 0; // grant_tokens
   log_index index{};       // start_purge: its log entry
   /// Work that the command's own price cannot know, in the units of
-  /// `quota_cost`: large rows, and what the courier and the pusher do later.
+  /// `quota_cost`: large rows, and what the outbox worker and the pusher do
+  /// later.
   std::uint32_t units = 0;
 
   bool operator==(const apply_result&) const = default;

@@ -14,14 +14,14 @@ concept one_of = (std::is_same_v<T, Commands> || ...);
 struct full_disk_rules {
   // These add data.
   bool operator()(const one_of<create_conversation, append_message,
-                               import_messages, note_news> auto&) const {
+                               import_messages, queue_push> auto&) const {
     return false;
   }
 
   // These delete rows, or replace a small one.
   bool operator()(
     const one_of<delete_conversation, end_tokens, set_password, choose_status,
-                 set_last_seen, count_bytes, finish_outbox, finish_news,
+                 set_last_seen, count_bytes, finish_outbox, finish_push,
                  trim_feed, grant_tokens, fence_key, revoke_grants, advance_job,
                  start_purge> auto&) const {
     return true;
@@ -53,8 +53,8 @@ struct full_disk_rules {
     return command.body.empty();
   }
   bool operator()(const change_people& command) const { return !command.add; }
-  bool operator()(const link_conversation& command) const {
-    return command.link.gone;
+  bool operator()(const put_membership& command) const {
+    return command.membership.gone;
   }
   bool operator()(const note_watcher& command) const {
     return command.row.gone;

@@ -16,7 +16,8 @@
 
 namespace caucus {
 
-// -- the kinds of jobs. Each has a function `step` in storage/apply/apply_jobs.cpp.
+// -- the kinds of jobs. Each has a function `step` in
+// storage/apply/apply_jobs.cpp.
 
 /// Deletes the entries of a deleted conversation. They begin after `start`, and
 /// the job's `total` says how many there are.

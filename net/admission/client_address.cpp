@@ -2,7 +2,6 @@
 #include "net/admission/client_address.hpp"
 
 #include "support/text.hpp"
-#include "support/text.hpp"
 
 #include <boost/asio/ip/address.hpp>
 

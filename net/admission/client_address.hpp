@@ -74,7 +74,7 @@ private:
 /// Who sent a request, so that queues can be fair to addresses.
 struct caller {
   address_key address = 0;
-  asker client{};
+  cancel_token client{};
 };
 
 } // namespace caucus::net

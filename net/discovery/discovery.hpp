@@ -2,8 +2,8 @@
 // announces this node to them. It does not decide who may join: the links do.
 #pragma once
 
-#include "support/host_port.hpp"
 #include "model/ids.hpp"
+#include "support/host_port.hpp"
 
 #include <chrono>
 #include <functional>

@@ -2,8 +2,8 @@
 // deep as it is long.
 #include "net/encoding/cbor.hpp"
 
-#include "support/bytes.hpp"
 #include "net/encoding/json_writer.hpp"
+#include "support/bytes.hpp"
 
 #include <algorithm>
 #include <bit>

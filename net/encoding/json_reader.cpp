@@ -1,8 +1,8 @@
 // Checks JSON, and reads its values in place.
 #include "net/encoding/json_reader.hpp"
 
-#include "support/text.hpp"
 #include "net/encoding/utf8.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 #include <cctype>

@@ -1,9 +1,9 @@
 // Parses the allowed origins, and writes the headers for their pages.
 #include "net/http/allowed_origins.hpp"
 
-#include "support/text.hpp"
 #include "net/http/http_message.hpp"
 #include "net/http/http_router.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 #include <cstdint>

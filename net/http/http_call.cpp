@@ -3,10 +3,10 @@
 
 #include "model/error.hpp"
 #include "model/limits.hpp"
-#include "support/text.hpp"
+#include "net/encoding/json_writer.hpp"
 #include "net/protocol/field_reader.hpp"
 #include "net/protocol/frame_codec.hpp"
-#include "net/encoding/json_writer.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -224,7 +224,7 @@ asked_command read_http_command(const http_request& request) {
   return {.command = std::move(command)};
 }
 
-bool without_news(std::string_view page) noexcept {
+bool is_empty_page(std::string_view page) noexcept {
   for (json_walk walk{json_root(page)}; walk.next();) {
     const auto value = walk.value();
     if (walk.key() == "conversations" || walk.key() == "gone") {
@@ -400,12 +400,12 @@ void http_call::push(const outgoing& outgoing) {
     return;
   const auto reply = read_reply(*outgoing.frame);
   if (reply.re == hello_rid && !reply.ok.empty()) {
-    news_ = false;
+    has_changes_ = false;
     ask();
   } else if (reply.re) {
     answered(reply);
   } else if (outgoing.kind != traffic::ephemeral) {
-    news_ = true;
+    has_changes_ = true;
     if (!asking_)
       ask();
   }
@@ -433,12 +433,12 @@ void http_call::answered(const reply_view& reply) {
 }
 
 void http_call::answered_page(std::string_view page) {
-  if (command_.wait.count() == 0 || !without_news(page))
+  if (command_.wait.count() == 0 || !is_empty_page(page))
     return finish(http_json(std::string{page}));
   page_ = page;
   asking_ = false;
-  // The answer may lack news that arrived after the command.
-  if (std::exchange(news_, false))
+  // The answer may lack changes that arrived after the command.
+  if (std::exchange(has_changes_, false))
     ask();
 }
 

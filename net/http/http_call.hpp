@@ -2,8 +2,8 @@
 // and runs each as a session that ends with the answer.
 #pragma once
 
-#include "net/http/http_message.hpp"
 #include "net/encoding/json_reader.hpp"
+#include "net/http/http_message.hpp"
 #include "net/session/frame_sink.hpp"
 #include "net/session/session_events.hpp"
 
@@ -75,7 +75,7 @@ struct http_command {
 
   std::string token;
   std::string text; // the command, with `rid`
-  /// Only for `sync`: how long to wait for news before an empty answer.
+  /// Only for `sync`: how long to wait for changes before an empty answer.
   std::chrono::milliseconds wait{0};
   /// In place of `text`: many commands, whose rids begin with `rid`.
   std::optional<command_batch> batch{};
@@ -93,14 +93,14 @@ struct asked_command {
 [[nodiscard]] asked_command read_http_command(const http_request& request);
 
 /// Whether a page of `sync` has nothing new.
-[[nodiscard]] bool without_news(std::string_view page) noexcept;
+[[nodiscard]] bool is_empty_page(std::string_view page) noexcept;
 
 /// For the actors this object is a client's socket. It sends `hello`, then the
-/// command, and turns the reply into an HTTP response. A `sync` without news
-/// waits for news if the client asked for it.
+/// command, and turns the reply into an HTTP response. A `sync` without changes
+/// waits for changes if the client asked for it.
 ///
 /// Thread: the request's I/O thread. Calls `done` once, unless abandoned.
-class http_call final : public outbox,
+class http_call final : public frame_sink,
                         public std::enable_shared_from_this<http_call> {
 public:
   using on_response = std::function<void(http_response)>;
@@ -112,7 +112,7 @@ public:
   /// `owner`: the new session's. Null if the node is full or stopping.
   void start(std::shared_ptr<session_events> owner);
 
-  /// Ends the wait for news: answers with the last page.
+  /// Ends the wait for changes: answers with the last page.
   void time_is_up();
 
   /// The client has gone. Returns true if `done` will never be called.
@@ -122,7 +122,7 @@ public:
     return command_.wait;
   }
 
-  // outbox
+  // frame sink
   void push(const outgoing& outgoing) override;
   void close(close_code code) override;
   void identified(std::chrono::milliseconds) override {}
@@ -140,9 +140,9 @@ private:
   on_response done_;
   defer later_;
   std::shared_ptr<session_events> owner_; // null before and after the session
-  std::string page_;                      // the last page without news
+  std::string page_;                      // the last page without changes
   bool asking_ = false;                   // the command awaits its reply
-  bool news_ = false;                     // since the command was sent
+  bool has_changes_ = false;              // since the command was sent
 };
 
 } // namespace caucus::net

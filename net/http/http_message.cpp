@@ -1,8 +1,8 @@
 // Parses the parts of HTTP requests, and builds responses and their headers.
 #include "net/http/http_message.hpp"
 
-#include "support/text.hpp"
 #include "net/encoding/json_writer.hpp"
+#include "support/text.hpp"
 
 #include <boost/beast/core/string.hpp>
 #include <boost/beast/http/status.hpp>

@@ -1,12 +1,12 @@
 // Answers HTTP requests for accounts, operators, webhooks, health and files.
 #include "net/http/http_router.hpp"
 
-#include "model/limits/feed.hpp"
-#include "support/host_port.hpp"
 #include "model/limits.hpp"
-#include "support/text.hpp"
-#include "net/protocol/field_reader.hpp"
+#include "model/limits/feed.hpp"
 #include "net/encoding/json_writer.hpp"
+#include "net/protocol/field_reader.hpp"
+#include "support/host_port.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 #include <array>

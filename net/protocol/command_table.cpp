@@ -4,9 +4,9 @@
 // `bad_request`.
 #include "model/limits.hpp"
 #include "net/encoding/cbor.hpp"
+#include "net/encoding/utf8.hpp"
 #include "net/protocol/field_reader.hpp"
 #include "net/protocol/frame_codec.hpp"
-#include "net/encoding/utf8.hpp"
 
 #include <algorithm>
 #include <string>

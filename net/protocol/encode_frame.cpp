@@ -2,8 +2,8 @@
 // To add a field, add a line.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
-#include "net/protocol/frame_codec.hpp"
 #include "net/encoding/json_writer.hpp"
+#include "net/protocol/frame_codec.hpp"
 
 #include <algorithm>
 
@@ -28,7 +28,8 @@ std::string_view event_name(message_kind kind) {
   return "message";
 }
 
-void write_place(json_fields& put, message_seq seq, message_id id, unix_ms ts) {
+void write_position(json_fields& put, message_seq seq, message_id id,
+                    unix_ms ts) {
   put("seq", seq);
   put("id", id);
   put("ts", snowflake::told_time(id, ts));
@@ -101,7 +102,7 @@ void write_entry(json_fields& put, const conv_id& conv,
   if (as_event || !entry.is_message())
     put("ev", event_name(entry.kind));
   put("conv", conv);
-  write_place(put, entry.seq, entry.id, entry.ts);
+  write_position(put, entry.seq, entry.id, entry.ts);
   put("from", entry.from);
   if (entry.is_message())
     write_message(put, entry);
@@ -220,7 +221,7 @@ void write(json_fields& put, const frame::conv_created& reply) {
 
 void write(json_fields& put, const frame::msg_sent& reply) {
   put("conv", reply.conv);
-  write_place(put, reply.seq, reply.id, reply.ts);
+  write_position(put, reply.seq, reply.id, reply.ts);
 }
 
 void write(json_fields& put, const frame::entry_made& reply) {
@@ -228,7 +229,7 @@ void write(json_fields& put, const frame::entry_made& reply) {
   put("conv", reply.conv);
   put("changed", changed);
   if (changed)
-    write_place(put, reply.seq, reply.id, reply.ts);
+    write_position(put, reply.seq, reply.id, reply.ts);
 }
 
 void write(json_fields& put, const frame::history_page& reply) {

@@ -1,9 +1,9 @@
 // Checks the fields of a command, and writes the texts of `bad_request`.
 #include "net/protocol/field_reader.hpp"
 
-#include "support/base64url.hpp"
-#include "net/protocol/frame_codec.hpp"
 #include "net/encoding/utf8.hpp"
+#include "net/protocol/frame_codec.hpp"
+#include "support/base64url.hpp"
 
 #include <algorithm>
 #include <map>

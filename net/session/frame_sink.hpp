@@ -51,12 +51,12 @@ topic_of(std::string_view kind, std::string_view about, std::string_view user) {
 /// Thread: only the I/O thread that owns the socket. Frames leave in the order
 /// of `push`. The thread first handles every event that is ready. Then it sends
 /// the waiting frames of each socket together (`write_queue::take`).
-class outbox {
+class frame_sink {
 public:
-  virtual ~outbox() = default;
+  virtual ~frame_sink() = default;
 
   /// Queues a frame. `traffic` says what happens beyond
-  /// `limits::outbox_bytes_max`. Does nothing after `close`.
+  /// `limits::write_queue_bytes_max`. Does nothing after `close`.
   virtual void push(const outgoing& outgoing) = 0;
 
   /// Sends the queued frames and a close frame, and then ends the session. In

@@ -17,7 +17,7 @@ public:
 
   /// The session is open. `out` works until `on_closed`. Calls after that do
   /// nothing, so drop the pointer there.
-  virtual void on_open(std::shared_ptr<outbox> out) = 0;
+  virtual void on_open(std::shared_ptr<frame_sink> out) = 0;
 
   /// One complete message of at most `limits::frame_bytes_max` bytes: UTF-8, or
   /// CBOR (`is_cbor_frame`). The view is valid only during the call.

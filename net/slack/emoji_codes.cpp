@@ -2,8 +2,8 @@
 // package (docs/internals/decisions/0038).
 #include "net/slack/emoji_codes.hpp"
 
-#include "support/text.hpp"
 #include "net/encoding/utf8.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 
@@ -63,10 +63,11 @@ emoji_match match_emoji(std::string_view text) {
   if (const auto tone = match_code(text); tone.size > 0) {
     // The tone follows the first character, in place of a variation selector.
     constexpr std::string_view selector = "\uFE0F";
-    const auto place = first_piece(match.emoji).size;
+    const auto position = first_piece(match.emoji).size;
     const bool has_selector
-      = std::string_view{match.emoji}.substr(place).starts_with(selector);
-    match.emoji.replace(place, has_selector ? selector.size() : 0, tone.emoji);
+      = std::string_view{match.emoji}.substr(position).starts_with(selector);
+    match.emoji.replace(position, has_selector ? selector.size() : 0,
+                        tone.emoji);
     match.size += tone.size;
   }
   return match;

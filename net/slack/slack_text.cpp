@@ -2,8 +2,8 @@
 // so that one function reads all links, mentions and emoji.
 #include "net/slack/slack_text.hpp"
 
-#include "support/text.hpp"
 #include "net/slack/emoji_codes.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 #include <set>
@@ -179,10 +179,10 @@ bool take_words_of(json_view block, std::string_view& text) {
   std::ranges::replace(all, '\n', ' ');
   for (std::string_view words = all; !words.empty();) {
     const auto word = take_part(words, ' ');
-    const auto place = text.find(word);
-    if (place == text.npos)
+    const auto position = text.find(word);
+    if (position == text.npos)
       return false;
-    text.remove_prefix(place + word.size());
+    text.remove_prefix(position + word.size());
   }
   return true;
 }

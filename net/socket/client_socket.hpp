@@ -97,7 +97,7 @@ private:
 /// The server's end of a connection: an AsyncStream. At most one read and one
 /// write at a time. Move it only while no operation is pending.
 ///
-/// Thread: the lane's.
+/// Thread: the I/O thread's.
 class client_socket {
 public:
   using executor_type = tcp_socket::executor_type;

@@ -2,18 +2,18 @@
 #pragma once
 
 #include "net/admission/address_guard.hpp"
-#include "net/socket/client_socket.hpp"
 #include "net/admission/connection_gauge.hpp"
 #include "net/http/http_router.hpp"
-#include "net/socket/io_thread.hpp"
 #include "net/session/session_events.hpp"
+#include "net/socket/client_socket.hpp"
+#include "net/socket/io_thread.hpp"
 
 namespace caucus::net {
 
 /// Objects that all HTTP sessions of a thread share. Must outlive them.
 struct http_context {
   const http_router& router;
-  io_lane& lane;
+  io_thread& io;
   session_acceptor& acceptor;
   address_guard& guard;
 };

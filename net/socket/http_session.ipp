@@ -4,8 +4,8 @@
 
 #include "model/limits.hpp"
 #include "net/http/http_call.hpp"
-#include "net/socket/http_context.hpp"
 #include "net/http/http_message.hpp"
+#include "net/socket/http_context.hpp"
 #include "net/socket/ws_session.ipp"
 
 #include <boost/asio/write.hpp>
@@ -37,7 +37,7 @@ namespace http = boost::beast::http;
 /// answer, `self_` does. A request must arrive within
 /// `limits::http_timeout`, and an answer must leave within the same time.
 ///
-/// Thread: the lane's. The service's answers are posted to it.
+/// Thread: the I/O thread's. The service's answers are posted to it.
 template <class Stream>
 class http_session final
   : public timer_entry,
@@ -149,10 +149,10 @@ private:
     reading_ = false;
     if (over_)
       return;
-    context_.lane.counters().http_requests.add(error ? 0 : 1);
+    context_.io.counters().http_requests.add(error ? 0 : 1);
     if (error)
       return refuse(error);
-    keep_alive_ = parser_->get().keep_alive() && !context_.lane.draining();
+    keep_alive_ = parser_->get().keep_alive() && !context_.io.draining();
     is_head_ = parser_->get().method() == http::verb::head;
     if (boost::beast::websocket::is_upgrade(parser_->get()))
       return upgrade();
@@ -236,10 +236,10 @@ private:
     const auto forwarded = forwarded_for();
     const auto wait = context_.guard.login(address, forwarded, now());
     if (wait != 0) {
-      context_.lane.counters().limited.add();
+      context_.io.counters().limited.add();
       return done(http_limited(wait));
     }
-    client_ = asker::of_client();
+    client_ = cancel_token::of_client();
     request.from = {context_.guard.origin(address, forwarded), client_};
     context_.router.route(request, std::move(done));
     watch();
@@ -259,7 +259,7 @@ private:
 
   /// The owner of a new session. Null if the node is full or stopping.
   std::shared_ptr<session_events> accept() {
-    return context_.lane.draining() ? nullptr : context_.acceptor.accept();
+    return context_.io.draining() ? nullptr : context_.acceptor.accept();
   }
 
   /// Joins all lines of this header, because each proxy may have added one.
@@ -292,7 +292,7 @@ private:
     auto admitted
       = context_.guard.upgrade(stream_.address(), forwarded_for(), now());
     if (admitted.wait_ms != 0) {
-      context_.lane.counters().limited.add();
+      context_.io.counters().limited.add();
       return respond_and_end(http_limited(admitted.wait_ms));
     }
     if (admitted.held) // else it already counts as a connection
@@ -304,9 +304,9 @@ private:
 
   void hand_over(std::shared_ptr<session_events> owner) {
     over_ = true;
-    context_.lane.wheel().cancel(*this);
+    context_.io.wheel().cancel(*this);
     const auto asked = header(http::field::sec_websocket_protocol);
-    std::make_shared<ws_session<Stream>>(std::move(stream_), context_.lane,
+    std::make_shared<ws_session<Stream>>(std::move(stream_), context_.io,
                                          std::move(slot_), std::move(owner))
       ->start(parser_->get(), choose_subprotocol(asked).value_or(""));
   }
@@ -322,7 +322,7 @@ private:
     if (over_)
       return;
     answer_ = std::move(response);
-    keep_alive_ = keep_alive_ && !context_.lane.draining();
+    keep_alive_ = keep_alive_ && !context_.io.draining();
     const auto& request = parser_->get();
     const auto target = request.target();
     auto headers = origins().headers(header(http::field::origin), target,
@@ -370,11 +370,11 @@ private:
   }
 
   std::chrono::milliseconds now() const {
-    return std::chrono::milliseconds{context_.lane.now()};
+    return std::chrono::milliseconds{context_.io.now()};
   }
 
   void wake_after(std::chrono::milliseconds time) {
-    context_.lane.wheel().schedule(*this, context_.lane.now() + time.count());
+    context_.io.wheel().schedule(*this, context_.io.now() + time.count());
   }
 
   void cut() {
@@ -386,7 +386,7 @@ private:
     std::shared_ptr<http_session> self;
     if (auto call = std::exchange(call_, nullptr); call && call->abandon())
       self = std::exchange(self_, nullptr);
-    context_.lane.wheel().cancel(*this);
+    context_.io.wheel().cancel(*this);
     stream_.cut();
     slot_ = {};
   }
@@ -400,7 +400,7 @@ private:
   std::optional<std::string> head_;    // set while `answer_` is sent
   std::shared_ptr<http_session> self_; // set while the service works
   std::shared_ptr<http_call> call_;    // set while a client's command runs
-  asker client_;                       // set while the accounts work
+  cancel_token client_;                // set while the accounts work
   bool reading_ = false;
   bool watching_ = false; // a read is pending that only detects a disconnect
   bool lingering_ = false;
@@ -418,7 +418,7 @@ http_session<Stream>::http_session(Stream&& stream, http_context& context,
 
 template <class Stream>
 void http_session<Stream>::start() {
-  if (context_.lane.stopping())
+  if (context_.io.stopping())
     return cut();
   read();
 }

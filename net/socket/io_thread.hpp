@@ -25,13 +25,13 @@ namespace caucus::net {
 namespace asio = boost::asio;
 
 /// Has no type-erased executor, which is slow to compile.
-using lane_timer
+using io_timer
   = asio::basic_waitable_timer<std::chrono::steady_clock,
                                asio::wait_traits<std::chrono::steady_clock>,
                                asio::io_context::executor_type>;
 
-/// The buffers of one write in flight. Idle sockets have none: the lane lends
-/// them.
+/// The buffers of one write in flight. Idle sockets have none: the I/O thread
+/// lends them.
 struct write_state {
   std::vector<shared_bytes> frames;
   std::string joined; // small frames, as one array
@@ -48,10 +48,10 @@ public:
 
 /// One thread's io_context and everything its sockets use. Needs no lock and no
 /// strand: only that thread uses it. But any thread may post to `context()`.
-class io_lane {
+class io_thread {
 public:
   /// `seed`: for the jitter of pings. `now`: the monotonic clock, in ms.
-  io_lane(std::uint64_t seed, mono_ms now)
+  io_thread(std::uint64_t seed, mono_ms now)
     : context_(1), // 1: a single thread runs it
       ticker_(context_), wheel_(now),
       random_(static_cast<std::minstd_rand::result_type>(seed)) {}
@@ -117,7 +117,7 @@ public:
   }
   [[nodiscard]] bool draining() const noexcept { return draining_; }
 
-  /// True: no new connection may start on this lane.
+  /// True: no new connection may start on this I/O thread.
   [[nodiscard]] bool stopping() const noexcept { return stopping_; }
 
   /// Cuts every connection. Their owners are told before this returns.
@@ -147,7 +147,7 @@ private:
   cbor_frames cbor_;
   server_counters counters_;
   asio::io_context context_;
-  lane_timer ticker_;
+  io_timer ticker_;
   std::vector<std::shared_ptr<flushable>> dirty_;
   std::vector<std::shared_ptr<flushable>> flushing_;
   timer_wheel wheel_;

@@ -22,11 +22,11 @@ namespace {
 using work_guard = asio::executor_work_guard<asio::io_context::executor_type>;
 using tcp = asio::ip::tcp;
 
-/// Runs `fn` on the thread of `lane` and blocks until it has returned.
+/// Runs `fn` on the thread of `io` and blocks until it has returned.
 template <class Function>
-void run_on(io_lane& lane, Function fn) {
+void run_on(io_thread& io, Function fn) {
   std::promise<void> done;
-  asio::post(lane.context(), [&] {
+  asio::post(io.context(), [&] {
     fn();
     done.set_value();
   });
@@ -35,17 +35,17 @@ void run_on(io_lane& lane, Function fn) {
 
 std::string text_of(const server_options& options,
                     boost::system::error_code error) {
-  auto place = options.host + ":" + std::to_string(options.port);
+  auto address = options.host + ":" + std::to_string(options.port);
   if (error == asio::error::address_in_use)
-    return "port in use: " + place
+    return "port in use: " + address
            + "; stop what listens there, or take another one (--listen)";
-  return "cannot listen on " + place + ": " + error.message();
+  return "cannot listen on " + address + ": " + error.message();
 }
 
 } // namespace
 
-/// An I/O thread: its lane, and the objects that its HTTP sessions share.
-struct io_thread {
+/// An I/O thread: its I/O thread, and the objects that its HTTP sessions share.
+struct serving_thread {
   /// Call it on this thread.
   void serve(tcp_socket socket, connection_slot slot) {
     if (tls)
@@ -53,21 +53,21 @@ struct io_thread {
     serve_http(client_socket{std::move(socket)}, *context, std::move(slot));
   }
 
-  io_lane lane{std::random_device{}(), io_lane::monotonic_ms()};
+  io_thread io{std::random_device{}(), io_thread::monotonic_ms()};
   std::shared_ptr<session_acceptor> acceptor;
   std::optional<http_context> context;
-  std::optional<tls_door> tls; // empty: plain TCP, no TLS
+  std::optional<tls_acceptor> tls; // empty: plain TCP, no TLS
   std::optional<work_guard> work;
   std::thread thread;
 };
 
-using io_thread_list = std::vector<std::unique_ptr<io_thread>>;
+using serving_threads = std::vector<std::unique_ptr<serving_thread>>;
 
-/// One acceptor on the first lane. It gives sockets to all lanes in turn.
-/// SO_REUSEPORT would choose by a hash: uneven if there are few clients.
+/// One acceptor on the first I/O thread. It gives sockets to all I/O threads in
+/// turn. SO_REUSEPORT would choose by a hash: uneven if there are few clients.
 ///
-/// Thread: the first lane's. `open` and the first `accept` are called before
-/// that thread runs.
+/// Thread: the first I/O thread's. `open` and the first `accept` are called
+/// before that thread runs.
 class listener {
 public:
   using error_code = boost::system::error_code;
@@ -75,11 +75,10 @@ public:
   /// `max`: open connections. Beyond it, a client gets HTTP 503. If its
   /// address exceeds the limits in `guard`, it gets 429. With TLS, it sees a
   /// failed handshake instead.
-  listener(const io_thread_list& threads, connection_gauge& gauge,
+  listener(const serving_threads& threads, connection_gauge& gauge,
            address_guard& guard, std::size_t max)
-    : threads_(threads), lane_(threads.front()->lane), gauge_(gauge),
-      guard_(guard), max_(max), acceptor_(lane_.context()),
-      pause_(lane_.context()) {}
+    : threads_(threads), io_(threads.front()->io), gauge_(gauge), guard_(guard),
+      max_(max), acceptor_(io_.context()), pause_(io_.context()) {}
 
   /// Binds and listens. The kernel queues connections until `accept`.
   [[nodiscard]] error_code open(const tcp::endpoint& where) {
@@ -102,7 +101,7 @@ public:
   /// Accepts connections until `stop`.
   void accept() {
     auto* next = threads_[next_++ % threads_.size()].get();
-    acceptor_.async_accept(next->lane.context().get_executor(),
+    acceptor_.async_accept(next->io.context().get_executor(),
                            [this, next](error_code error, tcp_socket socket) {
                              on_accept(error, *next, std::move(socket));
                            });
@@ -116,7 +115,7 @@ public:
   }
 
 private:
-  void on_accept(error_code error, io_thread& thread, tcp_socket socket) {
+  void on_accept(error_code error, serving_thread& thread, tcp_socket socket) {
     if (stopped_)
       return;
     if (error && error != asio::error::connection_aborted)
@@ -126,8 +125,8 @@ private:
     accept();
   }
 
-  void hand_over(io_thread& thread, tcp_socket socket) {
-    auto& counters = lane_.counters();
+  void hand_over(serving_thread& thread, tcp_socket socket) {
+    auto& counters = io_.counters();
     counters.accepted.add();
     error_code ignored;
     if (!gauge_.enter(max_)) {
@@ -136,7 +135,7 @@ private:
     }
     connection_slot slot{gauge_};
     auto admitted = guard_.enter(peer_address(socket),
-                                 std::chrono::milliseconds{lane_.now()});
+                                 std::chrono::milliseconds{io_.now()});
     if (admitted.wait_ms != 0) {
       counters.limited.add();
       return refuse(std::move(socket), "429 Too Many Requests",
@@ -145,10 +144,10 @@ private:
     slot.count(std::move(admitted.held));
     // The node already combines frames, so the kernel must not delay writes.
     socket.set_option(tcp::no_delay{true}, ignored);
-    if (&thread.lane == &lane_)
+    if (&thread.io == &io_)
       return thread.serve(std::move(socket), std::move(slot));
-    asio::post(thread.lane.context(), [&thread, socket = std::move(socket),
-                                       slot = std::move(slot)]() mutable {
+    asio::post(thread.io.context(), [&thread, socket = std::move(socket),
+                                     slot = std::move(slot)]() mutable {
       thread.serve(std::move(socket), std::move(slot));
     });
   }
@@ -174,13 +173,13 @@ private:
     });
   }
 
-  const io_thread_list& threads_;
-  io_lane& lane_; // of the first thread
+  const serving_threads& threads_;
+  io_thread& io_; // of the first thread
   connection_gauge& gauge_;
   address_guard& guard_;
   std::size_t max_;
   asio::basic_socket_acceptor<tcp, asio::io_context::executor_type> acceptor_;
-  lane_timer pause_;
+  io_timer pause_;
   std::size_t next_ = 0;
   bool stopped_ = false;
 };
@@ -193,20 +192,23 @@ struct server::impl {
       guard(options.addresses, options.limits) {
     for (std::size_t i = 0; i < std::max<std::size_t>(options.io_threads, 1);
          ++i)
-      threads.push_back(std::make_unique<io_thread>());
+      threads.push_back(std::make_unique<serving_thread>());
   }
 
-  io_lane& lane(std::size_t index) { return threads.at(index)->lane; }
+  io_thread& io(std::size_t index) { return threads.at(index)->io; }
 
   bool uses_tls() const { return !options.tls.certificate.empty(); }
 
-  void prepare(io_thread& io, std::shared_ptr<session_acceptor> acceptor) {
-    io.acceptor = std::move(acceptor);
-    io.context.emplace(http_context{router, io.lane, *io.acceptor, guard});
+  void prepare(serving_thread& serving,
+               std::shared_ptr<session_acceptor> acceptor) {
+    serving.acceptor = std::move(acceptor);
+    serving.context.emplace(
+      http_context{router, serving.io, *serving.acceptor, guard});
     if (uses_tls())
-      io.tls.emplace(
-        io.lane, keys, [&io](client_socket stream, connection_slot slot) {
-          serve_http(std::move(stream), *io.context, std::move(slot));
+      serving.tls.emplace(
+        serving.io, keys,
+        [&serving](client_socket stream, connection_slot slot) {
+          serve_http(std::move(stream), *serving.context, std::move(slot));
         });
   }
 
@@ -218,25 +220,26 @@ struct server::impl {
     if (host.size() > 2 && host.starts_with('[') && host.ends_with(']'))
       host = host.substr(1, host.size() - 2);
     boost::system::error_code error;
-    const auto found = tcp::resolver{lane(0).context()}.resolve(
+    const auto found = tcp::resolver{io(0).context()}.resolve(
       host, std::to_string(options.port), tcp::resolver::passive, error);
     if (error)
       return "no address for " + options.host + ": " + error.message();
-    door.emplace(threads, gauge, guard, options.connections_max);
-    error = door->open(found.begin()->endpoint());
+    client_port.emplace(threads, gauge, guard, options.connections_max);
+    error = client_port->open(found.begin()->endpoint());
     return error ? text_of(options, error) : std::string{};
   }
 
   void launch(std::size_t index) {
-    auto& io = *threads[index];
-    io.work.emplace(io.lane.context().get_executor());
-    // The wheel's time is old if the node was busy since it created the lane.
-    io.lane.wheel().advance(io_lane::monotonic_ms());
-    io.lane.start_ticker();
-    io.thread = std::thread([&lane = io.lane, index] {
+    auto& serving = *threads[index];
+    serving.work.emplace(serving.io.context().get_executor());
+    // The wheel's time is old if the node was busy since it created the I/O
+    // thread.
+    serving.io.wheel().advance(io_thread::monotonic_ms());
+    serving.io.start_ticker();
+    serving.thread = std::thread([&io = serving.io, index] {
       auto name = "net-io-" + std::to_string(index);
       pthread_setname_np(pthread_self(), name.c_str());
-      lane.context().run();
+      io.context().run();
     });
   }
 
@@ -245,8 +248,8 @@ struct server::impl {
   address_guard guard;
   connection_gauge gauge;
   tls_keys keys;
-  io_thread_list threads;
-  std::optional<listener> door; // destroyed before the contexts it uses
+  serving_threads threads;
+  std::optional<listener> client_port; // destroyed before the contexts it uses
   bool running = false;
   bool accepting = false;
 };
@@ -264,10 +267,10 @@ bind_result server::bind() {
   auto& in = *impl_;
   auto error = in.listen();
   if (!error.empty()) {
-    in.door.reset();
+    in.client_port.reset();
     return {0, std::move(error)};
   }
-  return {in.door->port(), {}};
+  return {in.client_port->port(), {}};
 }
 
 std::string server::reload_tls() {
@@ -278,7 +281,7 @@ void server::start(std::vector<std::shared_ptr<session_acceptor>> acceptors) {
   auto& in = *impl_;
   for (std::size_t i = 0; i < acceptors.size(); ++i)
     in.prepare(*in.threads[i], std::move(acceptors[i]));
-  in.door->accept();
+  in.client_port->accept();
   for (std::size_t i = 0; i < in.threads.size(); ++i)
     in.launch(i);
   in.running = in.accepting = true;
@@ -292,9 +295,9 @@ void server::stop_accepting() {
   auto& in = *impl_;
   if (!std::exchange(in.accepting, false))
     return;
-  run_on(in.lane(0), [&in] { in.door->stop(); });
-  for (auto& io : in.threads)
-    run_on(io->lane, [&io] { io->lane.drain(); });
+  run_on(in.io(0), [&in] { in.client_port->stop(); });
+  for (auto& serving : in.threads)
+    run_on(serving->io, [&serving] { serving->io.drain(); });
 }
 
 void server::stop(std::chrono::milliseconds grace) {
@@ -304,26 +307,26 @@ void server::stop(std::chrono::milliseconds grace) {
   stop_accepting();
   in.gauge.wait_none(grace);
   in.running = false;
-  for (auto& io : in.threads) {
-    run_on(io->lane, [&io] { io->lane.shutdown(); });
-    io->work.reset();
+  for (auto& serving : in.threads) {
+    run_on(serving->io, [&serving] { serving->io.shutdown(); });
+    serving->work.reset();
   }
-  for (auto& io : in.threads)
-    io->thread.join();
-  for (auto& io : in.threads)
-    io->acceptor.reset();
+  for (auto& serving : in.threads)
+    serving->thread.join();
+  for (auto& serving : in.threads)
+    serving->acceptor.reset();
 }
 
 server_counts server::counts() const {
   server_counts result;
-  for (const auto& io : impl_->threads)
-    result += io->lane.counters();
+  for (const auto& serving : impl_->threads)
+    result += serving->io.counters();
   result.open = impl_->gauge.open();
   return result;
 }
 
 boost::asio::io_context& server::context(std::size_t io_index) {
-  return impl_->lane(io_index).context();
+  return impl_->io(io_index).context();
 }
 
 } // namespace caucus::net

@@ -37,8 +37,8 @@ struct server_numbers {
   Number frames_out{};     // frames sent, counted before coalescing
   Number bytes_out{};      // bytes of their payload
   Number writes{};         // socket writes that carried these frames
-  Number degraded{};       // times an outbox kept only heads for a slow reader
-  Number dropped{}; // typing, marks and presence not sent to slow readers
+  Number degraded{}; // times an frame sink kept only heads for a slow reader
+  Number dropped{};  // typing, marks and presence not sent to slow readers
 };
 
 /// The counts of one I/O thread.

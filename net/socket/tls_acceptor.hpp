@@ -2,8 +2,8 @@
 #pragma once
 
 #include "model/limits.hpp"
-#include "net/socket/client_socket.hpp"
 #include "net/admission/connection_gauge.hpp"
+#include "net/socket/client_socket.hpp"
 #include "net/socket/io_thread.hpp"
 #include "net/socket/tls_keys.hpp"
 
@@ -18,16 +18,16 @@ namespace caucus::net {
 /// longer than limits::tls_handshake_timeout, and the oldest one if more than
 /// limits::tls_handshakes_max wait, so silent clients cannot block others.
 ///
-/// Thread: the lane's. Must be destroyed before its lane.
-class tls_door {
+/// Thread: the I/O thread's. Must be destroyed before its I/O thread.
+class tls_acceptor {
 public:
   using on_ready = std::function<void(client_socket, connection_slot)>;
 
-  tls_door(io_lane& lane, const tls_keys& keys, on_ready ready)
-    : lane_(lane), keys_(keys), ready_(std::move(ready)) {}
+  tls_acceptor(io_thread& io, const tls_keys& keys, on_ready ready)
+    : io_(io), keys_(keys), ready_(std::move(ready)) {}
 
   void take(tcp_socket socket, connection_slot slot) {
-    if (lane_.stopping())
+    if (io_.stopping())
       return; // `socket` is closed when it is destroyed
     if (guests_.size() >= limits::tls_handshakes_max)
       guests_.front()->on_shutdown();
@@ -48,14 +48,14 @@ private:
   class guest final : public timer_entry,
                       public std::enable_shared_from_this<guest> {
   public:
-    guest(tls_door& door, client_socket stream, connection_slot slot)
+    guest(tls_acceptor& door, client_socket stream, connection_slot slot)
       : door_(door), stream_(std::move(stream)), slot_(std::move(slot)) {}
 
-    void start(guest_list::iterator place) {
-      place_ = place;
-      auto& lane = door_.lane_;
-      lane.wheel().schedule(*this,
-                            lane.now() + in_ms(limits::tls_handshake_timeout));
+    void start(guest_list::iterator position) {
+      position_ = position;
+      auto& io = door_.io_;
+      io.wheel().schedule(*this,
+                          io.now() + in_ms(limits::tls_handshake_timeout));
       stream_.async_handshake(
         [self = this->shared_from_this()](boost::system::error_code error,
                                           std::size_t) { self->end(error); });
@@ -70,10 +70,10 @@ private:
       if (std::exchange(over_, true))
         return;
       auto self = this->shared_from_this();
-      auto& lane = door_.lane_;
-      lane.wheel().cancel(*this);
-      door_.guests_.erase(place_);
-      auto& counters = lane.counters();
+      auto& io = door_.io_;
+      io.wheel().cancel(*this);
+      door_.guests_.erase(position_);
+      auto& counters = io.counters();
       (error ? counters.tls_failed : counters.tls_handshakes).add();
       if (!error)
         return door_.ready_(std::move(stream_), std::move(slot_));
@@ -81,14 +81,14 @@ private:
       slot_ = {};
     }
 
-    tls_door& door_;
+    tls_acceptor& door_;
     client_socket stream_;
     connection_slot slot_;
-    guest_list::iterator place_;
+    guest_list::iterator position_;
     bool over_ = false;
   };
 
-  io_lane& lane_;
+  io_thread& io_;
   const tls_keys& keys_;
   on_ready ready_;
   guest_list guests_; // the oldest first

@@ -13,7 +13,7 @@ namespace caucus::net {
 write_queue::pushed write_queue::push(const outgoing& outgoing) {
   auto size = outgoing.frame->size();
   if (outgoing.kind != traffic::control
-      && (late_ || waiting_bytes() + size > limits::outbox_bytes_max))
+      && (late_ || waiting_bytes() + size > limits::write_queue_bytes_max))
     return outgoing.kind == traffic::message ? keep_head(outgoing)
                                              : keep_latest(outgoing);
   frames_.push_back(outgoing.frame);
@@ -31,8 +31,8 @@ write_queue::pushed write_queue::keep_head(const outgoing& outgoing) {
   auto& heads = late().heads;
   auto& head = heads[outgoing.conv];
   head = std::max(head, outgoing.seq);
-  return heads.size() > limits::outbox_heads_max ? pushed::overflow
-                                                 : pushed::degraded;
+  return heads.size() > limits::write_queue_heads_max ? pushed::overflow
+                                                      : pushed::degraded;
 }
 
 write_queue::pushed write_queue::keep_latest(const outgoing& outgoing) {
@@ -42,7 +42,7 @@ write_queue::pushed write_queue::keep_latest(const outgoing& outgoing) {
   const auto i = std::ranges::find(latest, outgoing.topic, &topic_frame::first);
   if (i != latest.end())
     i->second = outgoing.frame;
-  else if (latest.size() < limits::outbox_latest_max)
+  else if (latest.size() < limits::write_queue_latest_max)
     latest.emplace_back(outgoing.topic, outgoing.frame);
   else
     return pushed::dropped;

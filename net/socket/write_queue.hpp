@@ -30,13 +30,14 @@ public:
   enum class pushed {
     queued,
     /// An ephemeral frame beyond the credit was dropped: it has no topic, or
-    /// there are `limits::outbox_latest_max` topics already.
+    /// there are `limits::write_queue_latest_max` topics already.
     dropped,
     /// An ephemeral frame beyond the credit was kept until a newer one comes.
     latest,
     /// A message beyond the credit: only its seq was kept.
     degraded,
-    /// There are more heads than `limits::outbox_heads_max`: close the session.
+    /// There are more heads than `limits::write_queue_heads_max`: close the
+    /// session.
     overflow,
   };
 

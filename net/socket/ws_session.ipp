@@ -3,12 +3,12 @@
 #pragma once
 
 #include "model/limits.hpp"
-#include "net/encoding/cbor.hpp"
-#include "net/socket/client_socket.hpp"
 #include "net/admission/connection_gauge.hpp"
+#include "net/encoding/cbor.hpp"
 #include "net/http/http_message.hpp"
-#include "net/socket/io_thread.hpp"
 #include "net/session/session_events.hpp"
+#include "net/socket/client_socket.hpp"
+#include "net/socket/io_thread.hpp"
 #include "net/socket/session_timer.hpp"
 #include "net/socket/write_queue.hpp"
 
@@ -35,8 +35,8 @@
 
 namespace caucus::net {
 
-/// One client's socket after the upgrade. Its owner sends through the `outbox`
-/// and receives events through `session_events`.
+/// One client's socket after the upgrade. Its owner sends through the
+/// `frame_sink` and receives events through `session_events`.
 ///
 /// Lifetime: pending handlers, the flush list and the owner keep it alive; the
 /// timer wheel does not. A session ends only through `finish`, which informs
@@ -45,10 +45,10 @@ namespace caucus::net {
 /// At most one read and one write at a time. An idle session has no write
 /// buffer, and no read buffer except `first_`.
 ///
-/// Thread: the lane's.
+/// Thread: the I/O thread's.
 template <class Stream>
 class ws_session final
-  : public outbox,
+  : public frame_sink,
     public flushable,
     public timer_entry,
     public std::enable_shared_from_this<ws_session<Stream>> {
@@ -57,7 +57,7 @@ public:
     = boost::beast::http::request<boost::beast::http::string_body>;
   using error_code = boost::beast::error_code;
 
-  ws_session(Stream&& stream, io_lane& lane, connection_slot slot,
+  ws_session(Stream&& stream, io_thread& io, connection_slot slot,
              std::shared_ptr<session_events> owner);
 
   ~ws_session() override {
@@ -76,12 +76,12 @@ public:
     auto before = queue_.degraded();
     switch (queue_.push(outgoing)) {
       case write_queue::pushed::queued: break;
-      case write_queue::pushed::dropped: lane_.counters().dropped.add(); break;
+      case write_queue::pushed::dropped: io_.counters().dropped.add(); break;
       case write_queue::pushed::overflow: overflowed_ = true; break;
       case write_queue::pushed::latest:
       case write_queue::pushed::degraded:
         if (!before)
-          lane_.counters().degraded.add();
+          io_.counters().degraded.add();
         break;
     }
     mark_dirty();
@@ -92,16 +92,16 @@ public:
       return;
     phase_ = phase::closing;
     close_code_ = code;
-    timer_.close_started(lane_.now());
-    lane_.wheel().schedule(*this, timer_.check(lane_.now(), 0).next);
+    timer_.close_started(io_.now());
+    io_.wheel().schedule(*this, timer_.check(io_.now(), 0).next);
     mark_dirty();
   }
 
   void identified(std::chrono::milliseconds left) override {
     if (phase_ == phase::closed)
       return;
-    timer_.identified(lane_.now() + left.count());
-    lane_.wheel().schedule(*this, lane_.now()); // checks the token's time
+    timer_.identified(io_.now() + left.count());
+    io_.wheel().schedule(*this, io_.now()); // checks the token's time
   }
 
   [[nodiscard]] std::size_t waiting_bytes() const noexcept override {
@@ -120,7 +120,7 @@ public:
     // Reading the socket's counters costs a system call, so only during writes.
     auto taken = timer_.writing() ? ws_.next_layer().bytes_taken() : 0;
     auto [action, next] = timer_.check(now, taken);
-    lane_.wheel().schedule(*this, next);
+    io_.wheel().schedule(*this, next);
     if (queue_.empty())
       queue_.shrink();
     carry_out(action);
@@ -153,9 +153,9 @@ private:
       return;
     if (error)
       return finish(code_of(error));
-    timer_.heard(lane_.now());
+    timer_.heard(io_.now());
     filled_ += size;
-    lane_.counters().bytes_in.add(size);
+    io_.counters().bytes_in.add(size);
     if (phase_ == phase::closing) {
       // Ignore messages now. Read on only to find the client's close frame.
       filled_ = 0;
@@ -188,7 +188,7 @@ private:
   void deliver() {
     auto start = large_.empty() ? first_.data() : large_.data();
     auto size = std::exchange(filled_, 0);
-    lane_.counters().messages_in.add();
+    io_.counters().messages_in.add();
     std::string_view message{start, size};
     // Binary JSON must not be accepted, so replace it by invalid CBOR.
     if (cbor_ && !is_cbor_frame(message))
@@ -197,7 +197,7 @@ private:
     // Free the large buffer, because the session may be idle now.
     std::string{}.swap(large_);
     if (phase_ == phase::open
-        && queue_.waiting_bytes() > limits::outbox_pause_bytes) {
+        && queue_.waiting_bytes() > limits::write_queue_pause_bytes) {
       // The client sends but does not read: leave its commands in the socket.
       paused_ = true;
       timer_.paused(true);
@@ -209,7 +209,7 @@ private:
   void resume_reading() {
     if (!paused_
         || (phase_ == phase::open
-            && queue_.waiting_bytes() > limits::outbox_pause_bytes / 2))
+            && queue_.waiting_bytes() > limits::write_queue_pause_bytes / 2))
       return;
     paused_ = false;
     timer_.paused(false);
@@ -223,7 +223,7 @@ private:
     if (dirty_ || (writing_ && !overflowed_))
       return;
     dirty_ = true;
-    lane_.flush_later(this->shared_from_this());
+    io_.flush_later(this->shared_from_this());
   }
 
   void write() {
@@ -234,29 +234,29 @@ private:
         begin_close();
       return;
     }
-    writing_ = lane_.borrow_write();
+    writing_ = io_.borrow_write();
     auto& [frames, joined, pieces, buffers] = *writing_;
     queue_.take(frames);
     if (cbor_)
       for (auto& frame : frames)
-        frame = lane_.cbor().of(frame);
+        frame = io_.cbor().of(frame);
     join_frames(frames, cbor_, joined, pieces);
     for (const auto piece : pieces)
       buffers.emplace_back(piece.data(), piece.size());
     // A view, because Beast copies buffer sequences often.
     const std::span<const asio::const_buffer> bytes{buffers};
-    auto& counters = lane_.counters();
+    auto& counters = io_.counters();
     counters.frames_out.add(frames.size());
     counters.bytes_out.add(asio::buffer_size(bytes));
     counters.writes.add();
-    timer_.write_started(lane_.now());
+    timer_.write_started(io_.now());
     ws_.next_layer().end_next_write_at_once();
     // Must be the last statement: `on_write` may have run when it returns.
     ws_.async_write(bytes, bound(&ws_session::on_write));
   }
 
   void on_write(error_code error, std::size_t) {
-    lane_.give_back(std::move(writing_));
+    io_.give_back(std::move(writing_));
     timer_.write_ended();
     if (phase_ == phase::closed)
       return;
@@ -288,7 +288,7 @@ private:
       }));
     // Runs during a read, whose handler keeps the session alive.
     ws_.control_callback(
-      [this](websocket::frame_type, auto) { timer_.heard(lane_.now()); });
+      [this](websocket::frame_type, auto) { timer_.heard(io_.now()); });
   }
 
   void carry_out(timer_action action) {
@@ -340,12 +340,12 @@ private:
     if (phase_ == phase::closing)
       code = close_code_;
     phase_ = phase::closed;
-    lane_.wheel().cancel(*this);
+    io_.wheel().cancel(*this);
     ws_.next_layer().cut();
     queue_.clear();
     slot_ = {};
     if (close_sent_)
-      asio::post(lane_.context(), bound(&ws_session::destroy_stream));
+      asio::post(io_.context(), bound(&ws_session::destroy_stream));
     if (owner_)
       std::exchange(owner_, nullptr)->on_closed(code);
   }
@@ -375,7 +375,7 @@ private:
 
   /// Has no permessage-deflate, which costs hundreds of KB per session.
   boost::beast::websocket::stream<Stream, false> ws_;
-  io_lane& lane_;
+  io_thread& io_;
   connection_slot slot_;
   std::shared_ptr<session_events> owner_;
   write_queue queue_;
@@ -396,18 +396,18 @@ private:
 
 // These two are not inline, so that only http_session.cpp compiles the session.
 template <class Stream>
-ws_session<Stream>::ws_session(Stream&& stream, io_lane& lane,
+ws_session<Stream>::ws_session(Stream&& stream, io_thread& io,
                                connection_slot slot,
                                std::shared_ptr<session_events> owner)
-  : ws_(std::move(stream)), lane_(lane), slot_(std::move(slot)),
+  : ws_(std::move(stream)), io_(io), slot_(std::move(slot)),
     owner_(std::move(owner)),
-    timer_(lane.now(), lane.jitter(session_timer::jitter_max)) {}
+    timer_(io.now(), io.jitter(session_timer::jitter_max)) {}
 
 template <class Stream>
 void ws_session<Stream>::start(const upgrade_request& request,
                                std::string_view subprotocol) {
   set_options(subprotocol);
-  lane_.wheel().schedule(*this, timer_.check(lane_.now(), 0).next);
+  io_.wheel().schedule(*this, timer_.check(io_.now(), 0).next);
   // Does not wait: the client has read all earlier answers, so the socket has
   // room. Beast's `async_accept` would take a third of this file's compile
   // time.
@@ -415,7 +415,7 @@ void ws_session<Stream>::start(const upgrade_request& request,
   ws_.accept(request, error);
   if (error)
     return finish(close_code::internal);
-  lane_.counters().upgrades.add();
+  io_.counters().upgrades.add();
   owner_->on_open(this->shared_from_this());
   read();
 }

@@ -1,9 +1,9 @@
 // Reads the node's options from flags, the `CAUCUS_*` environment and a file.
 #include "node/config/config.hpp"
 
-#include "support/text.hpp"
 #include "net/discovery/discovery_text.hpp"
 #include "node/config/config_checks.hpp"
+#include "support/text.hpp"
 
 #include <CLI/CLI.hpp>
 
@@ -412,7 +412,7 @@ public:
     const auto colon = said.find(": ");
     if (!said.starts_with("--") || colon == std::string::npos)
       return said;
-    return place_of(said.substr(2, colon - 2)) + said.substr(colon);
+    return location_of(said.substr(2, colon - 2)) + said.substr(colon);
   }
 
 private:
@@ -424,7 +424,7 @@ private:
   }
 
   /// Where the value of `option` came from.
-  [[nodiscard]] std::string place_of(const std::string& option) const {
+  [[nodiscard]] std::string location_of(const std::string& option) const {
     const auto flag = "--" + option;
     const auto is_flag = [&flag](const std::string& arg) {
       return arg == flag || arg.starts_with(flag + '=');

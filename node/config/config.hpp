@@ -3,14 +3,14 @@
 #pragma once
 
 #include "auth/issuer.hpp"
-#include "model/limits/feed.hpp"
-#include "support/host_port.hpp"
 #include "model/ids.hpp"
-#include "model/limits/jobs.hpp"
 #include "model/limits.hpp"
+#include "model/limits/feed.hpp"
+#include "model/limits/jobs.hpp"
 #include "model/registration.hpp"
-#include "net/http/allowed_origins.hpp"
 #include "net/admission/client_address.hpp"
+#include "net/http/allowed_origins.hpp"
+#include "support/host_port.hpp"
 
 #include <cstddef>
 #include <cstdint>

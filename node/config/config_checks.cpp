@@ -1,10 +1,10 @@
 // Reads the texts of options, and checks which options go together.
 #include "node/config/config_checks.hpp"
 
-#include "support/file.hpp"
 #include "model/limits.hpp"
-#include "support/text.hpp"
 #include "push/request_maker.hpp"
+#include "support/file.hpp"
+#include "support/text.hpp"
 
 #include <CLI/CLI.hpp>
 #include <arpa/inet.h>

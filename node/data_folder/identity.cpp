@@ -1,10 +1,10 @@
 // What a data folder says about its node and its cluster.
 #include "node/data_folder/identity.hpp"
 
-#include "support/codec.hpp"
 #include "model/limits.hpp"
-#include "support/text.hpp"
 #include "replication/raft_peer.hpp"
+#include "support/codec.hpp"
+#include "support/text.hpp"
 
 #include <random>
 #include <string_view>

@@ -4,9 +4,9 @@
 #include "model/limits.hpp"
 #include "node/data_folder/identity.hpp"
 #include "replication/raft_peer.hpp"
+#include "storage/repair/repair.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/folder_lock.hpp"
-#include "storage/repair/repair.hpp"
 
 #include <algorithm>
 #include <cerrno>

@@ -4,12 +4,12 @@
 #include "actors/conversation/sequencer.hpp"
 #include "cluster/best_copies.hpp"
 #include "cluster/key_rules.hpp"
-#include "support/codec.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "model/webhook.hpp"
 #include "node/data_folder/identity.hpp"
 #include "replication/raft_peer.hpp"
+#include "support/codec.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -3,8 +3,8 @@
 #include "model/key_grant.hpp"
 #include "model/limits.hpp"
 #include "model/token_rule.hpp"
-#include "storage/format/records.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/format/records.hpp"
 
 #include <algorithm>
 
@@ -364,7 +364,8 @@ struct account_commands : state_machine {
       return {};
     store(command.user, account);
     const auto outbox_rows = store_devices(command.user, devices);
-    // The courier tells each conversation of the first device and of the last.
+    // The outbox worker tells each conversation of the first device and of the
+    // last.
     return {.fresh = true,
             .outbox_rows = outbox_rows,
             .units = outbox_rows * account.row.conversations.all};

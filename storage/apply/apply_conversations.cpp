@@ -103,22 +103,22 @@ struct conversation_commands : state_machine {
     const auto* conv = view_.conversation(keys_, command.conv);
     if (conv == nullptr)
       return {.error = errc::internal}; // cannot be read
-    std::vector<outbox_row> links;
+    std::vector<outbox_row> memberships;
     for (const auto& user : command.members) {
       member_row row{.user = user};
       if (command.kind == conv_kind::group && !command.privileged
           && user == command.creator)
         row.role = member_role::owner;
       view_.put(keys_.member(command.conv, user.value()), row);
-      links.push_back({.user = user,
-                       .link = {.conv = command.conv,
-                                .kind = command.kind,
-                                .peer = peer_of(command, user),
-                                .since_ms = command.now_ms,
-                                .version = conv->row.start,
-                                .adder = command.adder}});
+      memberships.push_back({.user = user,
+                             .membership = {.conv = command.conv,
+                                            .kind = command.kind,
+                                            .peer = peer_of(command, user),
+                                            .since_ms = command.now_ms,
+                                            .version = conv->row.start,
+                                            .adder = command.adder}});
     }
-    return {.fresh = true, .outbox_rows = put_outbox(std::move(links))};
+    return {.fresh = true, .outbox_rows = put_outbox(std::move(memberships))};
   }
 
   /// The second user opens a direct conversation without messages. Each of them
@@ -146,7 +146,7 @@ struct conversation_commands : state_machine {
 
   apply_result on(const trim_feed& command) {
     auto& bounds = view_.feed(shard_, keys_);
-    const auto here = place_of(index_, number_);
+    const auto here = position_of(index_, number_);
     // While the feed is off, events are missing: no reader may pass them.
     const auto begin
       = bounds.off || command.off
@@ -170,14 +170,15 @@ struct conversation_commands : state_machine {
     if (conv == nullptr)
       return {.error = errc::conv_not_found};
     const message_seq end{conv->row.head.value() + 1};
-    std::vector<outbox_row> links;
+    std::vector<outbox_row> memberships;
     const auto members = keys_.member(command.conv, {});
     for (const auto& key : view_.keys_in(members, end_of(members)))
-      links.push_back({.user = user_id{std::string{rest_of(key, members)}},
-                       .link = {.conv = command.conv,
-                                .kind = conv->row.kind,
-                                .version = end,
-                                .gone = true}});
+      memberships.push_back(
+        {.user = user_id{std::string{rest_of(key, members)}},
+         .membership = {.conv = command.conv,
+                        .kind = conv->row.kind,
+                        .version = end,
+                        .gone = true}});
     view_.put(keys_.former(command.conv), former_row{end, conv->row.last_id});
     note_event(feed_kind::conv_removed, command.conv.value(), {},
                command.now_ms);
@@ -185,7 +186,7 @@ struct conversation_commands : state_machine {
                .started_ms = command.now_ms,
                .total = conv->row.head.value() - conv->row.start.value()});
     view_.erase(*conv);
-    view_.erase(keys_.news(command.conv.value()));
+    view_.erase(keys_.unpushed(command.conv.value()));
     for (const auto table : {data_table::member, data_table::dedupe,
                              data_table::reach, data_table::deleted}) {
       const auto begin = keys_.begin_of(table, command.conv);
@@ -193,7 +194,7 @@ struct conversation_commands : state_machine {
     }
     return {.fresh = true,
             .seq = end,
-            .outbox_rows = put_outbox(std::move(links)),
+            .outbox_rows = put_outbox(std::move(memberships)),
             .untold = true};
   }
 
@@ -202,7 +203,7 @@ struct conversation_commands : state_machine {
   apply_result on(const change_people& command) {
     if (!well_formed_change(command.users))
       return {.error = errc::bad_request};
-    auto at = find_place(command.conv, command.from, command.privileged);
+    auto at = find_context(command.conv, command.from, command.privileged);
     if (at.conv == nullptr)
       return {.error = at.error};
     if (auto verdict
@@ -220,21 +221,21 @@ struct conversation_commands : state_machine {
                                            : message_kind::members_removed,
                        .users = std::move(users),
                        .ts = command.ts});
-    std::vector<outbox_row> links;
+    std::vector<outbox_row> memberships;
     for (const auto& user : result.users)
-      links.push_back(
-        {.user = user,
-         .link = {.conv = command.conv,
-                  .kind = at.conv->row.kind,
-                  .since_ms = snowflake::told_time(command.id, command.ts),
-                  .version = result.seq,
-                  .gone = !command.add,
-                  .adder = adder_of(command)}});
-    result.outbox_rows = put_outbox(std::move(links));
+      memberships.push_back({.user = user,
+                             .membership = {.conv = command.conv,
+                                            .kind = at.conv->row.kind,
+                                            .since_ms = snowflake::told_time(
+                                              command.id, command.ts),
+                                            .version = result.seq,
+                                            .gone = !command.add,
+                                            .adder = adder_of(command)}});
+    result.outbox_rows = put_outbox(std::move(memberships));
     return result;
   }
 
-  apply_result check_add(const change_people& command, const place& at) {
+  apply_result check_add(const change_people& command, const context& at) {
     const bool joins
       = command.users.size() == 1 && command.users.front() == command.from;
     if (!at.is_group())
@@ -258,7 +259,7 @@ struct conversation_commands : state_machine {
 
   /// A group with members keeps an owner, unless a back end removes the last
   /// one.
-  apply_result check_remove(const change_people& command, const place& at) {
+  apply_result check_remove(const change_people& command, const context& at) {
     if (at.error != errc::none)
       return {.error = at.error};
     if (!at.is_group())
@@ -298,7 +299,7 @@ struct conversation_commands : state_machine {
 
   /// New members have nothing unread, and can read all earlier messages.
   std::vector<user_id> add_people(const change_people& command,
-                                  const place& at) {
+                                  const context& at) {
     auto& row = at.conv->row;
     const message_seq next{row.head.value() + 1};
     std::vector<user_id> fresh;
@@ -319,7 +320,7 @@ struct conversation_commands : state_machine {
   }
 
   std::vector<user_id> remove_people(const change_people& command,
-                                     const place& at) {
+                                     const context& at) {
     auto& row = at.conv->row;
     std::vector<user_id> gone;
     for (const auto& user : command.users) {
@@ -350,7 +351,7 @@ struct conversation_commands : state_machine {
   apply_result on(const set_roles& command) {
     if (!well_formed_change(command.users))
       return {.error = errc::bad_request};
-    auto at = find_place(command.conv, command.from, command.privileged);
+    auto at = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
     if (!at.is_group())
@@ -392,7 +393,7 @@ struct conversation_commands : state_machine {
   }
 
   apply_result on(const update_conversation& command) {
-    auto at = find_place(command.conv, command.from, command.privileged);
+    auto at = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
     if (!at.is_group())

@@ -1,5 +1,6 @@
-// Applies the steps of long jobs (model/log/job.hpp). A new kind of job needs only
-// a function `step` here. The command that causes the job calls `start_job`.
+// Applies the steps of long jobs (model/log/job.hpp). A new kind of job needs
+// only a function `step` here. The command that causes the job calls
+// `start_job`.
 #include "model/limits/jobs.hpp"
 #include "storage/apply/state_machine.hpp"
 

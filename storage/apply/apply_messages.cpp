@@ -105,7 +105,7 @@ struct message_commands : state_machine {
     if (sender != nullptr)
       mark_own(*sender, seq, conv->row.ordinal);
     result.seq = seq;
-    if (conv->row.reachable > 0 && put_news(*conv) > 0) {
+    if (conv->row.reachable > 0 && put_unpushed(*conv) > 0) {
       ++result.outbox_rows;
       result.units = conv->row.reachable; // the pusher tells each one's shard
     }
@@ -114,7 +114,7 @@ struct message_commands : state_machine {
 
   /// Messages of the past get new ids and places, but keep their times, which
   /// must not move the log's clock. Nobody has to read them, so they are not
-  /// counted, and there is no news to push.
+  /// counted, and there is nothing to push.
   apply_result on(const import_messages& command) {
     if (!command.privileged)
       return {.error = errc::forbidden};
@@ -177,23 +177,24 @@ struct message_commands : state_machine {
                                 std::uint32_t& outbox_rows) {
     auto& row = conv.row;
     std::vector<user_id> fresh;
-    std::vector<outbox_row> links;
+    std::vector<outbox_row> memberships;
     for (const auto& user : sorted_unique(people_in(row.conv))) {
       if (view_.member(keys_, row.conv, user) == nullptr) {
         view_.put(keys_.member(row.conv, user.value()),
                   member_row{.user = user});
         fresh.push_back(user);
       }
-      links.push_back({.user = user,
-                       .link = {.conv = row.conv,
-                                .kind = row.kind,
-                                .peer = peer_in(row.conv, user),
-                                .since_ms = row.created_ms,
-                                .version = message_seq{row.head.value() + 1}}});
+      memberships.push_back(
+        {.user = user,
+         .membership = {.conv = row.conv,
+                        .kind = row.kind,
+                        .peer = peer_in(row.conv, user),
+                        .since_ms = row.created_ms,
+                        .version = message_seq{row.head.value() + 1}}});
     }
     row.unannounced = false;
     view_.changed(conv);
-    outbox_rows = put_outbox(std::move(links));
+    outbox_rows = put_outbox(std::move(memberships));
     return fresh;
   }
 
@@ -212,7 +213,7 @@ struct message_commands : state_machine {
   }
 
   apply_result on(const advance_mark& command) {
-    const auto at = find_place(command.conv, command.user);
+    const auto at = find_context(command.conv, command.user);
     if (at.error != errc::none)
       return {.error = at.error};
     auto& row = at.self->row;
@@ -268,7 +269,8 @@ struct message_commands : state_machine {
   }
 
   apply_result on(const edit_message& command) {
-    const auto at = find_place(command.conv, command.from, command.privileged);
+    const auto at
+      = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
     auto result = once(command,
@@ -282,7 +284,7 @@ struct message_commands : state_machine {
     return result;
   }
 
-  apply_result edit(const place& at, const edit_message& command) {
+  apply_result edit(const context& at, const edit_message& command) {
     stored_message target;
     if (!find_target(at.conv->row, command.target, target))
       return {.error = errc::message_not_found};
@@ -332,7 +334,8 @@ struct message_commands : state_machine {
   }
 
   apply_result on(const react_message& command) {
-    const auto at = find_place(command.conv, command.from, command.privileged);
+    const auto at
+      = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
     return once(command,
@@ -341,7 +344,7 @@ struct message_commands : state_machine {
                 [&] { return charge_target(react(at, command)); });
   }
 
-  apply_result react(const place& at, const react_message& command) {
+  apply_result react(const context& at, const react_message& command) {
     stored_message target;
     if (!find_target(at.conv->row, command.target, target)
         || target.body.empty())
@@ -361,7 +364,8 @@ struct message_commands : state_machine {
   }
 
   apply_result on(const pin_message& command) {
-    const auto at = find_place(command.conv, command.from, command.privileged);
+    const auto at
+      = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
     if (at.is_group() && !at.is_admin() && !at.conv->row.open)

@@ -1,7 +1,7 @@
 // Applies the commands for one user: presence, contacts, lists and pushes.
 #include "model/limits.hpp"
-#include "storage/format/records.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/format/records.hpp"
 
 #include <algorithm>
 
@@ -74,69 +74,73 @@ struct user_commands : state_machine {
             .fresh = true};
   }
 
-  apply_result on(const link_conversation& command) {
+  apply_result on(const put_membership& command) {
     if (!valid_user_id(command.user.value())
-        || !valid_conv_id(command.link.conv.value()))
+        || !valid_conv_id(command.membership.conv.value()))
       return {.error = errc::bad_request};
     if (shard_of(command.user) != shard_)
       return {.error = errc::internal};
-    const auto& [user, link] = command;
-    const auto listed_key = keys_.user_conversation(user, link.conv.value());
-    const auto left_key = keys_.left_conversation(user, link.conv);
-    conversation_link before;
+    const auto& [user, membership] = command;
+    const auto listed_key
+      = keys_.user_conversation(user, membership.conv.value());
+    const auto left_key = keys_.left_conversation(user, membership.conv);
+    membership_row before;
     const bool is_listed = view_.read(listed_key, before);
     const bool had_left = !is_listed && view_.read(left_key, before);
-    if ((is_listed || had_left) && before.version >= link.version)
-      return {.seq = before.version}; // the courier compares it
-    if (link.gone ? is_listed : had_left)
-      view_.erase(link.gone ? listed_key : left_key);
-    view_.put(link.gone ? left_key : listed_key,
-              count_link(user, is_listed ? &before : nullptr, link));
+    if ((is_listed || had_left) && before.version >= membership.version)
+      return {.seq = before.version}; // the outbox worker compares it
+    if (membership.gone ? is_listed : had_left)
+      view_.erase(membership.gone ? listed_key : left_key);
+    view_.put(
+      membership.gone ? left_key : listed_key,
+      count_membership(user, is_listed ? &before : nullptr, membership));
     // If the user has devices, tell the new conversation about them.
     const bool reached
-      = !command.link.gone && view_.exists(keys_.devices(command.user));
+      = !command.membership.gone && view_.exists(keys_.devices(command.user));
     return {.fresh = true,
             .outbox_rows
-            = reached ? put_reach(command.user, command.link.conv, true) : 0};
+            = reached ? put_reach(command.user, command.membership.conv, true)
+                      : 0};
   }
 
-  /// Updates the user's `conversation_counts` for a link that replaces
-  /// `before`, which may be null. Returns the link with the adder whose share
-  /// it takes.
-  conversation_link count_link(const user_id& user,
-                               const conversation_link* before,
-                               conversation_link link) {
+  /// Updates the user's `conversation_counts` for a membership that replaces
+  /// `before`, which may be null. Returns the membership with the adder whose
+  /// share it takes.
+  membership_row count_membership(const user_id& user,
+                                  const membership_row* before,
+                                  membership_row membership) {
     user_row row;
     if (!view_.read(keys_.user(user), row))
-      return link;
+      return membership;
     auto& counts = row.conversations;
     if (before != nullptr)
       add_to_counts(user, *before, -1, counts);
-    if (before != nullptr && link.kind == conv_kind::direct)
-      link.adder = before->adder; // the first message renews the creator's link
+    if (before != nullptr && membership.kind == conv_kind::direct)
+      membership.adder
+        = before->adder; // the first message renews the creator's membership
     else if (counts.own < limits::own_conversations_max
-             && view_.exists(keys_.contact(user, link.adder.value())))
-      link.adder = user;
-    if (!link.gone)
-      add_to_counts(user, link, 1, counts);
+             && view_.exists(keys_.contact(user, membership.adder.value())))
+      membership.adder = user;
+    if (!membership.gone)
+      add_to_counts(user, membership, 1, counts);
     view_.put(keys_.user(user), row);
-    return link;
+    return membership;
   }
 
-  void add_to_counts(const user_id& user, const conversation_link& link,
+  void add_to_counts(const user_id& user, const membership_row& membership,
                      int change, conversation_counts& counts) {
     const auto add = [change](std::uint32_t& count) { // a repair loses rows
       count = change > 0 ? count + 1 : std::max(count, 1U) - 1;
     };
     add(counts.all);
-    if (link.kind == conv_kind::group)
+    if (membership.kind == conv_kind::group)
       add(counts.groups);
-    if (link.adder == user)
+    if (membership.adder == user)
       return add(counts.own);
-    if (link.adder.value().empty())
+    if (membership.adder.value().empty())
       return;
     add(counts.added);
-    const auto key = keys_.adder(user, link.adder);
+    const auto key = keys_.adder(user, membership.adder);
     adder_row share;
     view_.read(key, share); // no row: none yet
     add(share.groups);
@@ -208,10 +212,10 @@ struct user_commands : state_machine {
     // A new member's first message may have been applied before this command.
     const bool lacks = member->row.delivered < conv->row.last_message;
     return {.fresh = true,
-            .outbox_rows = command.on && lacks ? put_news(*conv) : 0};
+            .outbox_rows = command.on && lacks ? put_unpushed(*conv) : 0};
   }
 
-  apply_result on(const note_news& command) {
+  apply_result on(const queue_push& command) {
     if (shard_of(command.user) != shard_)
       return {.error = errc::internal};
     if (!view_.exists(keys_.devices(command.user)))
@@ -227,7 +231,7 @@ struct user_commands : state_machine {
     return {.fresh = true, .outbox_rows = 1};
   }
 
-  apply_result on(const finish_news& command) {
+  apply_result on(const finish_push& command) {
     const auto finish = [&]<class Row>(const std::string& key, Row row) {
       if (!view_.read(key, row) || row.seq > command.seq)
         return apply_result{};
@@ -235,7 +239,7 @@ struct user_commands : state_machine {
       return apply_result{.fresh = true};
     };
     if (command.user.value().empty())
-      return finish(keys_.news(command.conv.value()), news_row{});
+      return finish(keys_.unpushed(command.conv.value()), unpushed_row{});
     return finish(keys_.push(command.user.value(), command.conv.value()),
                   push_row{});
   }

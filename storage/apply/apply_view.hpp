@@ -2,8 +2,8 @@
 // commands of the same batch have written.
 #pragma once
 
-#include "storage/format/records.hpp"
 #include "storage/apply/row_cache.hpp"
+#include "storage/format/records.hpp"
 
 #include <functional>
 #include <map>

@@ -54,9 +54,9 @@ public:
   void erase(entry& entry) {
     std::erase(dirty_, &entry);
     const auto found = by_key_.find(entry.key);
-    const auto place = found->second;
+    const auto position = found->second;
     by_key_.erase(found); // first, because its key is a view into the entry
-    order_.erase(place);
+    order_.erase(position);
   }
 
   /// Calls `put(key, row)` for each changed row, in the order of change.

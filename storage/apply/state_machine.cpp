@@ -27,10 +27,10 @@ apply_result state_machine::apply(const command& command, log_index index) {
   return std::move(result).value_or(unknown);
 }
 
-state_machine::place state_machine::find_place(const conv_id& conv,
-                                               const user_id& from,
-                                               bool privileged) {
-  place at{.conv = view_.conversation(keys_, conv), .privileged = privileged};
+state_machine::context state_machine::find_context(const conv_id& conv,
+                                                   const user_id& from,
+                                                   bool privileged) {
+  context at{.conv = view_.conversation(keys_, conv), .privileged = privileged};
   if (at.conv != nullptr)
     at.self = view_.member(keys_, conv, from);
   if (at.conv == nullptr || (at.self == nullptr && !privileged))
@@ -53,7 +53,7 @@ std::uint32_t state_machine::log_seconds(unix_ms at_ms) {
   return clock.seconds;
 }
 
-apply_result state_machine::put_entry(const place& at, stored_message entry) {
+apply_result state_machine::put_entry(const context& at, stored_message entry) {
   entry.seq = next_seq(*at.conv, entry.id);
   entry.ordinal = at.conv->row.ordinal;
   view_.put(keys_.message(at.conv->row.conv, entry.seq), entry);
@@ -84,7 +84,7 @@ void state_machine::note_event(feed_kind kind, const std::string& name,
 // Every message adds a row here, so this function must be fast.
 void state_machine::put_event(const feed_row& row, std::uint64_t number) {
   if (!view_.feed(shard_, keys_).off)
-    view_.put(keys_.feed(place_of(index_, number_, number)), row);
+    view_.put(keys_.feed(position_of(index_, number_, number)), row);
 }
 
 std::uint32_t state_machine::put_outbox(std::vector<outbox_row> rows) {
@@ -99,10 +99,10 @@ std::uint32_t state_machine::put_outbox(std::vector<outbox_row> rows) {
 }
 
 std::uint32_t
-state_machine::put_news(const apply_view::conversation_entry& conv) {
-  const auto key = keys_.news(conv.row.conv.value());
+state_machine::put_unpushed(const apply_view::conversation_entry& conv) {
+  const auto key = keys_.unpushed(conv.row.conv.value());
   const bool waits = view_.exists(key);
-  view_.put(key, news_row{conv.row.last_message});
+  view_.put(key, unpushed_row{conv.row.last_message});
   return waits ? 0 : 1;
 }
 

@@ -43,7 +43,7 @@ public:
 protected:
   /// The conversation and user that a command names. Valid until the batch
   /// ends. `self` ends earlier if that member is removed.
-  struct place {
+  struct context {
     apply_view::conversation_entry* conv = nullptr;
     apply_view::member_entry* self = nullptr;
     errc error = errc::none;
@@ -61,13 +61,13 @@ protected:
       return privileged || self->row.role != member_role::member;
     }
   };
-  place find_place(const conv_id& conv, const user_id& from,
-                   bool privileged = false);
+  context find_context(const conv_id& conv, const user_id& from,
+                       bool privileged = false);
 
   /// Gives the conversation's next entry its seq.
   message_seq next_seq(apply_view::conversation_entry& conv, message_id id);
   /// Stores an entry that is no message.
-  apply_result put_entry(const place& at, stored_message entry);
+  apply_result put_entry(const context& at, stored_message entry);
 
   /// Advances the shard's log time to this entry's time, and returns it.
   std::uint32_t log_seconds(unix_ms at_ms);
@@ -85,10 +85,10 @@ protected:
   std::uint32_t put_reach(const user_id& user, const conv_id& conv, bool on) {
     return put_outbox({{.user = user, .reach = push_reach{conv, on}}});
   }
-  /// Stores one row of news for the conversation, however many messages wait.
+  /// Stores one unpushed row for the conversation, however many messages wait.
   /// Returns 1 if the row is new. Otherwise returns 0: the pusher notices by
   /// itself that the row has changed.
-  std::uint32_t put_news(const apply_view::conversation_entry& conv);
+  std::uint32_t put_unpushed(const apply_view::conversation_entry& conv);
 
   /// Takes the first step of a job at once. If that does not end it, stores it
   /// behind the shard's other jobs.

@@ -55,7 +55,7 @@ enum class data_table : std::uint8_t {
   push = 18,
   // More tables of conversations:
   reach = 19,
-  news = 20,
+  unpushed = 20,
   // In every shard:
   log_clock = 21,
   // More tables of users:
@@ -111,8 +111,8 @@ public:
 
   std::string counters() const { return begin_of(data_table::counters); }
   std::string log_clock() const { return begin_of(data_table::log_clock); }
-  std::string feed(feed_place place) const {
-    return key(data_table::feed, {}, place);
+  std::string feed(feed_position position) const {
+    return key(data_table::feed, {}, position);
   }
   std::string feed_bounds() const { return begin_of(data_table::feed_bounds); }
   std::string fence(std::string_view service_key) const {
@@ -142,8 +142,8 @@ public:
   std::string reach(const conv_id& conv, std::string_view user) const {
     return key(data_table::reach, {conv.value(), user});
   }
-  std::string news(std::string_view conv) const {
-    return key(data_table::news, {conv});
+  std::string unpushed(std::string_view conv) const {
+    return key(data_table::unpushed, {conv});
   }
   /// A deleted conversation.
   std::string former(const conv_id& conv) const {

@@ -2,8 +2,8 @@
 // end of this file. A new field of a row needs nothing here.
 #include "storage/format/records.hpp"
 
-#include "support/codec.hpp"
 #include "storage/format/checksum.hpp"
+#include "support/codec.hpp"
 
 #include <type_traits>
 
@@ -18,7 +18,7 @@ constexpr bool row_is_one_of = (std::is_same_v<Row, Rows> || ...);
 template <class Row>
 constexpr std::size_t fields_in_key
   = row_is_one_of<Row, conversation_row, member_row, stored_message, outbox_row,
-                  user_row, credentials_row, conversation_link, watcher_row,
+                  user_row, credentials_row, membership_row, watcher_row,
                   placement_row, feed_row>
       ? 1
       : 0;
@@ -123,7 +123,7 @@ CAUCUS_ROW(dedupe_row)
 CAUCUS_ROW(outbox_row)
 CAUCUS_ROW(user_row)
 CAUCUS_ROW(credentials_row)
-CAUCUS_ROW(conversation_link)
+CAUCUS_ROW(membership_row)
 CAUCUS_ROW(online_row)
 CAUCUS_ROW(contact_row)
 CAUCUS_ROW(fence_row)
@@ -133,7 +133,7 @@ CAUCUS_ROW(former_row)
 CAUCUS_ROW(watcher_row)
 CAUCUS_ROW(devices_row)
 CAUCUS_ROW(reach_row)
-CAUCUS_ROW(news_row)
+CAUCUS_ROW(unpushed_row)
 CAUCUS_ROW(push_row)
 CAUCUS_ROW(feed_row)
 CAUCUS_ROW(feed_bounds)

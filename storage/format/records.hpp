@@ -1,17 +1,17 @@
 // The values of all tables (docs/reference/storage_format.md), and their
-// encoding. The rule of support/codec.hpp holds for every struct in a value: new
-// fields go at the end and have a default; no field is ever removed, reordered
-// or given another meaning.
+// encoding. The rule of support/codec.hpp holds for every struct in a value:
+// new fields go at the end and have a default; no field is ever removed,
+// reordered or given another meaning.
 #pragma once
 
 #include "model/cluster.hpp"
 #include "model/feed.hpp"
+#include "model/log/command.hpp"
 #include "model/log/job.hpp"
 #include "model/log/log.hpp"
 #include "model/message.hpp"
-#include "storage/format/keys.hpp"
-#include "model/log/command.hpp"
 #include "model/token_rule.hpp"
+#include "storage/format/keys.hpp"
 
 #include <algorithm>
 #include <bitset>
@@ -188,7 +188,7 @@ struct reach_row {
 };
 
 /// The newest message of a conversation that may need a push.
-struct news_row {
+struct unpushed_row {
   message_seq seq{};
 };
 

@@ -1,13 +1,13 @@
 // Builds a working store from the intact parts of a damaged one.
 #include "storage/repair/repair.hpp"
 
-#include "support/bytes.hpp"
 #include "model/limits.hpp"
-#include "storage/rocks/database.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
 #include "storage/repair/repair_steps.hpp"
+#include "storage/rocks/database.hpp"
 #include "storage/rocks/sync_mark.hpp"
+#include "support/bytes.hpp"
 
 #include <rocksdb/db.h>
 #include <rocksdb/table.h>
@@ -140,7 +140,7 @@ std::uint16_t shard_in(const std::string& key) {
 }
 
 /// Names the shard and table of a key of `data`, or the shard of one of `raft`.
-std::string place_of(const std::string& key, bool of_data) {
+std::string location_of(const std::string& key, bool of_data) {
   const auto shard = "shard " + std::to_string(shard_in(key));
   const auto table = of_data ? table_of(key) : std::nullopt;
   return table
@@ -152,8 +152,9 @@ std::string lost_rows(const std::string& after, const std::string& before,
                       bool of_data) {
   return std::string{of_data ? "rows of a damaged table" : "rows of Raft logs"}
          + ", between "
-         + (after.empty() ? "the beginning" : place_of(after, of_data))
-         + " and " + (before.empty() ? "the end" : place_of(before, of_data));
+         + (after.empty() ? "the beginning" : location_of(after, of_data))
+         + " and "
+         + (before.empty() ? "the end" : location_of(before, of_data));
 }
 
 /// Copies the readable rows to a new store, and repairs them there. The damaged

@@ -280,11 +280,12 @@ std::optional<data_generation> newest_generation(const rocks_handles& handles,
   std::unique_ptr<rocksdb::Iterator> row{
     handles.db->NewIterator(options, handles.data)};
   row->SeekToLast();
-  const auto place
+  const auto position
     = row->Valid() ? generation_of(row->key().ToStringView()) : std::nullopt;
-  if (!place || place->first != shard || place->second == data_generation{})
+  if (!position || position->first != shard
+      || position->second == data_generation{})
     return std::nullopt;
-  return place->second;
+  return position->second;
 }
 
 void report_entries(repair_report& report, shard_id shard, std::uint64_t first,

@@ -1,15 +1,15 @@
 // Repair: replays RocksDB's logs, batch by batch. Each message is in two
 // batches: one wrote it to the Raft log, the other one applied it.
-#include "support/bytes.hpp"
-#include "support/file.hpp"
 #include "storage/format/checksum.hpp"
 #include "storage/format/keys.hpp"
-#include "storage/rocks/log_store.hpp"
 #include "storage/format/records.hpp"
 #include "storage/repair/repair_steps.hpp"
+#include "storage/rocks/log_store.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
 #include "storage/rocks/sync_mark.hpp"
+#include "support/bytes.hpp"
+#include "support/file.hpp"
 
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>

@@ -2,14 +2,14 @@
 #include "storage/rocks/database.hpp"
 
 #include "model/limits.hpp"
-#include "support/metric.hpp"
-#include "support/text.hpp"
-#include "storage/rocks/folder_lock.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
+#include "storage/rocks/folder_lock.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
 #include "storage/rocks/sync_mark.hpp"
+#include "support/metric.hpp"
+#include "support/text.hpp"
 
 #include <rocksdb/cache.h>
 #include <rocksdb/compaction_filter.h>

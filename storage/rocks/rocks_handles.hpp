@@ -2,8 +2,8 @@
 // that read rows. Includes no RocksDB header.
 #pragma once
 
-#include "storage/rocks/log_store.hpp"
 #include "storage/format/records.hpp"
+#include "storage/rocks/log_store.hpp"
 
 #include <array>
 #include <atomic>

@@ -4,8 +4,8 @@
 
 #include "model/limits.hpp"
 #include "storage/format/keys.hpp"
-#include "storage/rocks/log_store.hpp"
 #include "storage/format/records.hpp"
+#include "storage/rocks/log_store.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 
 #include <array>

@@ -4,10 +4,10 @@
 // current.
 #include "storage/rocks/snapshot_store.hpp"
 
-#include "support/bytes.hpp"
 #include "model/limits.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
+#include "support/bytes.hpp"
 
 #include <rocksdb/db.h>
 #include <rocksdb/snapshot.h>
@@ -214,10 +214,10 @@ io_status snapshot_store::find_leftovers() {
   std::unique_ptr<rocksdb::Iterator> at{
     handles_.db->NewIterator({}, handles_.data)};
   for (at->SeekToFirst(); at->Valid();) {
-    const auto place = generation_of(at->key().ToStringView());
-    if (!place || place->first.value() >= limits::group_count)
+    const auto position = generation_of(at->key().ToStringView());
+    if (!position || position->first.value() >= limits::group_count)
       return {"a row of the tables belongs to no shard"};
-    const auto& [shard, generation] = *place;
+    const auto& [shard, generation] = *position;
     if (generation != data_generation{}
         && generation != table_.state(shard).generation)
       table_.outdate(shard, generation);

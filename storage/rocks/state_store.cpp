@@ -4,13 +4,13 @@
 // thread. They use RocksDB, never the applier's caches.
 #include "storage/rocks/state_store.hpp"
 
-#include "support/codec.hpp"
 #include "model/limits.hpp"
-#include "support/text.hpp"
+#include "storage/apply/state_machine.hpp"
 #include "storage/format/records.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
-#include "storage/apply/state_machine.hpp"
+#include "support/codec.hpp"
+#include "support/text.hpp"
 
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>
@@ -308,24 +308,24 @@ std::optional<credentials_row> state_store::credentials(const user_id& user) {
   });
 }
 
-std::vector<conversation_link>
+std::vector<membership_row>
 state_store::conversations_of(const user_id& user, std::string_view after,
                               std::size_t limit) {
   return table_.stable(shard_of(user), [&](const data_keys& keys) {
-    return read_page<conversation_link>(
+    return read_page<membership_row>(
       handles_, keys.user_conversation(user, {}), after, limit,
-      [](std::string conv, conversation_link& link) {
-        link.conv = conv_id{std::move(conv)};
-        return std::optional{std::move(link)};
+      [](std::string conv, membership_row& membership) {
+        membership.conv = conv_id{std::move(conv)};
+        return std::optional{std::move(membership)};
       });
   });
 }
 
-std::optional<conversation_link> state_store::left(const user_id& user,
-                                                   const conv_id& conv) {
+std::optional<membership_row> state_store::left(const user_id& user,
+                                                const conv_id& conv) {
   return table_.stable(shard_of(user), [&](const data_keys& keys) {
     return find_row(handles_, keys.left_conversation(user, conv),
-                    &conversation_link::conv, conv);
+                    &membership_row::conv, conv);
   });
 }
 
@@ -372,7 +372,7 @@ std::vector<outbox_row> state_store::outbox(shard_id shard, std::uint64_t after,
   });
 }
 
-std::vector<feed_row> state_store::feed(shard_id shard, feed_place from,
+std::vector<feed_row> state_store::feed(shard_id shard, feed_position from,
                                         std::size_t limit) {
   return table_.stable(shard, [&](const data_keys& keys) {
     std::vector<feed_row> rows;
@@ -381,7 +381,7 @@ std::vector<feed_row> state_store::feed(shard_id shard, feed_place from,
                 [&](std::string_view key, std::string_view value) {
                   auto& row = rows.emplace_back();
                   decode_or_end(value, row);
-                  row.place = last_number_of(key);
+                  row.position = last_number_of(key);
                   return rows.size() < limit;
                 });
     return rows;
@@ -464,13 +464,13 @@ std::vector<user_id> state_store::reachable(const conv_id& conv,
   });
 }
 
-std::vector<news_item> state_store::news(shard_id shard, const conv_id& after,
-                                         std::size_t limit) {
+std::vector<unpushed_item>
+state_store::unpushed(shard_id shard, const conv_id& after, std::size_t limit) {
   return table_.stable(shard, [&](const data_keys& keys) {
-    return read_page<news_row>(
-      handles_, keys.begin_of(data_table::news), after.value(), limit,
-      [](std::string name, const news_row& row) {
-        return std::optional{news_item{conv_id{std::move(name)}, row.seq}};
+    return read_page<unpushed_row>(
+      handles_, keys.begin_of(data_table::unpushed), after.value(), limit,
+      [](std::string name, const unpushed_row& row) {
+        return std::optional{unpushed_item{conv_id{std::move(name)}, row.seq}};
       });
   });
 }

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "model/cluster.hpp"
-#include "model/log/command.hpp"
 #include "model/feed.hpp"
 #include "model/frames/frame.hpp"
+#include "model/log/command.hpp"
 #include "model/log/job.hpp"
 #include "model/log/log.hpp"
 #include "model/message.hpp"
@@ -39,7 +39,7 @@ struct applied_entry {
 };
 
 /// A conversation with a new message that its members' shards may not know yet.
-struct news_item {
+struct unpushed_item {
   conv_id conv{};
   message_seq seq{};
 };
@@ -94,12 +94,11 @@ public:
                                  std::size_t limit);
   std::optional<credentials_row> credentials(const user_id& user);
   /// The conversations that a user is in, sorted by id, starting after `after`.
-  std::vector<conversation_link> conversations_of(const user_id& user,
-                                                  std::string_view after,
-                                                  std::size_t limit);
-  /// The link that says that the user has left the conversation.
-  std::optional<conversation_link> left(const user_id& user,
-                                        const conv_id& conv);
+  std::vector<membership_row> conversations_of(const user_id& user,
+                                               std::string_view after,
+                                               std::size_t limit);
+  /// The membership that says that the user has left the conversation.
+  std::optional<membership_row> left(const user_id& user, const conv_id& conv);
   /// Whether `adder` may put the user into one more conversation. The limits
   /// are in model/limits/shares.hpp. `pending`: the adder's groups that are not
   /// yet in the user's list.
@@ -111,7 +110,7 @@ public:
   std::vector<outbox_row> outbox(shard_id shard, std::uint64_t after,
                                  std::size_t limit);
   /// Rows of a shard's event feed from the place `from` on, in order.
-  std::vector<feed_row> feed(shard_id shard, feed_place from,
+  std::vector<feed_row> feed(shard_id shard, feed_position from,
                              std::size_t limit);
   feed_bounds bounds_of_feed(shard_id shard);
   job_queue jobs(shard_id shard);
@@ -133,8 +132,8 @@ public:
   /// Members with a device, sorted by name, starting after `after`.
   std::vector<user_id> reachable(const conv_id& conv, const user_id& after,
                                  std::size_t limit);
-  std::vector<news_item> news(shard_id shard, const conv_id& after,
-                              std::size_t limit);
+  std::vector<unpushed_item> unpushed(shard_id shard, const conv_id& after,
+                                      std::size_t limit);
   /// Sorted by user, then by conversation. Starts after the pair in `after`.
   std::vector<push_item> pushes(shard_id shard, const push_item& after,
                                 std::size_t limit);

@@ -150,12 +150,12 @@ TEST_CASE("the key id selects the key") {
 }
 
 TEST_CASE("internal and external tokens are verified by their own rules") {
-  const auto book = std::make_shared<issuer_book>();
-  token_authority authority{std::string(32, 'k'), book};
+  const auto registry = std::make_shared<issuer_registry>();
+  token_authority authority{std::string(32, 'k'), registry};
   claims out;
   const auto theirs = token_text{}.make();
   CHECK(authority.verify(theirs, now, out) == errc::bad_token);
-  book->set({with({{"", signature_kind::hs256, shared}})});
+  registry->set({with({{"", signature_kind::hs256, shared}})});
   CHECK(authority.verify(theirs, now, out) == errc::none);
   CHECK(out.token.issuer == issuer_hash("idp"));
   const auto ours = authority.issue({user_id{"bob"}, now + 1000}, now);

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-namespace key_book_test {
+namespace key_registry_test {
 
 using namespace caucus;
 using namespace caucus::auth;
@@ -20,16 +20,16 @@ service_key key_of(const char* name, const std::string& text,
 }
 
 struct one_key {
-  one_key() { CHECK(book->take({key}).empty()); }
+  one_key() { CHECK(registry->take({key}).empty()); }
 
   errc find(std::string_view text, unix_ms at = now) {
-    return book->find(text, at, found);
+    return registry->find(text, at, found);
   }
 
   const std::string text = new_key();
   service_key key = key_of("billing", text);
   service_key found;
-  std::shared_ptr<key_book> book = std::make_shared<key_book>();
+  std::shared_ptr<key_registry> registry = std::make_shared<key_registry>();
 };
 
 } // namespace
@@ -57,14 +57,14 @@ TEST_CASE_FIXTURE(one_key, "only the exact text of a key is accepted") {
 
 TEST_CASE_FIXTURE(one_key, "a key without a hash accepts no text") {
   key.hash.clear();
-  (void)book->take({key});
+  (void)registry->take({key});
   CHECK(find("") == errc::bad_token);
   CHECK(find(text) == errc::bad_token);
 }
 
 TEST_CASE_FIXTURE(one_key, "a key is valid until it expires") {
   key.expires_ms = now + 5000;
-  (void)book->take({key});
+  (void)registry->take({key});
   CHECK(find(text, now + 4999) == errc::none);
   CHECK(find(text, now + 5000) == errc::token_expired);
 }
@@ -72,42 +72,42 @@ TEST_CASE_FIXTURE(one_key, "a key is valid until it expires") {
 TEST_CASE_FIXTURE(one_key, "a newer map says whose sessions must end") {
   auto used = key;
   used.used_ms = day;
-  CHECK(book->take({used}).empty());
+  CHECK(registry->take({used}).empty());
   const auto next = key_of("billing", new_key());
-  const auto gone = book->take({next, key_of("shop", new_key())});
+  const auto gone = registry->take({next, key_of("shop", new_key())});
   REQUIRE(gone.size() == 1);
   CHECK(gone[0].hash == key.hash);
   CHECK(find(text) == errc::bad_token);
   const auto rule = rule_against(gone[0]);
   CHECK_FALSE(rule.may_allow(facts_of(key)));
   CHECK(rule.may_allow(facts_of(next)));
-  CHECK(book->take({}).size() == 2);
+  CHECK(registry->take({}).size() == 2);
 }
 
 TEST_CASE_FIXTURE(one_key, "the day of the last use is reported until the map "
                            "has it") {
-  CHECK(book->used().empty());
+  CHECK(registry->used().empty());
   (void)find("ck_wrong");
-  CHECK(book->used().empty());
+  CHECK(registry->used().empty());
   (void)find(text);
-  REQUIRE(book->used().size() == 1);
-  CHECK(book->used()[0].hash == key.hash);
-  CHECK(book->used()[0].used_ms == 20'000 * day);
+  REQUIRE(registry->used().size() == 1);
+  CHECK(registry->used()[0].hash == key.hash);
+  CHECK(registry->used()[0].used_ms == 20'000 * day);
   key.used_ms = 20'000 * day;
-  CHECK(book->take({key}).empty());
-  CHECK(book->used().empty());
+  CHECK(registry->take({key}).empty());
+  CHECK(registry->used().empty());
   (void)find(text, now + 1000); // the same day
-  CHECK(book->used().empty());
+  CHECK(registry->used().empty());
   (void)find(text, now + day);
-  CHECK(book->used().size() == 1);
-  (void)book->take({});
-  CHECK(book->used().empty());
+  CHECK(registry->used().size() == 1);
+  (void)registry->take({});
+  CHECK(registry->used().empty());
 }
 
 TEST_CASE_FIXTURE(one_key, "a key is a token of the user with its name") {
   const auto refusals = std::make_shared<token_refusals>();
   const token_authority authority{std::string(32, 'a'), nullptr, refusals,
-                                  book};
+                                  registry};
   claims who;
   REQUIRE(authority.verify(text, now, who) == errc::none);
   CHECK(who.user == user_id{"billing"});
@@ -118,7 +118,7 @@ TEST_CASE_FIXTURE(one_key, "a key is a token of the user with its name") {
   CHECK(authority.verify("ck_wrong", now, who) == errc::bad_token);
   CHECK(refusals->count(token_fault::key) == 1);
   key.expires_ms = now;
-  (void)book->take({key});
+  (void)registry->take({key});
   CHECK(authority.verify(text, now, who) == errc::token_expired);
   CHECK(refusals->count(token_fault::expired) == 1);
   const token_authority without{std::string(32, 'a')};
@@ -127,10 +127,10 @@ TEST_CASE_FIXTURE(one_key, "a key is a token of the user with its name") {
 
 TEST_CASE_FIXTURE(one_key, "only a key with the role admin is an operator's") {
   const auto boss = new_key();
-  (void)book->take({key, key_of("boss", boss, user_role::admin)});
+  (void)registry->take({key, key_of("boss", boss, user_role::admin)});
   const auto refusals = std::make_shared<token_refusals>();
   const token_authority authority{std::string(32, 'a'), nullptr, refusals,
-                                  book};
+                                  registry};
   CHECK(authority.verify_admin(boss, now) == errc::none);
   CHECK(authority.verify_admin(text, now) == errc::forbidden);
   CHECK(refusals->count(token_fault::role) == 1);
@@ -145,4 +145,4 @@ TEST_CASE_FIXTURE(one_key, "no other token opens the user of a key") {
   CHECK_FALSE(rule.allows({1, 0, now, issuer_hash("caucus")}));
 }
 
-} // namespace key_book_test
+} // namespace key_registry_test

@@ -2,11 +2,11 @@
 #include "auth/password.hpp"
 #include "auth/token.hpp"
 #include "cli/admin/admin.hpp"
-#include "tests/net/http/fake_service.hpp"
 #include "net/socket/server.hpp"
 #include "node/data_folder/address_file.hpp"
 #include "tests/fixtures/caught.hpp"
 #include "tests/fixtures/temp_dir.hpp"
+#include "tests/net/http/fake_service.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

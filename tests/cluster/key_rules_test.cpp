@@ -1,8 +1,8 @@
 // Tests when service keys may be added and removed, and their last use.
 #include "cluster/control_duty.hpp"
 #include "cluster/key_rules.hpp"
-#include "support/codec.hpp"
 #include "model/limits.hpp"
+#include "support/codec.hpp"
 
 #include <doctest/doctest.h>
 

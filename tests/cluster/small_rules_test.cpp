@@ -4,8 +4,8 @@
 #include "cluster/map_rules.hpp"
 #include "cluster/placement_planner.hpp"
 #include "cluster/slots.hpp"
-#include "support/codec.hpp"
 #include "model/limits.hpp"
+#include "support/codec.hpp"
 
 #include <doctest/doctest.h>
 

@@ -2,8 +2,8 @@
 // result must be valid JSON and survive a round trip through CBOR.
 #include "model/limits.hpp"
 #include "net/encoding/cbor.hpp"
-#include "net/protocol/frame_codec.hpp"
 #include "net/encoding/json_reader.hpp"
+#include "net/protocol/frame_codec.hpp"
 
 #include <cstddef>
 #include <cstdint>

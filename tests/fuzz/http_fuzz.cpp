@@ -3,10 +3,10 @@
 // must answer every request once.
 #include "model/limits.hpp"
 #include "net/admission/client_address.hpp"
-#include "net/protocol/frame_codec.hpp"
+#include "net/encoding/json_reader.hpp"
 #include "net/http/http_call.hpp"
 #include "net/http/http_router.hpp"
-#include "net/encoding/json_reader.hpp"
+#include "net/protocol/frame_codec.hpp"
 #include "tests/net/http/fake_service.hpp"
 
 #include <algorithm>
@@ -71,7 +71,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   (void)query_field(target, "since");
   (void)bearer_token(text);
   if (json_fault(text, limits::json_depth_max).empty())
-    (void)without_news(read_reply(text).ok);
+    (void)is_empty_page(read_reply(text).ok);
   (void)parse_network(text);
   static const address_rules rules{{*parse_network("10.0.0.0/8")}, {}};
   (void)rules.key_of("10.0.0.1", text);

@@ -2,10 +2,10 @@
 // the network can send one), a message between replicas, or a cluster map.
 // Input that can be decoded must survive a round trip.
 #include "model/cluster.hpp"
-#include "support/codec.hpp"
 #include "net/discovery/discovery_text.hpp"
 #include "replication/message.hpp"
 #include "replication/raft_peer.hpp"
+#include "support/codec.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -47,7 +47,7 @@ void read_rows(std::string_view value) {
   read_row<outbox_row>(value);
   read_row<user_row>(value);
   read_row<credentials_row>(value);
-  read_row<conversation_link>(value);
+  read_row<membership_row>(value);
   read_row<devices_row>(value);
   read_row<reach_row>(value);
   read_row<push_row>(value);

@@ -1,6 +1,6 @@
 // Treats any bytes as a message in Slack's format. The text must be UTF-8.
-#include "net/slack/slack_text.hpp"
 #include "net/encoding/utf8.hpp"
+#include "net/slack/slack_text.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -14,14 +14,14 @@ namespace {
 /// Uses a secret that is in none of the seeds.
 caucus::auth::token_authority make_authority() {
   using caucus::auth::signature_kind;
-  const auto book = std::make_shared<caucus::auth::issuer_book>();
-  book->set({{"idp",
-              "",
-              "sub",
-              {{"", signature_kind::hs256, std::string(32, '\x7F')},
-               {"", signature_kind::rs256, "no key"},
-               {"", signature_kind::es256, "no key"}}}});
-  return caucus::auth::token_authority{std::string(32, '\x7E'), book};
+  const auto registry = std::make_shared<caucus::auth::issuer_registry>();
+  registry->set({{"idp",
+                  "",
+                  "sub",
+                  {{"", signature_kind::hs256, std::string(32, '\x7F')},
+                   {"", signature_kind::rs256, "no key"},
+                   {"", signature_kind::es256, "no key"}}}});
+  return caucus::auth::token_authority{std::string(32, '\x7E'), registry};
 }
 
 } // namespace

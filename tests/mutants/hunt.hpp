@@ -2,8 +2,8 @@
 // in on purpose.
 #pragma once
 
-#include "tests/fixtures/bad_seed.hpp"
 #include "replication/mutants.hpp"
+#include "tests/fixtures/bad_seed.hpp"
 #include "tests/fixtures/simulator/sim_scenarios.hpp"
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // The options of a node for its cluster, and which of them go together.
-#include "tests/node/config_rig.hpp"
 #include "node/config/config_checks.hpp"
+#include "tests/node/config_rig.hpp"
 
 #include <doctest/doctest.h>
 

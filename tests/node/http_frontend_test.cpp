@@ -83,21 +83,21 @@ using fake_backup = backup_actor::stateful_impl<fake_backup_state>;
 class frontend_node : public test::deterministic {
 public:
   frontend_node() {
-    world->node = node_id{1};
-    world->now = [] { return now; };
-    world->backup = spawn<fake_backup>(&copies);
-    world->controller = spawn<fake_controller>(script);
-    frontend.open({.world = world,
+    services->node = node_id{1};
+    services->now = [] { return now; };
+    services->backup = spawn<fake_backup>(&copies);
+    services->controller = spawn<fake_controller>(script);
+    frontend.open({.services = services,
                    .accounts = {},
                    .tokens = tokens,
                    .metrics = [] { return std::string{"up 1\n"}; },
-                   .controller = world->controller,
-                   .backup = world->backup});
+                   .controller = services->controller,
+                   .backup = services->backup});
   }
 
   ~frontend_node() {
     frontend.close();
-    world->clear();
+    services->clear();
   }
 
   std::optional<net::api_answer> administrate(net::admin_request request) {
@@ -122,7 +122,7 @@ public:
   }
 
   std::vector<node_copy> copies;
-  services_ptr world = std::make_shared<services>();
+  services_ptr services = std::make_shared<node_services>();
   std::shared_ptr<controller_script> script
     = std::make_shared<controller_script>();
   std::shared_ptr<const auth::token_authority> tokens
@@ -273,7 +273,7 @@ TEST_CASE_FIXTURE(frontend_node,
   std::optional<net::api_answer> answer;
   frontend.administrate({}, catching(answer));
   run();
-  kill(world->controller);
+  kill(services->controller);
   REQUIRE(answer);
   CHECK(answer->error != errc::none);
 }
@@ -286,7 +286,7 @@ TEST_CASE_FIXTURE(frontend_node, "a route is the URL of a reachable node") {
   map.version = 1;
   map.nodes = {{node_id{1}, node_state::active, "a:1", "http://a", 0},
                {node_id{2}, node_state::active, "b:1", "http://b", 0}};
-  world->map.put(map);
+  services->map.put(map);
   const auto found = route("ann");
   REQUIRE(found);
   CHECK(json::parse(found->json) == json{{"url", "http://a"}});

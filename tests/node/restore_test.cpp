@@ -1,12 +1,12 @@
 // Behaviour of node/data_folder/restore.hpp.
-#include "support/codec.hpp"
 #include "model/snowflake.hpp"
 #include "model/webhook.hpp"
 #include "node/data_folder/identity.hpp"
 #include "node/data_folder/restore.hpp"
 #include "replication/raft_peer.hpp"
-#include "tests/storage/store_fixture.hpp"
+#include "support/codec.hpp"
 #include "tests/fixtures/temp_dir.hpp"
+#include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>
 

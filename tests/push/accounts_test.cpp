@@ -43,13 +43,13 @@ const std::string& curve() {
   return pem;
 }
 
-const notice news{user_id{"bob"},
-                  conv_id{"g:1"},
-                  conv_kind::group,
-                  "Tea",
-                  message_seq{7},
-                  user_id{"ann"},
-                  3};
+const notice message{user_id{"bob"},
+                     conv_id{"g:1"},
+                     conv_kind::group,
+                     "Tea",
+                     message_seq{7},
+                     user_id{"ann"},
+                     3};
 
 bool has(const request& request, const std::string& line) {
   return std::find(request.headers.begin(), request.headers.end(), line)
@@ -117,7 +117,7 @@ TEST_CASE("a file that is not a service account is refused") {
 }
 
 TEST_CASE("an FCM notification has a title, the unread count and the data") {
-  const auto made = to_fcm(google(), {"d", push_kind::fcm, "phone"}, news);
+  const auto made = to_fcm(google(), {"d", push_kind::fcm, "phone"}, message);
   CHECK(made.url == "https://fcm/v1/projects/p/messages:send");
   const auto message = json::parse(made.body)["message"];
   CHECK(message["token"] == "phone");
@@ -130,23 +130,23 @@ TEST_CASE("an FCM notification has a title, the unread count and the data") {
 TEST_CASE("APNs requests share one token for a while") {
   apns_maker maker{{*signing_key::read(curve()), "K", "TEAM", "org.app"}};
   const push_device phone{"d", push_kind::apns, "00ff"};
-  const auto first = maker.make(phone, news, 0);
+  const auto first = maker.make(phone, message, 0);
   CHECK(first.url == "https://api.push.apple.com/3/device/00ff");
   CHECK(first.http2);
   CHECK(has(first, "apns-topic: org.app"));
   CHECK(json::parse(first.body)["aps"]["alert"]["title"] == "Tea");
-  CHECK(maker.make(phone, news, 1'000'000).headers[0] == first.headers[0]);
-  const auto later = maker.make(phone, news, 3'000'000);
+  CHECK(maker.make(phone, message, 1'000'000).headers[0] == first.headers[0]);
+  const auto later = maker.make(phone, message, 3'000'000);
   CHECK(later.headers[0] != first.headers[0]);
   // The clock was set back: Apple refuses a token from the future.
-  CHECK(maker.make(phone, news, 2'000'000).headers[0] != later.headers[0]);
+  CHECK(maker.make(phone, message, 2'000'000).headers[0] != later.headers[0]);
 }
 
 TEST_CASE("phones cannot be reached without an account") {
   const request_maker maker{accounts{"secret", "", {}, {}}};
-  CHECK_FALSE(maker.make({"d", push_kind::fcm, "x"}, news, 0));
-  CHECK_FALSE(maker.make({"d", push_kind::apns, "0"}, news, 0));
-  CHECK(maker.make({"d", push_kind::webhook, "u", "s"}, news, 0));
+  CHECK_FALSE(maker.make({"d", push_kind::fcm, "x"}, message, 0));
+  CHECK_FALSE(maker.make({"d", push_kind::apns, "0"}, message, 0));
+  CHECK(maker.make({"d", push_kind::webhook, "u", "s"}, message, 0));
 }
 
 TEST_CASE_FIXTURE(phones, "waiting requests share one token request") {

@@ -1,23 +1,23 @@
 // Who hears what was published.
-#include "tests/fixtures/actors/fake_sink.hpp"
 #include "redis/hub.hpp"
 #include "redis/schema.hpp"
+#include "tests/fixtures/actors/fake_sink.hpp"
 
 #include <doctest/doctest.h>
 
-namespace caucus::redis::hall_test {
+namespace caucus::redis::hub_test {
 
 namespace {
 
 /// Ann and Bob share the room 1. Eve is alone.
 struct fixture {
-  hall here{{}};
-  test::fake_outbox ann, bob, eve;
+  hub here{{}};
+  test::fake_sink ann, bob, eve;
   person& ann_here = enter("ann", ann, "1");
   person& bob_here = enter("bob", bob, "1");
   person& eve_here = enter("eve", eve, "2");
 
-  person& enter(const char* name, test::fake_outbox& client, const char* room) {
+  person& enter(const char* name, test::fake_sink& client, const char* room) {
     auto& person = here.enter(user_id{name});
     here.add_room(person, room);
     person.sockets.push_back(&client);
@@ -106,4 +106,4 @@ TEST_CASE_FIXTURE(fixture, "garbage is ignored") {
   CHECK(ann.frames.empty());
 }
 
-} // namespace caucus::redis::hall_test
+} // namespace caucus::redis::hub_test

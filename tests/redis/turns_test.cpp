@@ -73,7 +73,7 @@ TEST_CASE_FIXTURE(fixture, "a user's queries that wait are limited") {
 }
 
 TEST_CASE_FIXTURE(fixture, "a page is not read for a client that has left") {
-  const auto client = asker::of_client();
+  const auto client = cancel_token::of_client();
   push("eve", 3, {.words = {}, .client = client});
   client.leave();
   CHECK(run().empty());
@@ -89,13 +89,14 @@ TEST_CASE("passwords take turns by address, and abandoned ones are skipped") {
     queued.wait();
   });
   started.wait();
-  const auto push = [&](net::address_key site, char name, asker client = {}) {
-    workers.push({site << 16, client}, [&, name](bool has_turn) {
-      hashed += has_turn ? name : '-';
-      ended.count_down();
-    });
-  };
-  const auto gone = asker::of_client();
+  const auto push
+    = [&](net::address_key site, char name, cancel_token client = {}) {
+        workers.push({site << 16, client}, [&, name](bool has_turn) {
+          hashed += has_turn ? name : '-';
+          ended.count_down();
+        });
+      };
+  const auto gone = cancel_token::of_client();
   gone.leave();
   for (int i = 0; i < 3; ++i)
     push(1, 'e');

@@ -1,7 +1,7 @@
 // Tests the encoding of messages between replicas.
-#include "support/bytes.hpp"
 #include "replication/message.hpp"
 #include "replication/raft_peer.hpp"
+#include "support/bytes.hpp"
 
 #include <doctest/doctest.h>
 

@@ -119,7 +119,7 @@ void screen_view::resize() {
 }
 
 pane_rows rows_of(const conversation* conversation,
-                  const std::deque<remark>& remarks, const outbox& unsent,
+                  const std::deque<remark>& remarks, const send_queue& unsent,
                   pane_size size, std::size_t scroll) {
   std::vector<std::string> rows; // from bottom to top
   const auto add = [&rows, &size](const std::string& line) {
@@ -230,7 +230,7 @@ std::string screen_view::title() {
   auto* conversation = of_->current();
   if (conversation == nullptr)
     return " no conversation is open: /list, /open NAME, /dm USER, /help";
-  auto text = ' ' + list_line(*conversation, of_->client().book());
+  auto text = ' ' + list_line(*conversation, of_->client().registry());
   text.resize(text.size() - conversation->conv().size() - 1);
   const auto newest = conversation->log.lines().empty()
                         ? 0
@@ -247,7 +247,7 @@ std::string screen_view::title() {
 std::string screen_view::status() {
   auto text = ' ' + state_;
   std::uint64_t unread = 0;
-  for (const auto* one : of_->client().book().sorted())
+  for (const auto* one : of_->client().registry().sorted())
     if (one != of_->current())
       unread += one->unread;
   if (unread > 0)
@@ -259,12 +259,12 @@ std::string screen_view::status() {
 
 void screen_view::draw_list(int columns) {
   int row = 1;
-  for (auto* one : of_->client().book().sorted()) {
+  for (auto* one : of_->client().registry().sorted()) {
     if (row >= height() - 2)
       return;
     auto text = std::to_string(one->number) + ' ';
     if (one->about.kind == "direct") {
-      const auto there = presence_of(one->about.peer, of_->client().book());
+      const auto there = presence_of(one->about.peer, of_->client().registry());
       text += there == "online"                    ? "+"
               : there == "away" || there == "busy" ? "-"
                                                    : " ";

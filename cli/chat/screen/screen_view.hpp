@@ -34,7 +34,7 @@ struct pane_rows {
 /// them. `conversation` is null if no conversation is open.
 [[nodiscard]] pane_rows rows_of(const conversation* conversation,
                                 const std::deque<remark>& remarks,
-                                const outbox& unsent, pane_size size,
+                                const send_queue& unsent, pane_size size,
                                 std::size_t scroll);
 
 /// Draws the state of the presenter. Call `attach` before anything else. Create

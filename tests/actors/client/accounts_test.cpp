@@ -23,7 +23,7 @@ struct fixture : connection_fixture {
 
   accounts_actor with(registration mode) {
     return keep(spawn_accounts(
-      system(), {world, tokens, {keep(spawn_hasher(system()))}, mode}));
+      system(), {services, tokens, {keep(spawn_hasher(system()))}, mode}));
   }
 
   net::account_answer enroll(const accounts_actor& accounts, const char* user,

@@ -47,8 +47,8 @@ struct fixture : connection_fixture {
   std::vector<command> commands;
   std::uint64_t raises = 0;
   errc refusal = errc::none;
-  accounts_actor accounts = keep(
-    spawn_accounts(system(), {world, tokens, {keep(spawn_hasher(system()))}}));
+  accounts_actor accounts = keep(spawn_accounts(
+    system(), {services, tokens, {keep(spawn_hasher(system()))}}));
 };
 
 } // namespace

@@ -1,6 +1,6 @@
 // Tests that an ended token opens no session and closes its open ones.
-#include "actors/services/event_frames.hpp"
 #include "actors/fanout/recent_revocations.hpp"
+#include "actors/services/event_frames.hpp"
 #include "model/limits.hpp"
 #include "tests/fixtures/actors/connection_fixture.hpp"
 
@@ -51,7 +51,7 @@ TEST_CASE_FIXTURE(fixture, "a revoked token is refused as bad_token") {
   for (const auto why :
        {errc::bad_token, errc::user_not_found, errc::forbidden}) {
     shard_answers(why);
-    auto where = std::make_shared<fake_outbox>();
+    auto where = std::make_shared<fake_sink>();
     auto conn = connect(where);
     say(conn, hello("alice"));
     const auto frames = where->take();
@@ -118,7 +118,7 @@ TEST_CASE_FIXTURE(fixture,
 }
 
 TEST_CASE_FIXTURE(fixture, "a revocation closes the user's sessions") {
-  auto other = std::make_shared<fake_outbox>();
+  auto other = std::make_shared<fake_sink>();
   enter("alice", out);
   enter("bob", other);
   tell(relay, all_of("alice"));
@@ -129,7 +129,7 @@ TEST_CASE_FIXTURE(fixture, "a revocation closes the user's sessions") {
 
 TEST_CASE_FIXTURE(fixture,
                   "revoking one token leaves sessions with other tokens open") {
-  auto other = std::make_shared<fake_outbox>();
+  auto other = std::make_shared<fake_sink>();
   enter("alice", out);
   enter("alice", other);
   REQUIRE(script.checks.size() == 2);
@@ -151,13 +151,13 @@ TEST_CASE_FIXTURE(fixture, "a session that starts after a revocation but was "
 TEST_CASE_FIXTURE(fixture,
                   "tokens are checked again when a shard gets a new leader") {
   enter("alice", out);
-  const announce_sessions news{shard_of(user_id{"alice"}), log_term{2}};
-  tell(relay, news);
+  const announce_sessions message{shard_of(user_id{"alice"}), log_term{2}};
+  tell(relay, message);
   run();
   CHECK(script.checks.size() == 2);
   CHECK_FALSE(out->closed);
   shard_answers(errc::bad_token);
-  tell(relay, news);
+  tell(relay, message);
   run();
   CHECK(out->closed == net::close_code::unauthorized);
   CHECK(out->take().empty());
@@ -276,9 +276,9 @@ TEST_CASE_FIXTURE(
     return caf::make_error(errc::unavailable);
   };
   std::vector<connection_actor> all;
-  std::vector<std::shared_ptr<fake_outbox>> outs;
+  std::vector<std::shared_ptr<fake_sink>> outs;
   for (std::size_t i = 0; i < many; ++i) {
-    outs.push_back(std::make_shared<fake_outbox>());
+    outs.push_back(std::make_shared<fake_sink>());
     all.push_back(enter(("u" + std::to_string(i)).c_str(), outs.back()));
   }
   for (const auto& conn : all)

@@ -12,10 +12,10 @@ namespace {
 struct fixture : connection_fixture {
   fixture() {
     (void)keys->take({key, other});
-    auto shared = std::make_shared<connection_world>(*conn_world);
+    auto shared = std::make_shared<connection_services>(*conn_services);
     shared->tokens = std::make_shared<auth::token_authority>(
       std::string(32, 'k'), nullptr, nullptr, keys);
-    conn_world = shared;
+    conn_services = shared;
     script.on_check = [](const check_token&) -> caf::result<frame::reply> {
       return caf::make_error(errc::unavailable); // no shard is asked
     };
@@ -38,7 +38,8 @@ struct fixture : connection_fixture {
 
   service_key key = key_of("shop", "ck_one");
   service_key other = key_of("shop", "ck_two");
-  std::shared_ptr<auth::key_book> keys = std::make_shared<auth::key_book>();
+  std::shared_ptr<auth::key_registry> keys
+    = std::make_shared<auth::key_registry>();
 };
 
 } // namespace

@@ -20,7 +20,7 @@ std::string send_as(const std::string& user, const std::string& conv,
 
 struct fixture : connection_fixture {
   fixture() {
-    world->audit.sink = [this](const auto& line) { lines.push_back(line); };
+    services->audit.sink = [this](const auto& line) { lines.push_back(line); };
     script.on_check = [this](const check_token& request) {
       return frame::reply{
         frame::user_reply{{.user = request.user, .role = role}}};
@@ -51,10 +51,10 @@ struct fixture : connection_fixture {
   }
 
   void allow(const client_limits& limits) {
-    auto shared = std::make_shared<connection_world>(*conn_world);
+    auto shared = std::make_shared<connection_services>(*conn_services);
     shared->limits = limits;
     shared->users = make_user_quotas(limits);
-    conn_world = shared;
+    conn_services = shared;
   }
 
   user_role role = user_role::member;
@@ -204,7 +204,7 @@ TEST_CASE_FIXTURE(fixture, "a service is never online and has no rate limit, "
   limits.user_bytes_per_day = 1;
   allow(limits);
   auto conn = enter_as(user_role::service);
-  enter("shop", std::make_shared<fake_outbox>());
+  enter("shop", std::make_shared<fake_sink>());
   CHECK(script.ups.empty());
   for (int i = 0; i < 50; ++i)
     CHECK(has(answer(conn, send_as("ann", "g:1")), R"("ok")"));
@@ -254,12 +254,12 @@ TEST_CASE_FIXTURE(fixture, "a service's changes get a line each, and its reads "
   answer(
     conn,
     R"({"op":"conv.remove","rid":2,"as":"ann","conv":"g:2","members":["a","b"]})");
-  CHECK(world->audit.ordinary == 2);
+  CHECK(services->audit.ordinary == 2);
   CHECK(
     lines
     == std::vector<std::string>{
-      "what=audit by=shop role=service op=user.put user=ann password=removed",
-      "what=audit by=shop role=service op=conv.remove as=ann conv=g:2 "
+      "msg=audit by=shop role=service op=user.put user=ann password=removed",
+      "msg=audit by=shop role=service op=conv.remove as=ann conv=g:2 "
       "members=a,b"});
 }
 
@@ -281,7 +281,7 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(has(out->take().at(0), "conv_not_found"));
   CHECK(lines
         == std::vector<std::string>{
-          "what=audit by=root role=admin op=conv.info conv=g:1"});
+          "msg=audit by=root role=admin op=conv.info conv=g:1"});
 }
 
 TEST_CASE_FIXTURE(fixture, "all connections of a key share a limit of commands "

@@ -23,10 +23,10 @@ struct fixture : connection_fixture {
   }
 
   void allow(const client_limits& limits) {
-    auto shared = std::make_shared<connection_world>(*conn_world);
+    auto shared = std::make_shared<connection_services>(*conn_services);
     shared->limits = limits;
     shared->users = make_user_quotas(limits);
-    conn_world = shared;
+    conn_services = shared;
   }
 
   std::string answer(const connection_actor& conn, std::string text) {

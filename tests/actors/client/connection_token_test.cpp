@@ -16,10 +16,10 @@ struct fixture : connection_fixture {
   }
 
   void allow(const client_limits& limits) {
-    auto shared = std::make_shared<connection_world>(*conn_world);
+    auto shared = std::make_shared<connection_services>(*conn_services);
     shared->limits = limits;
     shared->users = make_user_quotas(limits);
-    conn_world = shared;
+    conn_services = shared;
   }
 
   std::string answer(const connection_actor& conn, std::string text) {
@@ -97,7 +97,7 @@ TEST_CASE_FIXTURE(
   client_limits limits;
   limits.connections_per_user = 1;
   allow(limits);
-  auto first = std::make_shared<fake_outbox>();
+  auto first = std::make_shared<fake_sink>();
   auto conn = enter("alice", first);
   const auto refused = answer(connect(out), hello("alice"));
   CHECK(has(refused, "rate_limited"));
@@ -106,7 +106,7 @@ TEST_CASE_FIXTURE(
   CHECK(script.ups.size() == 1);
   tell(conn, socket_closed{});
   run();
-  enter("alice", std::make_shared<fake_outbox>());
+  enter("alice", std::make_shared<fake_sink>());
 }
 
 TEST_CASE_FIXTURE(fixture, "all connections of a user share one rate limit") {

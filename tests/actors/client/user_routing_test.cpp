@@ -19,7 +19,7 @@ cluster_map nodes(std::uint16_t count) {
 }
 
 node_id place(const cluster_map& map, int user) {
-  const auto* row = place_user(map, user_id{"user" + std::to_string(user)},
+  const auto* row = route_user(map, user_id{"user" + std::to_string(user)},
                                [](node_id) { return true; });
   REQUIRE(row != nullptr);
   return row->node;
@@ -55,10 +55,10 @@ TEST_CASE("unreachable nodes get no users, even if no node is left") {
   const auto map = nodes(3);
   const user_id ann{"ann"};
   const auto* row
-    = place_user(map, ann, [](node_id node) { return node == node_id{1}; });
+    = route_user(map, ann, [](node_id node) { return node == node_id{1}; });
   REQUIRE(row != nullptr);
   CHECK(row->node == node_id{1});
-  CHECK(place_user(map, ann, [](node_id) { return false; }) == nullptr);
+  CHECK(route_user(map, ann, [](node_id) { return false; }) == nullptr);
 }
 
 } // namespace user_placement_test

@@ -78,7 +78,7 @@ TEST_CASE_FIXTURE(
   outer_node,
   "a node that cannot be reached at its address is searched for by discovery") {
   link(node_id{1});
-  places = {"c:1", "b:1"};                // a node answers there
+  addresses = {"c:1", "b:1"};             // a node answers there
   got->answer = [](const caf::message&) { // nobody answers
     return caf::make_message(caf::make_error(errc::unavailable));
   };

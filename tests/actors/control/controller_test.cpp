@@ -50,8 +50,8 @@ TEST_CASE_FIXTURE(
   CHECK(map.placement[5].nodes == std::vector{node_id{0}});
   REQUIRE_FALSE(maps.empty());
   CHECK(maps.back() == map);
-  REQUIRE_FALSE(steward->maps.empty());
-  CHECK(steward->maps.back() == map);
+  REQUIRE_FALSE(rebalancer->maps.empty());
+  CHECK(rebalancer->maps.back() == map);
   const auto version = map.version;
   advance(10 * limits::control_interval);
   CHECK(written().version == version);
@@ -59,7 +59,7 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(controller_node,
                   "the leading controller also hears its own node's report") {
-  steward->briefs
+  rebalancer->briefs
     = {{shard_id{3}, replica_id{9}, true, false, log_index{5}, log_index{4}}};
   connections = 12;
   advance(4 * limits::control_interval);
@@ -201,7 +201,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(controller_node,
                   "the list of nodes includes what the nodes have reported") {
   advance(4 * limits::control_interval);
-  steward->briefs
+  rebalancer->briefs
     = {{shard_id{3}, own_id, true, true, log_index{9}, log_index{7}}};
   connections = 5;
   advance(2 * limits::control_interval);
@@ -219,7 +219,7 @@ TEST_CASE_FIXTURE(controller_node,
                   "groups are settled when a new node has its replicas") {
   auto theirs = report_of(node_id{1});
   for (std::uint16_t i = 0; i < limits::group_count; ++i) {
-    steward->briefs.push_back({shard_id{i}, own_id, true, true, {}, {}});
+    rebalancer->briefs.push_back({shard_id{i}, own_id, true, true, {}, {}});
     theirs.replicas.push_back(
       {shard_id{i}, replica_id{9}, false, false, {}, {}});
   }
@@ -248,7 +248,7 @@ TEST_CASE_FIXTURE(outer_node,
   run();
   REQUIRE(maps.size() == 1);
   CHECK(maps[0].version == 5);
-  CHECK(steward->maps.back().version == 5);
+  CHECK(rebalancer->maps.back().version == 5);
   CHECK(removals == 0);
 }
 
@@ -306,7 +306,7 @@ TEST_CASE_FIXTURE(outer_node, "the node stops if the map cannot be stored") {
   run();
   REQUIRE(fatal.lines->size() == 1);
   CHECK(fatal.lines->at(0).find("no space") != std::string::npos);
-  CHECK(steward->maps.empty());
+  CHECK(rebalancer->maps.empty());
 }
 
 } // namespace controller_test

@@ -1,4 +1,4 @@
-// Tests a node's steward with fake replicas and a fake second node.
+// Tests a node's rebalancer with fake replicas and a fake second node.
 #include "actors/control/rebalancer.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
 #include "tests/fixtures/cluster/link_nodes.hpp"
@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace steward_test {
+namespace rebalancer_test {
 
 using namespace caucus;
 using test::as_actor;
@@ -23,29 +23,29 @@ constexpr node_id here{0};
 constexpr node_id there{1};
 
 /// Node 0 leads one shard. Node 1 creates and closes replicas on request.
-class steward_node : public test::deterministic {
+class rebalancer_node : public test::deterministic {
 public:
-  steward_node() {
+  rebalancer_node() {
     ours->answer
       = [this](const caf::message& message) { return lead(message); };
     theirs->answer
       = [this](const caf::message& message) { return follow(message); };
-    world->node = here;
+    services->node = here;
     const auto replica = spawn<recorder>("replica", ours);
-    world->replicas.assign(limits::group_count,
-                           as_actor<replica_actor>(replica));
-    world->links.put(there,
-                     as_actor<link_actor>(spawn<recorder>("link", theirs)));
+    services->replicas.assign(limits::group_count,
+                              as_actor<replica_actor>(replica));
+    services->links.put(there,
+                        as_actor<link_actor>(spawn<recorder>("link", theirs)));
     led.shard = shard;
     led.self = led.leader = make_replica_id(here, 1);
     led.role = replication::role::leader;
     led.term = log_term{3};
     led.last = led.commit = led.applied = log_index{9};
     led.members = {{led.self, true, led.last}};
-    steward = keep(spawn_steward(system(), world, cluster_map{}, 1U));
+    rebalancer = keep(spawn_rebalancer(system(), services, cluster_map{}, 1U));
   }
 
-  ~steward_node() { world->clear(); }
+  ~rebalancer_node() { services->clear(); }
 
   /// Places the shard on these nodes and waits until all steps are done.
   void place(std::vector<node_id> nodes) {
@@ -54,18 +54,18 @@ public:
     map.nodes = {{here, node_state::active, "a:1", "http://a", 1},
                  {there, node_state::active, "b:1", "http://b", 1}};
     map.placement = {{shard, std::move(nodes)}};
-    tell(steward, map);
+    tell(rebalancer, map);
     advance(2 * limits::orphan_interval);
   }
 
-  services_ptr world = std::make_shared<services>();
+  services_ptr services = std::make_shared<node_services>();
   std::shared_ptr<record> ours = std::make_shared<record>();
   std::shared_ptr<record> theirs = std::make_shared<record>();
   replica_status led;
   replica_id copy;            // on the other node; 0: none
   bool copies_slowly = false; // the other node has no entries yet
   std::vector<node_id> given; // nodes that were given leadership
-  steward_actor steward;
+  rebalancer_actor rebalancer;
 
 private:
   caf::message lead(const caf::message& message) {
@@ -113,7 +113,7 @@ private:
 } // namespace
 
 TEST_CASE_FIXTURE(
-  steward_node,
+  rebalancer_node,
   "a replica can be added, removed and added again under the same leader") {
   place({here, there});
   REQUIRE(led.members.size() == 2);
@@ -130,53 +130,53 @@ TEST_CASE_FIXTURE(
   CHECK(led.members[1].voter);
 }
 
-TEST_CASE_FIXTURE(steward_node,
+TEST_CASE_FIXTURE(rebalancer_node,
                   "a replica gets its vote soon after it has all entries") {
   copies_slowly = true;
   place({here, there});
   REQUIRE(led.members.size() == 2);
   REQUIRE_FALSE(led.members[1].voter);
   led.members[1].match = led.last;
-  advance(limits::hand_over_look); // much less than limits::steward_tick
+  advance(limits::hand_over_look); // much less than limits::rebalancer_tick
   CHECK(led.members[1].voter);
 }
 
 TEST_CASE_FIXTURE(
-  steward_node,
+  rebalancer_node,
   "a node with a slow disk hands over its leadership and tells the others") {
   place({here, there});
   REQUIRE(given.empty());
-  tell(steward, node_fitness{here, lead_obstacle::slow_disk});
+  tell(rebalancer, node_fitness{here, lead_obstacle::slow_disk});
   run(); // without waiting for the next check
   CHECK(given == std::vector{there});
   const auto told = theirs->all<node_fitness>();
   REQUIRE(told.size() == 1);
   CHECK(told[0].node == here);
   CHECK(told[0].obstacle == lead_obstacle::slow_disk);
-  const auto lines = world->events.take_all();
+  const auto lines = services->events.take_all();
   REQUIRE(lines.size() == 1);
   CHECK(lines[0].text.find("hand_over") != std::string::npos);
   CHECK(lines[0].text.find("slow_disk") != std::string::npos);
 }
 
 TEST_CASE_FIXTURE(
-  steward_node,
+  rebalancer_node,
   "a node that should not lead gets no leadership until it may lead again") {
-  tell(steward, link_changed{there, boot_id{1}, true});
+  tell(rebalancer, link_changed{there, boot_id{1}, true});
   place({here, there});
-  tell(steward, node_fitness{there, lead_obstacle::low_disk});
+  tell(rebalancer, node_fitness{there, lead_obstacle::low_disk});
   SUBCASE("even if the placement prefers it") {
     place({there, here});
     CHECK(given.empty());
-    tell(steward, node_fitness{there, lead_obstacle::none});
+    tell(rebalancer, node_fitness{there, lead_obstacle::none});
     advance(limits::leader_settle);
     CHECK_FALSE(given.empty());
   }
   SUBCASE("even if this node should not lead either") {
-    tell(steward, node_fitness{here, lead_obstacle::slow_disk});
+    tell(rebalancer, node_fitness{here, lead_obstacle::slow_disk});
     advance(limits::leader_settle);
     CHECK(given.empty());
   }
 }
 
-} // namespace steward_test
+} // namespace rebalancer_test

@@ -58,11 +58,12 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(with_people,
                   "the group is in the caller's list before the answer") {
   created(direct("ann", "bob"));
-  const auto& links = disk->links[user_id{"ann"}];
-  REQUIRE(links.size() == 1);
-  CHECK(links.begin()->second.peer == user_id{"ann"}); // until a first message
-  CHECK(links.begin()->second.kind == conv_kind::direct);
-  CHECK(links.begin()->second.since_ms == start_ms);
+  const auto& memberships = disk->memberships[user_id{"ann"}];
+  REQUIRE(memberships.size() == 1);
+  CHECK(memberships.begin()->second.peer
+        == user_id{"ann"}); // until a first message
+  CHECK(memberships.begin()->second.kind == conv_kind::direct);
+  CHECK(memberships.begin()->second.since_ms == start_ms);
 }
 
 TEST_CASE_FIXTURE(with_people, "both users share one direct conversation") {
@@ -83,14 +84,15 @@ TEST_CASE_FIXTURE(with_people, "both users share one direct conversation") {
   CHECK(text.find(R"("members":["ann","bob"])") != std::string::npos);
   CHECK(text.find(std::to_string(start_ms + 1000)) != std::string::npos);
   CHECK(disk->conversations.size() == 1);
-  const auto& links = disk->links[user_id{"bob"}];
-  REQUIRE(links.size() == 1);
-  CHECK(links.begin()->second.since_ms == start_ms + 1000);
+  const auto& memberships = disk->memberships[user_id{"bob"}];
+  REQUIRE(memberships.size() == 1);
+  CHECK(memberships.begin()->second.since_ms == start_ms + 1000);
 }
 
 TEST_CASE_FIXTURE(with_people, "a user can have a conversation with itself") {
   CHECK(created(direct("ann", "ann")));
-  CHECK(disk->links[user_id{"ann"}].begin()->second.peer == user_id{"ann"});
+  CHECK(disk->memberships[user_id{"ann"}].begin()->second.peer
+        == user_id{"ann"});
 }
 
 TEST_CASE_FIXTURE(with_people,
@@ -154,7 +156,7 @@ TEST_CASE("two users who create the same conversation at once both get it") {
     for (const auto& one : *node.answers)
       CHECK(std::get<frame::conv_created>(one.reply).created);
     CHECK(node.events("conv.added").size() == 2); // one for each
-    CHECK(node.disk->links.size() == 2);
+    CHECK(node.disk->memberships.size() == 2);
   }
 }
 

@@ -172,7 +172,7 @@ TEST_CASE_FIXTURE(
   REQUIRE(asked.size() == 1);
   CHECK(asked[0].users == std::vector{user_id{"cat"}});
   // The room is in cat's list before she gets the answer.
-  CHECK(disk->links.at(user_id{"cat"}).at(room.value()).version
+  CHECK(disk->memberships.at(user_id{"cat"}).at(room.value()).version
         == message_seq{3});
   CHECK(made("cat", frame::conv_people{room, {}, false}).seq == message_seq{4});
   CHECK(told("conv.member_removed") == names_list{"ann", "bob", "cat"});

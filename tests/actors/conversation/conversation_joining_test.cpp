@@ -18,8 +18,8 @@ const conv_id pair{"d:ann:bob"};
 
 using names_list = std::vector<std::string>;
 
-struct with_doors : fake_node {
-  with_doors() {
+struct with_joining : fake_node {
+  with_joining() {
     for (const auto* name : {"ann", "bob", "eve"})
       disk->add_user(name);
     for (const auto& conv : {tea, old})
@@ -85,7 +85,7 @@ std::vector<frame::op> everything(const conv_id& conv) {
 } // namespace
 
 TEST_CASE_FIXTURE(
-  with_doors,
+  with_joining,
   "a stranger gets the same errors whether a conversation exists or not") {
   const auto commands = disk->log.size();
   for (std::size_t i = 0; i < everything(tea).size(); ++i) {
@@ -100,7 +100,7 @@ TEST_CASE_FIXTURE(
   CHECK(heard->empty());
 }
 
-TEST_CASE_FIXTURE(with_doors, "a former member is treated like a stranger") {
+TEST_CASE_FIXTURE(with_joining, "a former member is treated like a stranger") {
   CHECK(refusal("bob", tea, frame::conv_people{tea, {}, false}) == "done");
   CHECK(refusal("bob", tea, frame::conv_people{tea, {}, false})
         == "conv_not_found");
@@ -109,7 +109,7 @@ TEST_CASE_FIXTURE(with_doors, "a former member is treated like a stranger") {
 }
 
 TEST_CASE_FIXTURE(
-  with_doors, "an open group can be joined by its id if the id is a secret") {
+  with_joining, "an open group can be joined by its id if the id is a secret") {
   open(tea);
   open(old);
   CHECK(refusal("eve", tea, frame::conv_info{tea}) == "conv_not_found");
@@ -124,7 +124,7 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(
-  with_doors,
+  with_joining,
   "a direct conversation appears for the other user with the first message") {
   CHECK(refusal("ann", pair, frame::typing_set{pair, true}) == "done");
   for (const auto& op : {frame::op{frame::conv_info{pair}},
@@ -132,7 +132,7 @@ TEST_CASE_FIXTURE(
     CHECK(refusal("bob", pair, op) == "conv_not_found");
   CHECK(told("typing") == names_list{"ann"}); // only the one who types
   CHECK(heard->size() == 1);
-  CHECK_FALSE(disk->links[user_id{"bob"}].contains(pair.value()));
+  CHECK_FALSE(disk->memberships[user_id{"bob"}].contains(pair.value()));
   forget();
   CHECK(refusal("ann", pair, message(pair, "c1")) == "done");
   CHECK(told("conv.added") == names_list{"bob"});
@@ -143,7 +143,7 @@ TEST_CASE_FIXTURE(
   CHECK(told("conv.added").empty());
 }
 
-TEST_CASE_FIXTURE(with_doors,
+TEST_CASE_FIXTURE(with_joining,
                   "the other user may write first in a direct conversation") {
   CHECK(refusal("bob", pair, message(pair, "c1")) == "done");
   CHECK(told("message") == names_list{"ann", "bob"});
@@ -151,7 +151,8 @@ TEST_CASE_FIXTURE(with_doors,
 }
 
 TEST_CASE_FIXTURE(
-  with_doors, "the user who creates a direct conversation sees both members") {
+  with_joining,
+  "the user who creates a direct conversation sees both members") {
   const auto answer = ask_conv("ann", pair, frame::conv_members{pair, {}, 0});
   REQUIRE(answer);
   const auto& page = std::get<frame::member_page>(*answer);

@@ -10,7 +10,7 @@ using namespace caucus::test;
 namespace {
 
 const conv_id room{"g:1"};
-const conv_id hall{"g:2"}; // a large group
+const conv_id hub{"g:2"}; // a large group
 
 struct with_rooms : fake_node {
   with_rooms() {
@@ -22,7 +22,7 @@ struct with_rooms : fake_node {
     for (const auto* name : {"ann", "bob"})
       disk->add_user(name);
     disk->add_group(room.value(), {"ann", "bob"});
-    disk->add_group(hall.value(), many);
+    disk->add_group(hub.value(), many);
   }
 
   void post(const std::string& user, const conv_id& conv) {
@@ -75,8 +75,8 @@ TEST_CASE_FIXTURE(with_rooms, "a mark beyond the head is set to the head") {
 
 TEST_CASE_FIXTURE(
   with_rooms, "in a large group, marks are reported only to their own user") {
-  post("u1000", hall);
-  CHECK(read("u1001", hall, 1) == errc::none);
+  post("u1000", hub);
+  CHECK(read("u1001", hub, 1) == errc::none);
   const auto told = events("mark");
   REQUIRE(told.size() == 1);
   CHECK(names(*told[0].users) == std::vector<std::string>{"u1001"});
@@ -94,7 +94,7 @@ TEST_CASE_FIXTURE(with_rooms,
 }
 
 TEST_CASE_FIXTURE(with_rooms, "typing in a large group is reported to nobody") {
-  CHECK(error_of(ask_conv("u1000", hall, frame::typing_set{hall, true}))
+  CHECK(error_of(ask_conv("u1000", hub, frame::typing_set{hub, true}))
         == errc::none);
   CHECK(heard->empty());
 }
@@ -129,7 +129,7 @@ TEST_CASE_FIXTURE(
   const auto say = [this](frame::op op, bool hidden) {
     conv_call call{room, user_id{"bob"}, session_id{1}, std::move(op)};
     call.hidden = hidden;
-    CHECK(error_of(ask<frame::reply>(world->router, call)) == errc::none);
+    CHECK(error_of(ask<frame::reply>(services->router, call)) == errc::none);
   };
   const auto bob_as_seen_by = [this](const char* reader) {
     return members(reader, {room, {}, 0}).members[1].member.read.value();
@@ -154,7 +154,7 @@ TEST_CASE_FIXTURE(with_rooms, "members of a large group are listed in pages") {
   std::size_t seen = 0;
   std::size_t pages = 0;
   do {
-    const auto page = members("u1000", {hall, after, 40});
+    const auto page = members("u1000", {hub, after, 40});
     seen += page.members.size();
     after = page.next;
     ++pages;
@@ -164,7 +164,7 @@ TEST_CASE_FIXTURE(with_rooms, "members of a large group are listed in pages") {
 }
 
 TEST_CASE_FIXTURE(with_rooms, "the size of a page of members is limited") {
-  const auto page = members("u1000", {hall, {}, 100'000});
+  const auto page = members("u1000", {hub, {}, 100'000});
   CHECK(page.members.size() == limits::list_page_max);
   CHECK(!page.next.empty());
 }
@@ -177,8 +177,8 @@ TEST_CASE_FIXTURE(
       ask_conv(user, conv, frame::presence_watch{{}, true, conv}));
   };
   CHECK(watch("ann", room) == errc::none);
-  CHECK(watch("u1000", hall) == errc::none);
-  CHECK(watch("ann", hall) == errc::conv_not_found);
+  CHECK(watch("u1000", hub) == errc::none);
+  CHECK(watch("ann", hub) == errc::conv_not_found);
   const auto pair = direct_conv_id(user_id{"ann"}, user_id{"bob"});
   const frame::conv_create make{conv_kind::direct, {user_id{"bob"}}, {}};
   REQUIRE(error_of(ask_conv("ann", pair, make)) == errc::none);

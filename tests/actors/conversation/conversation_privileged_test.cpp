@@ -25,7 +25,7 @@ struct with_service : fake_node {
                                   const std::string& as = "shop") {
     conv_call call{conv, user_id{as}, session_id{1}, std::move(op)};
     call.privileged = true;
-    return ask<frame::reply>(world->router, call);
+    return ask<frame::reply>(services->router, call);
   }
 
   bool make(std::vector<user_id> members) {
@@ -87,7 +87,7 @@ TEST_CASE_FIXTURE(with_service,
   const auto told = events("conv.added");
   REQUIRE(told.size() == 1);
   CHECK(names(*told[0].users) == std::vector<std::string>{"ann", "bob"});
-  CHECK(disk->links[user_id{"shop"}].empty());
+  CHECK(disk->memberships[user_id{"shop"}].empty());
   const auto logged = disk->logged<create_conversation>();
   CHECK(logged.back().privileged);
   CHECK(logged.back().data == R"({"n":1})");

@@ -1,6 +1,6 @@
 #include "actors/conversation/sequencer.hpp"
-#include "tests/fixtures/actors/deterministic.hpp"
 #include "model/limits.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
 #include "tests/fixtures/actors/shard_disk.hpp"
 
 #include <doctest/doctest.h>
@@ -39,10 +39,10 @@ public:
 /// Leases an id at each tick.
 struct lessee_state {
   static inline const char* name = "lessee";
-  lessee_state(courier_actor::pointer self, sequencer_actor from,
+  lessee_state(outbox_worker_actor::pointer self, sequencer_actor from,
                std::vector<id_lease>* got)
     : self_(self), from_(std::move(from)), got_(got) {}
-  courier_actor::behavior_type make_behavior() {
+  outbox_worker_actor::behavior_type make_behavior() {
     return {[](const outbox_ready&) {}, [](const leadership&) {},
             [this](caf::tick_atom) {
               self_->request(from_, caf::infinite, lease_ids{1, {}})
@@ -51,11 +51,11 @@ struct lessee_state {
   }
 
 private:
-  courier_actor::pointer self_;
+  outbox_worker_actor::pointer self_;
   sequencer_actor from_;
   std::vector<id_lease>* got_;
 };
-using lessee = courier_actor::stateful_impl<lessee_state>;
+using lessee = outbox_worker_actor::stateful_impl<lessee_state>;
 
 struct fixture : caucus::test::deterministic {
   sequencer_actor start() {

@@ -171,8 +171,8 @@ TEST_CASE_FIXTURE(slow_node, "after an unknown outcome, all callers are told "
 }
 
 TEST_CASE_FIXTURE(slow_node, "a registration does not wait for a slow commit") {
-  auto accounts = keep(
-    spawn_accounts(system(), {world, nullptr, {keep(spawn_hasher(system()))}}));
+  auto accounts = keep(spawn_accounts(
+    system(), {services, nullptr, {keep(spawn_hasher(system()))}}));
   net::account_answer got;
   bool done = false;
   tell(accounts, register_account{{"eve", "correct horse", "Eve"}},

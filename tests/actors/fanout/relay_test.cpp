@@ -7,8 +7,8 @@ using namespace caucus::test;
 
 TEST_CASE_FIXTURE(connection_fixture,
                   "a frame for a user reaches all of its sessions") {
-  auto other = std::make_shared<fake_outbox>();
-  auto third = std::make_shared<fake_outbox>();
+  auto other = std::make_shared<fake_sink>();
+  auto third = std::make_shared<fake_sink>();
   auto a = enter("alice", out);
   auto b = enter("alice", other);
   auto c = enter("carol", third);
@@ -25,7 +25,7 @@ TEST_CASE_FIXTURE(connection_fixture,
 
 TEST_CASE_FIXTURE(connection_fixture,
                   "only the new session is told who is online") {
-  const auto other = std::make_shared<fake_outbox>();
+  const auto other = std::make_shared<fake_sink>();
   const auto first = enter("alice", out);
   const auto second = enter("alice", other);
   tell(relay, session_greeting{user_id{"alice"},
@@ -44,23 +44,23 @@ TEST_CASE_FIXTURE(connection_fixture,
   broadcast.users = std::make_shared<std::vector<user_id>>();
   auto& frame = broadcast.content.outgoing;
   frame.frame = std::make_shared<const std::string>("{}");
-  world->feed_awaited = services::stored_event;
+  services->feed_awaited = node_services::stored_event;
   frame.kind = net::traffic::ephemeral;
   tell(relay, broadcast);
   run();
-  CHECK(world->feed_awaited.load() != 0);
-  CHECK(script.feed_news == 0);
+  CHECK(services->feed_awaited.load() != 0);
+  CHECK(script.feed_wakeups == 0);
   frame.kind = net::traffic::message;
   tell(relay, broadcast);
   tell(relay, broadcast);
   run();
-  CHECK(world->feed_awaited.load() == 0);
-  CHECK(script.feed_news == 1);
+  CHECK(services->feed_awaited.load() == 0);
+  CHECK(script.feed_wakeups == 1);
 }
 
 TEST_CASE_FIXTURE(connection_fixture,
                   "what only the user itself is told is not in the feed") {
-  world->feed_awaited = services::live_event;
+  services->feed_awaited = node_services::live_event;
   fan_out broadcast;
   broadcast.content.outgoing = {
     std::make_shared<const std::string>("{}"), net::traffic::ephemeral, {}, {}};
@@ -68,11 +68,11 @@ TEST_CASE_FIXTURE(connection_fixture,
     = std::make_shared<std::vector<user_id>>(std::vector{user_id{"ann"}});
   tell(relay, broadcast);
   run();
-  CHECK(script.feed_news == 0);
+  CHECK(script.feed_wakeups == 0);
   broadcast.about.row.user = user_id{"ann"};
   tell(relay, broadcast);
   run();
-  CHECK(script.feed_news == 1);
+  CHECK(script.feed_wakeups == 1);
 }
 
 TEST_CASE_FIXTURE(connection_fixture, "a frame skips the user in `except`") {
@@ -118,7 +118,7 @@ struct watching : connection_fixture {
   using names = std::vector<std::string>;
 
   /// Makes a connection of `user` that watches these users.
-  connection_actor watch(const char* user, std::shared_ptr<fake_outbox> box,
+  connection_actor watch(const char* user, std::shared_ptr<fake_sink> box,
                          const names& whom) {
     auto conn = enter(user, std::move(box));
     set(conn, whom);
@@ -130,7 +130,7 @@ struct watching : connection_fixture {
     run();
   }
 
-  void news(const char* about, const names& users = {}) {
+  void announce(const char* about, const names& users = {}) {
     fan_out broadcast;
     broadcast.users = people(users);
     broadcast.about.row.user = user_id{about};
@@ -152,13 +152,13 @@ struct watching : connection_fixture {
 
 TEST_CASE_FIXTURE(watching,
                   "a session that watches a user gets each status once") {
-  auto other = std::make_shared<fake_outbox>();
+  auto other = std::make_shared<fake_sink>();
   auto ann = watch("ann", out, {"bob", "cat"});
   auto eve = watch("eve", other, {"cat"});
-  news("bob");
+  announce("bob");
   CHECK(out->take() == names{"bob"});
   CHECK(other->take().empty());
-  news("cat", {"ann"}); // ann is also a friend of cat
+  announce("cat", {"ann"}); // ann is also a friend of cat
   CHECK(out->take() == names{"cat"});
   CHECK(other->take() == names{"cat"});
 }
@@ -166,29 +166,29 @@ TEST_CASE_FIXTURE(watching,
 TEST_CASE_FIXTURE(
   watching,
   "a new watch list replaces the old one, and ends with the connection") {
-  auto other = std::make_shared<fake_outbox>();
+  auto other = std::make_shared<fake_sink>();
   auto ann = watch("ann", out, {"bob", "cat"});
   auto eve = watch("eve", other, {"bob"});
   set(ann, {"cat", "dan"});
-  news("bob");
+  announce("bob");
   CHECK(out->take().empty());
   CHECK(other->take() == names{"bob"});
-  news("dan");
+  announce("dan");
   CHECK(out->take() == names{"dan"});
   tell(relay, watch_list{}, ann);
-  news("cat");
+  announce("cat");
   CHECK(out->take().empty());
   tell(eve, socket_closed{});
-  news("bob");
+  announce("bob");
   CHECK(other->take().empty());
   set(ann, {"bob"});
-  news("bob");
+  announce("bob");
   CHECK(out->take() == names{"bob"});
 }
 
 TEST_CASE_FIXTURE(watching, "watching oneself does not show what others see") {
   auto ann = watch("ann", out, {"ann"});
-  news("ann");
+  announce("ann");
   CHECK(out->take().empty());
 }
 
@@ -219,7 +219,7 @@ TEST_CASE_FIXTURE(connection_fixture,
   CHECK(has(out->frames[0], "goaway"));
   CHECK(has(out->frames[0], "250"));
   CHECK(out->closed == net::close_code::going_away);
-  auto late = std::make_shared<fake_outbox>();
+  auto late = std::make_shared<fake_sink>();
   auto next = connect(late);
   CHECK(late->closed == net::close_code::going_away);
 }
@@ -234,18 +234,18 @@ TEST_CASE_FIXTURE(connection_fixture,
   broadcast.content.outgoing.frame = std::make_shared<const std::string>("{}");
   broadcast.content.outgoing.conv = conv_id{"g:1"};
   REQUIRE(broadcast.is_for_large_group());
-  const auto hears = [&](fake_outbox& box) {
+  const auto hears = [&](fake_sink& box) {
     box.take();
     tell(relay, broadcast);
     run();
     return box.take().size();
   };
   auto first = enter("u1001", out);
-  auto other = std::make_shared<fake_outbox>();
+  auto other = std::make_shared<fake_sink>();
   auto stranger = enter("eve", other);
   CHECK(hears(*out) == 1);
   CHECK(hears(*other) == 0);
-  auto second_box = std::make_shared<fake_outbox>();
+  auto second_box = std::make_shared<fake_sink>();
   auto second = enter("u1001", second_box);
   CHECK(hears(*out) == 1);
   CHECK(hears(*second_box) == 1);

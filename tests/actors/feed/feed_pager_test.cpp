@@ -1,7 +1,7 @@
 // Tests cursors of the event feed, and how pages are merged.
 #include "actors/feed/feed_pager.hpp"
-#include "model/limits/feed.hpp"
 #include "model/limits.hpp"
+#include "model/limits/feed.hpp"
 
 #include <doctest/doctest.h>
 
@@ -12,13 +12,13 @@ using namespace caucus;
 namespace {
 
 constexpr cluster_id here{77};
-constexpr feed_place start = place_of(log_index{10}, 0);
+constexpr feed_position start = position_of(log_index{10}, 0);
 
-std::vector<feed_start> starts(feed_place place = start) {
+std::vector<feed_start> starts(feed_position position = start) {
   std::vector<feed_start> all;
   REQUIRE(read_cursor("", here, all) == errc::none);
   for (auto& one : all)
-    one.place = place;
+    one.position = position;
   return all;
 }
 
@@ -31,7 +31,7 @@ feed_part quiet() {
 }
 
 /// The shard has an event at `start + number`.
-void add(feed_part& part, std::uint16_t shard, feed_place number, unix_ms at,
+void add(feed_part& part, std::uint16_t shard, feed_position number, unix_ms at,
          std::string json) {
   part.events.push_back({shard_id{shard}, start + number, at, std::move(json)});
   part.shards[shard].next = start + number + 1;
@@ -44,8 +44,8 @@ std::string texts(const frame::event_page& page) {
   return all;
 }
 
-/// The places of a cursor that this node has made.
-std::vector<feed_start> places(const std::string& cursor) {
+/// The positions of a cursor that this node has made.
+std::vector<feed_start> positions(const std::string& cursor) {
   std::vector<feed_start> all;
   CHECK(read_cursor(cursor, here, all) == errc::none);
   return all;
@@ -53,27 +53,27 @@ std::vector<feed_start> places(const std::string& cursor) {
 
 } // namespace
 
-TEST_CASE("a cursor keeps the places of all shards") {
+TEST_CASE("a cursor keeps the positions of all shards") {
   auto all = starts();
-  all[3].place = place_of(log_index{1'234'567'890}, 255);
-  all[63].place = 0;
+  all[3].position = position_of(log_index{1'234'567'890}, 255);
+  all[63].position = 0;
   const auto text = write_cursor(all, here);
   CHECK(text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstu"
                                "vwxyz0123456789-_")
         == std::string::npos);
   CHECK(text.size() < 200);
-  const auto again = places(text);
+  const auto again = positions(text);
   REQUIRE(again.size() == limits::shard_count);
   for (std::size_t i = 0; i < again.size(); ++i) {
     CHECK(again[i].shard == shard_id{static_cast<std::uint16_t>(i)});
-    CHECK(again[i].place == all[i].place);
+    CHECK(again[i].position == all[i].position);
   }
 }
 
 TEST_CASE("a cursor begins now, at a time, or is refused") {
   std::vector<feed_start> all;
   CHECK(read_cursor("", here, all) == errc::none);
-  CHECK(all.at(5).place == feed_end);
+  CHECK(all.at(5).position == feed_end);
   CHECK_FALSE(all.at(5).since);
   CHECK(read_cursor("@1790000000000", here, all) == errc::none);
   CHECK(all.at(5).since == 1'790'000'000'000);
@@ -101,27 +101,27 @@ TEST_CASE("a page merges the shards by time and keeps the order of each") {
   CHECK(result.error == errc::none);
   CHECK(texts(result.page) == "b1 a1 a2 b2 ");
   CHECK_FALSE(result.page.more);
-  const auto middle = places(result.page.events[1].cursor);
-  CHECK(middle[1].place == start + 1);
-  CHECK(middle[2].place == start + 1);
-  CHECK(middle[7].place == start);
-  const auto next = places(result.page.next);
-  CHECK(next[1].place == start + 2);
-  CHECK(next[2].place == start + 6);
-  CHECK(next[7].place == start + 9);
-  CHECK(next[8].place == start);
+  const auto middle = positions(result.page.events[1].cursor);
+  CHECK(middle[1].position == start + 1);
+  CHECK(middle[2].position == start + 1);
+  CHECK(middle[7].position == start);
+  const auto next = positions(result.page.next);
+  CHECK(next[1].position == start + 2);
+  CHECK(next[2].position == start + 6);
+  CHECK(next[7].position == start + 9);
+  CHECK(next[8].position == start);
 }
 
 TEST_CASE("a full page ends before the first event that it has no room for") {
   feed_pager pager{starts(), here, 2};
   auto part = quiet();
-  for (feed_place i = 0; i < 3; ++i)
+  for (feed_position i = 0; i < 3; ++i)
     add(part, 1, i, 1, std::to_string(i));
   pager.add(std::move(part));
   const auto result = pager.finish();
   CHECK(texts(result.page) == "0 1 ");
   CHECK(result.page.more);
-  CHECK(places(result.page.next)[1].place == start + 2);
+  CHECK(positions(result.page.next)[1].position == start + 2);
 
   feed_pager large{starts(), here, 0};
   part = quiet();
@@ -130,10 +130,10 @@ TEST_CASE("a full page ends before the first event that it has no room for") {
   large.add(std::move(part));
   const auto one = large.finish();
   CHECK(one.page.events.size() == 1); // even if it is too large alone
-  CHECK(places(one.page.next)[1].place == start + 1);
+  CHECK(positions(one.page.next)[1].position == start + 1);
 }
 
-TEST_CASE("a shard without an answer keeps its place") {
+TEST_CASE("a shard without an answer keeps its position") {
   auto part = quiet();
   part.shards.erase(part.shards.begin() + 9);
   SUBCASE("while others have events") {
@@ -142,7 +142,7 @@ TEST_CASE("a shard without an answer keeps its place") {
     pager.add(std::move(part));
     const auto result = pager.finish();
     CHECK(texts(result.page) == "a ");
-    CHECK(places(result.page.next)[9].place == start);
+    CHECK(positions(result.page.next)[9].position == start);
   }
   SUBCASE("but a page is empty only if nothing is new anywhere") {
     feed_pager pager{starts(), here, 0};

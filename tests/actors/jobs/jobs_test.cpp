@@ -47,11 +47,11 @@ struct three_nodes : test::replica_cluster {
   }
   void start_runner(std::size_t at) {
     auto& here = node(at);
-    here.world->replicas.resize(limits::group_count,
-                                replica_actor{replica(at)});
+    here.services->replicas.resize(limits::group_count,
+                                   replica_actor{replica(at)});
     auto& db = *here.disk.db;
     runners.push_back(keep(spawn_job_runner(
-      system(), {here.world, &db.state(), &db.purges(), 24h})));
+      system(), {here.services, &db.state(), &db.purges(), 24h})));
     tell(runners.back(), caf::tick_atom_v);
   }
   job_queue queue(std::size_t at) {

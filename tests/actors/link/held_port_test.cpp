@@ -1,7 +1,7 @@
 // Tests a node's cluster port before its gate opens. Uses real sockets.
 #include "actors/link/held_port.hpp"
-#include "tests/fixtures/cluster/gate_node.hpp"
 #include "net/discovery/probe.hpp"
+#include "tests/fixtures/cluster/gate_node.hpp"
 
 #include <doctest/doctest.h>
 

@@ -80,7 +80,7 @@ TEST_CASE_FIXTURE(two_nodes, "posts arrive once, in order, at their actors") {
   connect();
   for (std::uint64_t i = 1; i <= 1000; ++i)
     tell(to_a(), raft_mail{shard_id{3}, replica_id{i}, replica_id{9}, "x"});
-  tell(to_a(), leader_news{shard_id{3}, log_term{1}, node_id{1}, true});
+  tell(to_a(), leader_change{shard_id{3}, log_term{1}, node_id{1}, true});
   tell(to_a(), session_up{user_id{"ann"}, session_id{4}, node_id{1}});
   run();
   const auto mails = a.got->all<raft_mail>();
@@ -88,7 +88,7 @@ TEST_CASE_FIXTURE(two_nodes, "posts arrive once, in order, at their actors") {
   for (std::uint64_t i = 0; i < 1000; ++i)
     CHECK(mails[i].from == replica_id{i + 1});
   CHECK(a.got->who_got<raft_mail>()[0] == "replica");
-  CHECK(a.got->who_got<leader_news>() == std::vector<std::string>{"router"});
+  CHECK(a.got->who_got<leader_change>() == std::vector<std::string>{"router"});
   CHECK(a.got->who_got<session_up>() == std::vector<std::string>{"shard"});
 }
 
@@ -111,20 +111,20 @@ TEST_CASE_FIXTURE(two_nodes,
   connect();
   std::vector<log_index> floors;
   b.got->answer = [&](const caf::message&) {
-    floors.push_back(b.world->reads.known(shard));
+    floors.push_back(b.services->reads.known(shard));
     return sent_reply(1);
   };
   for (std::uint64_t i = 5; i < 8; ++i) {
-    a.world->reads.showing(shard, log_index{i});
+    a.services->reads.showing(shard, log_index{i});
     REQUIRE(ask<frame::reply>(to_b(), call("g:1")));
   }
   CHECK(floors == std::vector{log_index{5}, log_index{6}, log_index{7}});
   a.got->answer = [&](const caf::message&) { // also on the way back
-    a.world->reads.heard({shard, log_index{9}});
+    a.services->reads.heard({shard, log_index{9}});
     return sent_reply(1);
   };
   REQUIRE(ask<frame::reply>(to_a(), call("g:1")));
-  CHECK(b.world->reads.known(shard) == log_index{9});
+  CHECK(b.services->reads.known(shard) == log_index{9});
 }
 
 TEST_CASE_FIXTURE(two_nodes,
@@ -191,7 +191,7 @@ TEST_CASE_FIXTURE(two_nodes, "a crashed link restarts automatically") {
 }
 
 TEST_CASE_FIXTURE(two_nodes, "a stopping node dials nobody") {
-  b.world->stopping = true;
+  b.services->stopping = true;
   connect();
   advance(limits::link_retry_max * 2);
   CHECK_FALSE(to_a());
@@ -233,9 +233,9 @@ TEST_CASE_FIXTURE(two_nodes,
   map.nodes[1].state = node_state::removed;
   tell(keeper_a, map);
   run();
-  CHECK(a.world->links.find(node_id{1}) == link_actor{});
+  CHECK(a.services->links.find(node_id{1}) == link_actor{});
   advance(limits::link_retry_max * 2);
-  CHECK_FALSE(b.world->links.find(node_id{0}));
+  CHECK_FALSE(b.services->links.find(node_id{0}));
   const auto rows
     = ask<std::vector<link_report>>(keeper_b, read_links_status{});
   REQUIRE(rows);
@@ -312,7 +312,7 @@ std::vector<caf::message> one_of_each(caf::detail::type_list<Signatures...>) {
 TEST_CASE_FIXTURE(two_nodes,
                   "every message that a link accepts has a target actor") {
   for (const auto& message : one_of_each(link_actor::signatures{})) {
-    const auto to = target_of(*a.world, message);
+    const auto to = target_of(*a.services, message);
     CAPTURE(caf::to_string(message.types()));
     CHECK((to.one || to.relays));
     link_items_writer writer;

@@ -44,7 +44,7 @@ public:
   }
 
   link_actor link(std::size_t from, std::uint16_t to) {
-    return nodes[from].world->links.find(node_id{to});
+    return nodes[from].services->links.find(node_id{to});
   }
 
   std::optional<node_id> between(std::size_t from, std::uint16_t to) {
@@ -105,23 +105,23 @@ TEST_CASE_FIXTURE(
 
   // Everything arrives in order. The node in the middle keeps nothing.
   for (std::uint64_t i = 1; i <= 1000; ++i)
-    tell(link(0, 1), leader_news{shard_id{1}, log_term{i}, node_id{0}, true});
+    tell(link(0, 1), leader_change{shard_id{1}, log_term{i}, node_id{0}, true});
   run();
-  const auto got = nodes[1].got->all<leader_news>();
+  const auto got = nodes[1].got->all<leader_change>();
   REQUIRE(got.size() == 1000);
   for (std::uint64_t i = 0; i < got.size(); ++i)
     CHECK(got[i].term == log_term{i + 1});
-  CHECK(nodes[2].got->all<leader_news>().empty());
+  CHECK(nodes[2].got->all<leader_change>().empty());
   nodes[0].got->answer = [](const caf::message&) {
     return caf::make_message(frame::reply{frame::done{}});
   };
   CHECK(ask<frame::reply>(link(1, 0), call("g:1")));
 
   // This remains so, although both keep trying to connect directly.
-  const auto news = nodes[0].got->all<link_changed>().size();
+  const auto changed = nodes[0].got->all<link_changed>().size();
   advance(30s);
   CHECK(link(0, 1));
-  CHECK(nodes[0].got->all<link_changed>().size() == news);
+  CHECK(nodes[0].got->all<link_changed>().size() == changed);
 }
 
 TEST_CASE_FIXTURE(three_nodes, "the direct path is used again when it works") {
@@ -149,7 +149,7 @@ TEST_CASE_FIXTURE(three_nodes,
     if (link(1, 0) && !between(1, 0)) { // the peer says that it is broken
       const auto epoch = epoch_of(1, 0);
       tell(caf::actor_cast<caf::actor>(link(1, 0)),
-           link_relay{node_id{0}, node_id{1}, node_id{2}, bye(epoch)});
+           link_forward{node_id{0}, node_id{1}, node_id{2}, bye(epoch)});
       run();
       ++changes;
       CHECK(between(1, 0) == node_id{2});

@@ -1,7 +1,7 @@
 // Tests the cluster's port with very many strangers, and with nodes of the
 // cluster that send wrong messages.
-#include "tests/fixtures/cluster/gate_node.hpp"
 #include "model/limits.hpp"
+#include "tests/fixtures/cluster/gate_node.hpp"
 #include "tests/fixtures/cluster/stranger.hpp"
 
 #include <caf/io/all.hpp>

@@ -82,7 +82,7 @@ TEST_CASE("fields of all kinds survive the link") {
   const auto page = std::get<frame::history_page>(cross(
     frame::reply{frame::history_page{conv_id{"g:1"}, {some_entry()}, 1}}));
   CHECK(page.messages == std::vector{some_entry()});
-  const conversation_link link{
+  const membership_row link{
     conv_id{"g:1"}, conv_kind::group, user_id{}, 3, message_seq{4}, true};
   CHECK(cross(read_summaries{user_id{"ann"}, {link}}).links
         == std::vector{link});

@@ -44,13 +44,13 @@ TEST_CASE("an empty outbox needs no work") {
 TEST_CASE("a full page is followed by the next one") {
   outbox_sweep sweep;
   (void)sweep.wake();
-  (void)sweep.found(rows(1, limits::courier_window));
+  (void)sweep.found(rows(1, limits::outbox_worker_window));
   sweep_step step;
-  for (std::uint64_t i = 1; i <= limits::courier_window; ++i)
+  for (std::uint64_t i = 1; i <= limits::outbox_worker_window; ++i)
     step = sweep.row_done(i, true);
   step = sweep.finished(true);
   CHECK(step.action == kind::read);
-  CHECK(step.after == limits::courier_window);
+  CHECK(step.after == limits::outbox_worker_window);
   CHECK(sweep.found({}).action == kind::rest);
 }
 

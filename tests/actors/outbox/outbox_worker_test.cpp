@@ -1,14 +1,14 @@
-// Tests how the courier carries outbox rows to other shards.
+// Tests how the outbox worker carries outbox rows to other shards.
 #include "actors/outbox/outbox_worker.hpp"
-#include "tests/fixtures/actors/fake_actors.hpp"
 #include "model/snowflake.hpp"
+#include "tests/fixtures/actors/fake_actors.hpp"
 #include "tests/fixtures/cluster/replica_node.hpp"
 
 #include <doctest/doctest.h>
 
 #include <random>
 
-namespace courier_test {
+namespace outbox_worker_test {
 
 using namespace caucus;
 using caucus::test::replica_node;
@@ -19,7 +19,7 @@ const user_id ann{"ann"};
 const user_id bob{"bob"};
 const user_id cat{"cat"};
 
-/// A node with all shards that the test needs, and a real courier.
+/// A node with all shards that the test needs, and a real outbox worker.
 struct fixture : replica_node {
   fixture() {
     for (const auto& user : {ann, bob, cat})
@@ -27,15 +27,15 @@ struct fixture : replica_node {
         add(shard_of(user));
     if (!replicas->contains(home))
       add(home);
-    world->relays.push_back(spawn<test::fake_relay_impl>(frames));
+    services->relays.push_back(spawn<test::fake_relay_impl>(frames));
   }
 
-  courier_actor start_courier() {
-    return keep(spawn_courier(system(), world, 1U));
+  outbox_worker_actor start_outbox_worker() {
+    return keep(spawn_outbox_worker(system(), services, 1U));
   }
 
-  void lead(const courier_actor& courier, bool leading = true) {
-    tell(courier, leadership{home, leading, leading, log_term{1}});
+  void lead(const outbox_worker_actor& outbox_worker, bool leading = true) {
+    tell(outbox_worker, leadership{home, leading, leading, log_term{1}});
     run();
   }
 
@@ -52,7 +52,7 @@ struct fixture : replica_node {
     for (const auto& row : disk.db->state().outbox(home, 0, 10))
       CHECK(ask<apply_result>(
         replicas->at(shard_of(row.user)),
-        to(shard_of(row.user), link_conversation{row.user, row.link})));
+        to(shard_of(row.user), put_membership{row.user, row.membership})));
   }
 
   bool listed(const user_id& user) {
@@ -73,11 +73,11 @@ struct fixture : replica_node {
 
 TEST_CASE_FIXTURE(fixture,
                   "outbox rows reach the members' lists and are deleted") {
-  auto courier = start_courier();
-  lead(courier);
+  auto outbox_worker = start_outbox_worker();
+  lead(outbox_worker);
   converse({ann, bob, cat});
   CHECK(rows_left() == 3);
-  tell(courier, outbox_ready{home});
+  tell(outbox_worker, outbox_ready{home});
   run();
   CHECK(listed(ann));
   CHECK(listed(bob));
@@ -87,10 +87,10 @@ TEST_CASE_FIXTURE(fixture,
 
 TEST_CASE_FIXTURE(fixture,
                   "new members are told of the group and its members") {
-  auto courier = start_courier();
-  lead(courier);
+  auto outbox_worker = start_outbox_worker();
+  lead(outbox_worker);
   converse({ann, bob});
-  tell(courier, outbox_ready{home});
+  tell(outbox_worker, outbox_ready{home});
   run();
   REQUIRE(frames->size() == 1);
   CHECK(*frames->at(0).users == std::vector{ann, bob});
@@ -102,8 +102,8 @@ TEST_CASE_FIXTURE(fixture,
 TEST_CASE_FIXTURE(
   fixture, "a new leader finishes the outbox rows that a crash left, once") {
   converse({ann, bob});
-  auto courier = start_courier();
-  lead(courier);
+  auto outbox_worker = start_outbox_worker();
+  lead(outbox_worker);
   CHECK(listed(bob));
   CHECK(rows_left() == 0);
   CHECK(frames->size() == 1);
@@ -113,8 +113,8 @@ TEST_CASE_FIXTURE(
   fixture, "members are told even if an earlier try has updated their lists") {
   converse({ann, bob});
   link_all();
-  auto courier = start_courier();
-  lead(courier);
+  auto outbox_worker = start_outbox_worker();
+  lead(outbox_worker);
   CHECK(rows_left() == 0);
   REQUIRE(frames->size() == 1);
   CHECK(*frames->at(0).users == std::vector{ann, bob});
@@ -122,13 +122,13 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(fixture, "who has left meanwhile is not told of the group") {
   converse({ann, bob});
-  const conversation_link left{
+  const membership_row left{
     .conv = tea, .version = message_seq{1}, .gone = true};
   CHECK(ask<apply_result>(replicas->at(shard_of(bob)),
-                          to(shard_of(bob), link_conversation{bob, left}))
+                          to(shard_of(bob), put_membership{bob, left}))
           ->fresh);
-  auto courier = start_courier();
-  lead(courier);
+  auto outbox_worker = start_outbox_worker();
+  lead(outbox_worker);
   REQUIRE(frames->size() == 1);
   CHECK(*frames->at(0).users == std::vector{ann});
 }
@@ -142,8 +142,8 @@ TEST_CASE_FIXTURE(
   converse({ann, bob});
   change(false, 1);
   link_all();
-  auto courier = start_courier();
-  lead(courier);
+  auto outbox_worker = start_outbox_worker();
+  lead(outbox_worker);
   REQUIRE(frames->size() == 2);
   CHECK(frames->at(0).leaves);
   CHECK(*frames->at(0).users == std::vector{bob});
@@ -151,7 +151,7 @@ TEST_CASE_FIXTURE(
   change(true, 2);
   change(false, 3);
   change(true, 4);
-  tell(courier, outbox_ready{home});
+  tell(outbox_worker, outbox_ready{home});
   run();
   CHECK(listed(bob));
   CHECK(std::none_of(frames->begin() + 1, frames->end(),
@@ -161,13 +161,13 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(fixture,
                   "readers of the feed hear of what no client is told") {
-  auto courier = start_courier();
-  lead(courier);
+  auto outbox_worker = start_outbox_worker();
+  lead(outbox_worker);
   const create_user command{ann, "Ann", "", 1};
   CHECK(
     ask<apply_result>(replicas->at(shard_of(ann)), to(shard_of(ann), command))
       ->untold);
-  tell(courier, outbox_ready{shard_of(ann), 0, true});
+  tell(outbox_worker, outbox_ready{shard_of(ann), 0, true});
   run();
   REQUIRE(frames->size() == 1);
   CHECK(frames->at(0).users->empty());
@@ -177,7 +177,7 @@ TEST_CASE_FIXTURE(fixture,
 TEST_CASE_FIXTURE(fixture, "a new leader deletes old events from the feed") {
   auto& store = disk.db->state();
   converse({ann, bob});
-  auto courier = start_courier();
+  auto outbox_worker = start_outbox_worker();
   const auto say = [this](std::uint64_t minute) {
     const append_message command{
       tea,
@@ -191,11 +191,11 @@ TEST_CASE_FIXTURE(fixture, "a new leader deletes old events from the feed") {
   for (const auto minute : {1, 2, 3})
     say(minute);
   const auto lead_again = [&](unix_ms keep) {
-    world->feed_ms = keep;
+    services->feed_ms = keep;
     // A clock that is years ahead does no harm.
-    world->now = [] { return unix_ms{4'000'000'000'000}; };
-    lead(courier, false);
-    lead(courier);
+    services->now = [] { return unix_ms{4'000'000'000'000}; };
+    lead(outbox_worker, false);
+    lead(outbox_worker);
     return store.feed(home, 0, 10).size();
   };
   CHECK(lead_again(180'000) == 4);
@@ -210,50 +210,50 @@ TEST_CASE_FIXTURE(fixture, "a new leader deletes old events from the feed") {
 
 TEST_CASE_FIXTURE(fixture,
                   "the outbox of a shard that is led elsewhere is ignored") {
-  auto courier = start_courier();
+  auto outbox_worker = start_outbox_worker();
   converse({ann, bob});
-  tell(courier, outbox_ready{home});
+  tell(outbox_worker, outbox_ready{home});
   run();
   CHECK(rows_left() == 2);
-  lead(courier);
+  lead(outbox_worker);
   CHECK(rows_left() == 0);
-  lead(courier, false);
-  tell(courier, outbox_ready{home});
+  lead(outbox_worker, false);
+  tell(outbox_worker, outbox_ready{home});
   run();
 }
 
 TEST_CASE_FIXTURE(fixture, "failed rows are repeated until they succeed") {
   REQUIRE(shard_of(ann) != shard_of(bob));
   REQUIRE(shard_of(bob) != home);
-  auto courier = start_courier();
-  lead(courier);
+  auto outbox_worker = start_outbox_worker();
+  lead(outbox_worker);
   const auto away = replicas->at(shard_of(bob));
   replicas->erase(shard_of(bob));
   converse({ann, bob});
-  tell(courier, outbox_ready{home});
+  tell(outbox_worker, outbox_ready{home});
   run();
   CHECK(listed(ann));
   CHECK_FALSE(listed(bob));
   CHECK(rows_left() == 1);
-  advance(limits::courier_retry_max * 2);
+  advance(limits::outbox_worker_retry_max * 2);
   CHECK(rows_left() == 1);
   (*replicas)[shard_of(bob)] = away;
-  advance(limits::courier_retry_max);
+  advance(limits::outbox_worker_retry_max);
   CHECK(listed(bob));
   CHECK(rows_left() == 0);
 }
 
 TEST_CASE_FIXTURE(fixture, "an outbox of many pages is processed completely") {
-  auto courier = start_courier();
-  lead(courier);
+  auto outbox_worker = start_outbox_worker();
+  lead(outbox_worker);
   std::vector<user_id> who;
-  for (std::size_t i = 0; i < 3 * limits::courier_window + 1; ++i) {
+  for (std::size_t i = 0; i < 3 * limits::outbox_worker_window + 1; ++i) {
     who.push_back(user_id{"m" + std::to_string(1000 + i)});
     if (!replicas->contains(shard_of(who.back())))
       add(shard_of(who.back()));
   }
   converse(who);
-  tell(courier, outbox_ready{home});
+  tell(outbox_worker, outbox_ready{home});
   run();
   CHECK(rows_left() == 0);
   for (const auto& user : who)
@@ -272,8 +272,8 @@ struct contacts : fixture {
       CHECK(
         ask<apply_result>(replicas->at(shard_of(user)),
                           to(shard_of(user), create_user{user, "", "", 1})));
-    courier = start_courier();
-    tell(courier, leadership{shard_of(ann), true, true, log_term{1}});
+    outbox_worker = start_outbox_worker();
+    tell(outbox_worker, leadership{shard_of(ann), true, true, log_term{1}});
     run();
   }
 
@@ -286,7 +286,7 @@ struct contacts : fixture {
   }
 
   void work() {
-    tell(courier, outbox_ready{shard_of(ann)});
+    tell(outbox_worker, outbox_ready{shard_of(ann)});
     run();
   }
 
@@ -298,7 +298,7 @@ struct contacts : fixture {
     return disk.db->state().outbox(shard_of(ann), 0, 9).size();
   }
 
-  courier_actor courier;
+  outbox_worker_actor outbox_worker;
 };
 
 } // namespace
@@ -352,7 +352,7 @@ TEST_CASE_FIXTURE(
   CHECK(rows() == 1);
   CHECK(frames->empty());
   (*replicas)[shard_of(bob)] = away;
-  advance(limits::courier_retry_max);
+  advance(limits::outbox_worker_retry_max);
   CHECK(watchers() == std::vector{ann});
   CHECK(rows() == 0);
   CHECK(frames->size() == 1);
@@ -364,13 +364,13 @@ TEST_CASE(
     CAPTURE(seed);
     fixture node;
     std::mt19937 rng{seed};
-    auto courier = node.start_courier();
-    node.lead(courier);
+    auto outbox_worker = node.start_outbox_worker();
+    node.lead(outbox_worker);
     node.converse({ann, bob, cat});
-    node.tell(courier, outbox_ready{node.home});
-    node.tell(courier, leadership{node.home, false, false, log_term{1}});
-    node.tell(courier, leadership{node.home, true, true, log_term{2}});
-    node.tell(courier, outbox_ready{node.home});
+    node.tell(outbox_worker, outbox_ready{node.home});
+    node.tell(outbox_worker, leadership{node.home, false, false, log_term{1}});
+    node.tell(outbox_worker, leadership{node.home, true, true, log_term{2}});
+    node.tell(outbox_worker, outbox_ready{node.home});
     node.run_shuffled(rng);
     CHECK(node.rows_left() == 0);
     CHECK(node.listed(ann));
@@ -379,4 +379,4 @@ TEST_CASE(
   }
 }
 
-} // namespace courier_test
+} // namespace outbox_worker_test

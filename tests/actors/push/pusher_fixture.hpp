@@ -1,8 +1,8 @@
 // A conversation of two users. One of them is offline and has a device.
 #pragma once
 
-#include "actors/push/pusher.hpp"
 #include "actors/outbox/outbox_worker.hpp"
+#include "actors/push/pusher.hpp"
 #include "tests/fixtures/actors/fake_actors.hpp"
 #include "tests/fixtures/cluster/replica_node.hpp"
 
@@ -28,15 +28,15 @@ struct fake_sender : push::sender {
   std::vector<std::pair<push::request, push::on_answer>> requests;
 };
 
-/// Ann and Bob talk, and Bob has a device. Courier and pusher are real.
+/// Ann and Bob talk, and Bob has a device. Outbox worker and pusher are real.
 struct pusher_fixture : replica_node {
   pusher_fixture() {
     for (const auto shard : {home, shard_of(ann), shard_of(bob)})
       if (!replicas->contains(shard))
         add(shard);
-    world->now = [] { return unix_ms{5'000'000}; };
-    world->relays.push_back(spawn<fake_relay_impl>(frames));
-    courier = keep(spawn_courier(system(), world, 1U));
+    services->now = [] { return unix_ms{5'000'000}; };
+    services->relays.push_back(spawn<fake_relay_impl>(frames));
+    outbox_worker = keep(spawn_outbox_worker(system(), services, 1U));
     start();
     for (const auto& user : {ann, bob})
       run_at(shard_of(user), create_user{user, "", "", 1});
@@ -47,20 +47,20 @@ struct pusher_fixture : replica_node {
   }
   ~pusher_fixture() {
     kill(pusher);
-    kill(courier);
-    kill(world->relays.front());
+    kill(outbox_worker);
+    kill(services->relays.front());
   }
 
   void start() {
     pusher = keep(
-      spawn_pusher(system(), {world, &disk.db->state(), sender,
+      spawn_pusher(system(), {services, &disk.db->state(), sender,
                               std::make_shared<const push::request_maker>(
                                 push::accounts{"secret", "", {}, {}}),
                               stats, 1U}));
     for (const auto& [shard, replica] : *replicas) {
-      const leadership news{shard, true, true, log_term{1}};
-      tell(courier, news);
-      tell(pusher, news);
+      const leadership message{shard, true, true, log_term{1}};
+      tell(outbox_worker, message);
+      tell(pusher, message);
     }
     run();
   }
@@ -76,7 +76,7 @@ struct pusher_fixture : replica_node {
   }
 
   void wake(shard_id shard) {
-    tell(courier, outbox_ready{shard});
+    tell(outbox_worker, outbox_ready{shard});
     tell(pusher, outbox_ready{shard});
     run();
   }
@@ -129,29 +129,29 @@ struct pusher_fixture : replica_node {
   }
 
   /// Creates a group of Ann and `count` new users.
-  conv_id make_hall(std::size_t count, int devices) {
+  conv_id make_hub(std::size_t count, int devices) {
     auto many = make_people(count, devices);
     many.push_back(ann);
     std::sort(many.begin(), many.end());
     int number = 43; // after `tea`
     while (shard_of(conv_id{"g:" + std::to_string(number)}) != home)
       ++number;
-    const conv_id hall{"g:" + std::to_string(number)};
-    run_at(home, create_conversation{hall, conv_kind::group, ann, "", many, 1});
+    const conv_id hub{"g:" + std::to_string(number)};
+    run_at(home, create_conversation{hub, conv_kind::group, ann, "", many, 1});
     for (const auto& user : many)
-      run_at(home, note_reach{hall, user, 1, true});
+      run_at(home, note_reach{hub, user, 1, true});
     for (int i = 0; i < 4; ++i)
       settle(); // the users' shards report the devices
-    return hall;
+    return hub;
   }
 
-  /// Tells the user's shard about news in so many conversations.
+  /// Tells the user's shard about new messages in so many conversations.
   void note(const user_id& user, std::size_t conversations) {
     const auto shard = shard_of(user);
     for (std::size_t i = 0; i < conversations; ++i)
       tell(replicas->at(shard),
-           to(shard, note_news{user, conv_id{"g:" + std::to_string(i)},
-                               message_seq{1}, 1}));
+           to(shard, queue_push{user, conv_id{"g:" + std::to_string(i)},
+                                message_seq{1}, 1}));
     run();
   }
 
@@ -171,14 +171,14 @@ struct pusher_fixture : replica_node {
 
   std::size_t waiting() {
     return disk.db->state().pushes(shard_of(bob), {}, 9).size()
-           + disk.db->state().news(home, {}, 9).size();
+           + disk.db->state().unpushed(home, {}, 9).size();
   }
 
   std::shared_ptr<std::vector<fan_out>> frames
     = std::make_shared<std::vector<fan_out>>();
   std::shared_ptr<fake_sender> sender = std::make_shared<fake_sender>();
   std::shared_ptr<push_stats> stats = std::make_shared<push_stats>();
-  courier_actor courier;
+  outbox_worker_actor outbox_worker;
   pusher_actor pusher;
   std::uint64_t said = 0;
 };

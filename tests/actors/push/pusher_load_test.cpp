@@ -20,8 +20,8 @@ TEST_CASE_FIXTURE(pusher_fixture, "one user's devices do not block others") {
 
 TEST_CASE_FIXTURE(pusher_fixture,
                   "requests wait while too many are in progress") {
-  const auto hall = make_hall(limits::push_requests_max / 4 + 2, 4);
-  say(hall);
+  const auto hub = make_hub(limits::push_requests_max / 4 + 2, 4);
+  say(hub);
   settle();
   CHECK(sender->requests.size() == limits::push_requests_max);
   answer(200);
@@ -42,17 +42,18 @@ TEST_CASE_FIXTURE(pusher_fixture, "busy conversations do not block others") {
 
 TEST_CASE_FIXTURE(pusher_fixture,
                   "a busy group pauses after many notifications") {
-  const auto hall = make_hall(110, 1);
-  say(hall);
+  const auto hub = make_hub(110, 1);
+  say(hub);
   settle();
-  const auto news = [&] { return disk.db->state().news(home, {}, 9).size(); };
-  CHECK(news() == 0);
+  const auto unpushed
+    = [&] { return disk.db->state().unpushed(home, {}, 9).size(); };
+  CHECK(unpushed() == 0);
   CHECK(disk.db->state().pushes(shard_of(bob), {}, 999).size() >= 110);
-  say(hall);
+  say(hub);
   advance(limits::push_delay);
-  CHECK(news() == 1);
+  CHECK(unpushed() == 1);
   advance(2 * limits::push_delay);
-  CHECK(news() == 0);
+  CHECK(unpushed() == 0);
 }
 
 TEST_CASE_FIXTURE(pusher_fixture,

@@ -170,14 +170,14 @@ TEST_CASE_FIXTURE(fixture, "the receiver can ask for a longer wait") {
   CHECK(job.due() == now + 600'000);
 }
 
-TEST_CASE_FIXTURE(fixture, "a webhook without news asks again soon") {
+TEST_CASE_FIXTURE(fixture, "a webhook without changes asks again soon") {
   find({}, "c1");
   CHECK(job.status().caught_up_ms == wall);
   CHECK(job.next(now) == step::wait);
   CHECK(job.due() == now + 1'000);
   now = job.due();
   CHECK(job.question().after == "c1");
-  // The place is stored now and then, or its events could expire.
+  // The position is stored now and then, or its events could expire.
   find({}, "c2");
   now += 3'600'000;
   find({}, "c3");

@@ -54,11 +54,11 @@ public:
       test::no_credentials,
       test::no_check,
       test::no_leadership,
-      test::no_news,
+      test::no_leader_change,
       test::no_report,
       test::no_link,
       test::no_told,
-      test::no_feed_news,
+      test::no_feed_wakeups,
     };
   }
 
@@ -88,10 +88,10 @@ struct held_sender : push::sender {
 struct fixture : test::replica_node {
   fixture() {
     add(control_shard);
-    world->now = [] { return unix_ms{1'800'000'000'000}; };
-    world->router
+    services->now = [] { return unix_ms{1'800'000'000'000}; };
+    services->router
       = spawn<router_actor::stateful_impl<feed_router_state>>(replicas, script);
-    hooks = keep(spawn_webhooks(system(), {world, sender, 1}));
+    hooks = keep(spawn_webhooks(system(), {services, sender, 1}));
     lead(true);
   }
 
@@ -228,7 +228,7 @@ TEST_CASE_FIXTURE(fixture, "a webhook's address is judged when it is set") {
   };
   for (const auto* bad : {"http://a.b", "https://10.0.0.1/", "https://u@a.b"})
     CHECK(to_errc(put(bad).error()) == errc::bad_request);
-  world->push_private = true;
+  services->push_private = true;
   CHECK(to_errc(put("https://u@a.b").error()) == errc::bad_request);
   CHECK(put("http://10.0.0.1/"));
 }

@@ -12,19 +12,19 @@ using namespace caucus;
 
 namespace {
 
-using links = std::vector<conversation_link>;
+using memberships = std::vector<membership_row>;
 using rows = std::vector<frame::conv_summary>;
 
-links named(const std::vector<std::string>& names) {
-  links out;
+memberships named(const std::vector<std::string>& names) {
+  memberships out;
   for (const auto& name : names)
     out.push_back({.conv = conv_id{name}});
   return out;
 }
 
 /// "a..." is on node 1 and "b..." on node 2. Others have no node.
-std::optional<node_id> where(const conversation_link& link) {
-  switch (link.conv.value()[0]) {
+std::optional<node_id> where(const membership_row& membership) {
+  switch (membership.conv.value()[0]) {
     case 'a': return node_id{1};
     case 'b': return node_id{2};
     default: return std::nullopt;

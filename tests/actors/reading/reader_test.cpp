@@ -1,8 +1,8 @@
 // Tests the answers of the reader, with a real store.
-#include "actors/reading/reader.hpp"
 #include "actors/messages/type_ids.hpp"
-#include "tests/fixtures/actors/deterministic.hpp"
+#include "actors/reading/reader.hpp"
 #include "model/limits.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
 #include "tests/fixtures/state_filler.hpp"
 
 #include <doctest/doctest.h>
@@ -92,7 +92,7 @@ TEST_CASE_FIXTURE(fixture, "the first users of some shards are read by name") {
 TEST_CASE_FIXTURE(fixture,
                   "a page is not read for a client that has disconnected") {
   fill.converse(tea, {ann, bob});
-  const auto by = asker::of_client();
+  const auto by = cancel_token::of_client();
   const read_history asked{ann, {tea, {}, {}}, by};
   CHECK(ask<frame::reply>(reader, asked));
   by.leave();
@@ -106,8 +106,8 @@ TEST_CASE_FIXTURE(fixture,
                   "a node that no longer leads a shard does not answer "
                   "clients with its old tables") {
   fill.converse(tea, {ann, bob});
-  const conversation_link link{.conv = tea};
-  const read_sync sync{ann, {link}, {}};
+  const membership_row membership{.conv = tea};
+  const read_sync sync{ann, {membership}, {}};
   CHECK(ask<sync_rows>(reader, sync));
   floor.heard({shard_of(tea), log_index{99}}); // committed by a new leader
   const auto refused = [](const auto& answer) {
@@ -115,7 +115,7 @@ TEST_CASE_FIXTURE(fixture,
   };
   CHECK(refused(ask<sync_rows>(reader, sync)));
   CHECK(refused(ask<std::vector<frame::conv_summary>>(
-    reader, read_summaries{ann, {link}})));
+    reader, read_summaries{ann, {membership}})));
   CHECK(refused(ask<frame::reply>(reader, read_history{ann, {tea, {}, {}}})));
   const read_feed feed{{}, {{shard_of(tea), 0}}, 9};
   CHECK(refused(ask<feed_part>(reader, feed)));
@@ -124,7 +124,7 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(ask<feed_part>(reader, feed));
   floor.heard({shard_of(ann), log_index{99}});
   CHECK(refused(
-    ask<std::vector<conversation_link>>(reader, read_links{ann, "", 9})));
+    ask<std::vector<membership_row>>(reader, read_memberships{ann, "", 9})));
   CHECK(refused(ask<frame::reply>(reader, check_token{ann, {}})));
 }
 
@@ -288,8 +288,8 @@ TEST_CASE_FIXTURE(
   fill.talk(tea, ann, 5);
   fill.put(shard_of(tea),
            advance_mark{tea, bob, message_seq{4}, message_seq{2}});
-  const conversation_link gone{conv_id{"g:9"}, conv_kind::group, {}, 1};
-  const conversation_link here{tea, conv_kind::group, {}, 1};
+  const membership_row gone{conv_id{"g:9"}, conv_kind::group, {}, 1};
+  const membership_row here{tea, conv_kind::group, {}, 1};
   const auto got = ask<std::vector<frame::conv_summary>>(
     reader, read_summaries{bob, {gone, here}});
   REQUIRE(got);
@@ -339,7 +339,7 @@ TEST_CASE_FIXTURE(fixture,
     const conv_id conv{"g:" + std::to_string(i)};
     fill.converse(conv, {ann});
     fill.talk(conv, ann, 1, limits::body_bytes_max - 2);
-    query.links.push_back({conv, conv_kind::group, {}, 1});
+    query.memberships.push_back({conv, conv_kind::group, {}, 1});
   }
   const auto got = ask<std::vector<frame::conv_summary>>(reader, query);
   REQUIRE(got);
@@ -348,7 +348,7 @@ TEST_CASE_FIXTURE(fixture,
 
 TEST_CASE_FIXTURE(fixture, "only members get a summary") {
   fill.converse(tea, {ann, bob});
-  const conversation_link here{tea, conv_kind::group, {}, 1};
+  const membership_row here{tea, conv_kind::group, {}, 1};
   const auto got = ask<std::vector<frame::conv_summary>>(
     reader, read_summaries{cat, {here}});
   REQUIRE(got);
@@ -420,7 +420,7 @@ TEST_CASE_FIXTURE(fixture, "the check of a token returns the user's row") {
 TEST_CASE_FIXTURE(
   fixture, "services and admins read conversations without being in them") {
   fill.converse(tea, {ann, bob});
-  const conversation_link here{tea, conv_kind::group, {}, 1};
+  const membership_row here{tea, conv_kind::group, {}, 1};
   read_history page{cat, {tea, {}, {}}};
   CHECK(ask<frame::reply>(reader, page).error() == errc::conv_not_found);
   page.privileged = true;

@@ -20,16 +20,16 @@ struct fixture {
   void talk(int n, std::uint64_t head, std::size_t bytes = 10) {
     fill.converse(conv(n), {ann, bob});
     fill.talk(conv(n), ann, head, bytes);
-    links.push_back({conv(n), conv_kind::group, {}, 1});
+    memberships.push_back({conv(n), conv_kind::group, {}, 1});
   }
 
   sync_rows load(frame::since_list since) {
-    return load_sync(disk.db->state(), {bob, links, std::move(since)});
+    return load_sync(disk.db->state(), {bob, memberships, std::move(since)});
   }
 
   caucus::test::shard_disk disk;
   caucus::test::state_filler fill{disk.db->state()};
-  std::vector<conversation_link> links;
+  std::vector<membership_row> memberships;
 };
 
 std::uint64_t first_of(const frame::sync_row& row) {

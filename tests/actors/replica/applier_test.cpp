@@ -1,8 +1,8 @@
 // Tests how the applier batches jobs, and what it does after a failure.
-#include "actors/replica/disk_writers.hpp"
 #include "actors/messages/type_ids.hpp"
-#include "tests/fixtures/actors/deterministic.hpp"
+#include "actors/replica/disk_writers.hpp"
 #include "model/log/command.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
 #include "tests/fixtures/actors/no_members.hpp"
 #include "tests/fixtures/actors/shard_disk.hpp"
 #include "tests/fixtures/shard_names.hpp"

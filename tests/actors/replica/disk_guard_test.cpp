@@ -1,9 +1,9 @@
 // Tests which actors learn that a disk is slow or full.
-#include "actors/runtime/actor_clock.hpp"
 #include "actors/replica/disk_writers.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "model/limits.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
 #include "tests/fixtures/cluster/link_nodes.hpp"
-#include "model/limits.hpp"
 
 #include <doctest/doctest.h>
 
@@ -20,18 +20,18 @@ namespace {
 
 struct guarded_disk : test::deterministic {
   guarded_disk() {
-    world->node = node_id{3};
-    world->steward
-      = as_actor<steward_actor>(spawn<recorder>("steward", steward));
+    services->node = node_id{3};
+    services->rebalancer
+      = as_actor<rebalancer_actor>(spawn<recorder>("rebalancer", rebalancer));
     guard = keep(spawn_disk_guard(
-      system(),
-      disk_guard_deps{world, {stats}, [free = free] { return *free; }, 1000}));
+      system(), disk_guard_deps{
+                  services, {stats}, [free = free] { return *free; }, 1000}));
     run();
   }
-  ~guarded_disk() { world->clear(); }
+  ~guarded_disk() { services->clear(); }
 
-  services_ptr world = std::make_shared<services>();
-  std::shared_ptr<record> steward = std::make_shared<record>();
+  services_ptr services = std::make_shared<node_services>();
+  std::shared_ptr<record> rebalancer = std::make_shared<record>();
   std::shared_ptr<disk_stats> stats = std::make_shared<disk_stats>();
   std::shared_ptr<std::optional<std::uint64_t>> free
     = std::make_shared<std::optional<std::uint64_t>>(5000);
@@ -40,32 +40,33 @@ struct guarded_disk : test::deterministic {
 
 } // namespace
 
-TEST_CASE_FIXTURE(guarded_disk,
-                  "a hanging write is reported to the steward before it ends") {
+TEST_CASE_FIXTURE(
+  guarded_disk,
+  "a hanging write is reported to the rebalancer before it ends") {
   advance(limits::disk_look_interval);
-  CHECK(steward->all<node_fitness>().empty());
+  CHECK(rebalancer->all<node_fitness>().empty());
   const disk_batch write{*stats, &system()};
   advance(limits::disk_slow + limits::disk_look_interval);
-  const auto told = steward->all<node_fitness>();
+  const auto told = rebalancer->all<node_fitness>();
   REQUIRE(told.size() == 1);
   CHECK(told[0].node == node_id{3});
   CHECK(told[0].obstacle == lead_obstacle::slow_disk);
-  CHECK(world->room == disk_room::enough);
+  CHECK(services->room == disk_room::enough);
 }
 
 TEST_CASE_FIXTURE(guarded_disk, "all actors see how much space is free, and "
-                                "the steward is told once per change") {
+                                "the rebalancer is told once per change") {
   *free = 900;
   advance(limits::disk_look_interval);
-  CHECK(world->room == disk_room::low);
+  CHECK(services->room == disk_room::low);
   *free = 200;
   advance(4 * limits::disk_look_interval);
-  CHECK(world->room == disk_room::exhausted);
-  CHECK(steward->all<node_fitness>().size() == 1);
+  CHECK(services->room == disk_room::exhausted);
+  CHECK(rebalancer->all<node_fitness>().size() == 1);
   *free = 2000;
   advance(limits::disk_look_interval);
-  CHECK(world->room == disk_room::enough);
-  const auto told = steward->all<node_fitness>();
+  CHECK(services->room == disk_room::enough);
+  const auto told = rebalancer->all<node_fitness>();
   REQUIRE(told.size() == 2);
   CHECK(told[0].obstacle == lead_obstacle::low_disk);
   CHECK(told[1].obstacle == lead_obstacle::none);
@@ -76,7 +77,7 @@ TEST_CASE_FIXTURE(
   "writes are allowed if the file system does not report its free space") {
   free->reset();
   advance(limits::disk_look_interval);
-  CHECK(world->room == disk_room::enough);
+  CHECK(services->room == disk_room::enough);
 }
 
 } // namespace disk_guard_test

@@ -1,6 +1,6 @@
 // Tests how the log writer batches writes and syncs.
-#include "actors/replica/disk_writers.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/replica/disk_writers.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
 #include "tests/fixtures/actors/no_members.hpp"
 #include "tests/fixtures/actors/shard_disk.hpp"

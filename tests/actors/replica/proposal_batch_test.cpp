@@ -162,11 +162,11 @@ TEST_CASE("barriers share an entry with each other and with waiting commands") {
   CHECK(commands_in(*b.take()) == 1);
   b.submitted(log_index{2});
   CHECK(answers(b, log_index{1}) == std::vector{1, 2});
-  std::vector<std::pair<int, std::size_t>> places;
-  b.applied(log_index{2}, [&](int who, std::size_t place) {
-    places.emplace_back(who, place);
+  std::vector<std::pair<int, std::size_t>> positions;
+  b.applied(log_index{2}, [&](int who, std::size_t position) {
+    positions.emplace_back(who, position);
   });
-  CHECK(places
+  CHECK(positions
         == std::vector<std::pair<int, std::size_t>>{{4, 0},
                                                     {3, batch::no_command}});
   CHECK(b.size() == 0);

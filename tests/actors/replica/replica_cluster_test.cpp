@@ -19,9 +19,10 @@ namespace {
 /// Proposes one user after the other without waiting. Stores the answers.
 struct client_state {
   static inline const char* name = "client";
-  client_state(courier_actor::pointer self, std::shared_ptr<replica_actor> to)
+  client_state(outbox_worker_actor::pointer self,
+               std::shared_ptr<replica_actor> to)
     : self_(self), to_(std::move(to)) {}
-  courier_actor::behavior_type make_behavior() {
+  outbox_worker_actor::behavior_type make_behavior() {
     return {[](const outbox_ready&) {}, [](const leadership&) {},
             [this](caf::tick_atom) { propose_one(); }};
   }
@@ -36,10 +37,10 @@ struct client_state {
   std::set<errc> failures;
 
 private:
-  courier_actor::pointer self_;
+  outbox_worker_actor::pointer self_;
   std::shared_ptr<replica_actor> to_;
 };
-using client = courier_actor::stateful_impl<client_state>;
+using client = outbox_worker_actor::stateful_impl<client_state>;
 
 bool everywhere(replica_cluster& cluster, std::size_t n) {
   return cluster.has_user(0, n) && cluster.has_user(1, n)
@@ -346,7 +347,7 @@ TEST_CASE("a leader without free space refuses writes, and its successor "
     return cluster.ask<apply_result>(cluster.replica(at),
                                      replica_cluster::user(n));
   };
-  cluster.node(*old).world->room = disk_room::low;
+  cluster.node(*old).services->room = disk_room::low;
   CHECK(ask(*old, 0).error() == errc::unavailable);
   const auto next = hand_over(cluster, *old);
   cluster.advance(100ms);
@@ -368,7 +369,7 @@ TEST_CASE("if no node has free space, clients are refused without retries") {
         .error());
   };
   for (std::size_t i = 0; i < 3; ++i)
-    cluster.node(i).world->room = disk_room::low;
+    cluster.node(i).services->room = disk_room::low;
   CHECK(refused(0) == errc::unavailable); // a successor may have room
   cluster.advance(limits::hand_over_time);
   CHECK(refused(1) == errc::overloaded);
@@ -382,7 +383,7 @@ TEST_CASE("if no node has free space, clients are refused without retries") {
       propose{replica_cluster::shard,
               std::make_shared<const std::string>(encode_command(small))}));
   for (std::size_t i = 0; i < 3; ++i)
-    cluster.node(i).world->room = disk_room::enough;
+    cluster.node(i).services->room = disk_room::enough;
   CHECK(cluster.ask<apply_result>(cluster.replica(*leader),
                                   replica_cluster::user(2)));
 }
@@ -394,7 +395,7 @@ TEST_CASE(
   REQUIRE(leader.has_value());
   cluster.advance(1s);
   const auto poor = (*leader + 1) % 3;
-  auto& room = cluster.node(poor).world->room;
+  auto& room = cluster.node(poor).services->room;
   const auto before = cluster.status(poor);
   room = disk_room::exhausted;
   for (std::size_t n = 0; n < 10; ++n)
@@ -418,12 +419,12 @@ TEST_CASE("a cluster takes access away until its disks are exhausted") {
   const auto revoke
     = make_proposal(replica_cluster::shard, end_tokens{user_id{"u"}});
   for (std::size_t i = 0; i < 3; ++i)
-    cluster.node(i).world->room = disk_room::low;
+    cluster.node(i).services->room = disk_room::low;
   cluster.advance(10s);
   CHECK_FALSE(cluster.ask<apply_result>(cluster.replica(*leader),
                                         replica_cluster::user(0)));
   CHECK(cluster.ask<apply_result>(cluster.replica(*leader), revoke));
-  cluster.node(*leader).world->room = disk_room::exhausted;
+  cluster.node(*leader).services->room = disk_room::exhausted;
   CHECK_FALSE(cluster.ask<apply_result>(cluster.replica(*leader), revoke));
 }
 
@@ -435,10 +436,10 @@ TEST_CASE("a leader with room keeps the reserve of its majority") {
   const auto commit = [&](const propose& proposal) {
     return cluster.ask<apply_result>(cluster.replica(*leader), proposal);
   };
-  auto& first = *cluster.node((*leader + 1) % 3).world;
-  auto& second = *cluster.node((*leader + 2) % 3).world;
+  auto& first = *cluster.node((*leader + 1) % 3).services;
+  auto& second = *cluster.node((*leader + 2) % 3).services;
   first.room = second.room = disk_room::low;
-  auto& known = cluster.node(*leader).world->low_disks;
+  auto& known = cluster.node(*leader).services->low_disks;
   known.put(first.node, true);
   CHECK(commit(replica_cluster::user(0))); // it has yet to hear of the second
   known.put(second.node, true);

@@ -57,8 +57,8 @@ TEST_CASE_FIXTURE(replica_node, "after a restart, unapplied log entries are "
   CHECK_FALSE(disk.db->state().user(user_in(shard, 99)));
   restart();
   CHECK(disk.db->state().user(user_in(shard, 99)));
-  REQUIRE_FALSE(courier_news().news.empty());
-  CHECK(courier_news().news.back().applied_all);
+  REQUIRE_FALSE(outbox_worker_got().leaderships.empty());
+  CHECK(outbox_worker_got().leaderships.back().applied_all);
   const auto found = disk.load(shard);
   CHECK(found.applied == found.entries.back().index);
 }
@@ -81,7 +81,7 @@ TEST_CASE_FIXTURE(replica_node, "a long log is replayed in parts") {
   restart();
   CHECK(disk.log->reads >= 3);
   CHECK(disk.db->state().user(user_in(shard, 11)));
-  CHECK(courier_news().news.back().applied_all);
+  CHECK(outbox_worker_got().leaderships.back().applied_all);
 }
 
 TEST_CASE_FIXTURE(replica_node, "new entries are applied from memory") {
@@ -114,7 +114,7 @@ TEST_CASE_FIXTURE(replica_node, "many entries cause a snapshot and a "
   }
   CHECK(order == std::vector<std::string>{"snapshot", "compact"});
   restart();
-  CHECK(courier_news().news.back().applied_all);
+  CHECK(outbox_worker_got().leaderships.back().applied_all);
   const auto again = ask<apply_result>(replicas->at(shard), to(shard, user(0)));
   REQUIRE(again);
   CHECK(again->error == errc::user_exists);

@@ -25,9 +25,10 @@ create_user user(std::size_t n, shard_id home = shard) {
 /// their arrival.
 struct proposer_state {
   static inline const char* name = "proposer";
-  proposer_state(courier_actor::pointer self, replica_actor to, shard_id home)
+  proposer_state(outbox_worker_actor::pointer self, replica_actor to,
+                 shard_id home)
     : self_(self), to_(std::move(to)), home_(home) {}
-  courier_actor::behavior_type make_behavior() {
+  outbox_worker_actor::behavior_type make_behavior() {
     return {[](const outbox_ready&) {}, [](const leadership&) {},
             [this](caf::tick_atom) { propose_one(); }};
   }
@@ -43,12 +44,12 @@ struct proposer_state {
   std::vector<std::pair<std::size_t, errc>> failures;
 
 private:
-  courier_actor::pointer self_;
+  outbox_worker_actor::pointer self_;
   replica_actor to_;
   shard_id home_;
   std::size_t next_ = 0;
 };
-using proposer = courier_actor::stateful_impl<proposer_state>;
+using proposer = outbox_worker_actor::stateful_impl<proposer_state>;
 
 /// A disk that hangs until it gets a flush.
 struct slow_writer_state {
@@ -79,13 +80,13 @@ std::size_t commands_in(const log_entry& entry) {
 TEST_CASE_FIXTURE(
   replica_node, "a single voter becomes leader and reports when it is ready") {
   add(shard);
-  const auto& news = courier_news().news;
-  REQUIRE(news.size() == 2);
-  CHECK(news[0].leading);
-  CHECK_FALSE(news[0].applied_all);
-  CHECK(news[1].leading);
-  CHECK(news[1].applied_all);
-  CHECK(news[1].shard == shard);
+  const auto& leaderships = outbox_worker_got().leaderships;
+  REQUIRE(leaderships.size() == 2);
+  CHECK(leaderships[0].leading);
+  CHECK_FALSE(leaderships[0].applied_all);
+  CHECK(leaderships[1].leading);
+  CHECK(leaderships[1].applied_all);
+  CHECK(leaderships[1].shard == shard);
 }
 
 TEST_CASE_FIXTURE(replica_node, "a proposal is answered when it is durable and "
@@ -137,15 +138,15 @@ TEST_CASE_FIXTURE(replica_node,
   advance(std::chrono::seconds{5});
   const auto result = ask<apply_result>(replica, to(shard, user(0)));
   CHECK(result.error() == errc::unavailable);
-  CHECK(courier_news().news.empty());
+  CHECK(outbox_worker_got().leaderships.empty());
 }
 
 TEST_CASE_FIXTURE(replica_node, "a slow disk delays answers but loses none") {
   auto replica = add(shard);
   auto from = spawn<proposer>(replica, shard);
-  const auto disk_thread = world->log_writer;
+  const auto disk_thread = services->log_writer;
   auto gate = spawn<slow_writer>(disk_thread);
-  world->log_writer = gate;
+  services->log_writer = gate;
   tell(from, caf::tick_atom_v);
   tell(from, caf::tick_atom_v);
   run();
@@ -156,13 +157,13 @@ TEST_CASE_FIXTURE(replica_node, "a slow disk delays answers but loses none") {
   run();
   CHECK(state<proposer>(from).answers.size() == 2);
   CHECK(state<proposer>(from).failures.empty());
-  world->log_writer = disk_thread;
+  services->log_writer = disk_thread;
 }
 
 TEST_CASE_FIXTURE(replica_node, "too many proposals are refused") {
   auto replica = add(shard);
   auto from = spawn<proposer>(replica, shard);
-  kill(world->log_writer);
+  kill(services->log_writer);
   for (std::size_t i = 0; i < limits::shard_pending_max + 3; ++i)
     tell(from, caf::tick_atom_v);
   run();
@@ -171,7 +172,8 @@ TEST_CASE_FIXTURE(replica_node, "too many proposals are refused") {
   CHECK(failures[0].second == errc::unavailable);
 }
 
-TEST_CASE_FIXTURE(replica_node, "new outbox rows are reported to the courier") {
+TEST_CASE_FIXTURE(replica_node,
+                  "new outbox rows are reported to the outbox worker") {
   const auto conv = conv_id{"g:77"};
   const auto home = shard_of(conv);
   auto replica = add(home);
@@ -184,8 +186,8 @@ TEST_CASE_FIXTURE(replica_node, "new outbox rows are reported to the courier") {
   const auto result = ask<apply_result>(replica, to(home, command));
   REQUIRE(result);
   CHECK(result->outbox_rows == 2);
-  REQUIRE(courier_news().ready.size() == 1);
-  CHECK(courier_news().ready[0].shard == home);
+  REQUIRE(outbox_worker_got().ready.size() == 1);
+  CHECK(outbox_worker_got().ready[0].shard == home);
 }
 
 TEST_CASE("answers stay in order under every schedule") {

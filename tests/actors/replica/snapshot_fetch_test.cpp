@@ -1,10 +1,10 @@
 // Tests how a node fetches the tables of another one.
 #include "actors/replica/snapshot_transfer.hpp"
+#include "model/limits.hpp"
+#include "storage/format/checksum.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
 #include "tests/fixtures/cluster/link_nodes.hpp"
-#include "model/limits.hpp"
 #include "tests/fixtures/state_filler.hpp"
-#include "storage/format/checksum.hpp"
 
 #include <doctest/doctest.h>
 
@@ -27,20 +27,20 @@ const node_id there{5};
 
 struct fixture : caucus::test::deterministic {
   fixture() {
-    world->links.put(there, caf::actor_cast<link_actor>(
-                              spawn<caucus::test::recorder>("link", asked)));
+    services->links.put(there, caf::actor_cast<link_actor>(
+                                 spawn<caucus::test::recorder>("link", asked)));
     asked->answer = [this](const caf::message& message) {
       return answer(message.get_as<snapshot_chunk_request>(0));
     };
     source = keep(spawn_snapshot_source(system(), &from.db->snapshots()));
-    fetch = keep(spawn_snapshot_fetch(system(), world, &to.db->snapshots(),
+    fetch = keep(spawn_snapshot_fetch(system(), services, &to.db->snapshots(),
                                       to.fatal.handler()));
     fill.converse(group, {ann});
     if (!to.log->create(shard, replica_id{9}, nullptr).ok())
       throw std::runtime_error("no replica");
   }
 
-  ~fixture() { world->clear(); }
+  ~fixture() { services->clear(); }
 
   /// The answer of the other node's source, or what a test makes of it.
   caf::message answer(const snapshot_chunk_request& request) {
@@ -92,7 +92,7 @@ struct fixture : caucus::test::deterministic {
   std::shared_ptr<caucus::test::record> asked
     = std::make_shared<caucus::test::record>();
   std::function<bool()> broken;
-  services_ptr world = std::make_shared<services>();
+  services_ptr services = std::make_shared<node_services>();
   snapshot_source_actor source;
   snapshot_fetch_actor fetch;
 };
@@ -164,10 +164,10 @@ TEST_CASE_FIXTURE(fixture,
   advance(50ms);
   const auto after = asked->all<snapshot_chunk_request>().back().after;
   CHECK_FALSE(after.empty());
-  world->links.drop(there); // now the link is down for a while
+  services->links.drop(there); // now the link is down for a while
   advance(5s);
-  world->links.put(there, caf::actor_cast<link_actor>(
-                            spawn<caucus::test::recorder>("link", asked)));
+  services->links.put(there, caf::actor_cast<link_actor>(
+                               spawn<caucus::test::recorder>("link", asked)));
   advance(3s);
   CHECK(*heard == errc::none);
   CHECK(install(meta) == 100);

@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-namespace caucus::test::router_news_test {
+namespace caucus::test::router_leaders_test {
 namespace {
 
 /// Node 0 with two relays and a link to node 5. All three record their
@@ -13,9 +13,9 @@ namespace {
 class router_and_peer : public deterministic {
 public:
   router_and_peer() {
-    here.world->links.put(peer, as_actor<link_actor>(note("link")));
+    here.services->links.put(peer, as_actor<link_actor>(note("link")));
   }
-  ~router_and_peer() { here.world->clear(); }
+  ~router_and_peer() { here.services->clear(); }
 
   /// Breaks or restores the link to node 5.
   void link(bool up) {
@@ -24,7 +24,7 @@ public:
   }
 
   void leads(log_term term) {
-    tell(router, leader_news{shard, term, peer, true});
+    tell(router, leader_change{shard, term, peer, true});
     run();
   }
 
@@ -43,7 +43,7 @@ public:
                  [this](std::string who, std::shared_ptr<record> into) {
                    return spawn<recorder>(std::move(who), std::move(into));
                  }};
-  router_actor router = keep(spawn_router(system(), here.world));
+  router_actor router = keep(spawn_router(system(), here.services));
 
 private:
   caf::actor note(std::string who) {
@@ -121,4 +121,4 @@ TEST_CASE_FIXTURE(
 }
 
 } // namespace
-} // namespace caucus::test::router_news_test
+} // namespace caucus::test::router_leaders_test

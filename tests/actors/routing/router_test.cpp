@@ -1,6 +1,6 @@
 // Tests where the router sends calls and queries.
-#include "tests/fixtures/cluster/link_nodes.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"
+#include "tests/fixtures/cluster/link_nodes.hpp"
 
 #include <doctest/doctest.h>
 
@@ -75,8 +75,8 @@ struct with_router : fake_node {
     other->shards.clear();
     for (std::uint16_t i = 0; i < limits::group_count; ++i)
       other->shards.push_back(spawn<scripted_shard_impl>(i, shard_log));
-    other->replicas = world->replicas;
-    other->readers = world->readers;
+    other->replicas = services->replicas;
+    other->readers = services->readers;
     router = keep(spawn_router(system(), other));
     for (std::uint16_t i = 0; i < limits::group_count; ++i)
       tell(router, leadership{shard_id{i}, true, true, log_term{1}});
@@ -86,7 +86,7 @@ struct with_router : fake_node {
   ~with_router() { other->clear(); }
 
   std::shared_ptr<shard_script> shard_log = std::make_shared<shard_script>();
-  services_ptr other = std::make_shared<services>();
+  services_ptr other = std::make_shared<node_services>();
   router_actor router;
 };
 
@@ -184,7 +184,7 @@ TEST_CASE_FIXTURE(with_router, "users on several nodes are merged") {
   other->links.put(node_id{5},
                    caf::actor_cast<link_actor>(spawn<recorder>("link", heard)));
   for (const std::uint16_t shard : {5, 6})
-    tell(router, leader_news{shard_id{shard}, log_term{2}, node_id{5}, true});
+    tell(router, leader_change{shard_id{shard}, log_term{2}, node_id{5}, true});
   run();
   // In shards of this node, as the fake disk has the users of all shards.
   for (const auto* name : {"ann", "cat", "eve"}) {
@@ -226,7 +226,7 @@ TEST_CASE_FIXTURE(with_router,
                   "a request for another node takes no turn of a reader here") {
   other->readers.push_back(spawn<fake_reader_impl>(disk, reads));
   const user_id ann{"ann"};
-  tell(router, leader_news{shard_of(ann), log_term{2}, node_id{5}, true});
+  tell(router, leader_change{shard_of(ann), log_term{2}, node_id{5}, true});
   run();
   const auto first = other->reader();
   CHECK(!ask<storage::credentials_row>(router, read_credentials{ann}));
@@ -362,14 +362,15 @@ TEST_CASE_FIXTURE(with_router,
   };
   join(node_id{5});
   const shard_id shard{3};
-  tell(router, leader_news{shard, log_term{2}, node_id{5}, true});
+  tell(router, leader_change{shard, log_term{2}, node_id{5}, true});
   run();
   CHECK(heard->all<shard_moved>().empty()); // this node was the leader
-  tell(router, leader_news{shard, log_term{2}, node_id{5}, true});
-  tell(router, leader_news{shard, log_term{1}, node_id{6}, true}); // an old one
+  tell(router, leader_change{shard, log_term{2}, node_id{5}, true});
+  tell(router,
+       leader_change{shard, log_term{1}, node_id{6}, true}); // an old one
   run();
   CHECK(heard->all<shard_moved>().empty());
-  tell(router, leader_news{shard, log_term{3}, node_id{6}, true});
+  tell(router, leader_change{shard, log_term{3}, node_id{6}, true});
   run();
   const auto moved = heard->all<shard_moved>();
   REQUIRE(moved.size() == 1);

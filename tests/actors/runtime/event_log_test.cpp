@@ -26,7 +26,7 @@ TEST_CASE("64 shards that change at once are logged in one line") {
   REQUIRE(lines.size() == 1);
   CHECK(lines[0].level == log_level::info);
   CHECK(lines[0].text
-        == "what=leader_gained shards=0-12,14-63 why=\"this node leads them "
+        == "msg=leader_gained shards=0-12,14-63 reason=\"this node leads them "
            "now\"");
 }
 
@@ -44,15 +44,15 @@ TEST_CASE("a repeated event is logged at intervals, with its count") {
   }
   CHECK(lines == 3);
   CHECK(last
-        == "what=retry_given_up shard=3 times=" + std::to_string(repeat / 100));
+        == "msg=retry_given_up shard=3 times=" + std::to_string(repeat / 100));
 }
 
 TEST_CASE("a reason cannot break out of its line") {
   event_log events;
-  events.add(log_level::error, "actor_failed", {}, "a \"b\"\nwhat=c");
+  events.add(log_level::error, "actor_failed", {}, "a \"b\"\nmsg=c");
   const auto lines = events.take_all();
   REQUIRE(lines.size() == 1);
-  CHECK(lines[0].text == "what=actor_failed why=\"a 'b' what=c\"");
+  CHECK(lines[0].text == "msg=actor_failed reason=\"a 'b' msg=c\"");
   CHECK(events.take_all().empty());
 }
 

@@ -13,7 +13,7 @@ const shard_id three{3};
 const node_id a{1};
 const node_id b{2};
 
-leader_news news(std::uint64_t term, node_id node, bool serving = true) {
+leader_change change(std::uint64_t term, node_id node, bool serving = true) {
   return {three, log_term{term}, node, serving};
 }
 
@@ -25,55 +25,55 @@ TEST_CASE("no leader is known at the start") {
   CHECK(table.served() == 0);
 }
 
-TEST_CASE("the higher term wins, whatever the order of the news") {
+TEST_CASE("the higher term wins, whatever the order of the change") {
   leader_table table;
-  CHECK(table.learn(news(5, a)));
-  CHECK(table.learn(news(6, b)));
-  CHECK(!table.learn(news(5, a)));
+  CHECK(table.learn(change(5, a)));
+  CHECK(table.learn(change(6, b)));
+  CHECK(!table.learn(change(5, a)));
   CHECK(table.server(three) == b);
-  CHECK(!table.learn(news(5, a, false))); // its term is over
+  CHECK(!table.learn(change(5, a, false))); // its term is over
   CHECK(table.server(three) == b);
   CHECK(table.served() == 1);
 }
 
-TEST_CASE("repeated news changes nothing") {
+TEST_CASE("repeated change changes nothing") {
   leader_table table;
-  CHECK(table.learn(news(5, a)));
-  CHECK(!table.learn(news(5, a)));
+  CHECK(table.learn(change(5, a)));
+  CHECK(!table.learn(change(5, a)));
 }
 
 TEST_CASE("a leader that stops serving is removed, and may serve again") {
   leader_table table;
-  table.learn(news(5, a));
-  CHECK(!table.learn(news(5, a, false)));
+  table.learn(change(5, a));
+  CHECK(!table.learn(change(5, a, false)));
   CHECK(!table.server(three));
   CHECK(table.served() == 0);
-  CHECK(table.learn(news(5, a)));
+  CHECK(table.learn(change(5, a)));
   CHECK(table.server(three) == a);
 }
 
 TEST_CASE("an unreachable node leads nothing until it reports again") {
   leader_table table;
-  table.learn(news(5, a));
+  table.learn(change(5, a));
   table.learn({shard_id{4}, log_term{2}, b, true});
   table.forget(a);
   CHECK(!table.server(three));
   CHECK(table.server(shard_id{4}) == b);
   CHECK(table.served() == 1);
-  CHECK(table.learn(news(5, a))); // it may have lost its sessions
+  CHECK(table.learn(change(5, a))); // it may have lost its sessions
 }
 
 TEST_CASE("an old leader cannot replace a newer one") {
   leader_table table;
-  table.learn(news(6, b));
+  table.learn(change(6, b));
   table.forget(b);
-  CHECK(!table.learn(news(5, a)));
+  CHECK(!table.learn(change(5, a)));
   CHECK(!table.server(three));
 }
 
 TEST_CASE("a report lists everything that a node leads") {
   leader_table table;
-  table.learn(news(5, a));
+  table.learn(change(5, a));
   table.learn({shard_id{4}, log_term{2}, b, true});
   const auto led = table.led_by(a);
   REQUIRE(led.size() == 1);

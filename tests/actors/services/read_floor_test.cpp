@@ -95,17 +95,17 @@ TEST_CASE("the control group and invalid shards have no floor") {
 TEST_CASE(
   "a link sends the floors that have risen, and all of them to a new peer") {
   read_floor floor;
-  floor_news news;
-  CHECK(news.take(floor).empty());
+  told_positions told;
+  CHECK(told.take(floor).empty());
   floor.heard({five, log_index{4}});
   floor.showing(six, log_index{9});
-  CHECK(rows_of(news.take(floor))
+  CHECK(rows_of(told.take(floor))
         == rows{{five, log_index{4}}, {six, log_index{9}}});
-  CHECK(news.take(floor).empty());
+  CHECK(told.take(floor).empty());
   floor.showing(five, log_index{5});
-  CHECK(rows_of(news.take(floor)) == rows{{five, log_index{5}}});
-  news.clear();
-  CHECK(news.take(floor).size() == 2);
+  CHECK(rows_of(told.take(floor)) == rows{{five, log_index{5}}});
+  told.clear();
+  CHECK(told.take(floor).size() == 2);
 }
 
 } // namespace read_floor_test

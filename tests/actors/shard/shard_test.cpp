@@ -36,12 +36,12 @@ struct with_room : fake_node {
 
 TEST_CASE_FIXTURE(with_room, "a shard refuses calls until it is led here") {
   lead(false);
-  CHECK(world->shards_ready == 0);
+  CHECK(services->shards_ready == 0);
   CHECK(error_of(ask_conv("ann", room, message(room, "c")))
         == errc::unavailable);
   CHECK(error_of(ask_user("ann", frame::conv_list{})) == errc::unavailable);
   lead(true);
-  CHECK(world->shards_ready == limits::shard_count);
+  CHECK(services->shards_ready == limits::shard_count);
   CHECK(post("c") == 1);
 }
 
@@ -168,12 +168,12 @@ TEST_CASE_FIXTURE(with_room,
   CHECK(std::is_sorted(seen.begin(), seen.end()));
 }
 
-TEST_CASE_FIXTURE(with_room, "sync reads all links, not only one page") {
+TEST_CASE_FIXTURE(with_room, "sync reads all memberships, not only one page") {
   for (int i = 1000; i < 1250; ++i)
     disk->add_group("g:" + std::to_string(i), {"ann"});
-  reads->sync = [](const conversation_link& link) {
+  reads->sync = [](const membership_row& membership) {
     frame::sync_row row;
-    row.summary.conv.conv = link.conv;
+    row.summary.conv.conv = membership.conv;
     return std::optional{row};
   };
   const auto reply = ask_user("ann", frame::sync{});
@@ -186,9 +186,9 @@ TEST_CASE_FIXTURE(with_room, "sync reads all links, not only one page") {
 TEST_CASE_FIXTURE(with_room, "sync stops at its limit and reports more") {
   for (int i = 1000; i < 1250; ++i)
     disk->add_group("g:" + std::to_string(i), {"ann"});
-  reads->sync = [](const conversation_link& link) {
+  reads->sync = [](const membership_row& membership) {
     frame::sync_row row;
-    row.summary.conv.conv = link.conv;
+    row.summary.conv.conv = membership.conv;
     row.messages.resize(50);
     return std::optional{row};
   };
@@ -201,9 +201,9 @@ TEST_CASE_FIXTURE(with_room, "sync stops at its limit and reports more") {
 TEST_CASE_FIXTURE(with_room, "sync in pages returns each conversation once") {
   for (int i = 1000; i < 1250; ++i)
     disk->add_group("g:" + std::to_string(i), {"ann"});
-  reads->sync = [](const conversation_link& link) {
+  reads->sync = [](const membership_row& membership) {
     frame::sync_row row;
-    row.summary.conv.conv = link.conv;
+    row.summary.conv.conv = membership.conv;
     row.messages.resize(50);
     return std::optional{row};
   };
@@ -225,9 +225,9 @@ TEST_CASE_FIXTURE(with_room, "sync in pages returns each conversation once") {
 TEST_CASE_FIXTURE(with_room,
                   "sync says that a conversation is gone if a new one has its "
                   "id") {
-  reads->sync = [](const conversation_link& link) {
+  reads->sync = [](const membership_row& membership) {
     frame::sync_row row;
-    row.summary.conv.conv = link.conv;
+    row.summary.conv.conv = membership.conv;
     row.summary.conv.start = message_seq{7};
     return std::optional{row};
   };

@@ -1,6 +1,6 @@
 // Tests the commands of back ends about one user.
-#include "tests/fixtures/cluster/link_nodes.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"
+#include "tests/fixtures/cluster/link_nodes.hpp"
 
 #include <doctest/doctest.h>
 
@@ -16,7 +16,7 @@ const user_id ann{"ann@example.com"};
 
 struct with_relay : fake_node {
   with_relay() {
-    world->relays.push_back(
+    services->relays.push_back(
       caf::actor_cast<relay_actor>(spawn<recorder>("relay", told)));
   }
 
@@ -56,7 +56,7 @@ TEST_CASE_FIXTURE(with_relay, "a token needs a log entry only if no recent "
   const auto entries_after_token = [this](const key_list& makers) {
     const user_call call{
       ann, session_id{1}, frame::user_token{ann}, {}, makers};
-    (void)ask<frame::reply>(world->router, call);
+    (void)ask<frame::reply>(services->router, call);
     return disk->logged<grant_tokens>().size();
   };
   put({.user = ann});
@@ -82,8 +82,8 @@ TEST_CASE_FIXTURE(with_relay, "a user can be read") {
 
 TEST_CASE_FIXTURE(with_relay, "disabling a user ends the sessions on all "
                               "nodes, and a retry does so again") {
-  world->links.put(node_id{5},
-                   caf::actor_cast<link_actor>(spawn<recorder>("link", told)));
+  services->links.put(
+    node_id{5}, caf::actor_cast<link_actor>(spawn<recorder>("link", told)));
   put({.user = ann});
   CHECK(revoked().empty());
   for (const std::size_t count : {2, 4}) {

@@ -13,7 +13,7 @@ using caucus::test::json;
 namespace {
 
 std::uint64_t seen(chat_rig& rig, const std::string& conv) {
-  auto* one = rig.user.client().book().at(conv);
+  auto* one = rig.user.client().registry().at(conv);
   return one == nullptr ? 0 : one->log.seen();
 }
 
@@ -100,7 +100,7 @@ TEST_CASE("the remaining pages of missed messages are requested") {
   const auto sync = rig.next("sync");
   CHECK(sync["after"] == "a");
   CHECK(sync["since"] == json{{"b", 1}});
-  CHECK(rig.user.client().book().at("a") == nullptr);
+  CHECK(rig.user.client().registry().at("a") == nullptr);
   rig.answer(sync, {{"conversations", json::array()}, {"more", false}});
   CHECK(rig.user.client().state() == client_state::online);
 }
@@ -197,11 +197,11 @@ TEST_CASE("a message that the node always fails on does not block the next") {
   rig.begin(json::array({chat_rig::row("a", 1)}));
   CHECK(rig.user.client().send("a", "first"));
   CHECK(rig.user.client().send("a", "second"));
-  for (int fault = 0; fault < outbox::faults_max; ++fault) {
+  for (int fault = 0; fault < send_queue::faults_max; ++fault) {
     const auto send = rig.next("msg.send");
     REQUIRE(send["body"]["text"] == "first");
     rig.refuse(send, "internal", true);
-    if (fault + 1 < outbox::faults_max)
+    if (fault + 1 < send_queue::faults_max)
       rig.wait(1500ms);
   }
   CHECK(rig.next("msg.send")["body"]["text"] == "second");
@@ -292,13 +292,13 @@ TEST_CASE("marks are sent together, not one by one") {
   rig.begin(json::array({chat_rig::row("a", 1)}));
   rig.hear(chat_rig::message("a", 2, "bob", "two"));
   rig.hear(chat_rig::message("a", 3, "bob", "three"));
-  CHECK(rig.user.client().book().at("a")->unread == 2);
+  CHECK(rig.user.client().registry().at("a")->unread == 2);
   rig.wait(200ms);
   const auto delivered = rig.next("mark.delivered");
   CHECK(delivered["seq"] == 3);
   CHECK(rig.sent.empty());
-  rig.user.client().mark_read(*rig.user.client().book().at("a"));
-  CHECK(rig.user.client().book().at("a")->unread == 0);
+  rig.user.client().mark_read(*rig.user.client().registry().at("a"));
+  CHECK(rig.user.client().registry().at("a")->unread == 0);
   rig.wait(200ms);
   CHECK(rig.next("mark.read")["seq"] == 3);
 }
@@ -308,7 +308,7 @@ TEST_CASE(
   chat_rig rig;
   rig.begin(json::array({chat_rig::row("a", 3, 2)}));
   const auto unread
-    = [&rig] { return rig.user.client().book().at("a")->unread; };
+    = [&rig] { return rig.user.client().registry().at("a")->unread; };
   const auto erase = [&rig](int seq, int target) {
     rig.hear({{"ev", "message.deleted"},
               {"conv", "a"},
@@ -323,7 +323,7 @@ TEST_CASE(
   erase(7, 4);
   erase(8, 1); // read before
   CHECK(unread() == 2);
-  rig.user.client().mark_read(*rig.user.client().book().at("a"));
+  rig.user.client().mark_read(*rig.user.client().registry().at("a"));
   CHECK(unread() == 0);
 }
 
@@ -333,9 +333,9 @@ TEST_CASE("an imported message does not count as unread") {
   auto old = chat_rig::message("a", 2, "bob", "from long ago");
   old["imported"] = true;
   rig.hear(old);
-  CHECK(rig.user.client().book().at("a")->unread == 0);
+  CHECK(rig.user.client().registry().at("a")->unread == 0);
   rig.hear(chat_rig::message("a", 3, "bob", "new"));
-  CHECK(rig.user.client().book().at("a")->unread == 1);
+  CHECK(rig.user.client().registry().at("a")->unread == 1);
 }
 
 TEST_CASE("a new conversation appears in the list") {
@@ -353,13 +353,13 @@ TEST_CASE("a new conversation appears in the list") {
   CHECK(rig.printed().find("[c] #1 ") != std::string::npos);
   CHECK(rig.sent.empty());
   CHECK(seen(rig, "c") == 1);
-  CHECK(rig.user.client().book().at("c")->unread == 1);
+  CHECK(rig.user.client().registry().at("c")->unread == 1);
   rig.hear({{"ev", "conv.member_removed"},
             {"conv", "c"},
             {"seq", 2},
             {"from", "bob"},
             {"members", json::array({"ann"})}});
-  CHECK(rig.user.client().book().at("c") == nullptr);
+  CHECK(rig.user.client().registry().at("c") == nullptr);
 }
 
 TEST_CASE("at most four pages are requested at the same time") {

@@ -1,7 +1,7 @@
 // Behaviour of cli/chat/presenter.hpp and cli/chat/view.hpp.
-#include "tests/fixtures/cli/chat_rig.hpp"
 #include "cli/chat/safe_text.hpp"
 #include "cli/chat/screen/screen_view.hpp"
+#include "tests/fixtures/cli/chat_rig.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // Imports small chats from a fake Redis into a fake node.
-#include "tests/fixtures/cli/fake_import_node.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "tests/fixtures/cli/fake_import_node.hpp"
 
 #include <doctest/doctest.h>
 

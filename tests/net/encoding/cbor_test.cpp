@@ -1,7 +1,7 @@
 // Tests the conversion between JSON and CBOR.
-#include "tests/net/encoding/hex.hpp"
 #include "model/limits.hpp"
 #include "net/encoding/cbor.hpp"
+#include "tests/net/encoding/hex.hpp"
 
 #include <doctest/doctest.h>
 

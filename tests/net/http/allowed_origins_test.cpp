@@ -1,7 +1,7 @@
 // Tests which pages of other sites may use the node.
-#include "tests/net/http/fake_service.hpp"
 #include "net/http/allowed_origins.hpp"
 #include "net/http/http_router.hpp"
+#include "tests/net/http/fake_service.hpp"
 
 #include <doctest/doctest.h>
 

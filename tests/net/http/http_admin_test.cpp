@@ -1,6 +1,6 @@
 // Tests the HTTP endpoints for operators.
-#include "tests/net/http/fake_service.hpp"
 #include "net/http/http_router.hpp"
+#include "tests/net/http/fake_service.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

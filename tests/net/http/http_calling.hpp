@@ -42,8 +42,8 @@ inline unsigned refusal(const http_request& request) {
 
 /// Stores what the client sends.
 struct fake_owner final : session_events {
-  void on_open(std::shared_ptr<outbox> outbox) override {
-    out = std::move(outbox);
+  void on_open(std::shared_ptr<frame_sink> frame_sink) override {
+    out = std::move(frame_sink);
   }
   void on_message(std::string_view text) override { said.emplace_back(text); }
   void on_closed(close_code) override {
@@ -51,7 +51,7 @@ struct fake_owner final : session_events {
     ++closed;
   }
 
-  std::shared_ptr<outbox> out;
+  std::shared_ptr<frame_sink> out;
   std::vector<std::string> said;
   int closed = 0;
 };

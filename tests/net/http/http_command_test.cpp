@@ -7,8 +7,9 @@ namespace {
 
 using namespace test;
 
-constexpr auto no_news = R"({"re":2,"ok":{"conversations":[],"more":false}})";
-constexpr auto some_news
+constexpr auto empty_page
+  = R"({"re":2,"ok":{"conversations":[],"more":false}})";
+constexpr auto full_page
   = R"({"re":2,"ok":{"conversations":[{"conv":"g:1"}],"more":false}})";
 
 } // namespace
@@ -135,14 +136,14 @@ TEST_CASE(
   REQUIRE(one.owner->said.size() == 2);
   CHECK(one.owner->said[1] == R"({"op":"sync","rid":2})");
   one.hears(R"({"ev":"presence"})", traffic::ephemeral);
-  one.hears(no_news);
+  one.hears(empty_page);
   REQUIRE(one.answers.size() == 1);
   CHECK(one.answers[0].status == 200);
   CHECK(one.answers[0].body == R"({"conversations":[],"more":false})");
   CHECK(one.owner->closed == 0); // not within the session's own call
   one.settle();
   CHECK(one.owner->closed == 1);
-  one.hears(some_news);
+  one.hears(full_page);
   CHECK(one.answers.size() == 1);
 }
 
@@ -163,10 +164,10 @@ TEST_CASE("a refusal has the status of its error code") {
   CHECK(other.answers[0].retry_after_s == 2);
 }
 
-TEST_CASE("a client that waits for news hears that its token has ended") {
+TEST_CASE("a client that waits for changes hears that its token has ended") {
   calling one{std::chrono::seconds{25}};
   one.greet();
-  one.hears(no_news);
+  one.hears(empty_page);
   one.call->close(close_code::unauthorized);
   REQUIRE(one.answers.size() == 1);
   CHECK(one.answers[0].status == 401);
@@ -187,10 +188,10 @@ TEST_CASE("a full or stopping node answers 503") {
   CHECK(one.answers[0].status == 503);
 }
 
-TEST_CASE("sync without news waits for news and asks again") {
+TEST_CASE("sync without changes waits for changes and asks again") {
   calling one{std::chrono::seconds{25}};
   one.greet();
-  one.hears(no_news);
+  one.hears(empty_page);
   CHECK(one.answers.empty());
   one.hears(R"({"ev":"typing"})", traffic::ephemeral);
   CHECK(one.owner->said.size() == 2);
@@ -198,38 +199,38 @@ TEST_CASE("sync without news waits for news and asks again") {
   CHECK(one.owner->said.size() == 3);
   one.hears(R"({"ev":"message"})", traffic::message); // it is asking already
   CHECK(one.owner->said.size() == 3);
-  one.hears(no_news); // the message came after this answer
+  one.hears(empty_page); // the message came after this answer
   CHECK(one.owner->said.size() == 4);
-  one.hears(some_news);
+  one.hears(full_page);
   REQUIRE(one.answers.size() == 1);
   CHECK(one.answers[0].body.find("g:1") != std::string::npos);
 }
 
-TEST_CASE("a page without news is recognised whatever its format") {
-  CHECK(without_news(R"({"conversations":[],"more":false})"));
-  CHECK(without_news(R"({ "more" : false, "later": 7, "gone": [ ],
+TEST_CASE("a page without changes is recognised whatever its format") {
+  CHECK(is_empty_page(R"({"conversations":[],"more":false})"));
+  CHECK(is_empty_page(R"({ "more" : false, "later": 7, "gone": [ ],
                           "conversations" : [ ] })"));
   for (const auto* page :
        {R"({"conversations":[{"conv":"g:1"}],"more":false})",
         R"({"conversations":[],"more":true})",
         R"({"conversations":[],"more":false,"gone":["g:1"]})"})
-    CHECK_FALSE(without_news(page));
+    CHECK_FALSE(is_empty_page(page));
   const auto reply = read_reply(R"({ "ok" : {"a":1}, "re" : 2 })");
   CHECK(reply.re == 2U);
   CHECK(reply.ok == R"({"a":1})");
   CHECK_FALSE(read_reply(R"({"ev":"typing"})").re);
 }
 
-TEST_CASE("at the end of the wait, the answer has no news") {
+TEST_CASE("at the end of the wait, the answer has no changes") {
   calling one{std::chrono::seconds{25}};
   one.greet();
   one.call->time_is_up(); // an answer is on its way: wait for it
   CHECK(one.answers.empty());
-  one.hears(no_news);
+  one.hears(empty_page);
   CHECK(one.answers.size() == 1);
   calling other{std::chrono::seconds{25}};
   other.greet();
-  other.hears(no_news);
+  other.hears(empty_page);
   other.call->time_is_up();
   REQUIRE(other.answers.size() == 1);
   CHECK(other.answers[0].body == R"({"conversations":[],"more":false})");
@@ -240,11 +241,11 @@ TEST_CASE("a cancelled request ends its session immediately") {
   one.greet();
   CHECK(one.call->abandon());
   CHECK(one.owner->closed == 1);
-  one.hears(some_news);
+  one.hears(full_page);
   CHECK(one.answers.empty());
   calling done;
   done.greet();
-  done.hears(some_news);
+  done.hears(full_page);
   CHECK_FALSE(done.call->abandon()); // there was an answer already
 }
 

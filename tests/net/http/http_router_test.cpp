@@ -1,7 +1,7 @@
 // Tests the answers to HTTP requests that are not commands.
-#include "tests/net/http/fake_service.hpp"
 #include "net/http/http_message.hpp"
 #include "net/http/http_router.hpp"
+#include "tests/net/http/fake_service.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 // Tests how requests about webhooks are read, and who may send them.
-#include "tests/net/http/fake_service.hpp"
 #include "net/http/http_router.hpp"
+#include "tests/net/http/fake_service.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
 // Tests the commands and events of entries that are not messages, such as edits
 // and new members.
-#include "tests/net/protocol/decoded.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
+#include "tests/net/protocol/decoded.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 // Tests how frames become commands.
-#include "tests/net/protocol/decoded.hpp"
 #include "model/limits.hpp"
+#include "tests/net/protocol/decoded.hpp"
 
 #include <doctest/doctest.h>
 

@@ -21,8 +21,8 @@ stored_message sample(std::uint64_t seq) {
           R"({"t" : "raw" })", {}};
 }
 
-json event(const frame::event& event) {
-  return json::parse(encode_event(event));
+json event(const frame::event& sent) {
+  return json::parse(encode_event(sent));
 }
 
 json reply(const frame::reply& reply) {
@@ -41,20 +41,20 @@ json message_json(std::uint64_t seq) {
 } // namespace
 
 TEST_CASE("a message event has the documented fields and the original body") {
-  auto news = frame::message_event{conv_id{"g:1"}, sample(5)};
+  auto sent = frame::message_event{conv_id{"g:1"}, sample(5)};
   auto want = message_json(5);
   want["ev"] = "message";
-  CHECK(event(news) == want);
-  CHECK(encode_event(news).find(R"("body":{"t" : "raw" })")
+  CHECK(event(sent) == want);
+  CHECK(encode_event(sent).find(R"("body":{"t" : "raw" })")
         != std::string::npos);
-  news.message.mentions = {user_id{"bob"}, user_id{"cy"}};
-  CHECK(event(news)["mentions"] == json{"bob", "cy"});
+  sent.message.mentions = {user_id{"bob"}, user_id{"cy"}};
+  CHECK(event(sent)["mentions"] == json{"bob", "cy"});
 }
 
 TEST_CASE("strings are escaped as JSON requires") {
-  frame::conv_added_event news;
-  news.conv.title = "q\" b\\ n\n t\t \x01 \xC3\xA9 \0"s;
-  CHECK(event(news)["title"] == news.conv.title);
+  frame::conv_added_event sent;
+  sent.conv.title = "q\" b\\ n\n t\t \x01 \xC3\xA9 \0"s;
+  CHECK(event(sent)["title"] == sent.conv.title);
 }
 
 TEST_CASE("the other events have the documented fields") {

@@ -1,6 +1,6 @@
 // Tests commands and answers about presence and contacts.
-#include "tests/net/protocol/decoded.hpp"
 #include "model/limits.hpp"
+#include "tests/net/protocol/decoded.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 // Decodes the commands in tests/vectors (commands.json and cbor.json) and
 // compares them with the meaning that is written there.
-#include "tests/net/encoding/hex.hpp"
 #include "net/protocol/frame_codec.hpp"
+#include "tests/net/encoding/hex.hpp"
 #include "tests/net/protocol/vectors.hpp"
 
 #include <array>

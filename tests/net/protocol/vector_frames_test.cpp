@@ -1,7 +1,7 @@
 // Checks that the node sends exactly the bytes in events.json and replies.json.
-#include "tests/net/encoding/hex.hpp"
 #include "net/encoding/cbor.hpp"
 #include "net/protocol/frame_codec.hpp"
+#include "tests/net/encoding/hex.hpp"
 #include "tests/net/protocol/vector_words.hpp"
 
 #include <initializer_list>

@@ -56,7 +56,7 @@ TEST_CASE("a connection can be used for several requests") {
        at = text.find("200 OK", at + 1))
     ++answers;
   CHECK(answers == 5);
-  CHECK(rig.lane.counters().http_requests.get() == 5);
+  CHECK(rig.io.counters().http_requests.get() == 5);
   CHECK(rig.gauge.open() == 0);
 }
 
@@ -166,7 +166,7 @@ TEST_CASE("an answer after the end of the I/O thread is dropped") {
   rig.service.hold = true;
   rig.send_raw(login);
   REQUIRE(rig.service.held.size() == 1);
-  rig.lane.shutdown();
+  rig.io.shutdown();
   CHECK(rig.gauge.open() == 0);
   rig.service.held[0]();
   rig.service.held.clear();
@@ -214,7 +214,7 @@ TEST_CASE("an incomplete request times out after 30 s") {
 TEST_CASE("a drain ends idle connections") {
   session_rig rig;
   rig.run();
-  rig.lane.drain();
+  rig.io.drain();
   rig.run();
   CHECK(rig.gauge.open() == 0);
 }

@@ -2,8 +2,8 @@
 // io_context, so the test controls each step.
 #pragma once
 
-#include "tests/net/http/fake_service.hpp"
 #include "net/socket/http_session.ipp"
+#include "tests/net/http/fake_service.hpp"
 
 #include <boost/beast/_experimental/test/stream.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
@@ -24,7 +24,7 @@ namespace beast = boost::beast;
 /// Records the events of a session. `greet` may answer when it opens.
 class recorder final : public session_events {
 public:
-  void on_open(std::shared_ptr<outbox> where) override {
+  void on_open(std::shared_ptr<frame_sink> where) override {
     ++opened;
     out = std::move(where);
     if (greet)
@@ -45,9 +45,9 @@ public:
   int closed = 0;
   close_code code = close_code::normal;
   std::vector<std::string> messages;
-  std::shared_ptr<outbox> out;
-  std::function<void(outbox&)> greet;
-  std::function<void(outbox&, std::string_view)> reply;
+  std::shared_ptr<frame_sink> out;
+  std::function<void(frame_sink&)> greet;
+  std::function<void(frame_sink&, std::string_view)> reply;
 };
 
 inline outgoing control(std::string text) {
@@ -94,7 +94,7 @@ public:
   /// Runs everything that is ready, and what follows from it.
   void run();
 
-  /// Moves the lane's clock forward.
+  /// Moves the I/O thread's clock forward.
   void advance(mono_ms ms);
 
   void send_raw(std::string_view bytes);
@@ -110,14 +110,14 @@ public:
 
   void say_goodbye();
 
-  io_lane lane{1, 0};
+  io_thread io{1, 0};
   mono_ms now = 0;
   beast::test::fail_count fails;
   fake_service service;
   fake_admin admin;
   http_router router;
   address_guard guard{{}, {}};
-  http_context context{router, lane, *this, guard};
+  http_context context{router, io, *this, guard};
   connection_gauge gauge;
   std::shared_ptr<recorder> owner = std::make_shared<recorder>();
   int accepts = 0;

@@ -17,9 +17,9 @@ namespace caucus::net::test {
 
 session_rig::session_rig(std::size_t fail_at, allowed_origins origins)
   : fails(fail_at), router(service, admin, fake_files(), std::move(origins)),
-    client_end(lane.context()) {
-  auto server_end = fail_at == 0 ? memory_socket{lane.context()}
-                                 : memory_socket{lane.context(), fails};
+    client_end(io.context()) {
+  auto server_end = fail_at == 0 ? memory_socket{io.context()}
+                                 : memory_socket{io.context(), fails};
   client_end.connect(server_end);
   if (!gauge.enter(1))
     std::abort();
@@ -29,7 +29,7 @@ session_rig::session_rig(std::size_t fail_at, allowed_origins origins)
 }
 
 session_rig::~session_rig() {
-  lane.shutdown();
+  io.shutdown();
   client_end.close();
   if (client)
     client->next_layer().close();
@@ -44,14 +44,14 @@ std::shared_ptr<session_events> session_rig::accept() {
 }
 
 void session_rig::run() {
-  lane.context().restart();
-  while (lane.context().poll() != 0) {
+  io.context().restart();
+  while (io.context().poll() != 0) {
   }
 }
 
 void session_rig::advance(mono_ms ms) {
   now += ms;
-  lane.wheel().advance(now);
+  io.wheel().advance(now);
   run();
 }
 

@@ -143,18 +143,18 @@ TEST_CASE("a burst is flushed once, and each socket once") {
     void flush() override { ++flushed; }
     int flushed = 0;
   };
-  io_lane lane{1, start};
+  io_thread io{1, start};
   auto a = std::make_shared<socket>();
   auto b = std::make_shared<socket>();
-  lane.flush_later(a);
-  lane.flush_later(b);
+  io.flush_later(a);
+  io.flush_later(b);
   CHECK(a->flushed == 0);
-  CHECK(lane.context().poll() == 1);
+  CHECK(io.context().poll() == 1);
   CHECK(a->flushed == 1);
   CHECK(b->flushed == 1);
-  lane.flush_later(a);
-  lane.context().restart();
-  CHECK(lane.context().poll() == 1);
+  io.flush_later(a);
+  io.context().restart();
+  CHECK(io.context().poll() == 1);
   CHECK(a->flushed == 2);
 }
 

@@ -24,18 +24,18 @@ struct rig {
   rig() { REQUIRE(keys.load(pair.files).empty()); }
   ~rig() {
     inside.reset();
-    lane.shutdown();
+    io.shutdown();
     run();
   }
 
   void run() {
-    lane.context().restart();
-    lane.context().poll();
+    io.context().restart();
+    io.context().poll();
   }
 
   void admit(tls_client& who) {
     REQUIRE(gauge.enter(10'000));
-    door.take(who.take(lane.context()), connection_slot{gauge});
+    acceptor.take(who.take(io.context()), connection_slot{gauge});
     run();
   }
 
@@ -55,12 +55,13 @@ struct rig {
 
   tls_pair pair;
   tls_keys keys;
-  io_lane lane{1, 0};
+  io_thread io{1, 0};
   connection_gauge gauge;
   std::optional<client_socket> inside;
-  tls_door door{lane, keys, [this](client_socket stream, connection_slot) {
-                  inside.emplace(std::move(stream));
-                }};
+  tls_acceptor acceptor{io, keys,
+                        [this](client_socket stream, connection_slot) {
+                          inside.emplace(std::move(stream));
+                        }};
 };
 
 } // namespace
@@ -85,9 +86,9 @@ TEST_CASE_FIXTURE(rig, "a client can connect after the TLS handshake") {
   tls_client who;
   enter(who);
   CHECK(who.certificate() == "n1");
-  CHECK(door.waiting() == 0);
-  CHECK(lane.counters().tls_handshakes.get() == 1);
-  CHECK(lane.counters().tls_failed.get() == 0);
+  CHECK(acceptor.waiting() == 0);
+  CHECK(io.counters().tls_handshakes.get() == 1);
+  CHECK(io.counters().tls_failed.get() == 0);
 }
 
 TEST_CASE_FIXTURE(rig, "a new certificate is used for new connections only") {
@@ -106,7 +107,7 @@ TEST_CASE_FIXTURE(rig, "TLS 1.2 is the oldest accepted version") {
   tls_client old{TLS1_1_VERSION};
   admit(old);
   CHECK_FALSE(shake_hands(old));
-  CHECK(lane.counters().tls_failed.get() == 1);
+  CHECK(io.counters().tls_failed.get() == 1);
   tls_client good{TLS1_2_VERSION};
   enter(good);
 }
@@ -189,26 +190,26 @@ TEST_CASE_FIXTURE(rig, "a client that sends nothing is closed in time") {
   tls_client silent;
   admit(silent);
   CHECK(gauge.open() == 1);
-  lane.wheel().advance(timeout_ms - timer_wheel::step_ms);
+  io.wheel().advance(timeout_ms - timer_wheel::step_ms);
   CHECK_FALSE(silent.cut());
-  lane.wheel().advance(timeout_ms + timer_wheel::step_ms);
+  io.wheel().advance(timeout_ms + timer_wheel::step_ms);
   run();
   CHECK(silent.cut());
   CHECK(gauge.open() == 0);
-  CHECK(door.waiting() == 0);
+  CHECK(acceptor.waiting() == 0);
 }
 
 TEST_CASE_FIXTURE(rig, "a client that does not speak TLS is closed") {
   int ends[2] = {};
   REQUIRE(::socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
-  tcp_socket plain{lane.context()};
+  tcp_socket plain{io.context()};
   plain.assign(asio::ip::tcp::v4(), ends[1]);
   REQUIRE(gauge.enter(10));
-  door.take(std::move(plain), connection_slot{gauge});
+  acceptor.take(std::move(plain), connection_slot{gauge});
   REQUIRE(::write(ends[0], "GET / HTTP/1.1\r\n\r\n", 18) == 18);
   run();
-  CHECK(door.waiting() == 0);
-  CHECK(lane.counters().tls_failed.get() == 1);
+  CHECK(acceptor.waiting() == 0);
+  CHECK(io.counters().tls_failed.get() == 1);
   ::close(ends[0]);
 }
 
@@ -216,7 +217,7 @@ TEST_CASE_FIXTURE(rig, "silent clients do not prevent others from connecting") {
   std::deque<tls_client> silent;
   for (std::size_t i = 0; i < limits::tls_handshakes_max; ++i)
     admit(silent.emplace_back());
-  CHECK(door.waiting() == limits::tls_handshakes_max);
+  CHECK(acceptor.waiting() == limits::tls_handshakes_max);
   tls_client proper;
   enter(proper);
   CHECK(silent.front().cut());

@@ -27,7 +27,7 @@ outgoing message(const char* conv, std::uint64_t seq, std::size_t size) {
           conv_id{conv}, message_seq{seq}};
 }
 
-outgoing news(std::string text, std::uint64_t topic) {
+outgoing event(std::string text, std::uint64_t topic) {
   return {std::make_shared<const std::string>(std::move(text)),
           traffic::ephemeral,
           {},
@@ -72,7 +72,7 @@ std::string sent(const std::vector<std::string>& frames, bool cbor = false) {
   return result;
 }
 
-constexpr auto credit = limits::outbox_bytes_max;
+constexpr auto credit = limits::write_queue_bytes_max;
 
 } // namespace
 
@@ -159,25 +159,25 @@ TEST_CASE(
 TEST_CASE(
   "only the newest frame of each topic is kept, and sent after the heads") {
   write_queue queue;
-  CHECK(queue.push(news("before", 7)) == pushed::queued);
+  CHECK(queue.push(event("before", 7)) == pushed::queued);
   CHECK(queue.push(message("g:1", 1, credit - 10)) == pushed::queued);
-  CHECK(queue.push(news("ann is away", 7)) == pushed::latest);
-  CHECK(queue.push(news("bob is away", 9)) == pushed::latest);
+  CHECK(queue.push(event("ann is away", 7)) == pushed::latest);
+  CHECK(queue.push(event("bob is away", 9)) == pushed::latest);
   CHECK(queue.push(message("g:1", 2, 1)) == pushed::degraded);
-  CHECK(queue.push(news("ann is busy", 7)) == pushed::latest);
+  CHECK(queue.push(event("ann is busy", 7)) == pushed::latest);
   const auto frames = drain(queue);
   REQUIRE(frames.size() == 5);
   CHECK(frames[2] == R"({"ev":"heads","heads":{"g:1":2}})");
   CHECK(frames[3] == "ann is busy");
   CHECK(frames[4] == "bob is away");
   CHECK(queue.waiting_bytes() == 0);
-  CHECK(queue.push(news("ann is here", 7)) == pushed::queued);
+  CHECK(queue.push(event("ann is here", 7)) == pushed::queued);
 }
 
 TEST_CASE("the heads event is sent only if messages were dropped") {
   write_queue queue;
   queue.push(control(std::string(credit, 'x')));
-  CHECK(queue.push(news("typing", 7)) == pushed::latest);
+  CHECK(queue.push(event("typing", 7)) == pushed::latest);
   const auto frames = drain(queue);
   REQUIRE(frames.size() == 2);
   CHECK(frames[1] == "typing");
@@ -186,12 +186,12 @@ TEST_CASE("the heads event is sent only if messages were dropped") {
 TEST_CASE("the number of waiting ephemeral frames is limited") {
   write_queue queue;
   queue.push(control(std::string(credit, 'x')));
-  for (std::uint64_t i = 1; i <= limits::outbox_latest_max; ++i)
-    REQUIRE(queue.push(news("x", i)) == pushed::latest);
-  CHECK(queue.push(news("x", limits::outbox_latest_max + 1))
+  for (std::uint64_t i = 1; i <= limits::write_queue_latest_max; ++i)
+    REQUIRE(queue.push(event("x", i)) == pushed::latest);
+  CHECK(queue.push(event("x", limits::write_queue_latest_max + 1))
         == pushed::dropped);
-  CHECK(queue.push(news("y", 1)) == pushed::latest);
-  CHECK(drain(queue).size() == 1 + limits::outbox_latest_max);
+  CHECK(queue.push(event("y", 1)) == pushed::latest);
+  CHECK(drain(queue).size() == 1 + limits::write_queue_latest_max);
 }
 
 TEST_CASE("a topic depends on the kind, the conversation and the user") {
@@ -205,7 +205,7 @@ TEST_CASE("a topic depends on the kind, the conversation and the user") {
 TEST_CASE("the number of heads is limited, too") {
   write_queue queue;
   queue.push(message("g:x", 1, credit));
-  for (std::size_t i = 0; i < limits::outbox_heads_max; ++i)
+  for (std::size_t i = 0; i < limits::write_queue_heads_max; ++i)
     REQUIRE(queue.push(message(std::to_string(i).c_str(), 1, 1))
             == pushed::degraded);
   CHECK(queue.push(message("one-more", 1, 1)) == pushed::overflow);

@@ -41,7 +41,7 @@ TEST_CASE("messages of every size arrive complete") {
     rig.send(sent.back());
   }
   CHECK(rig.owner->messages == sent);
-  CHECK(rig.lane.counters().messages_in.get() == sent.size());
+  CHECK(rig.io.counters().messages_in.get() == sent.size());
 }
 
 TEST_CASE("a fragmented message arrives complete") {
@@ -62,8 +62,8 @@ TEST_CASE("the frames of one burst are sent as one array") {
   CHECK(rig.received.empty());
   rig.run();
   CHECK(rig.received == std::vector<std::string>{"[1,2,3]"});
-  CHECK(rig.lane.counters().writes.get() == 1);
-  CHECK(rig.lane.counters().frames_out.get() == 3);
+  CHECK(rig.io.counters().writes.get() == 1);
+  CHECK(rig.io.counters().frames_out.get() == 3);
   rig.owner->out->push(control("4"));
   rig.run();
   CHECK(rig.received.back() == "4");
@@ -86,7 +86,7 @@ TEST_CASE("frames that were pushed before a close are sent first") {
 TEST_CASE(
   "frames that are sent in on_open reach the client, even before a close") {
   session_rig rig;
-  rig.owner->greet = [](outbox& out) {
+  rig.owner->greet = [](frame_sink& out) {
     out.push(control("hi"));
     out.close(close_code::unauthorized);
   };
@@ -101,19 +101,19 @@ TEST_CASE("a slow client gets the heads of the messages it missed") {
   rig.connect();
   for (std::uint64_t seq = 1; seq <= 100; ++seq)
     rig.owner->out->push(message(seq, 4096));
-  CHECK(rig.owner->out->waiting_bytes() <= limits::outbox_bytes_max);
+  CHECK(rig.owner->out->waiting_bytes() <= limits::write_queue_bytes_max);
   rig.run();
   REQUIRE_FALSE(rig.received.empty());
   CHECK(rig.received.back() == R"({"ev":"heads","heads":{"g:1":100}})");
-  CHECK(rig.lane.counters().degraded.get() == 1);
+  CHECK(rig.io.counters().degraded.get() == 1);
   CHECK(rig.owner->out->waiting_bytes() == 0);
 }
 
 TEST_CASE("reading pauses while the client does not read its answers") {
   session_rig rig;
   rig.connect();
-  rig.owner->reply = [](outbox& out, std::string_view) {
-    out.push(control(std::string(limits::outbox_pause_bytes + 1, '1')));
+  rig.owner->reply = [](frame_sink& out, std::string_view) {
+    out.push(control(std::string(limits::write_queue_pause_bytes + 1, '1')));
   };
   rig.send("a");
   rig.send("b");
@@ -205,7 +205,7 @@ TEST_CASE("an invalid frame during a close has no effect") {
   session_rig rig;
   rig.send_raw(upgrade);
   REQUIRE(rig.owner->opened == 1);
-  const std::weak_ptr<outbox> session = rig.owner->out;
+  const std::weak_ptr<frame_sink> session = rig.owner->out;
   // Send a part of a masked frame, so that the server waits for the rest.
   rig.send_raw(std::string_view{"\x81\x8A\0\0\0\0abc", 9});
   rig.owner->out->close(close_code::abusive);
@@ -231,13 +231,13 @@ TEST_CASE("stopping the I/O thread closes the session as going_away") {
   session_rig rig;
   rig.connect();
   rig.owner->out->push(control("1"));
-  rig.lane.shutdown();
+  rig.io.shutdown();
   CHECK(rig.owner->closed == 1);
   CHECK(rig.owner->code == close_code::going_away);
   CHECK(rig.gauge.open() == 0);
 }
 
-TEST_CASE("an outbox without its session does nothing") {
+TEST_CASE("an frame sink without its session does nothing") {
   session_rig rig;
   rig.connect();
   auto out = rig.owner->out;
@@ -257,13 +257,13 @@ TEST_CASE("the owner is told of the end once, whichever operation fails") {
     REQUIRE(step < 200);
     INFO("operation ", step);
     session_rig rig{step};
-    rig.owner->greet = [](outbox& out) {
+    rig.owner->greet = [](frame_sink& out) {
       out.identified(std::chrono::hours{1});
       out.push(control("1"));
       out.push(message(1, 300));
     };
     rig.owner->reply
-      = [](outbox& out, std::string_view) { out.push(control("2")); };
+      = [](frame_sink& out, std::string_view) { out.push(control("2")); };
     rig.connect();
     for (auto text : {"a", "bb"})
       if (rig.handshake && !*rig.handshake)

@@ -204,7 +204,7 @@ describe("in a cluster of three nodes", () => {
       // Waits until the links to the frozen node have timed out.
       await until("the others to lead all", async () =>
         await cluster.nodes[0].isReady() && await cluster.nodes[1].isReady()
-        && /what=link_down peer=/.test(cluster.nodes[0].said));
+        && /msg=link_down peer=/.test(cluster.nodes[0].said));
       await until("a logout to be done", async () => {
         const { status } = await logout(cluster.nodes[0], who);
         // 401: an earlier attempt has already revoked the token.

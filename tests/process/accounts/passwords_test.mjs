@@ -137,8 +137,8 @@ test("the log and a metric say why a token was refused, but the client is not to
     assert.match(text, new RegExp(
       `^caucus_tokens_refused_total\\{reason="${reason}"\\} [1-9]`, "m"));
   await until("the log to say so", () =>
-    /what=token_refused claim=iss .*why="/.test(node.said)
-    && /what=token_refused claim=exp .*why="/.test(node.said));
+    /msg=token_refused claim=iss .*reason="/.test(node.said)
+    && /msg=token_refused claim=exp .*reason="/.test(node.said));
   for (const token of [foreign, old, ann.token]) {
     assert(!node.said.includes(token));
     assert(!node.said.includes(token.split(".")[1]));

@@ -210,7 +210,7 @@ describe("a service", () => {
 
   test("is named in the node's log", async () => {
     await until("a line about the service", () =>
-      /what=audit by=shop role=service op=user.put user=eva@example.org/.test(node.said));
+      /msg=audit by=shop role=service op=user.put user=eva@example.org/.test(node.said));
   });
 });
 

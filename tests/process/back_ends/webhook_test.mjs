@@ -120,7 +120,7 @@ test("requests shrink after 413, and no event blocks the others", () =>
     sent.map(({ seq }, i) => [seq, i === 12 || texts[i]]));
     assert(errors.includes(413));
     await until("a line in the log", () => node.said.includes(
-      `what=webhook_event_truncated webhook=small why="message ${conv} ${
+      `msg=webhook_event_truncated webhook=small reason="message ${conv} ${
         sent[12].seq} `));
   }));
 
@@ -135,7 +135,7 @@ test("a retry has no text that was deleted or replaced, and the operator sees "
   await ann.ask("msg.edit", { conv, seq: edited.seq, body: { text: "secret 3" } });
   const place = `HTTP 500 (first event: message ${conv} ${deleted.seq})`;
   await until("a line in the log", () =>
-    node.said.includes(`what=webhook_failed webhook=late`));
+    node.said.includes(`msg=webhook_failed webhook=late`));
   assert((await adminAt(node, "webhook", "list")).text.includes(place));
   await ann.ask("msg.delete", { conv, seq: deleted.seq });
   await ann.ask("msg.edit", { conv, seq: edited.seq, body: { text: "public" } });

@@ -142,7 +142,7 @@ test("nodes without --bootstrap wait until some node creates a cluster",
     t.after(() => cluster.remove());
     const waiting = [await cluster.launch(), await cluster.launch()];
     await until("both to look for a cluster", () =>
-      waiting.every((node) => /what=looking_for_cluster/.test(node.said)));
+      waiting.every((node) => /msg=looking_for_cluster/.test(node.said)));
     // Longer than a node with --bootstrap looks for a cluster before it
     // creates one.
     await rest(4000);
@@ -161,7 +161,7 @@ test("a node that waits for a cluster can be stopped", async (t) => {
   t.after(() => cluster.remove());
   const node = await cluster.launch();
   await until("it to look for a cluster", () =>
-    /what=looking_for_cluster/.test(node.said));
+    /msg=looking_for_cluster/.test(node.said));
   const took = await node.stop();
   assert(took < promptMs, `it took ${took} ms`);
 });
@@ -183,7 +183,7 @@ test("a node whose cluster port is taken ends before it joins the cluster", asyn
     { links: `127.0.0.1:${other.address().port}` });
   await until("it to end and say why", () =>
     !node.alive && /caucusd: cannot listen on/.test(node.said));
-  assert.doesNotMatch(node.said, /what=joined/);
+  assert.doesNotMatch(node.said, /msg=joined/);
   assert.deepEqual(await members(), [first.number]);
 });
 

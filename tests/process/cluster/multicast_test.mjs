@@ -71,9 +71,9 @@ describe("nodes that use multicast", { skip: problem || false }, () => {
   test("a node with another cluster name stays alone, with or without --bootstrap", async () => {
     const seeker = await launch(other, 3);
     await until("it to look for a cluster", () =>
-      /what=looking_for_cluster/.test(seeker.said));
+      /msg=looking_for_cluster/.test(seeker.said));
     await rest(4000); // it looks for a cluster every second
-    assert.doesNotMatch(seeker.said, /what=(joined|not_joined|cluster_port)/);
+    assert.doesNotMatch(seeker.said, /msg=(joined|not_joined|cluster_port)/);
     await seeker.stop();
     other.forget(seeker);
     const alone = await launch(other, 3, true);

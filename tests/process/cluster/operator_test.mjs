@@ -27,7 +27,7 @@ describe("a node", () => {
     await until("the signals to be logged", () => // in any order
       ["nothing_to_reload signal=1", "signal_ignored signal=10",
         "signal_ignored signal=12"].every((what) =>
-        node.said.includes(`what=${what}\n`)));
+        node.said.includes(`msg=${what}\n`)));
     await a.ask("conv.list");
     await a.close();
   });
@@ -110,7 +110,7 @@ describe("caucus admin with only --data", () => {
     try {
       node.launch();
       await until("the port to be said", () => {
-        node.port = /what=listening url=\S+:(\d+)\//.exec(node.said)?.[1] ?? 0;
+        node.port = /msg=listening url=\S+:(\d+)\//.exec(node.said)?.[1] ?? 0;
         return node.port > 0;
       });
       await node.ready();

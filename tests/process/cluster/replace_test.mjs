@@ -14,7 +14,7 @@ async function comesBack(node) {
   const begin = Date.now();
   node.launch();
   await node.ends();
-  assert.match(node.said, /what=removed why="the cluster has removed this node/);
+  assert.match(node.said, /msg=removed reason="the cluster has removed this node/);
   console.log(`node ${node.number} was gone ${Date.now() - begin} ms later`);
 }
 

@@ -41,7 +41,7 @@ test("messages have the right time after the node's clock was corrected", async 
     const kept = messages.find((one) => one.seq === second.seq);
     assert.equal(kept.ts, second.ts);
     assert.equal(kept.edited, edit.ts);
-    await until("the warning", () => /what=clock_behind_ids why="this node's clock is 10\d\d\d s behind/
+    await until("the warning", () => /msg=clock_behind_ids reason="this node's clock is 10\d\d\d s behind/
       .test(node.said));
     // A restart must give the same result.
     await node.stop();

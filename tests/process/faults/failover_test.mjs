@@ -136,7 +136,7 @@ function mostQueued(ports) {
 
 function clusterPorts(cluster) {
   return new Set(cluster.nodes.map((node) =>
-    Number(/what=cluster_port address=\S+:(\d+)/.exec(node.said)[1])));
+    Number(/msg=cluster_port address=\S+:(\d+)/.exec(node.said)[1])));
 }
 
 /// Creates many groups, so that the frozen node has replicas of many shards

@@ -88,7 +88,7 @@ test("a single node refuses writes before its disk is full", async (t) => {
     assert.equal(ready.status, 200); // it still serves reads
     assert.match(await ready.text(), /writes are refused/);
     await reports(node, 1);
-    await until("a line in the log", () => /what=disk_low/.test(node.said));
+    await until("a line in the log", () => /msg=disk_low/.test(node.said));
     assert.equal((await readAll(ann, conv)).size, acked.length);
 
     // Fills the rest of the disk at once. The node writes nothing any more, so
@@ -102,7 +102,7 @@ test("a single node refuses writes before its disk is full", async (t) => {
     await until("it to take messages again", () =>
       ann.ask("msg.send", { conv, cid: "last", body: { text } })
         .catch(() => null));
-    await until("a line in the log", () => /what=disk_well/.test(node.said));
+    await until("a line in the log", () => /msg=disk_well/.test(node.said));
     await reports(node, 0);
     ann.terminate();
     await node.kill();
@@ -141,7 +141,7 @@ test("other nodes lead while the disk of one node is full", async (t) => {
     assert(slowest < writableMs);
     assert(victim.alive, victim.said);
     await until("the log to say why", () =>
-      /what=hand_over .*low_disk/.test(victim.said));
+      /msg=hand_over .*low_disk/.test(victim.said));
     await reports(victim, 1);
     makeRoom();
     console.log(`full disk: ${await traffic.end(cluster)}`);

@@ -41,8 +41,8 @@ test("a leader whose disk takes seconds for each sync hands over", async () => {
     console.log(`slow disk: writable again after ${took} ms, the slowest `
       + `message took ${slowest} ms (leader of ${most.leaders} groups)`);
     assert(took < writableMs && slowest < writableMs);
-    await until("the log to say why", () => /what=disk_slow/.test(victim.said)
-      && /what=hand_over .*slow_disk/.test(victim.said));
+    await until("the log to say why", () => /msg=disk_slow/.test(victim.said)
+      && /msg=hand_over .*slow_disk/.test(victim.said));
 
     await rest(watchMs);
     assert.equal(await leaders(), 0);

@@ -129,12 +129,12 @@ export class Node {
   get pid() { return this.#child.pid; }
   /// The number that the cluster gave this node; undefined before that.
   get number() {
-    const found = [...this.#said.matchAll(/what=listening .* node=(\d+)/g)];
+    const found = [...this.#said.matchAll(/msg=listening .* node=(\d+)/g)];
     return found.length > 0 ? Number(found.at(-1)[1]) : undefined;
   }
   /// The id of the cluster that the node has joined; undefined before that.
   get cluster() {
-    return /what=cluster_port .* cluster=([0-9a-f]+)/.exec(this.#said)?.[1];
+    return /msg=cluster_port .* cluster=([0-9a-f]+)/.exec(this.#said)?.[1];
   }
   /// The whole output so far.
   get said() { return this.#said; }

@@ -52,7 +52,7 @@ describe("a node that may open 700 files", () => {
 
   test("logs how many files sockets may use", () => {
     assert.match(node.said, new RegExp(
-      `what=file_limit files=${FILES} connections_max=${SOCKETS} `));
+      `msg=file_limit files=${FILES} connections_max=${SOCKETS} `));
   });
 
   test("refuses sockets that would use the reserved files", async () => {

@@ -23,7 +23,7 @@ const strangers = longNames.slice(25);
 
 const cluster = new Cluster();
 const tokens = {};
-let node, shop, whale, hall, since;
+let node, shop, whale, hub, since;
 
 async function connect(to) {
   [shop, whale] = await Promise.all(["shop", "whale"].map((user) =>
@@ -55,17 +55,17 @@ before(async () => {
   since = Object.fromEntries(groups.map(({ conv }) => conv).toSorted()
     .slice(0, 1000).map((conv) => [conv, 0]));
   await parallel(crowd.slice(0, 999), 100, (user) => whale.ask("contact.add", { user }));
-  hall = await newHall();
-  const sent = await parallel(range(110, () => hall), 20, sendLarge);
-  await parallel(sent.slice(0, 49), 20, ({ seq }) => whale.ask("msg.pin", { conv: hall, seq }));
+  hub = await newHall();
+  const sent = await parallel(range(110, () => hub), 20, sendLarge);
+  await parallel(sent.slice(0, 49), 20, ({ seq }) => whale.ask("msg.pin", { conv: hub, seq }));
   await parallel(sent.slice(-30), 20, ({ seq }) =>
-    whale.ask("msg.edit", { conv: hall, seq, body: { text, v: 2 } }));
+    whale.ask("msg.edit", { conv: hub, seq, body: { text, v: 2 } }));
 });
 after(() => cluster.remove());
 
 /// Makes a scene in which the command has as much to do as it can.
 async function prepare({ op, undo, effect, site }) {
-  const conv = op === "conv.delete" ? await newHall() : hall;
+  const conv = op === "conv.delete" ? await newHall() : hub;
   const scene = { conv, text, data, crowd, since, strangers, user: "whale",
     members: longNames.slice(0, 25), token: tokens.whale,
     status: ["away", "busy"][++prepare.count % 2] };

@@ -106,7 +106,7 @@ async function audited(act) {
   const from = await mark();
   await act();
   const to = await mark();
-  return node.said.slice(from, to).match(/what=audit .*/g).slice(0, -1);
+  return node.said.slice(from, to).match(/msg=audit .*/g).slice(0, -1);
 }
 
 for (const command of commands)
@@ -121,7 +121,7 @@ for (const command of commands)
         assert.equal(error, refusal(command, senders[i], open), `${by} as ${as}`);
       }));
       for (const [i, { by, as }] of senders.entries()) {
-        const own = lines.filter((line) => line.startsWith(`what=audit by=${by} `)
+        const own = lines.filter((line) => line.startsWith(`msg=audit by=${by} `)
           && / as=(\S+)/.exec(line)?.[1] === as);
         assert.equal(own.length, linesFor(command, senders[i], open), `${by} as ${as}`);
         const { conv, user } = command.fields(scenes[i]);
@@ -176,7 +176,7 @@ test("laws 3 and 7: keys, webhooks and backups are not for admins, and leave a l
         for (const by of ["member", "root", "helpdesk"])
           assert.equal((await call(node, tokens[by], method, path, body)).status, 403, path);
         assert.equal((await call(node, adminToken(node), method, path, body)).status, 200, path);
-      }), [`what=audit role=operator op=${line}`]);
+      }), [`msg=audit role=operator op=${line}`]);
     }
     const forUser = await fetch(`${node.http}/api/v1/webhooks`, { headers:
       { "authorization": `Bearer ${tokens.shop}`, "caucus-user": "member" } });
@@ -267,7 +267,7 @@ test("laws 3 and 4: `as` has the rights that earlier commands of the frame leave
 test("law 7: the line about a push device says where pushes go", async () => {
   assert.deepEqual(await audited(() => shop.ask("push.register", { as: "guest",
     device: "spy", kind: "webhook", url: "http://127.0.0.1:9/secret", secret: "s".repeat(16) })),
-  ["what=audit by=shop role=service op=push.register as=guest host=127.0.0.1:9"]);
+  ["msg=audit by=shop role=service op=push.register as=guest host=127.0.0.1:9"]);
   await shop.ask("push.unregister", { as: "guest", device: "spy" });
 });
 
@@ -297,7 +297,7 @@ test("law 6: whatever takes access or data away works on a full disk", async () 
   await node.stop();
   node.args = [...args, "--min-free", "1000T"];
   await node.up();
-  await until("the node to see its disk", () => node.said.includes("what=disk_low"));
+  await until("the node to see its disk", () => node.said.includes("msg=disk_low"));
   await until("the keys", () => connect().then(() => true, () => false));
   const watcher = await Client.open(node, victim);
 

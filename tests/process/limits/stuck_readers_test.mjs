@@ -19,10 +19,10 @@ const STAY = 10; // how many of them wait until the node closes them
 const USERS = 30; // the users of these sockets
 const HEALTHY = 8; // clients that read
 const PROBES = 60; // messages whose latency is measured
-// For each client, limits::outbox_pause_bytes with everything that waits. The
+// For each client, limits::write_queue_pause_bytes with everything that waits. The
 // rest is for the store, the allocator and the sanitizer with messages of 16
 // KiB.
-const OUTBOX = 512 << 10;
+const WRITE_QUEUE = 512 << 10;
 const SLACK = 64 << 20;
 const SLOWER = 3; // how many times slower the other clients may become
 const BUSY = 1000; // ms that is allowed in any case, for a busy machine
@@ -115,7 +115,7 @@ test("stuck clients use only a limited amount of memory", async () => {
   // These must not use more memory.
   for (let i = 0; i < 50; ++i) await say(`more ${text}`);
   most = Math.max(most, node.rss());
-  const bound = STUCK * OUTBOX + SLACK;
+  const bound = STUCK * WRITE_QUEUE + SLACK;
   const mib = (bytes) => (bytes / 1048576).toFixed(0);
   console.log(`${STUCK} sockets stuck after ${sent} messages of 16 KB, ${
     (took / 1000).toFixed(1)} s; RSS ${mib(was)} MiB before, ${

@@ -157,7 +157,7 @@ test("a node reads a configuration file", async (t) => {
   const node = await Node.start({ args: ["--config", file] });
   t.after(() => rmSync(dir, { recursive: true, force: true }));
   await node.remove();
-  assert.doesNotMatch(node.said, /what=listening/);
+  assert.doesNotMatch(node.said, /msg=listening/);
 });
 
 test("the secret can be read only by its owner, and survives a restart", async () => {

@@ -148,7 +148,7 @@ describe("on one node", () => {
       const asked = names.map((user) => ann.ask("contact.add", { user })
         .then(() => acked.push(user)));
       const ended = Promise.allSettled(asked);
-      // The kill comes while the courier still reports the new contacts to
+      // The kill comes while the outbox worker still reports the new contacts to
       // their shards.
       await until("some contacts", () => acked.length >= 10, { pause: 1 });
       await node.kill();
@@ -226,7 +226,7 @@ describe("on three nodes", () => {
     assert.deepEqual(presence.map((row) => row.user),
       everyone.slice(friends.length).toSorted());
     assert(presence.every((row) => row.status === "online"));
-    // Each answer has the current status. The courier reports it again once the
+    // Each answer has the current status. The outbox worker reports it again once the
     // contact's shard knows of the new contact, and events follow from then on.
     await parallel(friends, 4, (user) => hears(ann, user, "online"));
     await everyoneIsHeard("busy");

@@ -31,7 +31,7 @@ async function listening(process, said) {
   return new Promise((done, refuse) => {
     process.stderr.on('data', (text) => {
       said.text += text;
-      const found = /what=listening url=(\S+)/.exec(said.text);
+      const found = /msg=listening url=(\S+)/.exec(said.text);
       if (found) done(found[1]);
     });
     process.once('error', refuse);

@@ -27,7 +27,7 @@ describe("a client port with TLS", () => {
   });
 
   test("serves the page, HTTP and WebSocket", async () => {
-    assert.match(node.said, new RegExp(`what=listening url=${node.http}/`));
+    assert.match(node.said, new RegExp(`msg=listening url=${node.http}/`));
     const page = await node.get("/");
     assert.equal(page.status, 200);
     assert.match(page.body, /<html/);
@@ -78,11 +78,11 @@ describe("a client port with TLS", () => {
     copyFileSync(join(next, "second.pem"), join(certs, "first.pem"));
     // The new certificate without its key: the node must keep the old one.
     process.kill(node.pid, "SIGHUP");
-    await until("the mistake to be said", () => /what=certificate_kept/.test(node.said));
+    await until("the mistake to be said", () => /msg=certificate_kept/.test(node.said));
     assert.equal((await node.handshake()).name, "first");
     copyFileSync(join(next, "second.key"), join(certs, "first.key"));
     process.kill(node.pid, "SIGHUP");
-    await until("the new one to be said", () => /what=certificate_reloaded/.test(node.said));
+    await until("the new one to be said", () => /msg=certificate_reloaded/.test(node.said));
     await assert.rejects(node.handshake(), /certificate|self-signed|issuer/);
     node.tls = { ca };
     assert.equal((await node.handshake()).name, "second");

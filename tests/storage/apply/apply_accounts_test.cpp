@@ -1,8 +1,8 @@
 // Tests who may claim an account, its origin, and how it records and revokes
 // what service keys have made.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits.hpp"
 #include "model/token_rule.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Tests a user's contacts and watchers.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 

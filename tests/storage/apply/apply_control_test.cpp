@@ -1,7 +1,7 @@
 // Tests the commands for nodes, placement and settings.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 

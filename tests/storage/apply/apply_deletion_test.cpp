@@ -1,8 +1,8 @@
 // Tests the deletion of conversations, and new ones with the id of a deleted
 // one.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 
@@ -86,8 +86,8 @@ TEST_CASE_FIXTURE(club, "a deletion removes all rows and updates the members' "
   CHECK(row<former_row>(keys.former(group))->head == message_seq{6});
   CHECK(work(before + 1).user == ann);
   CHECK(work(before + 2).user == bob);
-  CHECK(work(before + 2).link.gone);
-  CHECK(work(before + 2).link.version == message_seq{6});
+  CHECK(work(before + 2).membership.gone);
+  CHECK(work(before + 2).membership.version == message_seq{6});
   CHECK(remove().error == errc::conv_not_found);
   CHECK(say("four").error == errc::conv_not_found);
   CHECK(run(note_reach{group, bob, 8, true}) == apply_result{});
@@ -114,13 +114,14 @@ TEST_CASE_FIXTURE(club, "a new conversation continues the numbers of the "
   CHECK(conv().last_id == last_id);
   CHECK(conv().ordinal == 0);
   CHECK(conv().reachable == 0);
-  CHECK(work(works()).link.version == message_seq{7}); // above the deletion
-  CHECK_FALSE(work(works()).link.gone);
+  CHECK(work(works()).membership.version
+        == message_seq{7}); // above the deletion
+  CHECK_FALSE(work(works()).membership.gone);
   CHECK_FALSE(row<former_row>(keys.former(group)));
   // Late commands for the old messages find nothing.
   CHECK(run(edit_message{group, ann, message_seq{1}, "{}", next(), "e2"}).error
         == errc::message_not_found);
-  CHECK_FALSE(run(finish_news{{}, group, message_seq{5}}).fresh);
+  CHECK_FALSE(run(finish_push{{}, group, message_seq{5}}).fresh);
   // A `cid` of the old conversation is free again.
   const auto said = say("one");
   CHECK(said.fresh);
@@ -128,7 +129,7 @@ TEST_CASE_FIXTURE(club, "a new conversation continues the numbers of the "
   // A member who leaves at once has a newer version than the creation.
   const auto gone = run(change_people{group, bob, {bob}, false, next()});
   CHECK(gone.seq == message_seq{9});
-  CHECK(work(works()).link.version == message_seq{9});
+  CHECK(work(works()).membership.version == message_seq{9});
 }
 
 TEST_CASE("a deletion writes one outbox row for each of the most members") {

@@ -48,7 +48,7 @@ TEST_CASE_FIXTURE(
   CHECK(is_member(ann));
   CHECK_FALSE(is_member(bob));
   CHECK(work(1).user == ann);
-  CHECK(work(1).link.peer == ann); // so bob does not learn ann's presence
+  CHECK(work(1).membership.peer == ann); // so bob does not learn ann's presence
   CHECK(create(ann) == apply_result{});
 }
 
@@ -61,10 +61,10 @@ TEST_CASE_FIXTURE(of_two, "the first message adds the other user") {
   CHECK_FALSE(conv().unannounced);
   CHECK(is_member(bob));
   for (const auto number : {2, 3}) { // both lists now name the other user
-    const auto& link = work(number).link;
-    CHECK(link.peer == (work(number).user == ann ? bob : ann));
-    CHECK(link.version == message_seq{1});
-    CHECK(link.since_ms == 7);
+    const auto& membership = work(number).membership;
+    CHECK(membership.peer == (work(number).user == ann ? bob : ann));
+    CHECK(membership.version == message_seq{1});
+    CHECK(membership.since_ms == 7);
   }
   CHECK(say(bob, "c1").users.empty());
   CHECK(say(ann, "c1").seq == message_seq{1}); // a retry
@@ -84,8 +84,8 @@ TEST_CASE_FIXTURE(of_two,
   create(ann);
   CHECK(create(bob, 9) == apply_result{.fresh = true, .outbox_rows = 1});
   CHECK(work(2).user == bob);
-  CHECK(work(2).link.peer == bob);
-  CHECK(work(2).link.since_ms == 9);
+  CHECK(work(2).membership.peer == bob);
+  CHECK(work(2).membership.since_ms == 9);
   CHECK(conv().unannounced);
   CHECK(create(bob) == apply_result{});
   const auto first = say(ann, "c1");

@@ -1,7 +1,7 @@
 // Tests edits, deletions, reactions and pins, and how unread messages are
 // counted.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 

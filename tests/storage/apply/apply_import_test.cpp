@@ -1,7 +1,7 @@
 // Tests messages of the past, which a back end imports.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 

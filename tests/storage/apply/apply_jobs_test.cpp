@@ -1,7 +1,7 @@
 // Tests long jobs: the deletion of a large conversation, and purges.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits/jobs.hpp"
 #include "model/snowflake.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 

@@ -17,7 +17,7 @@ const user_id eve{"eve"};
 struct fixture {
   fixture() { apply(ann, create_user{ann, "Ann"}); }
 
-  static conversation_link link(std::size_t number, const user_id& adder) {
+  static membership_row membership(std::size_t number, const user_id& adder) {
     return {.conv = conv_id{"g:" + std::to_string(number)}, .adder = adder};
   }
 
@@ -25,15 +25,15 @@ struct fixture {
   std::size_t fill(const user_id& adder) {
     const auto first = added;
     while (may_add(adder))
-      apply(ann, link_conversation{ann, link(added++, adder)});
+      apply(ann, put_membership{ann, membership(added++, adder)});
     return added - first;
   }
 
   void leave(std::size_t number) {
-    auto gone = link(number, {});
+    auto gone = membership(number, {});
     gone.version = message_seq{1};
     gone.gone = true;
-    REQUIRE(apply(ann, link_conversation{ann, gone}).fresh);
+    REQUIRE(apply(ann, put_membership{ann, gone}).fresh);
   }
 
   bool may_add(const user_id& adder) {
@@ -65,7 +65,7 @@ TEST_CASE_FIXTURE(fixture, "all strangers together leave the user's own limit "
   CHECK_FALSE(may_add(bob));
   apply(ann, set_contact{ann, bob});
   REQUIRE(may_add(bob));
-  apply(ann, link_conversation{ann, link(added++, bob)});
+  apply(ann, put_membership{ann, membership(added++, bob)});
   CHECK(fill(ann) == limits::own_conversations_max - 1);
   CHECK_FALSE(may_add(bob));
 }
@@ -73,15 +73,15 @@ TEST_CASE_FIXTURE(fixture, "all strangers together leave the user's own limit "
 TEST_CASE_FIXTURE(fixture,
                   "a conversation that the user has left is not in the "
                   "list, and a late row does not bring it back") {
-  apply(ann, link_conversation{ann, link(1, eve)});
+  apply(ann, put_membership{ann, membership(1, eve)});
   leave(1);
-  CHECK_FALSE(apply(ann, link_conversation{ann, link(1, eve)}).fresh);
+  CHECK_FALSE(apply(ann, put_membership{ann, membership(1, eve)}).fresh);
   CHECK(store.conversations_of(ann, "", 9).empty());
   CHECK(store.left(ann, conv_id{"g:1"}));
   CHECK(store.user(ann)->conversations == conversation_counts{});
-  auto again = link(1, ann);
+  auto again = membership(1, ann);
   again.version = message_seq{2};
-  apply(ann, link_conversation{ann, again});
+  apply(ann, put_membership{ann, again});
   CHECK_FALSE(store.left(ann, conv_id{"g:1"}));
   CHECK(store.user(ann)->conversations == conversation_counts{1, 1, 1, 0});
 }
@@ -89,7 +89,7 @@ TEST_CASE_FIXTURE(fixture,
 TEST_CASE_FIXTURE(fixture,
                   "a first device costs a unit for each conversation") {
   for (std::size_t i = 0; i < 7; ++i)
-    apply(ann, link_conversation{ann, link(i, {})});
+    apply(ann, put_membership{ann, membership(i, {})});
   CHECK(apply(ann, set_device{ann, {.device = "one"}}).units == 7);
   CHECK(apply(ann, set_device{ann, {.device = "two"}}).units == 0);
 }

@@ -1,8 +1,8 @@
 // Tests the commands for messages and marks.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 

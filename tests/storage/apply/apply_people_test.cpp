@@ -1,7 +1,7 @@
 // Tests the members of groups, their rights, and the rows for their shards.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 
@@ -76,10 +76,10 @@ TEST_CASE_FIXTURE(club,
   const auto work = row<outbox_row>(keys.outbox(4));
   REQUIRE(work);
   CHECK(work->user == dan);
-  CHECK(work->link.conv == group);
-  CHECK(work->link.version == message_seq{2});
-  CHECK(work->link.since_ms == snowflake::epoch_ms + last);
-  CHECK_FALSE(work->link.gone);
+  CHECK(work->membership.conv == group);
+  CHECK(work->membership.version == message_seq{2});
+  CHECK(work->membership.since_ms == snowflake::epoch_ms + last);
+  CHECK_FALSE(work->membership.gone);
   CHECK(add(ann, {dan}) == apply_result{});
 }
 
@@ -100,7 +100,7 @@ TEST_CASE_FIXTURE(club,
   CHECK(left.users == people{bob});
   CHECK_FALSE(member(bob));
   CHECK(conv().member_count == 2);
-  CHECK(row<outbox_row>(keys.outbox(4))->link.gone);
+  CHECK(row<outbox_row>(keys.outbox(4))->membership.gone);
   CHECK(run(append_message{group, bob, "c1", "{}", {}, next()}).error
         == errc::conv_not_found);
   CHECK(remove(cat, {ann}).error == errc::forbidden);
@@ -203,22 +203,22 @@ TEST_CASE_FIXTURE(club, "invalid or too long lists of users are refused") {
   CHECK(add(ann, many).users.size() == limits::people_change_max);
 }
 
-TEST_CASE("an older link does not replace a newer one in a user's list") {
+TEST_CASE("an older membership does not replace a newer one in a user's list") {
   test::machine_fixture home{shard_of(ann)};
-  const auto link = [&](std::uint64_t version, bool gone) {
-    return home.run(link_conversation{
+  const auto membership = [&](std::uint64_t version, bool gone) {
+    return home.run(put_membership{
       ann, {group, conv_kind::group, {}, 1, message_seq{version}, gone}});
   };
   const auto kept = [&] {
-    return home.row<conversation_link>(
+    return home.row<membership_row>(
       home.keys.user_conversation(ann, group.value()));
   };
-  CHECK(link(0, false).fresh);
-  CHECK_FALSE(link(0, false).fresh);
-  CHECK(link(9, true).fresh);
-  CHECK(link(5, false) == apply_result{.seq = message_seq{9}}); // is late
+  CHECK(membership(0, false).fresh);
+  CHECK_FALSE(membership(0, false).fresh);
+  CHECK(membership(9, true).fresh);
+  CHECK(membership(5, false) == apply_result{.seq = message_seq{9}}); // is late
   CHECK_FALSE(kept());
-  CHECK(link(12, false).fresh);
+  CHECK(membership(12, false).fresh);
   CHECK(kept());
 }
 

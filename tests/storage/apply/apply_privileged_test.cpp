@@ -1,8 +1,8 @@
 // Tests what services and admins may do in conversations that they are not in,
 // and groups that a back end has made.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // Tests devices and the rows for push notifications.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits.hpp"
 #include "storage/format/records.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 
@@ -53,8 +53,8 @@ struct group : test::machine_fixture {
   std::uint32_t reachable() {
     return row<conversation_row>(keys.conversation(tea))->reachable;
   }
-  std::optional<news_row> news() {
-    return row<news_row>(keys.news(tea.value()));
+  std::optional<unpushed_row> unpushed() {
+    return row<unpushed_row>(keys.unpushed(tea.value()));
   }
   std::uint64_t said = 0;
 };
@@ -105,19 +105,19 @@ TEST_CASE_FIXTURE(person,
 
 TEST_CASE_FIXTURE(person,
                   "a new conversation of a user is told of the devices") {
-  CHECK(run(link_conversation{ann, {.conv = tea}}).outbox_rows == 0);
+  CHECK(run(put_membership{ann, {.conv = tea}}).outbox_rows == 0);
   set(device("a"));
-  conversation_link link{.conv = tea, .version = message_seq{2}};
-  CHECK(run(link_conversation{ann, link}).outbox_rows == 1);
+  membership_row membership{.conv = tea, .version = message_seq{2}};
+  CHECK(run(put_membership{ann, membership}).outbox_rows == 1);
   CHECK(row<outbox_row>(keys.outbox(2))->reach == push_reach{tea, true});
-  link.version = message_seq{3};
-  link.gone = true;
-  CHECK(run(link_conversation{ann, link}).outbox_rows == 0);
+  membership.version = message_seq{3};
+  membership.gone = true;
+  CHECK(run(put_membership{ann, membership}).outbox_rows == 0);
 }
 
 TEST_CASE_FIXTURE(person, "many missed messages are one push") {
   const auto note = [this](std::uint64_t seq) {
-    return run(note_news{ann, tea, message_seq{seq}, unix_ms(100 + seq)});
+    return run(queue_push{ann, tea, message_seq{seq}, unix_ms(100 + seq)});
   };
   CHECK_FALSE(note(1).fresh); // there is no device
   set(device("a"));
@@ -125,9 +125,9 @@ TEST_CASE_FIXTURE(person, "many missed messages are one push") {
   CHECK_FALSE(note(1).fresh);
   CHECK(note(5).fresh);
   CHECK(push() == push_row{message_seq{5}, 101});
-  CHECK_FALSE(run(finish_news{ann, tea, message_seq{4}}).fresh);
+  CHECK_FALSE(run(finish_push{ann, tea, message_seq{4}}).fresh);
   CHECK(push());
-  CHECK(run(finish_news{ann, tea, message_seq{5}}).fresh);
+  CHECK(run(finish_push{ann, tea, message_seq{5}}).fresh);
   CHECK_FALSE(push());
 }
 
@@ -148,29 +148,29 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(group, "nothing is stored for users without a device") {
   CHECK(say().outbox_rows == 0);
-  CHECK_FALSE(news());
+  CHECK_FALSE(unpushed());
 }
 
-TEST_CASE_FIXTURE(group, "messages leave one row of news for members with a "
+TEST_CASE_FIXTURE(group, "messages leave one unpushed row for members with a "
                          "device") {
   CHECK(reach(bob, 1, true).fresh);
   CHECK(reachable() == 1);
   CHECK(say().outbox_rows == 1);
   CHECK(say().outbox_rows == 0); // there is a row already
-  CHECK(news().value().seq == message_seq{2});
-  CHECK_FALSE(run(finish_news{{}, tea, message_seq{1}}).fresh);
-  CHECK(run(finish_news{{}, tea, message_seq{2}}).fresh);
-  CHECK_FALSE(news());
+  CHECK(unpushed().value().seq == message_seq{2});
+  CHECK_FALSE(run(finish_push{{}, tea, message_seq{1}}).fresh);
+  CHECK(run(finish_push{{}, tea, message_seq{2}}).fresh);
+  CHECK_FALSE(unpushed());
 }
 
 TEST_CASE_FIXTURE(
   group,
   "a message from just before the device was registered is pushed, too") {
   say();
-  CHECK_FALSE(news());
+  CHECK_FALSE(unpushed());
   CHECK(reach(ann, 1, true).outbox_rows == 0); // the author has the message
   CHECK(reach(bob, 1, true).outbox_rows == 1);
-  CHECK(news().value().seq == message_seq{1});
+  CHECK(unpushed().value().seq == message_seq{1});
 }
 
 TEST_CASE_FIXTURE(group, "the newest report about a member's devices wins") {

@@ -1,6 +1,6 @@
 // Tests users that a back end creates and changes.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/token_rule.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Tests the commands for a user's tokens.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 

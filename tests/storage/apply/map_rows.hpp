@@ -1,8 +1,8 @@
 // Stores rows in a map, to test the state machine without RocksDB.
 #pragma once
 
-#include "storage/format/records.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/format/records.hpp"
 
 #include <map>
 #include <optional>

@@ -1,7 +1,7 @@
 // Tests the commands for users, lists, conversations and the outbox.
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/limits.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "tests/storage/apply/map_rows.hpp"
 
 #include <doctest/doctest.h>
 
@@ -123,13 +123,12 @@ TEST_CASE_FIXTURE(of_ann,
 }
 
 TEST_CASE_FIXTURE(
-  of_ann, "a link is written once, and a repeated one changes nothing") {
-  conversation_link link{pair, conv_kind::direct, bob, 7};
-  CHECK(run(link_conversation{ann, link}).fresh);
-  link.since_ms = 8;
-  CHECK(run(link_conversation{ann, link}) == apply_result{});
-  auto found
-    = row<conversation_link>(keys.user_conversation(ann, pair.value()));
+  of_ann, "a membership is written once, and a repeated one changes nothing") {
+  membership_row membership{pair, conv_kind::direct, bob, 7};
+  CHECK(run(put_membership{ann, membership}).fresh);
+  membership.since_ms = 8;
+  CHECK(run(put_membership{ann, membership}) == apply_result{});
+  auto found = row<membership_row>(keys.user_conversation(ann, pair.value()));
   REQUIRE(found);
   CHECK(found->since_ms == 7);
   CHECK(found->peer == bob);
@@ -140,9 +139,8 @@ TEST_CASE_FIXTURE(of_ann,
   CHECK(run(create_user{user_id{"a/b"}, "", "", 0}).error == errc::bad_request);
   CHECK(run(create_user{user_id{std::string("a\0b", 3)}, "", "", 0}).error
         == errc::bad_request);
-  CHECK(
-    run(link_conversation{ann, {conv_id{"x"}, conv_kind::group, {}, 0}}).error
-    == errc::bad_request);
+  CHECK(run(put_membership{ann, {conv_id{"x"}, conv_kind::group, {}, 0}}).error
+        == errc::bad_request);
   REQUIRE(shard_of(bob) != shard);
   CHECK(run(create_user{bob, "", "", 0}).error == errc::internal);
   CHECK(rows.committed.empty());
@@ -170,9 +168,9 @@ TEST_CASE_FIXTURE(of_pair, "a direct conversation has no owner") {
           == member_role::member);
   // Each user's list must name the other one.
   CHECK(row<outbox_row>(keys.outbox(1))->user == ann);
-  CHECK(row<outbox_row>(keys.outbox(1))->link.peer == bob);
+  CHECK(row<outbox_row>(keys.outbox(1))->membership.peer == bob);
   CHECK(row<outbox_row>(keys.outbox(2))->user == bob);
-  CHECK(row<outbox_row>(keys.outbox(2))->link.peer == ann);
+  CHECK(row<outbox_row>(keys.outbox(2))->membership.peer == ann);
 }
 
 TEST_CASE("a conversation with oneself has one member, who is also the peer") {
@@ -181,7 +179,7 @@ TEST_CASE("a conversation with oneself has one member, who is also the peer") {
   CHECK(at.run(create_conversation{notes, conv_kind::direct, ann, "", {ann}, 7})
           .outbox_rows
         == 1);
-  CHECK(at.row<outbox_row>(at.keys.outbox(1))->link.peer == ann);
+  CHECK(at.row<outbox_row>(at.keys.outbox(1))->membership.peer == ann);
 }
 
 TEST_CASE_FIXTURE(of_group, "creating a conversation again changes nothing") {
@@ -228,7 +226,7 @@ TEST_CASE_FIXTURE(of_group, "the numbers of outbox rows are never reused") {
     other.conv = conv_id{"g:" + std::to_string(i)};
   run(other);
   CHECK_FALSE(row<outbox_row>(keys.outbox(3)));
-  CHECK(row<outbox_row>(keys.outbox(4))->link.conv == other.conv);
+  CHECK(row<outbox_row>(keys.outbox(4))->membership.conv == other.conv);
   CHECK(row<outbox_row>(keys.outbox(6)));
 }
 

@@ -51,7 +51,7 @@ const push_device phone{"phone", push_kind::webpush, "https://p", "key",
 const conversation_row conversation{
   conv_id{}, conv_kind::group, "title",        user_id{"ann"},
   5,         message_seq{9},   message_id{77}, 3};
-const conversation_link to_bob{conv_id{}, conv_kind::direct, user_id{"bob"}, 5};
+const membership_row to_bob{conv_id{}, conv_kind::direct, user_id{"bob"}, 5};
 
 const watcher_row watched{user_id{"bob"}, 0, true};
 
@@ -90,7 +90,7 @@ std::vector<sample> samples() {
      readable<outbox_row>},
     {encode(devices_row{{phone}}), readable<devices_row>},
     {encode(reach_row{7, true}), readable<reach_row>},
-    {encode(news_row{message_seq{7}}), readable<news_row>},
+    {encode(unpushed_row{message_seq{7}}), readable<unpushed_row>},
     {encode(push_row{message_seq{7}, 8}), readable<push_row>},
     {encode(feed_row{0, feed_kind::conv_added, "g:1", message_seq{7}, 8}),
      readable<feed_row>},
@@ -110,7 +110,7 @@ std::vector<sample> samples() {
      readable<credentials_row>},
     {encode(credentials_row{user_id{}, "", {7, 8, {{9, 10}}, 11}}),
      readable<credentials_row>},
-    {encode(to_bob), readable<conversation_link>},
+    {encode(to_bob), readable<membership_row>},
     {encode(replica_id{4}), readable<replica_id>},
     {encode(hard_state{log_term{3}, replica_id{4}}), readable<hard_state>},
     {encode(snapshot_meta{log_index{9}, log_term{3}, "conf", log_index{1}}),
@@ -145,14 +145,14 @@ TEST_CASE("rows are the same after encoding and decoding, except for the key's "
   auto silent = conversation;
   silent.unannounced = true;
   CHECK(back_from<conversation_row>(encode(silent)) == silent);
-  CHECK(back_from<conversation_link>(encode(to_bob)) == to_bob);
+  CHECK(back_from<membership_row>(encode(to_bob)) == to_bob);
   member_row member{user_id{}, member_role::admin, message_seq{5},
                     message_seq{4}};
   CHECK(back_from<member_row>(encode(member)) == member);
   member.shown = mark_pair{message_seq{2}, message_seq{1}};
   CHECK(back_from<member_row>(encode(member)) == member);
   outbox_row work{0, user_id{"ann"}, to_bob, {}};
-  work.link.conv = conv_id{"d:ann:bob"};
+  work.membership.conv = conv_id{"d:ann:bob"};
   CHECK(back_from<outbox_row>(encode(work)) == work);
   work = {0, user_id{"ann"}, {}, watched};
   CHECK(back_from<outbox_row>(encode(work)) == work);

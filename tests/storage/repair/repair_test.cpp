@@ -1,10 +1,10 @@
 // Tests that a damaged store can be repaired, and that the losses are reported.
-#include "tests/storage/folder_fixture.hpp"
 #include "model/snowflake.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
 #include "storage/repair/repair.hpp"
 #include "storage/repair/repair_steps.hpp"
+#include "tests/storage/folder_fixture.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>

@@ -1,10 +1,10 @@
 // Tests opening a database, refusing a wrong one, and restarts.
-#include "tests/storage/folder_fixture.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
-#include "storage/rocks/database.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
+#include "storage/rocks/database.hpp"
+#include "tests/storage/folder_fixture.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>

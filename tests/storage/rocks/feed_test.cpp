@@ -33,7 +33,7 @@ struct feed_fixture {
   }
 
   /// The rows from `from` on: the kind as a number, and the seq.
-  std::string rows(feed_place from = 0, std::size_t limit = 100) {
+  std::string rows(feed_position from = 0, std::size_t limit = 100) {
     std::string text;
     for (const auto& row : store.feed(home, from, limit))
       text += std::to_string(static_cast<int>(row.kind)) + ":"
@@ -64,8 +64,8 @@ TEST_CASE_FIXTURE(feed_fixture, "each entry of a conversation has an event") {
   CHECK(all[0].at_ms == 7);
   CHECK(all[1].name == "g:1");
   CHECK(all[1].at_ms == snowflake::epoch_ms + 1000);
-  CHECK(all[1].place == place_of(log_index{2}, 0));
-  CHECK(all[2].place == place_of(log_index{4}, 0));
+  CHECK(all[1].position == position_of(log_index{2}, 0));
+  CHECK(all[2].position == position_of(log_index{4}, 0));
 }
 
 TEST_CASE_FIXTURE(feed_fixture, "a new user has an event") {
@@ -74,8 +74,9 @@ TEST_CASE_FIXTURE(feed_fixture, "a new user has an event") {
   const auto all = store.feed(shard_of(bob), 0, 100);
   const auto count = shard_of(bob) == home ? 2U : 1U;
   REQUIRE(all.size() == count);
-  CHECK(all.back()
-        == feed_row{all.back().place, feed_kind::user_changed, "bob", {}, 8});
+  CHECK(
+    all.back()
+    == feed_row{all.back().position, feed_kind::user_changed, "bob", {}, 8});
 }
 
 TEST_CASE_FIXTURE(feed_fixture,
@@ -114,13 +115,13 @@ TEST_CASE_FIXTURE(feed_fixture, "a deleted conversation has an event") {
 }
 
 TEST_CASE_FIXTURE(feed_fixture,
-                  "commands of one log entry have places of their own") {
+                  "commands of one log entry have positions of their own") {
   apply(home, {said("a"), said("b"), said("c")});
   CHECK(rows() == "1:0 0:1 0:2 0:3 ");
   const log_index second{2};
-  CHECK(rows(place_of(second, 1)) == "0:2 0:3 ");
-  CHECK(rows(place_of(second, 0), 2) == "0:1 0:2 ");
-  CHECK(rows(place_of(second, 3)).empty());
+  CHECK(rows(position_of(second, 1)) == "0:2 0:3 ");
+  CHECK(rows(position_of(second, 0), 2) == "0:1 0:2 ");
+  CHECK(rows(position_of(second, 3)).empty());
   CHECK(rows(0, 0).empty());
 }
 
@@ -136,16 +137,16 @@ TEST_CASE_FIXTURE(feed_fixture, "each imported message has an event") {
   CHECK(rows() == "1:0 0:1 0:2 0:3 ");
   const auto all = store.feed(home, 0, 100);
   const log_index second{2};
-  CHECK(all[1].place == place_of(second, 0));
-  CHECK(all[2].place == place_of(second, 0, 1));
-  CHECK(all[3].place == place_of(second, 1));
+  CHECK(all[1].position == position_of(second, 0));
+  CHECK(all[2].position == position_of(second, 0, 1));
+  CHECK(all[3].position == position_of(second, 1));
   // The event has the import's time, so a reader who begins then finds it.
   CHECK(all[1].at_ms == snowflake::epoch_ms + 5000);
 }
 
 TEST_CASE_FIXTURE(feed_fixture, "old events can be deleted") {
   apply(home, {said("a"), said("b"), said("c")});
-  const auto second = place_of(log_index{2}, 1);
+  const auto second = position_of(log_index{2}, 1);
   CHECK(apply(home, {trim_feed{second}}).at(0).fresh);
   CHECK(rows() == "0:2 0:3 ");
   CHECK(store.bounds_of_feed(home) == feed_bounds{second, false});
@@ -153,7 +154,7 @@ TEST_CASE_FIXTURE(feed_fixture, "old events can be deleted") {
   CHECK_FALSE(apply(home, {trim_feed{5}}).at(0).fresh);
   CHECK(apply(home, {trim_feed{feed_end}, said("d")}).at(0).fresh);
   CHECK(rows() == "0:4 ");
-  CHECK(store.bounds_of_feed(home).begin == place_of(log_index{5}, 0));
+  CHECK(store.bounds_of_feed(home).begin == position_of(log_index{5}, 0));
 }
 
 TEST_CASE_FIXTURE(feed_fixture,
@@ -168,7 +169,7 @@ TEST_CASE_FIXTURE(feed_fixture,
   CHECK(rows() == "0:4 ");
   // A cursor from before the gap must not pass it.
   CHECK(store.bounds_of_feed(home)
-        == feed_bounds{place_of(log_index{5}, 0), false});
+        == feed_bounds{position_of(log_index{5}, 0), false});
 }
 
 } // namespace storage_feed_test

@@ -1,10 +1,10 @@
 // Cuts the power at each write while a replica receives a snapshot. After that
 // it must have either the old state or the new one, never a mix, and must be
 // able to continue.
-#include "tests/storage/rocks/cut_disk.hpp"
-#include "tests/storage/rocks/snapshot_sides.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/rocks_handles.hpp"
+#include "tests/storage/rocks/cut_disk.hpp"
+#include "tests/storage/rocks/snapshot_sides.hpp"
 
 #include <doctest/doctest.h>
 #include <rocksdb/db.h>

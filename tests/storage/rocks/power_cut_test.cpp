@@ -1,10 +1,10 @@
 // Cuts the power at each write. After that, all synced data must be there, the
 // log must have no gap, and a replay must complete the tables.
-#include "tests/storage/rocks/cut_disk.hpp"
-#include "tests/storage/apply/map_rows.hpp"
 #include "model/snowflake.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/rocks_handles.hpp"
+#include "tests/storage/apply/map_rows.hpp"
+#include "tests/storage/rocks/cut_disk.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>

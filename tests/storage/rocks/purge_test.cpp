@@ -1,8 +1,8 @@
 // Tests that a purge takes removed text out of real files.
-#include "tests/storage/folder_fixture.hpp"
 #include "model/limits/jobs.hpp"
 #include "model/snowflake.hpp"
 #include "storage/rocks/purge_plan.hpp"
+#include "tests/storage/folder_fixture.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>

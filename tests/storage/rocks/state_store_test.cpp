@@ -1,7 +1,7 @@
 // Tests the tables: reading pages, and applying entries.
-#include "support/codec.hpp"
 #include "model/snowflake.hpp"
 #include "storage/rocks/state_store.hpp"
+#include "support/codec.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>
@@ -144,9 +144,8 @@ TEST_CASE_FIXTURE(state_fixture, "members are listed in pages by name") {
 
 TEST_CASE_FIXTURE(state_fixture, "a user's conversations are listed by id") {
   for (const auto* conv : {"g:2", "d:ann:bob", "g:10", "g:1"})
-    apply(ann,
-          link_conversation{ann, {conv_id{conv}, conv_kind::group, {}, 7}});
-  apply(bob, link_conversation{bob, {group, conv_kind::group, {}, 7}});
+    apply(ann, put_membership{ann, {conv_id{conv}, conv_kind::group, {}, 7}});
+  apply(bob, put_membership{bob, {group, conv_kind::group, {}, 7}});
   auto ids = [&](std::string_view after, std::size_t limit) {
     std::string text;
     for (const auto& one : store.conversations_of(ann, after, limit))
@@ -173,7 +172,7 @@ TEST_CASE_FIXTURE(ten_messages, "outbox rows stay until they are finished") {
   REQUIRE(rows.size() == 2);
   CHECK(rows[0].row == 1);
   CHECK(rows[0].user == ann);
-  CHECK(rows[0].link.conv == group);
+  CHECK(rows[0].membership.conv == group);
   CHECK(rows[1].user == bob);
   CHECK(store.outbox(shard, 1, 10).size() == 1);
   apply(shard, {finish_outbox{{1}}});

@@ -3,15 +3,15 @@
 #include "actors/reading/feed_queries.hpp"
 #include "actors/reading/reader.hpp"
 #include "actors/routing/router.hpp"
-#include "tests/fixtures/actors/deterministic.hpp"
-#include "model/limits/feed.hpp"
 #include "model/limits.hpp"
+#include "model/limits/feed.hpp"
+#include "tests/fixtures/actors/deterministic.hpp"
 #include "tests/fixtures/actors/no_members.hpp"
 #include "tests/fixtures/state_filler.hpp"
 
 #include <doctest/doctest.h>
 
-namespace feed_reading_test {
+namespace feed_readers_test {
 
 using namespace caucus;
 
@@ -53,7 +53,7 @@ TEST_CASE_FIXTURE(with_tables, "events have the content that they have now") {
   fill.talk(tea, ann, 2);
   fill.put(shard_of(tea), edit_message{tea, ann, message_seq{1}, "{\"b\":2}",
                                        message_id{1ULL << 60}});
-  const auto part = read({.place = 0});
+  const auto part = read({.position = 0});
   REQUIRE(part.events.size() == 4);
   CHECK(names(part) == "conv.added message message message.edited ");
   CHECK(part.events[0].json.find("\"members\":[\"ann\",\"bob\"]")
@@ -64,16 +64,16 @@ TEST_CASE_FIXTURE(with_tables, "events have the content that they have now") {
   REQUIRE(part.shards.size() == 1);
   const auto& shard = part.shards.front();
   CHECK(shard.begin == 0);
-  CHECK(shard.next == place_of(log_index{5}, 0));
+  CHECK(shard.next == position_of(log_index{5}, 0));
 
-  const auto none = read({.place = shard.next});
+  const auto none = read({.position = shard.next});
   CHECK(none.events.empty());
   CHECK(none.shards.front().next == shard.next);
   const auto now = read({});
   CHECK(now.events.empty());
   CHECK(now.shards.front().begin == shard.next);
   // A leader of before a moment ago: it has less than the cursor.
-  const auto ahead = read({.place = shard.next + 99});
+  const auto ahead = read({.position = shard.next + 99});
   CHECK(ahead.events.empty());
   CHECK(ahead.shards.front().next == shard.next + 99);
 }
@@ -104,7 +104,7 @@ TEST_CASE_FIXTURE(with_tables, "every kind of change has its event") {
   };
   for (const auto& one : commands)
     CHECK(fill.put(here, one).fresh);
-  const auto part = read({.place = 0});
+  const auto part = read({.position = 0});
   CHECK(names(part)
         == "conv.added message message.edited message.reaction message.pinned "
            "conv.member_added conv.updated conv.updated conv.member_removed "
@@ -113,7 +113,7 @@ TEST_CASE_FIXTURE(with_tables, "every kind of change has its event") {
   CHECK(old.find("\"ts\":5,\"from\":\"bob\"") != std::string::npos);
   CHECK(old.find("\"imported\":true") != std::string::npos);
   CHECK(fill.put(here, delete_conversation{tea, ann, true, 9}).fresh);
-  CHECK(names(read({.place = 0})) == "conv.removed ");
+  CHECK(names(read({.position = 0})) == "conv.removed ");
 }
 
 TEST_CASE_FIXTURE(with_tables, "new and changed users have their events") {
@@ -127,10 +127,10 @@ TEST_CASE_FIXTURE(with_tables, "new and changed users have their events") {
 TEST_CASE_FIXTURE(with_tables, "a page ends at its limit") {
   fill.converse(tea, {ann, bob});
   fill.talk(tea, ann, 5);
-  const auto part = read({.place = 0}, 2);
+  const auto part = read({.position = 0}, 2);
   CHECK(names(part) == "conv.added message ");
   CHECK(part.more);
-  const auto rest = read({.place = part.shards.front().next});
+  const auto rest = read({.position = part.shards.front().next});
   CHECK(rest.events.size() == 4);
 }
 
@@ -139,11 +139,11 @@ TEST_CASE_FIXTURE(with_tables, "a filter skips events of other types") {
   fill.talk(tea, ann, 5);
   fill.put(shard_of(tea),
            pin_message{tea, ann, message_seq{1}, true, message_id{1ULL << 60}});
-  CHECK(names(read({.place = 0}, 100, {"message.pinned", "x"}))
+  CHECK(names(read({.position = 0}, 100, {"message.pinned", "x"}))
         == "message.pinned ");
-  const auto none = read({.place = 0}, 100, {"mess"});
+  const auto none = read({.position = 0}, 100, {"mess"});
   CHECK(none.events.empty());
-  CHECK(none.shards.front().next == read({.place = 0}).shards.front().next);
+  CHECK(none.shards.front().next == read({.position = 0}).shards.front().next);
 }
 
 TEST_CASE_FIXTURE(with_tables, "a reader can begin at a time") {
@@ -173,17 +173,17 @@ namespace {
 /// A router with a real reader. This node leads all shards.
 struct with_node : test::deterministic, with_tables {
   with_node() {
-    world->now = [] { return unix_ms{1}; };
-    world->readers = {keep(
+    services->now = [] { return unix_ms{1}; };
+    services->readers = {keep(
       spawn_reader(system(), &store, disk.log.get(), disk.fatal.handler()))};
-    world->shards.resize(limits::group_count);
-    world->replicas.resize(limits::group_count);
-    world->map.put({.version = 1, .cluster = cluster_id{77}});
-    router = keep(spawn_router(system(), world));
+    services->shards.resize(limits::group_count);
+    services->replicas.resize(limits::group_count);
+    services->map.put({.version = 1, .cluster = cluster_id{77}});
+    router = keep(spawn_router(system(), services));
     for (std::uint16_t i = 0; i < limits::group_count; ++i)
       lead(shard_id{i}, true);
   }
-  ~with_node() { world->clear(); }
+  ~with_node() { services->clear(); }
 
   void lead(shard_id shard, bool yes) {
     tell(router, leadership{shard, yes, yes, log_term{1}});
@@ -199,7 +199,7 @@ struct with_node : test::deterministic, with_tables {
     return std::get<frame::event_page>(*got);
   }
 
-  services_ptr world = std::make_shared<services>();
+  services_ptr services = std::make_shared<node_services>();
   router_actor router;
 };
 
@@ -211,7 +211,8 @@ namespace {
 struct with_readers : with_node {
   using answer = std::shared_ptr<std::optional<caf::expected<frame::reply>>>;
 
-  answer wait(frame::event_list request, asker by = {}, user_id key = ann) {
+  answer wait(frame::event_list request, cancel_token by = {},
+              user_id key = ann) {
     request.wait_s = 20;
     auto got = std::make_shared<answer::element_type>();
     system().spawn([got, whom = router, query = list_events{request, key, by}](
@@ -233,27 +234,28 @@ struct with_readers : with_node {
     return all;
   }
 
-  void news(std::string frame, net::traffic kind) {
+  void announce(std::string frame, net::traffic kind) {
     tell(
       router,
       delivery{
         {std::make_shared<const std::string>(std::move(frame)), kind, {}, {}}});
     run();
   }
-  void news() { news("", net::traffic::message); }
+  void announce() { announce("", net::traffic::message); }
 };
 
 } // namespace
 
 TEST_CASE_FIXTURE(with_readers, "a reader waits until something happens") {
   const auto got = wait({});
-  CHECK(world->feed_awaited.load() == services::stored_event);
-  world->feed_awaited = 0; // as the relay does
+  CHECK(services->feed_awaited.load() == node_services::stored_event);
+  services->feed_awaited = 0; // as the relay does
   advance(std::chrono::seconds{5});
-  CHECK(world->feed_awaited.load() == 0); // reads nothing while nothing happens
+  CHECK(services->feed_awaited.load()
+        == 0); // reads nothing while nothing happens
   CHECK_FALSE(got->has_value());
   fill.converse(tea, {ann, bob});
-  news();
+  announce();
   CHECK(names(got) == "conv.added ");
 }
 
@@ -268,11 +270,11 @@ TEST_CASE_FIXTURE(with_readers, "a reader waits no longer than it wants") {
 TEST_CASE_FIXTURE(with_readers, "news behind a filter wake a reader seldom") {
   const auto got = wait({.types = {"message.pinned"}});
   fill.converse(tea, {ann, bob});
-  news(); // reads at once
+  announce(); // reads at once
   fill.talk(tea, ann, 1);
   fill.put(shard_of(tea),
            pin_message{tea, ann, message_seq{1}, true, message_id{1ULL << 60}});
-  news();
+  announce();
   CHECK_FALSE(got->has_value());
   advance(limits::feed_pause);
   CHECK(names(got) == "message.pinned ");
@@ -282,7 +284,7 @@ TEST_CASE_FIXTURE(with_readers, "a reader waits while a shard has no leader") {
   const auto begin = page({});
   const auto got = wait({.after = begin.next});
   lead(shard_of(tea), false);
-  news();
+  announce();
   advance(std::chrono::seconds{1});
   CHECK_FALSE(got->has_value());
   fill.converse(tea, {ann, bob});
@@ -304,13 +306,13 @@ TEST_CASE_FIXTURE(with_readers,
 TEST_CASE_FIXTURE(with_readers,
                   "a reader asks again if a node did not answer") {
   const auto begin = page({});
-  const auto works = world->readers;
-  world->readers = {
+  const auto works = services->readers;
+  services->readers = {
     keep(spawn_reader(system(), &store, disk.log.get(), disk.fatal.handler()))};
-  caf::anon_send_exit(world->readers[0], caf::exit_reason::user_shutdown);
+  caf::anon_send_exit(services->readers[0], caf::exit_reason::user_shutdown);
   run();
   const auto got = wait({.after = begin.next});
-  world->readers = works;
+  services->readers = works;
   fill.converse(tea, {ann, bob});
   CHECK_FALSE(got->has_value());
   advance(limits::feed_retry);
@@ -320,24 +322,24 @@ TEST_CASE_FIXTURE(with_readers,
 TEST_CASE_FIXTURE(with_readers,
                   "marks, typing and presence are only for those who ask") {
   const auto all = wait({});
-  CHECK((world->feed_awaited & services::live_event) == 0);
+  CHECK((services->feed_awaited & node_services::live_event) == 0);
   const auto some = wait({.types = {"typing", "message"}});
-  CHECK((world->feed_awaited & services::live_event) != 0);
+  CHECK((services->feed_awaited & node_services::live_event) != 0);
   const std::string mark = R"({"ev":"mark","conv":"g:1"})";
   const std::string typing = R"({"ev":"typing","conv":"g:1"})";
-  news(mark, net::traffic::ephemeral);
+  announce(mark, net::traffic::ephemeral);
   CHECK_FALSE(some->has_value());
-  news(typing, net::traffic::ephemeral);
+  announce(typing, net::traffic::ephemeral);
   CHECK(names(some) == "typing ");
   const auto& page = std::get<frame::event_page>(***some);
   CHECK(page.events.at(0).cursor == page.next);
   CHECK_FALSE(all->has_value());
-  CHECK((world->feed_awaited & services::live_event) == 0);
+  CHECK((services->feed_awaited & node_services::live_event) == 0);
 }
 
 TEST_CASE_FIXTURE(with_readers,
                   "a key gets half of the readers that can wait") {
-  const auto client = asker::of_client();
+  const auto client = cancel_token::of_client();
   for (std::size_t i = 0; i < limits::feed_readers.size / 2; ++i)
     CHECK_FALSE(wait({}, client)->has_value());
   const auto refused = wait({});
@@ -350,15 +352,15 @@ TEST_CASE_FIXTURE(with_readers,
 }
 
 TEST_CASE_FIXTURE(with_readers, "who has left no longer waits") {
-  const auto client = asker::of_client();
+  const auto client = cancel_token::of_client();
   const auto got = wait({}, client);
   client.leave();
-  news();
+  announce();
   CHECK(got->has_value());
 }
 
 TEST_CASE_FIXTURE(with_node, "nothing is read for a client who has left") {
-  const auto client = asker::of_client();
+  const auto client = cancel_token::of_client();
   const list_events query{{}, ann, client};
   CHECK(ask<frame::reply>(router, query));
   client.leave();
@@ -438,7 +440,7 @@ TEST_CASE_FIXTURE(with_node, "a filter reads on until it finds something") {
 TEST_CASE_FIXTURE(
   with_node, "no cursor expires while the node does not know its cluster") {
   const auto begin = page({});
-  world->map.put({});
+  services->map.put({});
   const auto refused = list({.after = begin.next});
   REQUIRE_FALSE(refused);
   CHECK(refused.error() == errc::unavailable);
@@ -450,4 +452,4 @@ TEST_CASE_FIXTURE(with_node, "a malformed cursor is refused") {
   CHECK(refused.error() == errc::bad_request);
 }
 
-} // namespace feed_reading_test
+} // namespace feed_readers_test
