@@ -2,11 +2,11 @@
 // browser, and turns error codes into texts for people.
 
 import * as account from "./client/account.js";
-import { BASE, key_of } from "./place.js";
+import { BASE, keyOf } from "./base_url.js";
 
-const SESSION_KEY = key_of("session");
+const SESSION_KEY = keyOf("session");
 
-function text_of({ code, message }) {
+function textOf({ code, message }) {
   switch (code) {
     case "user_exists":
       return "This name is taken. Choose another one, or log in.";
@@ -30,7 +30,7 @@ async function ask(request, fields, words = {}) {
   try {
     return await request(BASE, fields);
   } catch (error) {
-    throw Object.assign(new Error(words[error.code] ?? text_of(error)),
+    throw Object.assign(new Error(words[error.code] ?? textOf(error)),
                         { code: error.code });
   }
 }
@@ -47,7 +47,7 @@ export async function register(user, password, invitation) {
 
 /** Who may register: "open" (everyone), "invite" (only with an invitation) or
  * "closed" (nobody). */
-export async function registration_mode() {
+export async function registrationMode() {
   const answer = await account.registration(BASE).catch(() => ({}));
   return answer.registration ?? "open";
 }
@@ -58,15 +58,15 @@ export async function login(user, password) {
 }
 
 /** Changes the password. Remembers and returns the new session. */
-export async function change_password({ token }, password, new_password) {
+export async function changePassword({ token }, password, new_password) {
   return remember(await ask(
-    account.change_password, { token, password, new_password },
+    account.changePassword, { token, password, new_password },
     { bad_credentials: "This is not your current password." }));
 }
 
 /** The remembered session, or null. Only the node knows whether it has expired:
  * the browser's clock may be wrong. */
-export function remembered_session() {
+export function rememberedSession() {
   try {
     const session = JSON.parse(localStorage.getItem(SESSION_KEY));
     return session?.token ? session : null;
@@ -75,40 +75,40 @@ export function remembered_session() {
   }
 }
 
-/** Reports what other tabs do, until `signal` aborts. `on_session(session)`: a
- * tab has stored a session. `on_log_out()`: the user has logged out in a
+/** Reports what other tabs do, until `signal` aborts. `onSession(session)`: a
+ * tab has stored a session. `onLogOut()`: the user has logged out in a
  * tab. */
-export function follow_session({ on_session, on_log_out }, signal) {
+export function followSession({ onSession, onLogOut }, signal) {
   addEventListener("storage", ({ key, newValue }) => {
     if (key !== SESSION_KEY)
       return;
-    const session = remembered_session();
+    const session = rememberedSession();
     if (newValue === null)
-      on_log_out?.();
+      onLogOut?.();
     else if (session)
-      on_session?.(session);
+      onSession?.(session);
   }, { signal });
 }
 
 /** Forgets the session, unless another tab has stored a newer one. */
-export function forget_session({ token }) {
-  if (remembered_session()?.token === token)
+export function forgetSession({ token }) {
+  if (rememberedSession()?.token === token)
     localStorage.removeItem(SESSION_KEY);
 }
 
 /** Forgets the user's session, whichever tab has stored it. */
-export function forget_user({ user }) {
-  if (remembered_session()?.user === user)
+export function forgetUser({ user }) {
+  if (rememberedSession()?.user === user)
     localStorage.removeItem(SESSION_KEY);
 }
 
 /** Revokes the token. If the node cannot be reached, the token stays valid
  * until it expires. */
-export async function log_out({ token }) {
+export async function logOut({ token }) {
   await account.logout(BASE, { token }).catch(() => {});
 }
 
 /** Revokes all tokens that the user has now. */
-export async function log_out_everywhere({ token }) {
+export async function logOutEverywhere({ token }) {
   await ask(account.logout, { token, everywhere: true });
 }

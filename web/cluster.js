@@ -1,12 +1,12 @@
 // The status page for operators at /cluster.html. Asks for an
 // operator's token, then shows the cluster and updates it every second.
 
-import { BASE, key_of } from "./place.js";
+import { BASE, keyOf } from "./base_url.js";
 import { h } from "./ui/dom.js";
-import { cluster_view } from "./views/cluster.js";
-import { token_view } from "./views/token.js";
+import { clusterView } from "./views/cluster.js";
+import { tokenView } from "./views/token.js";
 
-const TOKEN_KEY = key_of("admin_token");
+const TOKEN_KEY = keyOf("admin_token");
 const POLL_MS = 1000;
 const PATIENCE_MS = 10_000;
 
@@ -14,7 +14,7 @@ const app = document.getElementById("app");
 
 /** Returns the state of the cluster. An error has `denied` set if the node
  * wants another token. */
-async function read_cluster(token) {
+async function readCluster(token) {
   const response = await fetch(`${BASE}/api/v1/admin/cluster`, {
     headers: { Authorization: `Bearer ${token}` },
     signal: AbortSignal.timeout(PATIENCE_MS),
@@ -28,10 +28,10 @@ async function read_cluster(token) {
   throw error;
 }
 
-function ask_for_token(notice) {
-  app.replaceChildren(token_view({
+function askForToken(notice) {
+  app.replaceChildren(tokenView({
     notice,
-    on_token: token => {
+    onToken: token => {
       // Kept only until the tab is closed.
       sessionStorage.setItem(TOKEN_KEY, token);
       watch(token);
@@ -40,16 +40,16 @@ function ask_for_token(notice) {
 }
 
 function watch(token) {
-  const view = cluster_view();
+  const view = clusterView();
   const shown = h("div", { class: "cluster-page" }, view.element);
   app.replaceChildren(shown);
   const look = async () => {
     try {
-      view.draw(await read_cluster(token));
+      view.draw(await readCluster(token));
     } catch (error) {
       if (error.denied) {
         sessionStorage.removeItem(TOKEN_KEY);
-        return ask_for_token(error.message);
+        return askForToken(error.message);
       }
       view.stale(error.message);
     }
@@ -62,4 +62,4 @@ const kept = sessionStorage.getItem(TOKEN_KEY);
 if (kept)
   watch(kept);
 else
-  ask_for_token("");
+  askForToken("");

@@ -10,11 +10,11 @@ export class Contacts {
   #handlers;
   #loading = null;
 
-  /** `on_row(row)`: a contact's presence; `on_change()`: the list has
+  /** `onRow(row)`: a contact's presence; `onChange()`: the list has
    * changed. */
-  constructor(client, { on_row, on_change }) {
+  constructor(client, { onRow, onChange }) {
     this.#client = client;
-    this.#handlers = { on_row, on_change };
+    this.#handlers = { onRow, onChange };
   }
 
   get loaded() {
@@ -42,7 +42,7 @@ export class Contacts {
       const page = await this.#client.contacts({ limit: PAGE, after });
       for (const row of page.contacts) {
         names.push(row.user);
-        this.#handlers.on_row(row);
+        this.#handlers.onRow(row);
       }
       after = page.next;
     } while (after !== undefined);
@@ -50,12 +50,12 @@ export class Contacts {
   }
 
   async add(user) {
-    this.#handlers.on_row(await this.#client.add_contact(user));
+    this.#handlers.onRow(await this.#client.addContact(user));
     await this.#change(names => [...new Set([...names, user])]);
   }
 
   async remove(user) {
-    await this.#client.remove_contact(user);
+    await this.#client.removeContact(user);
     await this.#change(names => names.filter(name => name !== user));
   }
 
@@ -71,6 +71,6 @@ export class Contacts {
 
   #set(names) {
     this.#names = names.sort();
-    this.#handlers.on_change();
+    this.#handlers.onChange();
   }
 }

@@ -9,7 +9,7 @@ const TAKE_OVER_MS = 3000;
 
 /** Connects the browser's events to the client and the store, until `signal`
  * aborts. */
-export function follow_device(store, client, written, signal) {
+export function followDevice(store, client, written, signal) {
   const listen = (target, name, handler) =>
     target.addEventListener(name, handler, { signal });
   listen(window, "online", () => client.wake());
@@ -18,12 +18,12 @@ export function follow_device(store, client, written, signal) {
   listen(window, "offline", () => client.wake());
   listen(document, "visibilitychange", () => {
     if (document.hidden)
-      return store.look_away();
+      return store.lookAway();
     client.wake();
     store.emit("change");
   });
   const timers = [
     setInterval(() => store.emit("change"), REDRAW_MS),
-    setInterval(() => client.take_over(written.left_behind()), TAKE_OVER_MS)];
+    setInterval(() => client.takeOver(written.leftBehind()), TAKE_OVER_MS)];
   signal.addEventListener("abort", () => timers.forEach(clearInterval));
 }

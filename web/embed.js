@@ -8,16 +8,16 @@
 //   {caucus: "logout"}         from the page: nobody is logged in any more
 
 import { CaucusClient } from "./caucus.js";
-import { follow_device } from "./device.js";
-import { BASE } from "./place.js";
+import { followDevice } from "./device.js";
+import { BASE } from "./base_url.js";
 import { Store } from "./store.js";
 import { h } from "./ui/dom.js";
-import { user_in } from "./ui/names.js";
+import { userIn } from "./ui/names.js";
 import { announcer } from "./views/announcer.js";
-import { banner_view } from "./views/banner.js";
-import { chat_view } from "./views/chat.js";
+import { bannerView } from "./views/banner.js";
+import { chatView } from "./views/chat.js";
 import { GroupDialog } from "./views/group.js";
-import { toast_view } from "./views/toast.js";
+import { toastView } from "./views/toast.js";
 import { Written } from "./written.js";
 
 /** If more entries than this are missing, the client skips them. */
@@ -55,20 +55,20 @@ class MemoryStorage {
 /** Messages count as read only while the user can see the frame: the page
  * around it may have scrolled away, or hide it until somebody wants to chat. */
 class FrameStore extends Store {
-  #in_view = false;
+  #inView = false;
 
-  mark_seen() {
-    if (this.#in_view)
-      super.mark_seen();
+  markSeen() {
+    if (this.#inView)
+      super.markSeen();
   }
 
-  watch_view(element, signal) {
+  watchView(element, signal) {
     const observer = new IntersectionObserver(changes => {
-      this.#in_view = changes.at(-1).isIntersecting;
-      if (this.#in_view)
+      this.#inView = changes.at(-1).isIntersecting;
+      if (this.#inView)
         this.emit("change");
       else
-        this.look_away();
+        this.lookAway();
     });
     observer.observe(element);
     signal.addEventListener("abort", () => observer.disconnect());
@@ -77,7 +77,7 @@ class FrameStore extends Store {
 
 /** Drafts and unsent messages stay in the browser only if it is known whose
  * they are. */
-function storage_of(user) {
+function storageOf(user) {
   try {
     if (user)
       return localStorage;
@@ -93,7 +93,7 @@ class Question {
   #answer = null;
   #resolve = null;
 
-  get is_open() {
+  get isOpen() {
     return this.#answer !== null;
   }
 
@@ -121,13 +121,13 @@ const question = new Question();
 /** {user, token, client, written, end()}, while somebody is logged in. */
 let shown = null;
 
-function show_text(text) {
+function showText(text) {
   document.getElementById("app").replaceChildren(
     h("p", { class: "loading" }, text));
 }
 
 /** The conversation in the address. "" is none, and shown as missing. */
-function conv_of_address() {
+function convOfAddress() {
   const [, conv] = /[#&]conv=([^&]+)/.exec(location.hash) ?? [];
   try {
     return decodeURIComponent(conv ?? "");
@@ -136,13 +136,13 @@ function conv_of_address() {
   }
 }
 
-function make_client(token, written, signal) {
+function makeClient(token, written, signal) {
   const client = new CaucusClient({
     url: `${BASE.replace(/^http/, "ws")}/ws`, token, device: "embed",
-    outbox_store: written, longest_hole: LONGEST_HOLE,
+    outboxStore: written, longestHole: LONGEST_HOLE,
     // The other nodes refuse this page's origin.
     roams: false,
-    renew_token: async () => ({ token: await question.ask("token_needed") }),
+    renewToken: async () => ({ token: await question.ask("token_needed") }),
   });
   // The node has refused several tokens in a row.
   client.on("unauthorized", () => setTimeout(
@@ -151,16 +151,16 @@ function make_client(token, written, signal) {
   return client;
 }
 
-function show_conversation(token) {
-  const user = user_in(token);
-  const written = new Written(user, storage_of(user));
+function showConversation(token) {
+  const user = userIn(token);
+  const written = new Written(user, storageOf(user));
   const ended = new AbortController();
   const { signal } = ended;
-  const client = make_client(token, written, signal);
+  const client = makeClient(token, written, signal);
   const store = new FrameStore(client);
-  const group = new GroupDialog(store, { on_left: () => {} });
-  const chat = chat_view(store, { written, on_members: () => group.open() });
-  const banner = banner_view(store);
+  const group = new GroupDialog(store, { onLeft: () => {} });
+  const chat = chatView(store, { written, onMembers: () => group.open() });
+  const banner = bannerView(store);
   const shell = h("div", { class: "shell in-chat alone" }, chat.element);
   store.on("change", () => {
     if (signal.aborted)
@@ -169,62 +169,62 @@ function show_conversation(token) {
     banner.draw();
     chat.draw();
   });
-  follow_device(store, client, written, signal);
-  addEventListener("hashchange", () => store.open(conv_of_address()),
+  followDevice(store, client, written, signal);
+  addEventListener("hashchange", () => store.open(convOfAddress()),
                    { signal });
   written.follow({
-    on_gone: cid => client.outbox.get(cid) && client.discard(cid),
-    on_draft: conv => chat.redraw_draft(conv) }, signal);
+    onGone: cid => client.outbox.get(cid) && client.discard(cid),
+    onDraft: conv => chat.redrawDraft(conv) }, signal);
   document.getElementById("app").replaceChildren(
-    banner.element, shell, group.element, toast_view(store), announcer(store));
-  store.watch_view(shell, signal);
-  store.open(conv_of_address());
+    banner.element, shell, group.element, toastView(store), announcer(store));
+  store.watchView(shell, signal);
+  store.open(convOfAddress());
   client.connect();
   return { user, token, client, written, end: () => ended.abort() };
 }
 
 /** Whether the token is for the user who is shown. If tokens do not say whose
  * they are, only one that the frame has asked for counts as a renewal. */
-function is_renewal(token) {
-  return shown !== null && user_in(token) === shown.user
-    && (shown.user !== "" || question.is_open || token === shown.token);
+function isRenewal(token) {
+  return shown !== null && userIn(token) === shown.user
+    && (shown.user !== "" || question.isOpen || token === shown.token);
 }
 
-function take_token(token) {
-  if (!is_renewal(token)) {
+function takeToken(token) {
+  if (!isRenewal(token)) {
     question.close(); // the old client must not get this token
     shown?.end();
-    shown = show_conversation(token);
+    shown = showConversation(token);
     return;
   }
   shown.token = token;
-  shown.client.set_token(token);
+  shown.client.setToken(token);
   question.close(token);
   shown.client.connect();
 }
 
-function log_out() {
+function logOut() {
   question.close();
   shown?.end();
   shown?.written.forget();
   shown = null;
-  show_text("You are logged out.");
+  showText("You are logged out.");
 }
 
 /** The node lets browsers show this page only in pages of allowed origins, so
  * whatever the parent sends comes from one of them. */
-function take_message({ source, data }) {
+function takeMessage({ source, data }) {
   if (source !== parent)
     return;
   if (data?.caucus === "logout")
-    log_out();
+    logOut();
   else if (data?.caucus === "token" && data.token && typeof data.token === "string")
-    take_token(data.token);
+    takeToken(data.token);
 }
 
 if (parent === window) {
-  show_text("This page shows a conversation inside another page.");
+  showText("This page shows a conversation inside another page.");
 } else {
-  addEventListener("message", take_message);
+  addEventListener("message", takeMessage);
   question.ask("ready");
 }

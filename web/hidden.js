@@ -13,7 +13,7 @@ const NEEDED = {
 };
 
 /** `commands`: those that the server knows; undefined: all of them. */
-export function hide_useless(commands) {
+export function hideUseless(commands) {
   const sheet = new CSSStyleSheet();
   for (const [command, elements] of Object.entries(NEEDED))
     if (commands && !commands.includes(command))

@@ -5,19 +5,19 @@
 /** Other groups get their mark when they are opened, or at the next mention. */
 const CONVERSATIONS_MAX = 20;
 
-function may_name(one, me) {
+function mayName(one, me) {
   return one.kind === "group" && one.unread > 1 && one.read < one.log.base
     && !one.mentions(me);
 }
 
 /** Loads one group after the other, because nobody waits for the result. */
-export async function look_back(store) {
-  const wanted = store.sorted().filter(one => may_name(one, store.me));
+export async function lookBack(store) {
+  const wanted = store.sorted().filter(one => mayName(one, store.me));
   for (const { conv } of wanted.slice(0, CONVERSATIONS_MAX)) {
     if (store.client.state !== "online")
       return;
     // The user may have left it in the meantime.
     if (store.client.conversations.has(conv))
-      await store.load_newest(conv);
+      await store.loadNewest(conv);
   }
 }

@@ -2,13 +2,13 @@
 // push service wakes `push_worker.js`.
 
 import { CaucusError } from "./client/errors.js";
-import { BASE, key_of } from "./place.js";
+import { BASE, keyOf } from "./base_url.js";
 
-const DEVICE_KEY = key_of("device");
+const DEVICE_KEY = keyOf("device");
 const WORKER = `${BASE}/push_worker.js`;
 
 /** This browser's name among the user's devices. The first call creates it. */
-function device_name(storage) {
+function deviceName(storage) {
   const known = storage.getItem(DEVICE_KEY);
   if (known)
     return known;
@@ -17,7 +17,7 @@ function device_name(storage) {
   return fresh;
 }
 
-async function node_key() {
+async function nodeKey() {
   const response = await fetch(`${BASE}/api/v1/push/key`);
   if (!response.ok)
     throw CaucusError.disconnected();
@@ -35,7 +35,7 @@ export class Notifications {
   constructor(client, {
     workers = navigator.serviceWorker,
     ask = () => Notification.requestPermission(),
-    key = node_key, storage = localStorage } = {}) {
+    key = nodeKey, storage = localStorage } = {}) {
     this.#client = client;
     this.#workers = workers;
     this.#ask = ask;
@@ -52,14 +52,14 @@ export class Notifications {
    * whether they are on now. Errors have a text for people. */
   async toggle() {
     if (await this.#subscription()) {
-      await this.turn_off();
+      await this.turnOff();
       return false;
     }
-    await this.turn_on();
+    await this.turnOn();
     return true;
   }
 
-  async turn_on() {
+  async turnOn() {
     // Browsers have service workers only over HTTPS and on localhost.
     if (!this.#workers)
       throw new Error("This browser cannot show notifications for this page.");
@@ -81,14 +81,14 @@ export class Notifications {
   async #register(subscription) {
     const { endpoint, keys: { p256dh, auth } } = subscription.toJSON();
     await this.#client.request("push.register", {
-      device: device_name(this.#storage), kind: "webpush", url: endpoint,
+      device: deviceName(this.#storage), kind: "webpush", url: endpoint,
       p256dh, auth });
   }
 
   /** Registers this device again, if notifications are on. A new password makes
    * the node forget all devices, and the browser may have got another push
    * address while no page was open. */
-  async keep_on() {
+  async keepOn() {
     const subscription = await this.#subscription();
     if (subscription)
       await this.#register(subscription);
@@ -96,13 +96,13 @@ export class Notifications {
 
   /** Works without a connection too: then the node learns from the push service
    * at its next push. */
-  async turn_off() {
+  async turnOff() {
     const subscription = await this.#subscription();
     if (!subscription)
       return;
     await subscription.unsubscribe();
     await this.#client.request("push.unregister",
-                               { device: device_name(this.#storage) })
+                               { device: deviceName(this.#storage) })
       .catch(() => {});
   }
 }

@@ -2,8 +2,8 @@
 // conversations and how far they have read, and who is typing.
 
 import { Emitter } from "./client/emitter.js";
-import { is_message } from "./client/entries.js";
-import { real_timers } from "./client/timers.js";
+import { isMessage } from "./client/entries.js";
+import { realTimers } from "./client/timers.js";
 import { Contacts } from "./contacts.js";
 import { Watching } from "./watching.js";
 
@@ -24,26 +24,26 @@ export class People extends Emitter {
   /** conv -> {rows: Map user -> {role, delivered, read}, next?} */
   #members = new Map();
   #stale = new Set();
-  #loading_members = new Set();
+  #loadingMembers = new Set();
   #typing = new Map();
   #notified = false;
 
   constructor(client) {
     super();
     this.#client = client;
-    const on_row = row => this.#on_presence(row);
+    const onRow = row => this.#onPresence(row);
     this.contacts = new Contacts(
-      client, { on_row, on_change: () => this.changed() });
-    this.#watching = new Watching(client, { on_row, timers: real_timers });
+      client, { onRow, onChange: () => this.changed() });
+    this.#watching = new Watching(client, { onRow, timers: realTimers });
     client.on("ready", () => this.contacts.load().catch(() => {}));
     for (const name of ["ready", "heads"])
       client.on(name, () => this.#watching.renew());
-    client.on("entries", event => this.#on_entries(event));
-    client.on("mark", event => this.#on_mark(event));
-    client.on("presence", on_row);
-    client.on("typing", event => this.#on_typing(event));
+    client.on("entries", event => this.#onEntries(event));
+    client.on("mark", event => this.#onMark(event));
+    client.on("presence", onRow);
+    client.on("typing", event => this.#onTyping(event));
     client.on("removed", ({ conv }) => this.#members.delete(conv));
-    client.on("restarted", ({ conv }) => this.#forget_marks(conv));
+    client.on("restarted", ({ conv }) => this.#forgetMarks(conv));
     client.on("state", ({ state }) => {
       // After `hello` the node says who is online, but not who has gone
       // offline.
@@ -60,41 +60,41 @@ export class People extends Emitter {
     return this.#client.me;
   }
 
-  presence_of(user) {
+  presenceOf(user) {
     return this.presence.get(user);
   }
 
   /** Map user -> {role, delivered, read}; undefined until it is loaded. */
-  members_of(conv) {
+  membersOf(conv) {
     return this.#members.get(conv)?.rows;
   }
 
   /** Whether a message can mention a user. If not all members of a large group
    * are loaded, it can mention anybody. */
-  can_name(conv, user) {
-    return user !== this.me && (this.has_more_members(conv)
-      || (this.members_of(conv)?.has(user) ?? false));
+  canName(conv, user) {
+    return user !== this.me && (this.hasMoreMembers(conv)
+      || (this.membersOf(conv)?.has(user) ?? false));
   }
 
   /** Whether the node has members that are not loaded yet. */
-  has_more_members(conv) {
+  hasMoreMembers(conv) {
     return this.#members.get(conv)?.next !== undefined;
   }
 
-  typing_in(conv) {
+  typingIn(conv) {
     return [...this.#typing.get(conv)?.keys() ?? []];
   }
 
   /** Call this with the members who are on screen. In large groups the page
    * must ask for their presence; otherwise the node sends it anyway. */
-  watch_members(one, users) {
+  watchMembers(one, users) {
     const large = one && one.members > TOLD_MEMBERS_MAX;
     this.#watching.want(large ? users.filter(
       user => user !== this.me && !this.contacts.has(user)) : []);
   }
 
   /** People to suggest: contacts, and members of the conversations. */
-  known_people() {
+  knownPeople() {
     const people = new Set(this.contacts.names);
     for (const { peer } of this.#client.conversations.values())
       people.add(peer);
@@ -105,35 +105,35 @@ export class People extends Emitter {
   }
 
   /** Loads the first page of members, unless it is here and up to date. */
-  async load_members(conv) {
-    const is_here = this.#members.has(conv) && !this.#stale.has(conv);
-    if (is_here || this.#loading_members.has(conv))
+  async loadMembers(conv) {
+    const isHere = this.#members.has(conv) && !this.#stale.has(conv);
+    if (isHere || this.#loadingMembers.has(conv))
       return;
-    this.#loading_members.add(conv);
+    this.#loadingMembers.add(conv);
     this.#stale.delete(conv);
     try {
       const page = await this.#client.members(conv, { limit: MEMBERS_PAGE });
-      const before = this.members_of(conv);
+      const before = this.membersOf(conv);
       this.#members.set(conv, { rows: new Map(), next: page.next });
-      this.#take_page(conv, page, before);
+      this.#takePage(conv, page, before);
     } catch (error) {
       this.#stale.add(conv);
       throw error;
     } finally {
-      this.#loading_members.delete(conv);
+      this.#loadingMembers.delete(conv);
     }
   }
 
-  async load_more_members(conv) {
+  async loadMoreMembers(conv) {
     const known = this.#members.get(conv);
     const page = await this.#client.members(
       conv, { limit: MEMBERS_PAGE, after: known.next });
     known.next = page.next;
-    this.#take_page(conv, page, known.rows);
+    this.#takePage(conv, page, known.rows);
   }
 
-  #take_page(conv, page, before) {
-    const rows = this.members_of(conv);
+  #takePage(conv, page, before) {
+    const rows = this.membersOf(conv);
     for (const { user, role, delivered, read, status, last_seen }
          of page.members) {
       const known = before?.get(user);
@@ -149,13 +149,13 @@ export class People extends Emitter {
 
   /** Marks all lists of members as out of date: after a resume they may lack
    * other people's marks. */
-  doubt_members() {
+  doubtMembers() {
     this.#stale = new Set(this.#members.keys());
   }
 
   /** Marks only rise, but after a restored backup they are lower. */
-  #forget_marks(conv) {
-    for (const marks of this.members_of(conv)?.values() ?? [])
+  #forgetMarks(conv) {
+    for (const marks of this.membersOf(conv)?.values() ?? [])
       Object.assign(marks, { delivered: 0, read: 0 });
     this.#stale.add(conv);
   }
@@ -175,23 +175,23 @@ export class People extends Emitter {
 
   // -- events from the client -------------------------------------------------
 
-  #on_entries({ conversation: { conv }, entries }) {
+  #onEntries({ conversation: { conv }, entries }) {
     for (const entry of entries)
-      if (is_message(entry))
-        this.#on_message(conv, entry);
+      if (isMessage(entry))
+        this.#onMessage(conv, entry);
       else
-        this.#on_people(conv, entry);
+        this.#onPeople(conv, entry);
     this.changed();
   }
 
-  #on_message(conv, { from, seq }) {
-    this.#stop_typing(conv, from);
+  #onMessage(conv, { from, seq }) {
+    this.#stopTyping(conv, from);
     // Whoever sends a message has read everything before it. The node sends no
     // mark for that.
-    this.#on_mark({ conv, user: from, delivered: seq, read: seq });
+    this.#onMark({ conv, user: from, delivered: seq, read: seq });
   }
 
-  #on_people(conv, { ev, members, role, seq }) {
+  #onPeople(conv, { ev, members, role, seq }) {
     const known = this.#members.get(conv);
     if (!known || !members)
       return;
@@ -207,8 +207,8 @@ export class People extends Emitter {
       this.#stale.add(conv);
   }
 
-  #on_mark({ conv, user, delivered, read }) {
-    const marks = this.members_of(conv)?.get(user);
+  #onMark({ conv, user, delivered, read }) {
+    const marks = this.membersOf(conv)?.get(user);
     if (!marks)
       return;
     marks.delivered = Math.max(marks.delivered, delivered ?? 0);
@@ -216,18 +216,18 @@ export class People extends Emitter {
     this.changed();
   }
 
-  #on_presence({ user, status, last_seen }) {
+  #onPresence({ user, status, last_seen }) {
     this.presence.set(user, { status, last_seen });
     this.changed();
   }
 
-  #on_typing({ conv, user, on }) {
-    this.#stop_typing(conv, user);
+  #onTyping({ conv, user, on }) {
+    this.#stopTyping(conv, user);
     if (on && user !== this.me) {
       if (!this.#typing.has(conv))
         this.#typing.set(conv, new Map());
       const timer = setTimeout(() => {
-        this.#stop_typing(conv, user);
+        this.#stopTyping(conv, user);
         this.changed();
       }, TYPING_SHOWN_MS);
       this.#typing.get(conv).set(user, timer);
@@ -235,7 +235,7 @@ export class People extends Emitter {
     this.changed();
   }
 
-  #stop_typing(conv, user) {
+  #stopTyping(conv, user) {
     const users = this.#typing.get(conv);
     clearTimeout(users?.get(user));
     users?.delete(user);

@@ -1,25 +1,25 @@
 // The pinned messages of the open conversation. The page loads them
 // again when one of them changes.
 
-import { is_change } from "./client/entries.js";
+import { isChange } from "./client/entries.js";
 
 export class Pins {
   /** The newest pin first. */
   messages = [];
   #client;
-  #on_change;
+  #onChange;
   #conv = null;
   #loading = null;
 
-  constructor(client, on_change) {
+  constructor(client, onChange) {
     this.#client = client;
-    this.#on_change = on_change;
+    this.#onChange = onChange;
     client.on("ready", () => this.#load());
     client.on("restarted", () => this.#load());
     client.on("entries", ({ conversation, entries }) => {
       if (conversation.conv === this.#conv && entries.some(entry =>
         entry.ev === "message.pinned"
-        || (is_change(entry) && this.has(entry.target))))
+        || (isChange(entry) && this.has(entry.target))))
         this.#load();
     });
   }
@@ -57,6 +57,6 @@ export class Pins {
     if (this.#loading !== loading)
       return; // a newer load is under way
     this.messages = messages;
-    this.#on_change();
+    this.#onChange();
   }
 }

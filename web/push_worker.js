@@ -2,7 +2,7 @@
 // as notifications, and a click opens the conversation. It is a classic script,
 // because not every browser allows modules here. Addresses are relative to it.
 
-function words_of({ kind, title, from, unread }) {
+function wordsOf({ kind, title, from, unread }) {
   const count = unread === 1 ? "1 new message" : `${unread} new messages`;
   return kind === "group"
     ? { title: title || "Group", body: `${count}, the last one from ${from}` }
@@ -10,11 +10,11 @@ function words_of({ kind, title, from, unread }) {
 }
 
 self.addEventListener("push", event => {
-  const news = event.data.json();
-  const { title, body } = words_of(news);
+  const push = event.data.json();
+  const { title, body } = wordsOf(push);
   // One notification per conversation: a new one replaces the old one.
   event.waitUntil(self.registration.showNotification(title, {
-    body, tag: news.conv, icon: "favicon.svg", data: { conv: news.conv } }));
+    body, tag: push.conv, icon: "favicon.svg", data: { conv: push.conv } }));
 });
 
 /** Pages that were open before the worker belong to it only after this. It can
@@ -37,7 +37,7 @@ async function show(conv) {
 /** Subscribes again when the browser has ended a subscription. The next page
  * tells the node, because a worker has no token. Some browsers do not say what
  * the old subscription was. */
-async function subscribe_anew({ oldSubscription, newSubscription }) {
+async function subscribeAnew({ oldSubscription, newSubscription }) {
   if (newSubscription)
     return;
   const key = oldSubscription?.options?.applicationServerKey
@@ -47,7 +47,7 @@ async function subscribe_anew({ oldSubscription, newSubscription }) {
 }
 
 self.addEventListener("pushsubscriptionchange", event => {
-  event.waitUntil(subscribe_anew(event));
+  event.waitUntil(subscribeAnew(event));
 });
 
 self.addEventListener("notificationclick", event => {

@@ -1,23 +1,23 @@
 // The session of the page: its token, which a new password or another
 // tab may replace, and how the session ends.
 
-import { change_password, forget_session, forget_user, log_out,
-         log_out_everywhere, remember, remembered_session } from "./api.js";
+import { changePassword, forgetSession, forgetUser, logOut,
+         logOutEverywhere, remember, rememberedSession } from "./api.js";
 
 export class Session {
   #session;
   #client;
-  #on_end;
+  #onEnd;
   #changing = null; // a request under way that revokes tokens
   #ended = false;
 
-  /** `on_end(expired)` is called when the session has ended; `expired` is false
+  /** `onEnd(expired)` is called when the session has ended; `expired` is false
    * if the user has logged out. */
-  constructor(session, client, { on_end }) {
+  constructor(session, client, { onEnd }) {
     this.#session = session;
     this.#client = client;
-    this.#on_end = on_end;
-    client.on("unauthorized", () => this.#on_unauthorized());
+    this.#onEnd = onEnd;
+    client.on("unauthorized", () => this.#onUnauthorized());
     client.on("token", session => this.#renewed(session));
   }
 
@@ -25,15 +25,15 @@ export class Session {
    * ones. The browser remembers the last one. */
   #renewed(session) {
     if (this.#ended)
-      log_out(session); // it was on its way when the user logged out
+      logOut(session); // it was on its way when the user logged out
     else
       this.#session = remember(session);
   }
 
   /** Changes the password, which revokes all older tokens of the user. Throws
    * if the node refuses. */
-  async change_password(password, new_password) {
-    this.#changing = change_password(this.#session, password, new_password);
+  async changePassword(password, new_password) {
+    this.#changing = changePassword(this.#session, password, new_password);
     try {
       this.#adopt(await this.#changing);
     } finally {
@@ -42,28 +42,28 @@ export class Session {
   }
 
   /** Logs out in this browser: the other tabs follow. */
-  log_out() {
-    forget_user(this.#session);
+  logOut() {
+    forgetUser(this.#session);
     this.#end(false);
-    log_out(this.#session);
+    logOut(this.#session);
   }
 
   /** Call this when the user has logged out in another tab. */
-  follow_out() {
+  followOut() {
     if (this.#ended)
       return;
     this.#end(false);
-    log_out(this.#session);
+    logOut(this.#session);
   }
 
   /** Revokes all tokens of the user and ends the session. If the node refuses,
    * it throws and the session continues. */
-  async log_out_everywhere() {
+  async logOutEverywhere() {
     // The node may close the connection before it answers.
-    this.#changing = log_out_everywhere(this.#session);
+    this.#changing = logOutEverywhere(this.#session);
     try {
       await this.#changing;
-      forget_user(this.#session);
+      forgetUser(this.#session);
       this.#end(false);
     } finally {
       this.#changing = null;
@@ -72,17 +72,17 @@ export class Session {
 
   #adopt(session) {
     this.#session = session;
-    this.#client.set_token(session.token);
+    this.#client.setToken(session.token);
   }
 
-  async #on_unauthorized() {
+  async #onUnauthorized() {
     const { user, token } = this.#session;
     // The node may have revoked the token because of a request of this page:
     // wait for the answer, which may bring a new token.
     await this.#changing?.catch(() => {});
     if (this.#ended)
       return;
-    const known = remembered_session();
+    const known = rememberedSession();
     if (this.#session.token === token && known?.user === user)
       this.#adopt(known);
     if (this.#session.token === token)
@@ -97,7 +97,7 @@ export class Session {
     // An expired session stays in the browser: another tab may be storing a
     // newer one right now, and this would delete the newer one.
     if (!expired)
-      forget_session(this.#session);
-    this.#on_end(expired);
+      forgetSession(this.#session);
+    this.#onEnd(expired);
   }
 }

@@ -1,12 +1,12 @@
 // The state of the page beyond that of the client: the open
 // conversation, where the new messages begin, and what the user does.
 
-import { find_reaction } from "./client/entries.js";
-import { look_back } from "./look_back.js";
+import { findReaction } from "./client/entries.js";
+import { lookBack } from "./look_back.js";
 import { People } from "./people.js";
 import { Pins } from "./pins.js";
-import { name_of } from "./ui/format.js";
-import { mentions_in } from "./ui/mentions.js";
+import { nameOf } from "./ui/format.js";
+import { mentionsIn } from "./ui/mentions.js";
 
 const PAGE = 50;
 const RETRY_MS = 1000;
@@ -15,8 +15,8 @@ const RETRY_MS = 1000;
  * {text}, a short text to show. */
 export class Store extends People {
   /** The id of the open conversation, or null. */
-  open_conv = null;
-  connection = { state: "stopped", retry_ms: 0 };
+  openConv = null;
+  connection = { state: "stopped", retryMs: 0 };
   /** The pinned messages of the open conversation. */
   pins;
   #dividers = new Map();
@@ -29,18 +29,18 @@ export class Store extends People {
     super(client);
     this.pins = new Pins(client, () => this.changed());
     client.on("conversation", () => {
-      this.#prepare_current();
+      this.#prepareCurrent();
       this.changed();
     });
     client.on("outbox", () => this.changed());
-    client.on("restarted", one => this.#on_restarted(one));
-    client.on("removed", one => this.#on_removed(one));
+    client.on("restarted", one => this.#onRestarted(one));
+    client.on("removed", one => this.#onRemoved(one));
     client.on("messages", event => this.emit("messages", event));
-    client.on("entries", () => this.#prepare_current());
-    client.on("heads", () => this.#refresh_people());
+    client.on("entries", () => this.#prepareCurrent());
+    client.on("heads", () => this.#refreshPeople());
     client.on("ready", () => {
-      this.#refresh_people();
-      look_back(this);
+      this.#refreshPeople();
+      lookBack(this);
     });
     client.on("state", state => {
       this.connection = state;
@@ -51,10 +51,10 @@ export class Store extends People {
   // -- state for the views ----------------------------------------------------
 
   get current() {
-    return this.client.conversations.get(this.open_conv) ?? null;
+    return this.client.conversations.get(this.openConv) ?? null;
   }
 
-  get total_unread() {
+  get totalUnread() {
     return this.sorted().reduce((sum, one) => sum + one.unread, 0);
   }
 
@@ -62,20 +62,20 @@ export class Store extends People {
   sorted() {
     return [...this.client.conversations.values()]
       .filter(one => !one.unknown)
-      .sort((a, b) => b.active_at - a.active_at);
+      .sort((a, b) => b.activeAt - a.activeAt);
   }
 
   /** Messages above this seq are new; null if there are none. */
-  divider_of(conv) {
+  dividerOf(conv) {
     return this.#dividers.get(conv) ?? null;
   }
 
-  is_loading(conv) {
+  isLoading(conv) {
     return this.#loading.has(conv);
   }
 
   /** Whether the newest page is loaded, so that it can be marked as read. */
-  is_prepared(conv) {
+  isPrepared(conv) {
     return this.#prepared.has(conv);
   }
 
@@ -83,59 +83,59 @@ export class Store extends People {
 
   /** Opens a conversation; null closes the open one. */
   open(conv) {
-    if (this.open_conv !== conv) {
-      this.open_conv = conv;
+    if (this.openConv !== conv) {
+      this.openConv = conv;
       this.#dividers.delete(conv);
       this.pins.open(conv);
     }
-    this.#prepare_current();
+    this.#prepareCurrent();
     this.changed();
   }
 
   /** Call this when the user sees the newest message: marks all as read. */
-  mark_seen() {
+  markSeen() {
     const one = this.current;
     const last = one?.log.last;
     if (last && one.unread > 0)
-      this.client.mark_read(one.conv, last.seq);
+      this.client.markRead(one.conv, last.seq);
   }
 
   /** Call this when the user leaves the page: later messages count as new. */
-  look_away() {
+  lookAway() {
     const one = this.current;
     if (one)
       this.#dividers.set(one.conv, one.read);
   }
 
   send(text) {
-    const conv = this.open_conv;
+    const conv = this.openConv;
     this.#dividers.set(conv, null);
-    const mentions = mentions_in(text, name => this.can_name(conv, name));
+    const mentions = mentionsIn(text, name => this.canName(conv, name));
     // The list shows an error at the message itself.
     this.client.send(conv, { text }, mentions).catch(() => {});
   }
 
   /** Loads the unread messages, but at most one page, and some before them. */
-  load_newest(conv) {
+  loadNewest(conv) {
     const { unread } = this.client.conversations.get(conv);
-    return this.load_older(conv, Math.max(PAGE, Math.min(unread + 10, 100)));
+    return this.loadOlder(conv, Math.max(PAGE, Math.min(unread + 10, 100)));
   }
 
   /** Loads a page of older messages, unless a load is already running. */
-  async load_older(conv, limit = PAGE) {
+  async loadOlder(conv, limit = PAGE) {
     if (this.#loading.has(conv))
       return;
     this.#loading.add(conv);
     this.changed();
     try {
-      await this.client.load_older(conv, limit);
+      await this.client.loadOlder(conv, limit);
       this.#prepared.add(conv);
       this.#loading.delete(conv);
     } catch ({ retry_after_ms = 0 }) {
       // The view asks again at each draw, so wait before the next attempt.
       setTimeout(() => {
         this.#loading.delete(conv);
-        this.#prepare_current();
+        this.#prepareCurrent();
         this.changed();
       }, Math.max(RETRY_MS, retry_after_ms));
     }
@@ -158,17 +158,17 @@ export class Store extends People {
     return this.attempt(() => this.client.edit(conv, seq, { ...body, text }));
   }
 
-  delete_message({ conv, seq }) {
-    return this.attempt(() => this.client.delete_message(conv, seq));
+  deleteMessage({ conv, seq }) {
+    return this.attempt(() => this.client.deleteMessage(conv, seq));
   }
 
   /** Adds or removes the user's reaction. Ignores further calls until the first
    * one has finished, because its outcome is not known before. */
-  async toggle_reaction({ conv, seq, reactions = {} }, reaction) {
+  async toggleReaction({ conv, seq, reactions = {} }, reaction) {
     const key = `${conv} ${seq} ${reaction}`;
     if (this.#reacting.has(key))
       return;
-    const [, users] = find_reaction(reactions, reaction);
+    const [, users] = findReaction(reactions, reaction);
     this.#reacting.add(key);
     await this.attempt(() => this.client.react(
       conv, seq, reaction, !users.includes(this.me)));
@@ -176,17 +176,17 @@ export class Store extends People {
   }
 
   /** Whether the user may pin messages of the open conversation. */
-  get may_pin() {
+  get mayPin() {
     const { kind, role, open } = this.current;
     return kind === "direct" || role !== "member" || open;
   }
 
-  toggle_pin({ conv, seq }) {
+  togglePin({ conv, seq }) {
     return this.attempt(
       () => this.client.pin(conv, seq, !this.pins.has(seq)));
   }
 
-  toggle_contact(user) {
+  toggleContact(user) {
     const { contacts } = this;
     return contacts.has(user) ? contacts.remove(user) : contacts.add(user);
   }
@@ -199,39 +199,39 @@ export class Store extends People {
 
   // -- events from the client -------------------------------------------------
 
-  #refresh_people() {
-    this.doubt_members();
-    this.#prepare_current();
+  #refreshPeople() {
+    this.doubtMembers();
+    this.#prepareCurrent();
   }
 
-  #prepare_current() {
+  #prepareCurrent() {
     const one = this.current;
     if (!one || this.client.state !== "online")
       return;
     if (!this.#dividers.has(one.conv))
       this.#dividers.set(one.conv, one.unread > 0 ? one.read : null);
     if (one.log.base > 0 && one.log.lines.length < PAGE)
-      this.load_newest(one.conv);
+      this.loadNewest(one.conv);
     else
       this.#prepared.add(one.conv);
-    this.load_members(one.conv).catch(() => {});
+    this.loadMembers(one.conv).catch(() => {});
   }
 
-  #on_restarted(one) {
+  #onRestarted(one) {
     this.#prepared.delete(one.conv);
     this.#dividers.delete(one.conv);
-    if (one.conv === this.open_conv)
-      this.#prepare_current();
+    if (one.conv === this.openConv)
+      this.#prepareCurrent();
     this.changed();
   }
 
-  #on_removed(one) {
+  #onRemoved(one) {
     const { conv } = one;
     this.#dividers.delete(conv);
     this.#prepared.delete(conv);
     if (!one.unknown && conv !== this.#leaving)
       this.emit("problem",
-                { text: `You are no longer in “${name_of(one)}”.` });
+                { text: `You are no longer in “${nameOf(one)}”.` });
     this.#leaving = null;
     this.changed();
   }

@@ -9,7 +9,7 @@ const PAUSE_MS = 300;
 
 export class Watching {
   #client;
-  #on_row;
+  #onRow;
   #timers;
   #wanted = new Set();
   #watched = new Set();
@@ -17,18 +17,18 @@ export class Watching {
   #timer = null;
   #busy = false;
 
-  /** `client` has watch(users) and unwatch(users?). `on_row(row)` gets the
+  /** `client` has watch(users) and unwatch(users?). `onRow(row)` gets the
    * presence of a user. */
-  constructor(client, { on_row, timers }) {
+  constructor(client, { onRow, timers }) {
     this.#client = client;
-    this.#on_row = on_row;
+    this.#onRow = onRow;
     this.#timers = timers;
   }
 
   /** Sets who is on screen. */
   want(users) {
     this.#wanted = new Set(users.slice(0, WATCHES_MAX));
-    if (!this.#is_level)
+    if (!this.#isLevel)
       this.#soon();
   }
 
@@ -39,14 +39,14 @@ export class Watching {
       this.#soon();
   }
 
-  get #is_level() {
+  get #isLevel() {
     return !this.#stale && this.#wanted.size === this.#watched.size
       && [...this.#wanted].every(user => this.#watched.has(user));
   }
 
-  #soon(delay_ms = PAUSE_MS) {
+  #soon(delayMs = PAUSE_MS) {
     this.#timers.clear(this.#timer);
-    this.#timer = this.#timers.set(() => this.#level(), delay_ms);
+    this.#timer = this.#timers.set(() => this.#level(), delayMs);
   }
 
   /** Tells the node about changes, one request at a time. Without a connection
@@ -56,16 +56,16 @@ export class Watching {
       return;
     this.#busy = true;
     let again = true;
-    let delay_ms = PAUSE_MS;
+    let delayMs = PAUSE_MS;
     try {
       await this.#step();
     } catch (error) {
       again = error.retry && error.code !== "disconnected";
-      delay_ms = Math.max(delay_ms, error.retry_after_ms ?? 0);
+      delayMs = Math.max(delayMs, error.retry_after_ms ?? 0);
     }
     this.#busy = false;
-    if (again && !this.#is_level)
-      this.#soon(delay_ms);
+    if (again && !this.#isLevel)
+      this.#soon(delayMs);
   }
 
   async #step() {
@@ -83,6 +83,6 @@ export class Watching {
       return;
     const { presence } = await this.#client.watch(added);
     added.forEach(user => this.#watched.add(user));
-    presence.forEach(row => this.#on_row(row));
+    presence.forEach(row => this.#onRow(row));
   }
 }

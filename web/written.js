@@ -2,7 +2,7 @@
 // drafts and unsent messages. The browser stores them over reloads, closed tabs
 // and expired sessions, until the user logs out.
 
-import { key_of } from "./place.js";
+import { keyOf } from "./base_url.js";
 
 /** In characters. Browsers store about 5 million for a site. Beyond this limit
  * the page accepts no further messages. */
@@ -19,20 +19,20 @@ export class Written {
   #storage;
   #unsent;
   #drafts;
-  /** cid -> {place, refused}: messages of this tab. All others in the storage
+  /** cid -> {order, refused}: messages of this tab. All others in the storage
    * belong to other tabs. */
   #own = new Map();
-  #last_place = 0;
+  #lastOrder = 0;
   #forgotten = false;
 
   constructor(user, storage = localStorage) {
     this.#storage = storage;
     // User names have no slash.
-    this.#unsent = `${key_of("unsent")}/${user}/`;
-    this.#drafts = `${key_of("draft")}/${user}/`;
+    this.#unsent = `${keyOf("unsent")}/${user}/`;
+    this.#drafts = `${keyOf("draft")}/${user}/`;
   }
 
-  // -- unsent messages; `load` and `save` are a client's outbox_store ---------
+  // -- unsent messages; `load` and `save` are a client's outboxStore ---------
 
   load() {
     return this.#adopt(() => true);
@@ -40,18 +40,18 @@ export class Written {
 
   /** Messages that other tabs could not send for a while. This tab now sends
    * them too. */
-  left_behind() {
+  leftBehind() {
     const limit = Date.now() - LEFT_AFTER_MS;
     return this.#adopt(({ at }) => at < limit);
   }
 
-  #adopt(is_wanted) {
-    const wanted = this.#read_all(this.#unsent).map(([, entry]) => entry)
-      .filter(entry => !this.#own.has(entry.cid) && is_wanted(entry))
-      .sort((a, b) => a.place - b.place);
-    for (const { cid, place, refusal } of wanted) {
-      this.#last_place = Math.max(this.#last_place, place);
-      this.#own.set(cid, { place, refused: refusal !== undefined });
+  #adopt(isWanted) {
+    const wanted = this.#readAll(this.#unsent).map(([, entry]) => entry)
+      .filter(entry => !this.#own.has(entry.cid) && isWanted(entry))
+      .sort((a, b) => a.order - b.order);
+    for (const { cid, order, refusal } of wanted) {
+      this.#lastOrder = Math.max(this.#lastOrder, order);
+      this.#own.set(cid, { order, refused: refusal !== undefined });
     }
     return wanted;
   }
@@ -60,7 +60,7 @@ export class Written {
     const gone = new Set(this.#own.keys());
     for (const entry of entries) {
       gone.delete(entry.cid);
-      this.#save_one(entry);
+      this.#saveOne(entry);
     }
     for (const cid of gone) {
       this.#own.delete(cid);
@@ -68,18 +68,18 @@ export class Written {
     }
   }
 
-  #save_one(entry) {
+  #saveOne(entry) {
     const refused = entry.refusal !== undefined;
     const known = this.#own.get(entry.cid);
     if (known?.refused === refused)
       return;
-    const place = known?.place
-      ?? (this.#last_place = Math.max(Date.now(), this.#last_place + 1));
-    this.#own.set(entry.cid, { place, refused });
-    this.#write(this.#unsent + entry.cid, { ...entry, place });
+    const order = known?.order
+      ?? (this.#lastOrder = Math.max(Date.now(), this.#lastOrder + 1));
+    this.#own.set(entry.cid, { order, refused });
+    this.#write(this.#unsent + entry.cid, { ...entry, order });
   }
 
-  get is_full() {
+  get isFull() {
     return this.#keys(this.#unsent).reduce(
       (sum, key) => sum + this.#storage.getItem(key).length, 0) > UNSENT_MAX;
   }
@@ -92,12 +92,12 @@ export class Written {
     return { text: "", ...this.#read(this.#drafts + conv) };
   }
 
-  keep_draft(conv, { text, edited }) {
+  keepDraft(conv, { text, edited }) {
     const key = this.#drafts + conv;
     if (!text && !edited)
       return this.#storage.removeItem(key);
     if (this.#storage.getItem(key) === null)
-      this.#drop_drafts(DRAFTS_MAX - 1);
+      this.#dropDrafts(DRAFTS_MAX - 1);
     const cut = whole => whole.slice(0, DRAFT_MAX);
     this.#write(key, {
       text: cut(text), at: Date.now(),
@@ -105,8 +105,8 @@ export class Written {
   }
 
   /** Deletes all drafts but the newest `kept`. Returns how many are left. */
-  #drop_drafts(kept) {
-    const all = this.#read_all(this.#drafts).sort(([, a], [, b]) => b.at - a.at);
+  #dropDrafts(kept) {
+    const all = this.#readAll(this.#drafts).sort(([, a], [, b]) => b.at - a.at);
     for (const [key] of all.slice(kept))
       this.#storage.removeItem(key);
     return Math.min(all.length, kept);
@@ -114,7 +114,7 @@ export class Written {
 
   // -- drafts and messages ----------------------------------------------------
 
-  get is_empty() {
+  get isEmpty() {
     return this.#keys(this.#unsent).length + this.#keys(this.#drafts).length
       === 0;
   }
@@ -127,14 +127,14 @@ export class Written {
       this.#storage.removeItem(key);
   }
 
-  /** Reports what other tabs do, until `signal` aborts. `on_gone(cid)`: a
-   * message was sent or discarded. `on_draft(conv)`: a draft has changed. */
-  follow({ on_gone, on_draft }, signal) {
+  /** Reports what other tabs do, until `signal` aborts. `onGone(cid)`: a
+   * message was sent or discarded. `onDraft(conv)`: a draft has changed. */
+  follow({ onGone, onDraft }, signal) {
     addEventListener("storage", ({ key, newValue }) => {
       if (key?.startsWith(this.#unsent) && newValue === null)
-        on_gone(key.slice(this.#unsent.length));
+        onGone(key.slice(this.#unsent.length));
       if (key?.startsWith(this.#drafts))
-        on_draft(key.slice(this.#drafts.length));
+        onDraft(key.slice(this.#drafts.length));
     }, { signal });
   }
 
@@ -144,7 +144,7 @@ export class Written {
       .filter(key => key?.startsWith(prefix));
   }
 
-  #read_all(prefix) {
+  #readAll(prefix) {
     return this.#keys(prefix).map(key => [key, this.#read(key)])
       .filter(([, value]) => value !== null);
   }
@@ -162,7 +162,7 @@ export class Written {
   #write(key, value) {
     if (this.#forgotten)
       return;
-    for (let drafts = DRAFTS_MAX; ; drafts = this.#drop_drafts(drafts - 1))
+    for (let drafts = DRAFTS_MAX; ; drafts = this.#dropDrafts(drafts - 1))
       try {
         return this.#storage.setItem(key, JSON.stringify(value));
       } catch {

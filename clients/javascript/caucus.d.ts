@@ -38,10 +38,10 @@ export interface ClientOptions {
   agent?: string;
   /** The class to use, where the platform has none: Node before version 22. */
   WebSocket?: new (url: string, protocol: string) => unknown;
-  outbox_store?: { load(): Unsent[]; save(messages: Unsent[]): void };
-  longest_hole?: number;
+  outboxStore?: { load(): Unsent[]; save(messages: Unsent[]): void };
+  longestHole?: number;
   roams?: boolean;
-  renew_token?(token: string): Promise<{ token: string }>;
+  renewToken?(token: string): Promise<{ token: string }>;
 }
 
 export interface Conversation {
@@ -59,7 +59,7 @@ export interface Conversation {
   readonly delivered: number;
   readonly unread: number;
   readonly last: Message | null;
-  readonly active_at: number;
+  readonly activeAt: number;
   /** The loaded part of the log. */
   readonly log: { readonly lines: (Message | Change)[]; readonly base: number;
                   readonly seen: number; readonly head: number };
@@ -68,7 +68,7 @@ export interface Conversation {
 
 export interface ClientEvents {
   state: { state: "connecting" | "online" | "waiting" | "stopped";
-           retry_ms?: number; error?: CaucusError };
+           retryMs?: number; error?: CaucusError };
   ready: { resumed: boolean };
   conversation: Conversation;
   messages: { conversation: Conversation; messages: Message[] };
@@ -104,26 +104,26 @@ export class CaucusClient {
   on<Name extends keyof ClientEvents>(
     name: Name, handler: (detail: ClientEvents[Name]) => void): () => void;
   /** The node's time, now or at a moment of this device's clock. */
-  node_time(local_ms?: number): number;
+  nodeTime(localMs?: number): number;
   connect(): void;
   close(): void;
   wake(): void;
-  set_token(token: string): void;
+  setToken(token: string): void;
 
   send(conv: string, body: Body, mentions?: string[]): Promise<Ack>;
   retry(cid: string): void;
   discard(cid: string): void;
-  take_over(saved: Unsent[]): void;
+  takeOver(saved: Unsent[]): void;
   edit(conv: string, seq: number, body: Body): Promise<Entered>;
-  delete_message(conv: string, seq: number): Promise<Entered>;
+  deleteMessage(conv: string, seq: number): Promise<Entered>;
   react(conv: string, seq: number, reaction: string, on?: boolean): Promise<Entered>;
   pin(conv: string, seq: number, on?: boolean): Promise<Entered>;
   pins(conv: string, options?: { before?: number }): Promise<Page<Message>>;
   history(conv: string, options?: {
     before?: number; after?: number; limit?: number; seen?: number;
     linearizable?: boolean }): Promise<Page>;
-  load_older(conv: string, limit?: number): Promise<number>;
-  mark_read(conv: string, seq: number): void;
+  loadOlder(conv: string, limit?: number): Promise<number>;
+  markRead(conv: string, seq: number): void;
   typing(conv: string, on: boolean): void;
 
   create(options: { kind: "direct" | "group"; members: string[]; title?: string;
@@ -136,17 +136,17 @@ export class CaucusClient {
     Promise<{ members: Member[]; next?: string }>;
   add(conv: string, members: string[]): Promise<Entered>;
   remove(conv: string, members: string[]): Promise<Entered>;
-  set_role(conv: string, members: string[], role: MemberRole): Promise<Entered>;
+  setRole(conv: string, members: string[], role: MemberRole): Promise<Entered>;
   update(conv: string, options: { title?: string; open?: boolean; data?: Data }):
     Promise<Entered>;
 
-  set_status(status: Status): void;
+  setStatus(status: Status): void;
   watch(users: string[]): Promise<{ presence: Presence[] }>;
   unwatch(users?: string[]): Promise<object>;
-  watch_group(conv: string): Promise<object>;
-  unwatch_group(conv: string): Promise<object>;
-  add_contact(user: string): Promise<Presence>;
-  remove_contact(user: string): Promise<object>;
+  watchGroup(conv: string): Promise<object>;
+  unwatchGroup(conv: string): Promise<object>;
+  addContact(user: string): Promise<Presence>;
+  removeContact(user: string): Promise<object>;
   contacts(options?: { after?: string; limit?: number }):
     Promise<{ contacts: Presence[]; next?: string }>;
 
@@ -170,7 +170,7 @@ export function logout(base: string, session: { token: string; everywhere?: bool
                        fetch?: typeof globalThis.fetch): Promise<{ user: string }>;
 export function renew(base: string, session: { token: string },
                       fetch?: typeof globalThis.fetch): Promise<Token>;
-export function change_password(
+export function changePassword(
   base: string, change: { token: string; password: string; new_password: string },
   fetch?: typeof globalThis.fetch): Promise<Token>;
-export function base_of(url: string): string;
+export function baseOf(url: string): string;

@@ -9,7 +9,7 @@
 //   await client.send(conv, { text: "hello" });  // resolves once on disk
 //
 // Events (`on(name, handler)`):
-//   state         {state, retry_ms, error?}: connecting, online, waiting or
+//   state         {state, retryMs, error?}: connecting, online, waiting or
 //                 stopped. `error` says why, if that is known
 //   ready         {resumed}: the client is connected and up to date
 //   conversation  a Conversation is new or has changed
@@ -23,22 +23,22 @@
 //   heads         events were left out: marks and presence may be out of date
 //   goaway        the node is stopping; the client reconnects by itself
 //   refused       {code}: an error for a command that asked for no reply
-//   unauthorized  the token is not valid, and `renew_token` has no better one;
+//   unauthorized  the token is not valid, and `renewToken` has no better one;
 //                 the client has stopped
 //   token         {user, token, expires_ms}: replaces a token that expires soon
 
-import { checked_fields } from "./client/checks.js";
+import { checkedFields } from "./client/checks.js";
 import { Commands } from "./client/commands.js";
 import { CaucusError } from "./client/errors.js";
 import { Greeting } from "./client/greeting.js";
 import { Inbox } from "./client/inbox.js";
-import { to_json } from "./client/json.js";
-import { Link } from "./client/link.js";
+import { toJson } from "./client/json.js";
+import { ReconnectingSocket } from "./client/reconnecting_socket.js";
 import { Outbox } from "./client/outbox.js";
-import { request_persistently } from "./client/persistent.js";
+import { requestPersistently } from "./client/persistent.js";
 import { Sender } from "./client/sender.js";
 import { Status } from "./client/status.js";
-import { random_id, real_timers } from "./client/timers.js";
+import { randomId, realTimers } from "./client/timers.js";
 import { TokenKeeper } from "./client/token_keeper.js";
 
 export * from "./client/account.js";
@@ -50,7 +50,7 @@ export class CaucusClient extends Commands {
   commands;
   #options;
   #timers;
-  #link;
+  #socket;
   #inbox;
   #sender;
   #greeting;
@@ -62,64 +62,64 @@ export class CaucusClient extends Commands {
    * `token`: from `login()`. All other options have defaults:
    * - `device`, `agent`: names that the node gets in `hello`
    * - `WebSocket`: the class to use, where the platform has none
-   * - `outbox_store`: {load, save}, keeps unsent messages over a restart
-   * - `longest_hole`: if more entries are missing, the client does not load
+   * - `outboxStore`: {load, save}, keeps unsent messages over a restart
+   * - `longestHole`: if more entries are missing, the client does not load
    *   them; the conversation starts again behind them
    * - `roams`: false stays with `url`, whatever address a `goaway` names
-   * - `renew_token(token)`: returns {token}, the next one, for users who have no
+   * - `renewToken(token)`: returns {token}, the next one, for users who have no
    *   password: your back end or your issuer makes their tokens. If it throws,
    *   the client calls it again, unless the error has `retry: false`
    * - `timers`, `random`: for tests
    */
   constructor(options) {
     super();
-    if (!options.renew_token && (!options.token || typeof options.token !== "string"))
+    if (!options.renewToken && (!options.token || typeof options.token !== "string"))
       throw new TypeError("CaucusClient needs a token, as a string");
     this.#options = { device: "", agent: "caucus-js", random: Math.random,
-                      roams: true, longest_hole: Infinity, ...options };
-    this.#timers = options.timers ?? real_timers;
-    this.outbox = new Outbox(options.outbox_store);
-    this.#link = this.#make_link();
-    const shared = { outbox: this.outbox, link: this.#link,
+                      roams: true, longestHole: Infinity, ...options };
+    this.#timers = options.timers ?? realTimers;
+    this.outbox = new Outbox(options.outboxStore);
+    this.#socket = this.#makeSocket();
+    const shared = { outbox: this.outbox, socket: this.#socket,
                      timers: this.#timers };
     this.#status = new Status({ ...shared, random: this.#options.random });
     this.#keeper = new TokenKeeper(options.token, {
-      ...shared, random: this.#options.random, renew_token: options.renew_token,
-      on_token: answer => this.emit("token", answer) });
+      ...shared, random: this.#options.random, renewToken: options.renewToken,
+      onToken: answer => this.emit("token", answer) });
     this.on("state", () => this.#keeper.stop()); // until the next `hello`
     this.#inbox = new Inbox({
-      ...shared, random: this.#options.random, longest_hole: this.#options.longest_hole,
+      ...shared, random: this.#options.random, longestHole: this.#options.longestHole,
       emit: (name, detail) => this.emit(name, detail),
     });
     this.#greeting = new Greeting({
       inbox: this.#inbox, timers: this.#timers,
-      on_hello: hello => this.#on_hello(hello),
-      on_event: event => this.#on_event(event),
+      onHello: hello => this.#onHello(hello),
+      onEvent: event => this.#onEvent(event),
     });
     this.#sender = new Sender({
       ...shared, random: this.#options.random,
-      on_change: (conv, cid) => this.emit("outbox", { conv, cid }),
-      on_ack: (entry, ack) => this.#inbox.take_ack(entry, ack),
+      onChange: (conv, cid) => this.emit("outbox", { conv, cid }),
+      onAck: (entry, ack) => this.#inbox.takeAck(entry, ack),
     });
     // A message may leave the outbox while it waits for its next attempt. The
     // one behind it must not wait on.
     this.on("outbox", ({ conv }) => this.#sender.pump(conv));
-    this.on("state", () => this.#link.failure && this.#sender.resume());
+    this.on("state", () => this.#socket.failure && this.#sender.resume());
   }
 
-  #make_link() {
+  #makeSocket() {
     const { url, WebSocket, random, roams } = this.#options;
-    return new Link({
+    return new ReconnectingSocket({
       urls: [url].flat(), roams, timers: this.#timers, random,
       WebSocket: WebSocket ?? globalThis.WebSocket,
       greet: connection => this.#greet(connection),
-      on_event: event => this.#on_event(event),
-      on_state: state => this.emit("state", state),
-      on_fresh: () => { this.#greeting.fresh = true; },
+      onEvent: event => this.#onEvent(event),
+      onState: state => this.emit("state", state),
+      onFresh: () => { this.#greeting.fresh = true; },
       prepare: () => this.#keeper.prepare(),
-      can_renew: error => this.#keeper.can_renew(error),
+      canRenew: error => this.#keeper.canRenew(error),
       // If the token was replaced in the meantime, try the new one.
-      on_unauthorized: () => this.#keeper.is_new ? this.connect()
+      onUnauthorized: () => this.#keeper.isNew ? this.connect()
         : this.emit("unauthorized"),
     });
   }
@@ -127,7 +127,7 @@ export class CaucusClient extends Commands {
   // -- the connection ---------------------------------------------------------
 
   get state() {
-    return this.#link.state;
+    return this.#socket.state;
   }
 
   get status() {
@@ -144,35 +144,35 @@ export class CaucusClient extends Commands {
     return this.#inbox.conversations;
   }
 
-  /** Returns the node's time in milliseconds, now or at the moment `local_ms` of
+  /** Returns the node's time in milliseconds, now or at the moment `localMs` of
    * this device. Compare a `ts` only with this: a device's clock may be wrong by
    * days. */
-  node_time(local_ms = this.#timers.now()) {
-    return local_ms + this.#keeper.clock_offset_ms;
+  nodeTime(localMs = this.#timers.now()) {
+    return localMs + this.#keeper.clockOffsetMs;
   }
 
   connect() {
-    this.#link.connect();
+    this.#socket.connect();
   }
 
   /** Sets the token for the next `hello`, for example after a login or a new
    * password. */
-  set_token(token) {
+  setToken(token) {
     this.#keeper.token = token;
   }
 
   /** Closes the connection. It stays closed until `connect()` is called. */
   close() {
-    this.#link.close();
+    this.#socket.close();
   }
 
   /** Call this when the device woke up or the network changed. The client
    * connects at once, or checks whether the connection still works. */
   wake() {
-    this.#link.wake();
+    this.#socket.wake();
   }
 
-  /** Says hello and catches up. Returns a function for the link to call once
+  /** Says hello and catches up. Returns a function for the socket to call once
    * the state is "online". */
   async #greet(connection) {
     const { device, agent } = this.#options;
@@ -180,13 +180,13 @@ export class CaucusClient extends Commands {
     const resumed = await this.#greeting.say(connection, {
       token: this.#keeper.say(), device, agent, ...(status && { status }) });
     return () => {
-      this.#keeper.watch(this.#greeting.token_s);
+      this.#keeper.watch(this.#greeting.tokenSeconds);
       this.emit("ready", { resumed });
       this.#sender.resume();
       this.#status.say();
       if (resumed)
-        this.#inbox.load_marks();
-      this.#inbox.fill_holes();
+        this.#inbox.loadMarks();
+      this.#inbox.fillHoles();
     };
   }
 
@@ -194,15 +194,15 @@ export class CaucusClient extends Commands {
 
   /** Sends any op once. Returns its `ok`, or throws CaucusError. */
   async request(op, fields) {
-    return this.#link.request(op, checked_fields(fields));
+    return this.#socket.request(op, checkedFields(fields));
   }
 
   /** Sends an op that is safe to repeat, and retries it for up to 30 s. */
   async persist(op, fields) {
-    to_json(checked_fields(fields)); // throws now, even without a connection
+    toJson(checkedFields(fields)); // throws now, even without a connection
     const { random } = this.#options;
-    return request_persistently(
-      { link: this.#link, timers: this.#timers, random }, op, fields);
+    return requestPersistently(
+      { socket: this.#socket, timers: this.#timers, random }, op, fields);
   }
 
   /** Sends a command that adds an entry to the conversation's log. If the event
@@ -210,7 +210,7 @@ export class CaucusClient extends Commands {
   async enter(op, fields) {
     const entry = await this.persist(op, fields);
     if (entry.changed)
-      this.#inbox.note_place(entry);
+      this.#inbox.noteSeq(entry);
     return entry;
   }
 
@@ -218,11 +218,11 @@ export class CaucusClient extends Commands {
    * however often the connection is lost. Rejects if the node refuses the
    * message or fails at it again and again. */
   async send(conv, body, mentions = []) {
-    checked_fields({ conv });
-    const cid = random_id();
+    checkedFields({ conv });
+    const cid = randomId();
     // Copies what the node will store, so that later changes to `body` do no
     // harm.
-    const entry = JSON.parse(to_json({ conv, cid, body, mentions }));
+    const entry = JSON.parse(toJson({ conv, cid, body, mentions }));
     const { promise } = this.outbox.add({ ...entry, at: this.#timers.now() });
     this.emit("outbox", { conv, cid });
     return promise;
@@ -230,7 +230,7 @@ export class CaucusClient extends Commands {
 
   /** Sends messages that another client of the user has saved and left behind.
    * They keep their cid: even if both clients send one, it is stored once. */
-  take_over(saved) {
+  takeOver(saved) {
     for (const conv of this.outbox.adopt(saved))
       this.emit("outbox", { conv });
   }
@@ -260,48 +260,48 @@ export class CaucusClient extends Commands {
   /** Returns the Conversation, and loads its row first if necessary. */
   async known(conv) {
     const one = this.conversations.get(conv);
-    return one && !one.unknown ? one : this.#inbox.load_row(conv);
+    return one && !one.unknown ? one : this.#inbox.loadRow(conv);
   }
 
   /** Loads older entries. Returns how many messages and notices were added. */
-  async load_older(conv, limit = 50) {
+  async loadOlder(conv, limit = 50) {
     const one = this.conversations.get(conv);
-    return (await this.#inbox.load_older(one, limit)).length;
+    return (await this.#inbox.loadOlder(one, limit)).length;
   }
 
   /** Marks everything up to `seq` as read. */
-  mark_read(conv, seq) {
+  markRead(conv, seq) {
     const one = this.conversations.get(conv);
-    if (one && this.#inbox.raise_marks(one, { read: seq }))
-      this.#link.tell("mark.read", { conv, seq });
+    if (one && this.#inbox.raiseMarks(one, { read: seq }))
+      this.#socket.tell("mark.read", { conv, seq });
   }
 
   typing(conv, on) {
-    if (this.#link.online)
-      this.#link.tell("typing", { conv, on });
+    if (this.#socket.online)
+      this.#socket.tell("typing", { conv, on });
   }
 
   /** Chooses "online", "away", "busy" or "invisible", for all of the user's
    * devices. */
-  set_status(status) {
+  setStatus(status) {
     this.#status.choose(status);
   }
 
   // -- events from the node ---------------------------------------------------
 
-  #on_event(event) {
+  #onEvent(event) {
     switch (event.ev) {
       case "heads":
-        this.#inbox.take_heads(event.heads);
+        this.#inbox.takeHeads(event.heads);
         return this.emit("heads", event);
       case "resync":
-        return this.#inbox.resync_within(event.within_ms ?? 0);
+        return this.#inbox.resyncWithin(event.within_ms ?? 0);
       case "mark":
         if (event.user === this.me)
-          this.#inbox.take_own_mark(event);
+          this.#inbox.takeOwnMark(event);
         return this.emit("mark", event);
       case "conv.added":
-        return this.#inbox.take_added(event);
+        return this.#inbox.takeAdded(event);
       case "conv.removed":
         return this.#inbox.drop(event.conv);
       case "presence":
@@ -309,20 +309,20 @@ export class CaucusClient extends Commands {
           this.#status.adopt(event.status);
         return this.emit("presence", event);
       case "goaway":
-        this.#link.note_goaway(event);
+        this.#socket.noteGoaway(event);
         return this.emit("goaway", event);
       case "error":
         return this.emit("refused", event);
       default:
-        // Entries have a place in their conversation. Other events, also of
+        // Entries have a seq in their conversation. Other events, also of
         // newer nodes, go to whoever listens.
         return event.conv !== undefined && Number.isInteger(event.seq)
-          ? this.#inbox.take_entry(event) : this.emit(event.ev, event);
+          ? this.#inbox.takeEntry(event) : this.emit(event.ev, event);
     }
   }
 
-  #on_hello({ user, status, commands, token_s }) {
-    this.#keeper.set_clock(token_s);
+  #onHello({ user, status, commands, token_s }) {
+    this.#keeper.setClock(token_s);
     this.commands = commands;
     this.#inbox.me = user;
     this.outbox.user = user;

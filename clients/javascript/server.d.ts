@@ -13,7 +13,7 @@ export interface ServerOptions {
   /** Acts for this user. */
   user?: string;
   /** How long a request is tried again. */
-  patience_ms?: number;
+  patienceMs?: number;
   fetch?: typeof globalThis.fetch;
 }
 
@@ -42,30 +42,30 @@ export type FeedEvent =
 
 export class CaucusServer {
   constructor(options: ServerOptions);
-  as_user(user: string): CaucusServer;
+  asUser(user: string): CaucusServer;
 
-  put_user(user: string, fields?: { name?: string; data?: Data; role?: UserRole;
-                                    disabled?: boolean;
-                                    password_hash?: string; origin?: string }):
+  putUser(user: string, fields?: { name?: string; data?: Data; role?: UserRole;
+                                   disabled?: boolean;
+                                   password_hash?: string; origin?: string }):
     Promise<User & { is_new?: true }>;
   user(user: string): Promise<User>;
   users(options?: { after?: string; limit?: number }):
     Promise<{ users: User[]; next?: string }>;
   token(user: string, options?: { ttl_s?: number }): Promise<Token>;
 
-  put_conversation(conv: string, fields?: {
+  putConversation(conv: string, fields?: {
     title?: string; members?: string[]; open?: boolean; data?: Data }):
     Promise<{ conv: string; created: boolean }>;
   conversation(conv: string): Promise<ConversationRow>;
-  delete_conversation(conv: string): Promise<object>;
-  add_member(conv: string, user: string): Promise<object>;
-  remove_member(conv: string, user: string): Promise<object>;
+  deleteConversation(conv: string): Promise<object>;
+  addMember(conv: string, user: string): Promise<object>;
+  removeMember(conv: string, user: string): Promise<object>;
 
   send(conv: string, body: Body,
        options?: { cid?: string; mentions?: string[]; from?: string }): Promise<Ack>;
   messages(conv: string, options?: { before?: number; after?: number;
                                      limit?: number }): Promise<Page>;
-  import_messages(conv: string, messages: {
+  importMessages(conv: string, messages: {
     from: string; ts: number; cid: string; body: Body; mentions?: string[] }[]):
     Promise<number>;
   command(op: string, fields?: object): Promise<any>;
@@ -75,11 +75,11 @@ export class CaucusServer {
 }
 
 /** Returns the header `webhook-signature`. */
-export function sign_webhook(
+export function signWebhook(
   secret: string, message: { id: string; timestamp: number | string },
   body: string | Uint8Array): Promise<string>;
 /** Returns the content, or throws a CaucusError `bad_signature`. */
-export function verify_webhook(
+export function verifyWebhook(
   secret: string,
   headers: Headers | Record<string, string | string[] | undefined>,
-  body: string | Uint8Array, now_ms?: number): Promise<any>;
+  body: string | Uint8Array, nowMs?: number): Promise<any>;

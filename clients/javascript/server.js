@@ -3,40 +3,40 @@
 // it in a page, because whoever has the key may do everything.
 //
 //   const caucus = new CaucusServer({ url: "http://127.0.0.1:8080", key });
-//   await caucus.put_user("ann", { name: "Ann" });
+//   await caucus.putUser("ann", { name: "Ann" });
 //   const { token } = await caucus.token("ann");      // for Ann's front end
-//   await caucus.put_conversation("a:order-17", { members: ["ann"] });
+//   await caucus.putConversation("a:order-17", { members: ["ann"] });
 //   await caucus.send("a:order-17", { text: "It has left." });
 //
 // All methods may be repeated without harm, so they are: a request whose answer
-// is lost, or that Caucus cannot serve now, is sent again for `patience_ms`.
+// is lost, or that Caucus cannot serve now, is sent again for `patienceMs`.
 // After that, or if Caucus refuses it, they throw a CaucusError. A malformed
 // id or an unknown option is a TypeError, and nothing is sent.
 
-import { retry_wait_ms } from "./client/backoff.js";
-import { bearer, checked_fields, checked_id, checked_options }
+import { retryWaitMs } from "./client/backoff.js";
+import { bearer, checkedFields, checkedId, checkedOptions }
   from "./client/checks.js";
 import { CaucusError } from "./client/errors.js";
-import { fetch_json } from "./client/http.js";
-import { to_json } from "./client/json.js";
-import { random_id, real_timers } from "./client/timers.js";
+import { fetchJson } from "./client/http.js";
+import { toJson } from "./client/json.js";
+import { randomId, realTimers } from "./client/timers.js";
 
 export { CaucusError };
-export { sign_webhook, verify_webhook } from "./webhook.js";
+export { signWebhook, verifyWebhook } from "./webhook.js";
 
 const PATIENCE_MS = 30_000;
-/** How long a request for events waits for news; Caucus allows no more. */
+/** How long a request for events waits for the next one; Caucus allows no more. */
 const WAIT_S = 30;
 /** Longer than Caucus works on a request. */
 const ANSWER_MS = (WAIT_S + 15) * 1000;
 
 /** An id in a path. */
 function part(id) {
-  return encodeURIComponent(checked_id(id));
+  return encodeURIComponent(checkedId(id));
 }
 
 /** Returns the node's address without a slash at its end. */
-function checked_url(url) {
+function checkedUrl(url) {
   const { protocol, origin, pathname, href } = new URL(url);
   if (!/^https?:$/.test(protocol) || href !== origin + pathname)
     throw new TypeError("url must be like http://127.0.0.1:8080 or "
@@ -56,27 +56,27 @@ export class CaucusServer {
 
   /**
    * `url`: the node's address. `key`: from `caucus admin key add`. Optional:
-   * - `user`: acts for this user, see `as_user`
-   * - `patience_ms`: how long a request is tried again
+   * - `user`: acts for this user, see `asUser`
+   * - `patienceMs`: how long a request is tried again
    * - `fetch`, `timers`, `random`: for tests
    */
   constructor(options) {
     if (!options.key)
       throw new TypeError("CaucusServer needs a key: `caucus admin key add NAME`");
-    const { url, key, patience_ms = PATIENCE_MS, fetch = globalThis.fetch,
-            timers = real_timers, random = Math.random } = options;
-    checked_options({ ...options, patience_ms: 0 }, // which may be Infinity
-                    "url", "key", "user", "patience_ms", "fetch", "timers", "random");
-    this.#options = { url: checked_url(url), key, patience_ms, fetch, timers,
+    const { url, key, patienceMs = PATIENCE_MS, fetch = globalThis.fetch,
+            timers = realTimers, random = Math.random } = options;
+    checkedOptions({ ...options, patienceMs: 0 }, // which may be Infinity
+                   "url", "key", "user", "patienceMs", "fetch", "timers", "random");
+    this.#options = { url: checkedUrl(url), key, patienceMs, fetch, timers,
                       random };
     this.#headers = { Authorization: bearer(key, "the key") };
     // A missing user must never mean the service itself, which may do more.
     if ("user" in options)
-      this.#headers["Caucus-User"] = checked_id(options.user, "the acting user");
+      this.#headers["Caucus-User"] = checkedId(options.user, "the acting user");
   }
 
   /** The same server, but with the name and the rights of this user. */
-  as_user(user) {
+  asUser(user) {
     return new CaucusServer({ ...this.#options, user });
   }
 
@@ -84,8 +84,8 @@ export class CaucusServer {
 
   /** Creates a user, or changes the fields that are given: name, data, role,
    * disabled. */
-  async put_user(user, fields = {}) {
-    checked_options(fields, "name", "data", "role", "disabled", "password_hash",
+  async putUser(user, fields = {}) {
+    checkedOptions(fields, "name", "data", "role", "disabled", "password_hash",
       "origin");
     return this.#ask("PUT", `users/${part(user)}`, fields);
   }
@@ -96,14 +96,14 @@ export class CaucusServer {
 
   /** Returns a page: {users, next?}. */
   async users(options = {}) {
-    checked_options(options, "after", "limit");
+    checkedOptions(options, "after", "limit");
     return this.#ask("GET", `users${query(options)}`);
   }
 
   /** Makes a token with which the user's front end connects: {user, token,
    * expires_ms}. */
   async token(user, options = {}) {
-    const { ttl_s } = checked_options(options, "ttl_s");
+    const { ttl_s } = checkedOptions(options, "ttl_s");
     return this.#ask("POST", `users/${part(user)}/token`, { ttl_s });
   }
 
@@ -111,8 +111,8 @@ export class CaucusServer {
 
   /** Creates the group with this id, such as "a:order-17", or changes the fields
    * that are given: title, members, open, data. Nobody is removed. */
-  async put_conversation(conv, fields = {}) {
-    checked_options(fields, "title", "members", "open", "data");
+  async putConversation(conv, fields = {}) {
+    checkedOptions(fields, "title", "members", "open", "data");
     return this.#ask("PUT", `conversations/${part(conv)}`, fields);
   }
 
@@ -121,15 +121,15 @@ export class CaucusServer {
   }
 
   /** Deletes the conversation with all its messages. */
-  async delete_conversation(conv) {
+  async deleteConversation(conv) {
     return this.#ask("DELETE", `conversations/${part(conv)}`);
   }
 
-  async add_member(conv, user) {
+  async addMember(conv, user) {
     return this.#ask("PUT", `conversations/${part(conv)}/members/${part(user)}`);
   }
 
-  async remove_member(conv, user) {
+  async removeMember(conv, user) {
     return this.#ask("DELETE",
                      `conversations/${part(conv)}/members/${part(user)}`);
   }
@@ -141,34 +141,34 @@ export class CaucusServer {
    * only one message for each. `from` writes in the name of a user, who need
    * not be a member. */
   async send(conv, body, options = {}) {
-    const { cid = random_id(), mentions, from }
-      = checked_options(options, "cid", "mentions", "from");
+    const { cid = randomId(), mentions, from }
+      = checkedOptions(options, "cid", "mentions", "from");
     if ("from" in options) // a missing user must not mean the service
-      checked_id(from, "from");
+      checkedId(from, "from");
     return this.#ask("POST", `conversations/${part(conv)}/messages`,
                      { cid, body, mentions, from });
   }
 
   /** Returns a page, {messages, more}. Options: before, after, limit. */
   async messages(conv, options = {}) {
-    checked_options(options, "before", "after", "limit", "seen", "linearizable");
+    checkedOptions(options, "before", "after", "limit", "seen", "linearizable");
     return this.#ask("GET",
                      `conversations/${part(conv)}/messages${query(options)}`);
   }
 
   /** Adds up to 64 messages from another system, oldest first: {from, ts, cid,
    * body, mentions?}. Returns how many were new. */
-  async import_messages(conv, messages) {
-    checked_id(conv);
+  async importMessages(conv, messages) {
+    checkedId(conv);
     return (await this.#ask("POST", "commands",
                             { op: "msg.import", conv, messages })).ok.added;
   }
 
   /** Sends any command of the protocol, once. Returns its `ok`. */
   async command(op, fields = {}) {
-    const { as } = checked_fields(fields);
+    const { as } = checkedFields(fields);
     if (as && as !== (this.#headers["Caucus-User"] ?? as))
-      throw new TypeError("as differs from the user of as_user()");
+      throw new TypeError("as differs from the user of asUser()");
     return (await this.#try("POST", "commands", { op, rid: 1, ...fields })).ok;
   }
 
@@ -184,7 +184,7 @@ export class CaucusServer {
    */
   async* events(options = {}) {
     const { after = "", save, types }
-      = checked_options(options, "after", "save", "types");
+      = checkedOptions(options, "after", "save", "types");
     for (let cursor = after;;) {
       const page = await this.#ask("GET", `events${query({
         after: cursor, types: types?.join(","),
@@ -202,9 +202,9 @@ export class CaucusServer {
 
   // -- requests ---------------------------------------------------------------
 
-  async #ask(method, path, fields, patience_ms = this.#options.patience_ms) {
+  async #ask(method, path, fields, patienceMs = this.#options.patienceMs) {
     const { timers, random } = this.#options;
-    const end = timers.now() + patience_ms;
+    const end = timers.now() + patienceMs;
     for (let tries = 1;; ++tries)
       try {
         return await this.#try(method, path, fields);
@@ -213,22 +213,22 @@ export class CaucusServer {
         if (method === "DELETE" && tries > 1
             && ["conv_not_found", "not_member"].includes(error.code))
           return {};
-        const wait_ms = retry_wait_ms(error, tries, random);
-        if (!error.retry || timers.now() + wait_ms > end)
+        const waitMs = retryWaitMs(error, tries, random);
+        if (!error.retry || timers.now() + waitMs > end)
           throw error;
-        await new Promise(resolve => timers.set(resolve, wait_ms));
+        await new Promise(resolve => timers.set(resolve, waitMs));
       }
   }
 
   #try(method, path, fields) {
     const { url, fetch } = this.#options;
-    const has_body = method !== "GET";
-    return fetch_json(fetch, `${url}/api/v1/${path}`, {
+    const hasBody = method !== "GET";
+    return fetchJson(fetch, `${url}/api/v1/${path}`, {
       method, signal: AbortSignal.timeout(ANSWER_MS),
       redirect: "manual", // after 301, `fetch` would turn a POST into a GET
       headers: { ...this.#headers,
-                 ...(has_body && { "Content-Type": "application/json" }) },
-      ...(has_body && { body: to_json(fields ?? {}) }),
+                 ...(hasBody && { "Content-Type": "application/json" }) },
+      ...(hasBody && { body: toJson(fields ?? {}) }),
     });
   }
 }

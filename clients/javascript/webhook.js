@@ -8,30 +8,30 @@ const AGE_S_MAX = 300;
  * secret. */
 const SECRET = /^(?:whsec_)?([A-Za-z0-9+/]{32,}={0,2})$/;
 
-function bytes_of(base64) {
+function bytesOf(base64) {
   return Uint8Array.from(atob(base64), letter => letter.charCodeAt(0));
 }
 
 /** The key of a secret such as "whsec_MfKQ9r8G...". */
-function key_of(secret) {
+function keyOf(secret) {
   const [, base64] = SECRET.exec(String(secret).trim()) ?? [];
   if (!base64)
     throw new TypeError("The webhook's secret is empty or malformed. Only the "
                         + "first `caucus admin webhook add` prints it.");
   return crypto.subtle.importKey(
-    "raw", bytes_of(base64),
+    "raw", bytesOf(base64),
     { name: "HMAC", hash: "SHA-256" }, false, ["sign", "verify"]);
 }
 
-function signed_bytes(id, timestamp, body) {
+function signedBytes(id, timestamp, body) {
   const text = typeof body === "string" ? body : new TextDecoder().decode(body);
   return new TextEncoder().encode(`${id}.${timestamp}.${text}`);
 }
 
 /** Returns the header `webhook-signature`, for tests of your receiver. */
-export async function sign_webhook(secret, { id, timestamp }, body) {
+export async function signWebhook(secret, { id, timestamp }, body) {
   const signature = await crypto.subtle.sign(
-    "HMAC", await key_of(secret), signed_bytes(id, timestamp, body));
+    "HMAC", await keyOf(secret), signedBytes(id, timestamp, body));
   return `v1,${btoa(String.fromCharCode(...new Uint8Array(signature)))}`;
 }
 
@@ -41,26 +41,26 @@ export async function sign_webhook(secret, { id, timestamp }, body) {
  * in lower case. `body`: the bytes or the text as they arrived, not parsed.
  * Throws a TypeError if the secret is empty or malformed.
  */
-export async function verify_webhook(secret, headers, body,
-                                     now_ms = Date.now()) {
+export async function verifyWebhook(secret, headers, body,
+                                    nowMs = Date.now()) {
   const header = name =>
     (typeof headers.get === "function" ? headers.get(name) : headers[name]) ?? "";
   const timestamp = header("webhook-timestamp");
-  const signed = signed_bytes(header("webhook-id"), timestamp, body);
-  const key = await key_of(secret);
-  const is_good = async signature => {
+  const signed = signedBytes(header("webhook-id"), timestamp, body);
+  const key = await keyOf(secret);
+  const isGood = async signature => {
     const [, base64] = /^v1,([\w+/]+=*)$/.exec(signature) ?? [];
     try {
       return base64 !== undefined
-        && await crypto.subtle.verify("HMAC", key, bytes_of(base64), signed);
+        && await crypto.subtle.verify("HMAC", key, bytesOf(base64), signed);
     } catch {
       return false; // no base64
     }
   };
-  const is_fresh = /^\d+$/.test(timestamp)
-    && Math.abs(now_ms / 1000 - Number(timestamp)) <= AGE_S_MAX;
-  const checks = is_fresh
-    ? await Promise.all(header("webhook-signature").split(" ").map(is_good)) : [];
+  const isFresh = /^\d+$/.test(timestamp)
+    && Math.abs(nowMs / 1000 - Number(timestamp)) <= AGE_S_MAX;
+  const checks = isFresh
+    ? await Promise.all(header("webhook-signature").split(" ").map(isGood)) : [];
   if (!checks.includes(true))
     throw new CaucusError("bad_signature", "Caucus has not signed this.");
   return JSON.parse(typeof body === "string" ? body

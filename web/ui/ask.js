@@ -8,7 +8,7 @@ export function ask({ title, text, button }) {
     const dialog = h("dialog", {
       class: "dialog ask", "aria-labelledby": "ask-h",
       "aria-describedby": "ask-text",
-      on_close: () => {
+      onClose: () => {
         dialog.remove();
         resolve(dialog.returnValue === "yes");
       },

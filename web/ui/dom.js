@@ -3,15 +3,15 @@
 
 const SVG = "http://www.w3.org/2000/svg";
 
-/** Creates an element. `attributes`: `on_EVENT` handlers, DOM properties as
+/** Creates an element. `attributes`: handlers such as `onClick`, DOM properties as
  * `.name`, and HTML attributes. null, undefined and false leave one out. */
 export function h(tag, attributes = {}, ...children) {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
     if (value === null || value === undefined || value === false)
       continue;
-    if (name.startsWith("on_"))
-      element.addEventListener(name.slice(3), value);
+    if (/^on[A-Z]/.test(name))
+      element.addEventListener(name.slice(2).toLowerCase(), value);
     else if (name.startsWith("."))
       element[name.slice(1)] = value;
     else
@@ -78,9 +78,9 @@ export function icon(name) {
   return svg;
 }
 
-export function icon_button(name, label, on_click, extra = {}) {
+export function iconButton(name, label, onClick, extra = {}) {
   return h("button", { type: "button", class: "icon-button",
-                       "aria-label": label, title: label, on_click, ...extra },
+                       "aria-label": label, title: label, onClick, ...extra },
            icon(name));
 }
 
@@ -90,28 +90,28 @@ export function icon_button(name, label, on_click, extra = {}) {
  * its focus, selection and animations.
  */
 export function reconcile(parent, rows) {
-  const known = parent.known_rows ?? new Map();
+  const known = parent.knownRows ?? new Map();
   const next = new Map();
-  let place = parent.firstChild;
+  let cursor = parent.firstChild;
   for (const { key, version, build } of rows) {
     let row = known.get(key);
     if (row?.version !== version) {
       const node = build(row !== undefined);
       if (row) {
-        if (place === row.node)
-          place = node;
+        if (cursor === row.node)
+          cursor = node;
         row.node.replaceWith(node);
       }
       row = { node, version };
     }
-    if (row.node === place)
-      place = place.nextSibling;
+    if (row.node === cursor)
+      cursor = cursor.nextSibling;
     else
-      parent.insertBefore(row.node, place);
+      parent.insertBefore(row.node, cursor);
     next.set(key, row);
   }
   for (const [key, { node }] of known)
     if (!next.has(key))
       node.remove();
-  parent.known_rows = next;
+  parent.knownRows = next;
 }

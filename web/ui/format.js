@@ -1,7 +1,7 @@
 // Formats times, names and texts for people. Plain functions; the
 // current time is an argument.
 
-export { link_parts } from "./links.js";
+export { linkParts } from "./links.js";
 
 const DAY_MS = 86_400_000;
 
@@ -10,47 +10,47 @@ function midnight(ms) {
 }
 
 /** Whole days between two moments, counted by the calendar. */
-function days_between(ms, now) {
+function daysBetween(ms, now) {
   return Math.round((midnight(now) - midnight(ms)) / DAY_MS);
 }
 
-export function same_day(a, b) {
+export function sameDay(a, b) {
   return midnight(a) === midnight(b);
 }
 
-export function clock_of(ms) {
+export function clockOf(ms) {
   return new Date(ms).toLocaleTimeString(
     [], { hour: "numeric", minute: "2-digit" });
 }
 
-export function full_time_of(ms) {
+export function fullTimeOf(ms) {
   return new Date(ms).toLocaleString(
     [], { dateStyle: "full", timeStyle: "medium" });
 }
 
-function date_of(ms, now) {
+function dateOf(ms, now) {
   const year = new Date(ms).getFullYear() !== new Date(now).getFullYear();
   return new Date(ms).toLocaleDateString(
     [], { day: "numeric", month: "long",
           ...(year ? { year: "numeric" } : {}) });
 }
 
-export function day_label(ms, now) {
-  const days = days_between(ms, now);
+export function dayLabel(ms, now) {
+  const days = daysBetween(ms, now);
   if (days === 0)
     return "Today";
   if (days === 1)
     return "Yesterday";
   if (days > 1 && days < 7)
     return new Date(ms).toLocaleDateString([], { weekday: "long" });
-  return date_of(ms, now);
+  return dateOf(ms, now);
 }
 
 /** A short form for the right edge of a list row. */
-export function list_time(ms, now) {
-  const days = days_between(ms, now);
+export function listTime(ms, now) {
+  const days = daysBetween(ms, now);
   if (days <= 0)
-    return clock_of(ms);
+    return clockOf(ms);
   if (days === 1)
     return "Yesterday";
   return new Date(ms).toLocaleDateString(
@@ -60,7 +60,7 @@ export function list_time(ms, now) {
 const STATUS_TEXT = { online: "Online", away: "Away", busy: "Do not disturb" };
 
 /** `presence`: {status, last_seen}, or undefined if it is not known. */
-export function presence_text(presence, now) {
+export function presenceText(presence, now) {
   if (!presence)
     return "";
   if (STATUS_TEXT[presence.status])
@@ -72,28 +72,28 @@ export function presence_text(presence, now) {
     return "Last seen just now";
   if (minutes < 60)
     return `Last seen ${minutes} min ago`;
-  const days = days_between(presence.last_seen, now);
-  const when = days === 0 ? `today at ${clock_of(presence.last_seen)}`
-    : days === 1 ? `yesterday at ${clock_of(presence.last_seen)}`
-    : date_of(presence.last_seen, now);
+  const days = daysBetween(presence.last_seen, now);
+  const when = days === 0 ? `today at ${clockOf(presence.last_seen)}`
+    : days === 1 ? `yesterday at ${clockOf(presence.last_seen)}`
+    : dateOf(presence.last_seen, now);
   return `Last seen ${when}`;
 }
 
-export function name_of(conversation) {
+export function nameOf(conversation) {
   if (conversation.kind === "direct")
     return conversation.peer ?? "Direct conversation";
   return conversation.title || "Untitled group";
 }
 
 /** The text of a message. Messages of other clients may have none. */
-export function text_of({ body, deleted }) {
+export function textOf({ body, deleted }) {
   if (deleted !== undefined)
     return "Message deleted";
   return typeof body?.text === "string" ? body.text : "Unsupported message";
 }
 
 /** Shortens a text for a single line, without cutting a character in half. */
-export function beginning_of(text, length = 200) {
+export function beginningOf(text, length = 200) {
   if (text.length <= length)
     return text;
   const cut = /[\ud800-\udbff]/.test(text[length - 1]) ? length - 1 : length;
@@ -101,7 +101,7 @@ export function beginning_of(text, length = 200) {
 }
 
 /** "ben", "ben and clara", "ben, clara and 3 others". */
-export function list_names(names) {
+export function listNames(names) {
   const shown = names.length > 3 ? names.slice(0, 2) : names;
   const rest = names.length - shown.length;
   const parts = rest > 0 ? [...shown, `${rest} others`] : shown;
@@ -109,7 +109,7 @@ export function list_names(names) {
     : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`;
 }
 
-export function typing_text(users, kind) {
+export function typingText(users, kind) {
   if (users.length === 0)
     return "";
   if (kind === "direct")
@@ -122,14 +122,14 @@ export function typing_text(users, kind) {
 }
 
 /** A number from 0 to 9 for a colour. A name has the same one everywhere. */
-export function hue_of(name) {
+export function hueOf(name) {
   let hash = 0x811c9dc5;
   for (const byte of new TextEncoder().encode(name))
     hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;
   return ((hash ^ (hash >>> 15)) >>> 0) % 10;
 }
 
-export function initials_of(name) {
+export function initialsOf(name) {
   const words = name.split(/[\s._-]+/).filter(Boolean);
   const letters = words.length > 1 ? [...words[0]][0] + [...words[1]][0]
     : [...(words[0] ?? "?")].slice(0, 1).join("");

@@ -3,11 +3,11 @@
 /** Whether the key belongs to an input method, for example for Japanese. Safari
  * ends the composition before it reports the Enter that ended it; then only
  * the key code 229 tells. */
-export function is_composing({ isComposing, keyCode }) {
+export function isComposing({ isComposing, keyCode }) {
   return isComposing || keyCode === 229;
 }
 
 /** On touch screens Enter makes a new line, and a button sends. */
-export function is_touch_screen() {
+export function isTouchScreen() {
   return matchMedia("(hover: none) and (pointer: coarse)").matches;
 }

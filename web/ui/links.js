@@ -13,7 +13,7 @@ const SENTENCE = ".,;:!?'*`([{";
 
 /** The length of the address alone: without the end of the sentence, and
  * without a closing bracket whose opening one is before the address. */
-function length_of(address) {
+function lengthOf(address) {
   const open = { "(": 0, "[": 0, "{": 0 };
   let length = 0;
   for (let i = 0; i < address.length; ++i) {
@@ -30,11 +30,11 @@ function length_of(address) {
 }
 
 /** Splits a text at its links: [{text, href?}]. Only http and https count. */
-export function link_parts(text) {
+export function linkParts(text) {
   const parts = [];
   let end = 0;
   for (const { 0: address, index } of text.matchAll(LINK)) {
-    const href = address.slice(0, length_of(address));
+    const href = address.slice(0, lengthOf(address));
     if (href.endsWith("//"))
       continue;
     if (index > end)

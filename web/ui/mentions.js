@@ -15,13 +15,13 @@ const BEHIND = /[._-]*(?:[@|+=~]|$)/y;
 
 /** Returns the user at the start of `text`, or null. A name may end with a dot,
  * and so may a sentence: the longest name that exists counts. */
-function user_of(text, is_user) {
+function userOf(text, isUser) {
   for (let end = Math.min(text.length, NAME_MAX); end > 0; --end) {
     BEHIND.lastIndex = end;
     if (!BEHIND.test(text))
       continue;
     const typed = text.slice(0, end);
-    const name = [typed, typed.toLowerCase()].find(is_user);
+    const name = [typed, typed.toLowerCase()].find(isUser);
     if (name !== undefined)
       return name;
   }
@@ -29,11 +29,11 @@ function user_of(text, is_user) {
 }
 
 /** Splits a text at the names of users: [{text, user?}]. */
-export function mention_parts(text, is_user) {
+export function mentionParts(text, isUser) {
   const parts = [];
   let end = 0;
   for (const { index, 1: word } of text.matchAll(NAMED)) {
-    const user = user_of(word, is_user);
+    const user = userOf(word, isUser);
     if (user === null)
       continue;
     if (index > end)
@@ -47,14 +47,14 @@ export function mention_parts(text, is_user) {
 }
 
 /** All users that a text mentions, without duplicates. */
-export function mentions_in(text, is_user) {
-  const users = mention_parts(text, is_user).map(({ user }) => user);
+export function mentionsIn(text, isUser) {
+  const users = mentionParts(text, isUser).map(({ user }) => user);
   return [...new Set(users)].filter(Boolean).slice(0, MENTIONS_MAX);
 }
 
 /** The unfinished name before the caret: {start, begun}, or null. `start` is
  * the position of its @. */
-export function begun_at(text, caret) {
+export function begunAt(text, caret) {
   const match = BEGUN.exec(text.slice(0, caret));
   return match && { start: match.index, begun: match[1].toLowerCase() };
 }

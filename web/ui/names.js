@@ -1,19 +1,19 @@
 // Reads names of people and links to groups, as people type and paste
 // them, and the name in a token. Plain functions.
 
-import { claims_of } from "../client/claims.js";
+import { claimsOf } from "../client/claims.js";
 
 const USER = /^(?!\.{1,2}$)[a-z0-9._@|+=~-]{1,64}$/i;
 
 export const NAME_RULES
   = "Names can only have letters, digits and these characters: . _ - + = ~ @ |";
 
-const is_user_id = text => USER.test(text);
+const isUserId = text => USER.test(text);
 
 /** Runs `action(names)` with the names as they were typed, because `Bob` and
  * `bob` can be two people. But a phone begins a word with a capital. So if the
  * node knows no `Bob`, this tries again with `bob`. */
-export async function with_names(names, action) {
+export async function withNames(names, action) {
   try {
     return await action(names);
   } catch (error) {
@@ -22,25 +22,25 @@ export async function with_names(names, action) {
     if (!unknown || !/^[A-Z][^A-Z]*$/.test(unknown))
       throw error;
     const next = names.map(name => name === unknown ? name.toLowerCase() : name);
-    return with_names([...new Set(next)], action);
+    return withNames([...new Set(next)], action);
   }
 }
 
 /** Splits a text at commas, semicolons and blanks. Returns {good: [name], bad:
  * [text]}. */
-export function names_in(text) {
+export function namesIn(text) {
   const words = text.split(/[\s,;]+/).filter(Boolean);
-  return { good: words.filter(is_user_id),
-           bad: words.filter(word => !is_user_id(word)) };
+  return { good: words.filter(isUserId),
+           bad: words.filter(word => !isUserId(word)) };
 }
 
 /** `base`: the address of the page, without a slash at the end. */
-export function link_of(conv, base) {
+export function linkOf(conv, base) {
   return `${base}/#/c/${encodeURIComponent(conv)}`;
 }
 
 /** The conversation of a link, or a bare id; null if the text is neither. */
-export function conv_of(text) {
+export function convOf(text) {
   const trimmed = text.trim();
   const link = /#\/c\/([^\s/]+)$/.exec(trimmed);
   if (!link)
@@ -54,6 +54,6 @@ export function conv_of(text) {
 
 /** The user whom a token or an invitation is for; "" if it does not say. Only
  * the node checks whether the token is valid. */
-export function user_in(token) {
-  return claims_of(token).sub ?? "";
+export function userIn(token) {
+  return claimsOf(token).sub ?? "";
 }

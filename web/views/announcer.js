@@ -1,7 +1,7 @@
 // Tells screen readers about new messages.
 
 import { h } from "../ui/dom.js";
-import { beginning_of, name_of, text_of } from "../ui/format.js";
+import { beginningOf, nameOf, textOf } from "../ui/format.js";
 
 /** Returns an element that screen readers read aloud: new messages in the open
  * conversation, and mentions of the user in others. */
@@ -11,11 +11,11 @@ export function announcer(store) {
     const last = messages.at(-1);
     const name = messages.findLast(({ seq, mentions }) =>
       seq > conversation.read && mentions?.includes(store.me));
-    if (conversation.conv === store.open_conv && last.from !== store.me)
-      region.textContent = `${last.from}: ${beginning_of(text_of(last))}`;
-    else if (conversation.conv !== store.open_conv && name)
+    if (conversation.conv === store.openConv && last.from !== store.me)
+      region.textContent = `${last.from}: ${beginningOf(textOf(last))}`;
+    else if (conversation.conv !== store.openConv && name)
       region.textContent = `${name.from} mentions you in `
-        + `${name_of(conversation)}: ${beginning_of(text_of(name))}`;
+        + `${nameOf(conversation)}: ${beginningOf(textOf(name))}`;
   });
   return region;
 }

@@ -4,9 +4,9 @@
 import { h } from "../ui/dom.js";
 
 /** Returns {element, draw}. */
-export function banner_view(store) {
+export function bannerView(store) {
   const text = h("span");
-  const now = h("button", { type: "button", on_click: () => {
+  const now = h("button", { type: "button", onClick: () => {
     if (store.connection.state === "stopped")
       location.reload();
     else
@@ -14,12 +14,12 @@ export function banner_view(store) {
   } });
   const element = h("div", { class: "banner", role: "status" },
                     h("span", { class: "spinner" }), text, now);
-  let retry_at = 0;
+  let retryAt = 0;
   let drawn = null;
   let timer = null;
 
-  function count_down() {
-    const seconds = Math.ceil((retry_at - performance.now()) / 1000);
+  function countDown() {
+    const seconds = Math.ceil((retryAt - performance.now()) / 1000);
     text.textContent = seconds > 1 ? `No connection. Next try in ${seconds} s.`
       : "No connection. Trying again…";
   }
@@ -28,7 +28,7 @@ export function banner_view(store) {
     if (store.connection === drawn)
       return;
     drawn = store.connection;
-    const { state, retry_ms } = drawn;
+    const { state, retryMs } = drawn;
     clearInterval(timer);
     element.dataset.state = state;
     element.classList.toggle("shown", state !== "online");
@@ -40,9 +40,9 @@ export function banner_view(store) {
       text.textContent = "The server has closed the connection.";
     if (state !== "waiting")
       return;
-    retry_at = performance.now() + retry_ms;
-    count_down();
-    timer = setInterval(count_down, 500);
+    retryAt = performance.now() + retryMs;
+    countDown();
+    timer = setInterval(countDown, 500);
   }
   return { element, draw };
 }

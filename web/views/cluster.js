@@ -14,7 +14,7 @@ function gauge(label, value, max, words) {
            h("span", { class: "gauge-value" }, words));
 }
 
-function link_words(node, cluster) {
+function linkWords(node, cluster) {
   if (node.node === cluster.controller)
     return "controller";
   return node.up ? "link up" : "link down";
@@ -27,17 +27,17 @@ function card(node, cluster, groups) {
            h("h2", {}, `Node ${node.node}`),
            h("p", { class: "node-tags" },
              h("span", { class: "tag state" }, node.state),
-             h("span", { class: "tag link" }, link_words(node, cluster))),
+             h("span", { class: "tag link" }, linkWords(node, cluster))),
            gauge("Leaders", node.leaders, groups, String(node.leaders)),
            gauge("Replicas", node.replicas, groups,
                  `${node.replicas} of ${node.placed}`),
            h("p", { class: "node-facts" },
              `${plural(node.connections, "client")}, lag ${node.lag}`),
-           h("p", { class: "node-place" }, node.client_url),
-           h("p", { class: "node-place" }, node.cluster_address));
+           h("p", { class: "node-address" }, node.client_url),
+           h("p", { class: "node-address" }, node.cluster_address));
 }
 
-function settled_words(cluster) {
+function settledWords(cluster) {
   return cluster.unsettled === 0
     ? "all groups settled"
     : `${plural(cluster.unsettled, "group")} on the move`;
@@ -45,7 +45,7 @@ function settled_words(cluster) {
 
 /** `draw(cluster)` takes the answer of /api/v1/admin/cluster. `stale(why)`:
  * what the page shows may be out of date. */
-export function cluster_view() {
+export function clusterView() {
   const summary = h("p", { class: "cluster-summary" }, "Loading…");
   const problem = h("p", { class: "problem", role: "alert" });
   const nodes = h("ul", { class: "nodes" });
@@ -56,7 +56,7 @@ export function cluster_view() {
       node => Math.max(node.leaders, node.replicas, node.placed)), 1);
     problem.textContent = "";
     summary.textContent = `${cluster.cluster}, version ${cluster.version}, `
-      + settled_words(cluster);
+      + settledWords(cluster);
     reconcile(nodes, cluster.nodes.map(node => ({
       key: node.node,
       version: JSON.stringify([node, cluster.controller, groups]),

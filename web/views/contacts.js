@@ -2,13 +2,13 @@
 // conversations with them, adds and removes contacts.
 
 import { avatar } from "../ui/avatar.js";
-import { h, icon_button, reconcile } from "../ui/dom.js";
-import { presence_text } from "../ui/format.js";
-import { NAME_RULES, names_in, with_names } from "../ui/names.js";
+import { h, iconButton, reconcile } from "../ui/dom.js";
+import { presenceText } from "../ui/format.js";
+import { NAME_RULES, namesIn, withNames } from "../ui/names.js";
 
 const SUGGESTIONS_MAX = 6;
 
-function text_of(error, user) {
+function textOf(error, user) {
   if (error.code === "user_not_found")
     return `Nobody here is called ${user}.`;
   if (error.code === "too_large")
@@ -18,12 +18,12 @@ function text_of(error, user) {
 
 export class ContactsDialog {
   #store;
-  #on_talk;
+  #onTalk;
 
-  /** `on_talk(conversation)`: opens the direct conversation with a contact. */
-  constructor(store, { on_talk }) {
+  /** `onTalk(conversation)`: opens the direct conversation with a contact. */
+  constructor(store, { onTalk }) {
     this.#store = store;
-    this.#on_talk = on_talk;
+    this.#onTalk = onTalk;
     this.#build();
     store.on("change", () => this.#draw());
     store.client.on("heads", () => this.element.open && this.#load());
@@ -33,11 +33,11 @@ export class ContactsDialog {
     this.input = h("input", {
       id: "add-contact", autocomplete: "off", spellcheck: "false",
       autocapitalize: "none", placeholder: "Name",
-      on_input: () => this.#draw(),
+      onInput: () => this.#draw(),
     });
-    const form = h("form", { class: "field", on_submit: event => {
+    const form = h("form", { class: "field", onSubmit: event => {
       event.preventDefault();
-      this.#add_typed();
+      this.#addTyped();
     } }, h("label", { for: "add-contact" }, "Add a contact"),
        h("div", { class: "input-row" }, this.input,
          h("button", { type: "submit", class: "quiet" }, "Add")));
@@ -49,7 +49,7 @@ export class ContactsDialog {
     this.element = h("dialog", { class: "dialog contacts-dialog",
                                  "aria-labelledby": "contacts-h" },
       h("header", {}, this.heading,
-        icon_button("close", "Close", () => this.element.close())),
+        iconButton("close", "Close", () => this.element.close())),
       form, this.suggestions, this.problem, this.empty, this.list);
   }
 
@@ -74,18 +74,18 @@ export class ContactsDialog {
       await action();
       return true;
     } catch (error) {
-      this.problem.textContent = text_of(error, user);
+      this.problem.textContent = textOf(error, user);
       return false;
     }
   }
 
   #add(user) {
     return this.#attempt(
-      () => with_names([user], ([id]) => this.#store.contacts.add(id)), user);
+      () => withNames([user], ([id]) => this.#store.contacts.add(id)), user);
   }
 
-  async #add_typed() {
-    const { good, bad } = names_in(this.input.value);
+  async #addTyped() {
+    const { good, bad } = namesIn(this.input.value);
     if (bad.length > 0 || good.includes(this.#store.me)) {
       this.problem.textContent = bad.length > 0 ? NAME_RULES : "That is you.";
       return;
@@ -106,7 +106,7 @@ export class ContactsDialog {
     if (!done)
       return;
     this.#draw();
-    const row = this.list.known_rows.get(next)?.node;
+    const row = this.list.knownRows.get(next)?.node;
     (row?.querySelector(".icon-button") ?? this.input).focus();
   }
 
@@ -115,7 +115,7 @@ export class ContactsDialog {
       const one = await this.#store.client.create({ kind: "direct",
                                                     members: [user] });
       this.element.close();
-      this.#on_talk(one);
+      this.#onTalk(one);
     }, user);
   }
 
@@ -123,32 +123,32 @@ export class ContactsDialog {
     if (!this.element.open)
       return;
     const { contacts } = this.#store;
-    reconcile(this.list, contacts.names.map(user => this.#row_of(user)));
+    reconcile(this.list, contacts.names.map(user => this.#rowOf(user)));
     this.empty.hidden = contacts.names.length > 0;
     this.empty.textContent = !contacts.loaded ? "Loading…"
       : "No contacts yet. Add people to see when they are online. Nobody is "
         + "told about it.";
     const wanted = this.input.value.trim().toLowerCase();
-    const others = this.#store.known_people().filter(
+    const others = this.#store.knownPeople().filter(
       user => !contacts.has(user) && user.toLowerCase().includes(wanted));
     reconcile(this.suggestions, others.slice(0, SUGGESTIONS_MAX).map(
       user => ({ key: user, version: "", build: () => h("button", {
         type: "button", class: "suggestion",
         "aria-label": `Add ${user} to your contacts`,
-        on_click: () => this.#add(user).then(() => this.input.focus()),
+        onClick: () => this.#add(user).then(() => this.input.focus()),
       }, avatar(user, { size: "tiny" }), user) })));
   }
 
-  #row_of(user) {
-    const presence = this.#store.presence_of(user);
-    const text = presence_text(presence, this.#store.client.node_time());
+  #rowOf(user) {
+    const presence = this.#store.presenceOf(user);
+    const text = presenceText(presence, this.#store.client.nodeTime());
     const build = () => h("li", { "data-user": user },
       h("button", { type: "button", class: "talk",
-                    title: `Talk to ${user}`, on_click: () => this.#talk(user),
+                    title: `Talk to ${user}`, onClick: () => this.#talk(user),
       }, avatar(user, { status: presence?.status }),
          h("span", { class: "person-text" },
            h("strong", {}, user), h("span", {}, text))),
-      icon_button("close", `Remove ${user}`, () => this.#remove(user)));
+      iconButton("close", `Remove ${user}`, () => this.#remove(user)));
     return { key: user, build, version: `${presence?.status} ${text}` };
   }
 }

@@ -3,8 +3,8 @@
 
 import { avatar } from "../ui/avatar.js";
 import { h } from "../ui/dom.js";
-import { is_composing, is_touch_screen } from "../ui/keys.js";
-import { begun_at, suggestions } from "../ui/mentions.js";
+import { isComposing, isTouchScreen } from "../ui/keys.js";
+import { begunAt, suggestions } from "../ui/mentions.js";
 
 export class MentionBox {
   #input;
@@ -15,10 +15,10 @@ export class MentionBox {
   #dismissed = null; // where the @ is whose list was closed
 
   /** `people()`: returns {name, status} of everyone who can be mentioned.
-   * `on_pick()`: the text of `input` has changed. */
-  constructor(input, { people, on_pick }) {
+   * `onPick()`: the text of `input` has changed. */
+  constructor(input, { people, onPick }) {
     this.#input = input;
-    this.#handlers = { people, on_pick };
+    this.#handlers = { people, onPick };
     this.list = h("ul", { id: "mention-list", class: "mention-list",
                           role: "listbox", "aria-label": "People to mention" });
     this.count = h("span", { class: "visually-hidden", role: "status" });
@@ -40,7 +40,7 @@ export class MentionBox {
   update() {
     const { value, selectionStart, selectionEnd } = this.#input;
     const begun = selectionStart === selectionEnd
-      ? begun_at(value, selectionStart) : null;
+      ? begunAt(value, selectionStart) : null;
     if (begun?.start !== this.#dismissed)
       this.#dismissed = null;
     if (!begun || this.#dismissed !== null)
@@ -64,9 +64,9 @@ export class MentionBox {
   }
 
   /** Returns whether the list has used the key. */
-  on_key(event) {
-    if (!this.open || event.shiftKey || is_composing(event)
-        || (event.key === "Enter" && is_touch_screen()))
+  onKey(event) {
+    if (!this.open || event.shiftKey || isComposing(event)
+        || (event.key === "Enter" && isTouchScreen()))
       return false;
     switch (event.key) {
       case "ArrowDown":
@@ -94,9 +94,9 @@ export class MentionBox {
     this.list.replaceChildren(...this.#names.map((name, i) => h("li", {
       id: `mention-${i}`, role: "option", class: "mention-option",
       // Keeps the focus in the box, and a phone's keyboard open.
-      on_pointerdown: event => event.preventDefault(),
-      on_mousedown: event => event.preventDefault(),
-      on_click: () => this.#pick(name),
+      onPointerdown: event => event.preventDefault(),
+      onMousedown: event => event.preventDefault(),
+      onClick: () => this.#pick(name),
     }, avatar(name, { size: "small", status: statuses.get(name) }), name)));
     this.element.hidden = false;
     const count = this.#names.length;
@@ -120,6 +120,6 @@ export class MentionBox {
     this.#input.setRangeText(`@${name}${blank}`, start, selectionStart, "end");
     this.close();
     this.#input.focus();
-    this.#handlers.on_pick();
+    this.#handlers.onPick();
   }
 }

@@ -2,11 +2,11 @@
 // the reactions to choose from. The whole list shares one of each, so that
 // messages stay light.
 
-import { find_reaction } from "../client/entries.js";
-import { arrow_keys } from "../ui/arrow_keys.js";
+import { findReaction } from "../client/entries.js";
+import { arrowKeys } from "../ui/arrow_keys.js";
 import { ask } from "../ui/ask.js";
-import { h, icon_button } from "../ui/dom.js";
-import { beginning_of, text_of } from "../ui/format.js";
+import { h, iconButton } from "../ui/dom.js";
+import { beginningOf, textOf } from "../ui/format.js";
 
 /** The reactions on offer, with names for screen readers. */
 const PALETTE = [["👍", "Thumbs up"], ["❤️", "Heart"], ["😂", "Laughing"],
@@ -15,33 +15,33 @@ const GAP = 6;
 
 export class MessageActions {
   #store;
-  #on_edit;
+  #onEdit;
   #node = null; // the message that has the buttons
   #message = null;
 
-  /** `on_edit(message)`: the user wants to edit it. */
-  constructor(store, { on_edit }) {
+  /** `onEdit(message)`: the user wants to edit it. */
+  constructor(store, { onEdit }) {
     this.#store = store;
-    this.#on_edit = on_edit;
+    this.#onEdit = onEdit;
     this.#build();
   }
 
   #build() {
-    this.react = icon_button("smile", "React", () => this.open_palette(),
-                             { "aria-haspopup": "true" });
-    this.edit = icon_button("edit", "Edit", () => this.#edit());
-    this.pin = icon_button("pin", "Pin", () =>
-      this.#store.toggle_pin(this.#message));
-    this.erase = icon_button("trash", "Delete", () => this.#delete());
-    this.element = arrow_keys(h("div", {
+    this.react = iconButton("smile", "React", () => this.openPalette(),
+                            { "aria-haspopup": "true" });
+    this.edit = iconButton("edit", "Edit", () => this.#edit());
+    this.pin = iconButton("pin", "Pin", () =>
+      this.#store.togglePin(this.#message));
+    this.erase = iconButton("trash", "Delete", () => this.#delete());
+    this.element = arrowKeys(h("div", {
       class: "message-actions", role: "toolbar", hidden: true,
       "aria-label": "Message actions",
-      on_keydown: event => {
+      onKeydown: event => {
         if (event.key === "Escape")
           this.#node?.focus();
       },
     }, this.react, this.edit, this.pin, this.erase));
-    this.palette = arrow_keys(h("div", {
+    this.palette = arrowKeys(h("div", {
       class: "palette", popover: "auto", role: "toolbar",
       "aria-label": "Reactions",
     }));
@@ -58,11 +58,11 @@ export class MessageActions {
     const own = message.from === this.#store.me;
     const { kind, role } = this.#store.current;
     this.edit.hidden = !own;
-    this.pin.hidden = !this.#store.may_pin;
+    this.pin.hidden = !this.#store.mayPin;
     this.pin.title = this.#store.pins.has(message.seq) ? "Unpin" : "Pin";
     this.pin.ariaLabel = this.pin.title;
     this.erase.hidden = !own && !(kind === "group" && role !== "member");
-    this.#place();
+    this.#position();
   }
 
   /** The seq of the message that has the buttons, or null. */
@@ -80,7 +80,7 @@ export class MessageActions {
   }
 
   /** Beside the bubble if there is room, otherwise over its upper edge. */
-  #place() {
+  #position() {
     const bubble = this.#node.querySelector(".bubble");
     const { element } = this;
     const box = element.offsetParent.getBoundingClientRect();
@@ -99,22 +99,22 @@ export class MessageActions {
     element.style.top = `${top + (beside ? 1 : 4 - element.offsetHeight)}px`;
   }
 
-  open_palette() {
+  openPalette() {
     const { reactions = {}, seq } = this.#message;
     const names = new Map(PALETTE.map(
-      ([name, label]) => [find_reaction(reactions, name)[0], label]));
+      ([name, label]) => [findReaction(reactions, name)[0], label]));
     const all = new Set([...names.keys(), ...Object.keys(reactions)]);
     this.palette.replaceChildren(...[...all].map(reaction => h("button", {
       type: "button", "aria-label": names.get(reaction) ?? reaction,
       "data-reaction": reaction,
       "aria-pressed": String(
-        find_reaction(reactions, reaction)[1].includes(this.#store.me)),
-      on_click: () => {
+        findReaction(reactions, reaction)[1].includes(this.#store.me)),
+      onClick: () => {
         this.palette.hidePopover();
         this.#node?.focus();
         const message = this.#store.current?.log.at(seq);
         if (message)
-          this.#store.toggle_reaction(message, reaction);
+          this.#store.toggleReaction(message, reaction);
       },
     }, reaction)));
     this.palette.showPopover();
@@ -128,20 +128,20 @@ export class MessageActions {
   }
 
   #edit() {
-    this.#on_edit(this.#message);
+    this.#onEdit(this.#message);
   }
 
   async #delete() {
     const message = this.#message;
     const node = this.#node;
-    const text = beginning_of(text_of(message), 80);
+    const text = beginningOf(textOf(message), 80);
     const wanted = await ask({
       title: "Delete this message?", button: "Delete",
       text: `“${text}” will be deleted for everyone. `
         + "This cannot be undone.",
     });
     if (wanted)
-      await this.#store.delete_message(message);
+      await this.#store.deleteMessage(message);
     node.focus();
   }
 }

@@ -3,9 +3,9 @@
 
 import { avatar } from "../ui/avatar.js";
 import { h, icon } from "../ui/dom.js";
-import { clock_of, day_label, full_time_of, hue_of, link_parts, list_names,
-         text_of } from "../ui/format.js";
-import { mention_parts } from "../ui/mentions.js";
+import { clockOf, dayLabel, fullTimeOf, hueOf, linkParts, listNames,
+         textOf } from "../ui/format.js";
+import { mentionParts } from "../ui/mentions.js";
 
 const TICKS = {
   waiting: ["clock", "Waiting to be sent"],
@@ -24,11 +24,11 @@ function pieces(text) {
   return text.match(/[^]{1,500}\p{M}*/gu) ?? [];
 }
 
-function marked(text, href, is_me) {
+function marked(text, href, isMe) {
   return href
     ? h("a", { href, target: "_blank", rel: "noopener noreferrer nofollow" },
         pieces(text))
-    : h("span", { class: is_me ? "mention mine" : "mention" }, text);
+    : h("span", { class: isMe ? "mention mine" : "mention" }, text);
 }
 
 /** Finds piles of accents on one letter, also of Thai and Lao vowels and emoji
@@ -39,17 +39,17 @@ const PILED_UP = /([\p{M}\p{Emoji_Modifier}\u0e33\u0eb3]{10})[\p{M}\p{Emoji_Modi
 /** Makes elements of links and mentions, and text nodes of the rest. */
 function words(whole, mentions, me) {
   const text = whole.replace(PILED_UP, "$1");
-  const parts = link_parts(text).flatMap(part => part.href ? part
-    : mention_parts(part.text, name => mentions.includes(name)));
+  const parts = linkParts(text).flatMap(part => part.href ? part
+    : mentionParts(part.text, name => mentions.includes(name)));
   const nodes = [];
   let marks = 0;
   let end = 0;
   for (const { text: part, href, user } of parts) {
     if (marks === MARKS_MAX)
       break;
-    const is_plain = !href && !user;
-    nodes.push(...is_plain ? pieces(part) : [marked(part, href, user === me)]);
-    marks += is_plain ? 0 : 1;
+    const isPlain = !href && !user;
+    nodes.push(...isPlain ? pieces(part) : [marked(part, href, user === me)]);
+    marks += isPlain ? 0 : 1;
     end += part.length;
   }
   return [...nodes, ...pieces(text.slice(end))];
@@ -65,29 +65,29 @@ function failure(entry, actions) {
   return h("div", { class: "failure", role: "alert" }, icon("warning"),
     h("span", {}, `Not sent. ${entry.outcome.message}`),
     entry.outcome.retry && h("button", {
-      type: "button", on_click: () => actions.retry(entry.cid),
+      type: "button", onClick: () => actions.retry(entry.cid),
     }, "Try again"),
-    h("button", { type: "button", on_click: () => actions.take_back(entry) },
+    h("button", { type: "button", onClick: () => actions.takeBack(entry) },
       "Edit"),
-    h("button", { type: "button", on_click: () => actions.discard(entry.cid) },
+    h("button", { type: "button", onClick: () => actions.discard(entry.cid) },
       "Discard"));
 }
 
 /** The text of a message, with links and mentions. */
-export function words_of(message, me) {
+export function wordsOf(message, me) {
   const gone = message.deleted !== undefined;
   return h("span", { class: gone ? "text gone" : "text", dir: "auto" },
-           gone ? text_of(message)
-             : words(text_of(message), message.mentions ?? [], me));
+           gone ? textOf(message)
+             : words(textOf(message), message.mentions ?? [], me));
 }
 
 function meta(row, ticks) {
   const { message, own, entry } = row;
-  return h("span", { class: "meta", title: full_time_of(message.ts) },
+  return h("span", { class: "meta", title: fullTimeOf(message.ts) },
     message.edited !== undefined && h("span", {
-      class: "edited", title: `Edited ${full_time_of(message.edited)}`,
+      class: "edited", title: `Edited ${fullTimeOf(message.edited)}`,
     }, "(edited)"),
-    h("time", {}, clock_of(message.ts)),
+    h("time", {}, clockOf(message.ts)),
     own && message.deleted === undefined && entry?.state !== "failed"
       && tick(ticks));
 }
@@ -99,49 +99,49 @@ function reactions(message, { me, actions }) {
       // Not reached by Tab: from the keyboard, use the palette.
       type: "button", class: "reaction", tabindex: -1,
       "aria-pressed": String(users.includes(me)),
-      "aria-label": `${reaction} ${users.length}: ${list_names(users)}`,
-      title: list_names(users),
-      on_click: () => actions.react(message, reaction),
+      "aria-label": `${reaction} ${users.length}: ${listNames(users)}`,
+      title: listNames(users),
+      onClick: () => actions.react(message, reaction),
     }, reaction, h("span", {}, users.length))));
 }
 
 function bubble(row, { kind, ticks, me, actions }) {
   const { message, own, first, last, entry } = row;
   const failed = entry?.state === "failed";
-  const in_group = kind === "group" && !own;
+  const inGroup = kind === "group" && !own;
   const classes = ["message", own ? "own" : "other", first && "first",
                    last && "last", failed && "failed",
                    message.mentions?.includes(me) && "names-me",
-                   in_group && "has-side"].filter(Boolean);
+                   inGroup && "has-side"].filter(Boolean);
   return h("li", { class: classes.join(" "), tabindex: message.seq ? -1 : null,
                    "data-seq": message.seq ?? null },
-    in_group && h("span", { class: "side" },
-                  last && avatar(message.from, { size: "small" })),
+    inGroup && h("span", { class: "side" },
+                 last && avatar(message.from, { size: "small" })),
     h("div", { class: "bubble" },
-      in_group && first && h("span", {
-        class: `author hue-text-${hue_of(message.from)}`,
+      inGroup && first && h("span", {
+        class: `author hue-text-${hueOf(message.from)}`,
       }, message.from),
       h("span", { class: "visually-hidden" },
         own ? "You: " : `${message.from}: `),
-      words_of(message, me), meta(row, ticks)),
+      wordsOf(message, me), meta(row, ticks)),
     reactions(message, { me, actions }),
     failed && failure(entry, actions));
 }
 
 /** Everything that people see of a message. Any change builds the row again. */
-function version_of({ message, first, last, entry }, ticks) {
-  const { seq, edited, deleted, reactions: put_on } = message;
+function versionOf({ message, first, last, entry }, ticks) {
+  const { seq, edited, deleted, reactions: putOn } = message;
   return JSON.stringify([seq, first, last, ticks, entry?.state, edited,
-                         deleted, put_on]);
+                         deleted, putOn]);
 }
 
 /**
  * A row of `ui/rows.js` for `reconcile`. `context`: {kind, me, now,
- * tick_of(seq), animate(row), actions: {retry, take_back, discard, react}}.
+ * tickOf(seq), animate(row), actions: {retry, takeBack, discard, react}}.
  */
-export function keyed_row(row, context) {
+export function keyedRow(row, context) {
   if (row.type === "day") {
-    const label = day_label(row.ts, context.now);
+    const label = dayLabel(row.ts, context.now);
     return { key: `day ${new Date(row.ts).toDateString()}`, version: label,
              build: () => h("li", { class: "day" }, h("span", {}, label)) };
   }
@@ -154,7 +154,7 @@ export function keyed_row(row, context) {
              build: () => h("li", { class: "notice", dir: "auto" },
                             row.text) };
   const { message, own, entry } = row;
-  const ticks = !own ? "" : message.seq ? context.tick_of(message.seq)
+  const ticks = !own ? "" : message.seq ? context.tickOf(message.seq)
     : entry.state === "acked" ? "sent" : "waiting";
   const key = own ? `cid ${message.cid}` : `seq ${message.seq}`;
   const build = rebuilt => {
@@ -163,5 +163,5 @@ export function keyed_row(row, context) {
     node.classList.toggle("arrives", !rebuilt && context.animate(row));
     return node;
   };
-  return { key, version: version_of(row, ticks), build };
+  return { key, version: versionOf(row, ticks), build };
 }

@@ -4,35 +4,35 @@
 import { h, icon } from "../ui/dom.js";
 
 /** Returns {element, draw(conv)}. `conv`: the missing conversation, or null. */
-export function missing_view(store, on_back) {
+export function missingView(store, onBack) {
   const title = h("h2");
   const text = h("p");
   const join = h("button", {
-    type: "button", class: "primary", on_click: async () => {
+    type: "button", class: "primary", onClick: async () => {
       join.disabled = true;
-      await store.attempt(() => store.client.join(store.open_conv));
+      await store.attempt(() => store.client.join(store.openConv));
       join.disabled = false;
     },
   }, "Join");
   const element = h("div", { class: "empty" }, icon("people"), title, text,
     join, h("button", { type: "button", class: "quiet back",
-                        on_click: on_back }, "Back to the list"));
-  let is_loaded = false;
+                        onClick: onBack }, "Back to the list"));
+  let isLoaded = false;
 
   function draw(conv) {
     element.hidden = conv === null;
-    is_loaded ||= store.client.state === "online";
+    isLoaded ||= store.client.state === "online";
     // The node does not tell strangers whether a group is open, or even exists.
     // They can only try to join. That never works for groups that a product has
     // named.
-    const may_join = /^(?![da]:)./.test(conv ?? "");
-    title.textContent = is_loaded ? "You are not in this conversation"
+    const mayJoin = /^(?![da]:)./.test(conv ?? "");
+    title.textContent = isLoaded ? "You are not in this conversation"
       : "Loading…";
-    text.textContent = !is_loaded ? ""
-      : may_join ? "If it is open to everyone with the link, you can join. "
+    text.textContent = !isLoaded ? ""
+      : mayJoin ? "If it is open to everyone with the link, you can join. "
           + "Otherwise ask a member to add you."
         : "The link may be wrong or too old.";
-    join.hidden = !is_loaded || !may_join;
+    join.hidden = !isLoaded || !mayJoin;
   }
   return { element, draw };
 }

@@ -2,20 +2,20 @@
 // joins an open group.
 
 import { avatar } from "../ui/avatar.js";
-import { h, icon, icon_button } from "../ui/dom.js";
-import { is_composing } from "../ui/keys.js";
-import { conv_of, NAME_RULES, names_in, with_names } from "../ui/names.js";
+import { h, icon, iconButton } from "../ui/dom.js";
+import { isComposing } from "../ui/keys.js";
+import { convOf, NAME_RULES, namesIn, withNames } from "../ui/names.js";
 
 const SUGGESTIONS_MAX = 6;
 
 export class NewConversation {
   #store;
-  #on_created;
+  #onCreated;
   #people = [];
 
-  constructor(store, { on_created }) {
+  constructor(store, { onCreated }) {
     this.#store = store;
-    this.#on_created = on_created;
+    this.#onCreated = onCreated;
     this.#build();
   }
 
@@ -23,10 +23,10 @@ export class NewConversation {
     this.input = h("input", {
       id: "people", autocomplete: "off", spellcheck: "false",
       autocapitalize: "none", placeholder: "Name, then comma or Enter",
-      on_keydown: event => this.#on_key(event),
-      on_input: () => this.#on_input(), on_paste: e => this.#on_paste(e),
+      onKeydown: event => this.#onKey(event),
+      onInput: () => this.#onInput(), onPaste: e => this.#onPaste(e),
     });
-    this.chips = h("div", { class: "chips", on_click: event => {
+    this.chips = h("div", { class: "chips", onClick: event => {
       if (event.target === this.chips)
         this.input.focus();
     } }, this.input);
@@ -34,42 +34,42 @@ export class NewConversation {
     this.title = h("input", { id: "group-title", maxlength: 80,
                               autocomplete: "off",
                               placeholder: "For example: Lunch on Friday" });
-    this.as_group = h("input", { type: "checkbox", id: "as-group",
-                                 on_change: () => this.#draw() });
-    this.group_row = h("label", { class: "check-row", for: "as-group" },
-                       this.as_group, "Make it a group");
-    this.title_row = h("div", { class: "field" },
-                       h("label", { for: "group-title" }, "Group title"),
-                       this.title);
-    this.open_box = h("input", { type: "checkbox", id: "new-open" });
-    this.open_row = h("label", { class: "check-row", for: "new-open" },
-                      this.open_box, "Anyone with the link can join");
+    this.asGroup = h("input", { type: "checkbox", id: "as-group",
+                                onChange: () => this.#draw() });
+    this.groupRow = h("label", { class: "check-row", for: "as-group" },
+                      this.asGroup, "Make it a group");
+    this.titleRow = h("div", { class: "field" },
+                      h("label", { for: "group-title" }, "Group title"),
+                      this.title);
+    this.openBox = h("input", { type: "checkbox", id: "new-open" });
+    this.openRow = h("label", { class: "check-row", for: "new-open" },
+                     this.openBox, "Anyone with the link can join");
     this.problem = h("p", { class: "problem", role: "alert" });
     this.submit = h("button", { type: "submit", class: "primary" });
-    const form = h("form", { class: "card-form", on_submit: event => {
+    const form = h("form", { class: "card-form", onSubmit: event => {
       event.preventDefault();
       this.#create();
     } }, h("div", { class: "field" }, h("label", { for: "people" }, "People"),
-           this.chips), this.suggestions, this.group_row, this.title_row,
-         this.open_row, this.problem, this.submit);
+           this.chips), this.suggestions, this.groupRow, this.titleRow,
+         this.openRow, this.problem, this.submit);
     this.element = h("dialog", { class: "dialog", "aria-labelledby": "new-h",
                                  id: "new-dialog" },
       h("header", {}, h("h2", { id: "new-h" }, "New conversation"),
-        icon_button("close", "Close", () => this.element.close())), form,
-      this.#build_join());
+        iconButton("close", "Close", () => this.element.close())), form,
+      this.#buildJoin());
   }
 
-  #build_join() {
+  #buildJoin() {
     this.link = h("input", { id: "join-link", autocomplete: "off",
                              spellcheck: "false", placeholder: "Link" });
-    this.join_problem = h("p", { class: "problem", role: "alert" });
-    return h("form", { class: "field join-form", on_submit: event => {
+    this.joinProblem = h("p", { class: "problem", role: "alert" });
+    return h("form", { class: "field join-form", onSubmit: event => {
       event.preventDefault();
       this.#join();
     } }, h("label", { for: "join-link" }, "Or join an open group"),
       h("div", { class: "input-row" }, this.link,
         h("button", { type: "submit", class: "quiet" }, "Join")),
-      this.join_problem);
+      this.joinProblem);
   }
 
   open() {
@@ -77,21 +77,21 @@ export class NewConversation {
     this.input.value = "";
     this.title.value = "";
     this.link.value = "";
-    this.as_group.checked = false;
-    this.open_box.checked = false;
+    this.asGroup.checked = false;
+    this.openBox.checked = false;
     this.problem.textContent = "";
-    this.join_problem.textContent = "";
+    this.joinProblem.textContent = "";
     this.#draw();
     this.element.showModal();
     this.input.focus();
   }
 
-  get #is_group() {
-    return this.#people.length > 1 || this.as_group.checked;
+  get #isGroup() {
+    return this.#people.length > 1 || this.asGroup.checked;
   }
 
-  #on_key(event) {
-    if (is_composing(event))
+  #onKey(event) {
+    if (isComposing(event))
       return;
     const { value } = this.input;
     if ([",", " "].includes(event.key) || (event.key === "Enter" && value)) {
@@ -104,14 +104,14 @@ export class NewConversation {
   }
 
   /** Phones do not report keys, only the new text of the field. */
-  #on_input() {
+  #onInput() {
     if (/[,\s]/.test(this.input.value))
       this.#take(this.input.value);
-    this.#draw_suggestions();
-    this.#draw_button();
+    this.#drawSuggestions();
+    this.#drawButton();
   }
 
-  #on_paste(event) {
+  #onPaste(event) {
     event.preventDefault();
     this.#take(this.input.value + event.clipboardData.getData("text"));
   }
@@ -119,7 +119,7 @@ export class NewConversation {
   /** Turns names into chips. Returns false, and shows why, if one is not
    * valid. */
   #take(text) {
-    const { good, bad } = names_in(text);
+    const { good, bad } = namesIn(text);
     for (const name of good)
       if (name !== this.#store.me && !this.#people.includes(name))
         this.#people.push(name);
@@ -133,32 +133,32 @@ export class NewConversation {
     const chips = this.#people.map(name => h("span", { class: "chip" },
       avatar(name, { size: "tiny" }), name,
       h("button", { type: "button", "aria-label": `Remove ${name}`,
-                    on_click: () => this.#remove(name) }, icon("close"))));
+                    onClick: () => this.#remove(name) }, icon("close"))));
     for (const chip of this.chips.querySelectorAll(".chip"))
       chip.remove();
     this.input.before(...chips);
-    this.group_row.hidden = this.#people.length > 1;
-    this.title_row.hidden = !this.#is_group;
-    this.open_row.hidden = !this.#is_group;
-    this.#draw_suggestions();
-    this.#draw_button();
+    this.groupRow.hidden = this.#people.length > 1;
+    this.titleRow.hidden = !this.#isGroup;
+    this.openRow.hidden = !this.#isGroup;
+    this.#drawSuggestions();
+    this.#drawButton();
   }
 
-  #draw_button() {
-    this.submit.textContent = this.#is_group ? "Create group"
+  #drawButton() {
+    this.submit.textContent = this.#isGroup ? "Create group"
       : "Start conversation";
     this.submit.disabled = this.#people.length === 0
       && !this.input.value.trim();
   }
 
-  #draw_suggestions() {
+  #drawSuggestions() {
     const wanted = this.input.value.trim().toLowerCase();
-    const people = this.#store.known_people()
+    const people = this.#store.knownPeople()
       .filter(name => !this.#people.includes(name)
         && name.toLowerCase().includes(wanted))
       .slice(0, SUGGESTIONS_MAX);
     this.suggestions.replaceChildren(...people.map(name => h("button", {
-      type: "button", class: "suggestion", on_click: () => {
+      type: "button", class: "suggestion", onClick: () => {
         this.input.value = "";
         this.#take(name);
         this.input.focus();
@@ -182,41 +182,41 @@ export class NewConversation {
     const { client } = this.#store;
     this.submit.disabled = true;
     try {
-      const one = await with_names(this.#people, members => client.create({
-        kind: this.#is_group ? "group" : "direct",
+      const one = await withNames(this.#people, members => client.create({
+        kind: this.#isGroup ? "group" : "direct",
         members, title: this.title.value.trim(),
-        open: this.#is_group && this.open_box.checked,
+        open: this.#isGroup && this.openBox.checked,
       }));
       this.element.close();
-      this.#on_created(one);
+      this.#onCreated(one);
     } catch (error) {
-      this.problem.textContent = this.#problem_of(error);
+      this.problem.textContent = this.#problemOf(error);
     } finally {
-      this.#draw_button();
+      this.#drawButton();
     }
   }
 
-  #problem_of({ code, retry, message }) {
+  #problemOf({ code, retry, message }) {
     if (code === "user_not_found" && this.#people.length === 1)
       return `Nobody here is called ${this.#people[0]}.`;
     // A second attempt could create a second group.
-    return retry && this.#is_group && code !== "rate_limited"
+    return retry && this.#isGroup && code !== "rate_limited"
       ? `${message} If the group does not appear in your list, try again.`
       : message;
   }
 
   async #join() {
-    const conv = conv_of(this.link.value);
+    const conv = convOf(this.link.value);
     if (conv === null) {
-      this.join_problem.textContent = "This is not a link to a group.";
+      this.joinProblem.textContent = "This is not a link to a group.";
       return;
     }
     try {
       const one = await this.#store.client.join(conv);
       this.element.close();
-      this.#on_created(one);
+      this.#onCreated(one);
     } catch (error) {
-      this.join_problem.textContent = error.code === "conv_not_found"
+      this.joinProblem.textContent = error.code === "conv_not_found"
         ? "This group does not exist or is not open." : error.message;
     }
   }

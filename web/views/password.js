@@ -1,6 +1,6 @@
 // The dialog to change the password.
 
-import { h, icon_button } from "../ui/dom.js";
+import { h, iconButton } from "../ui/dom.js";
 
 function field(label, input, hint) {
   return h("div", { class: "field" }, h("label", { for: input.id }, label),
@@ -9,13 +9,13 @@ function field(label, input, hint) {
 
 export class PasswordDialog {
   #change;
-  #on_changed;
+  #onChanged;
 
-  /** `change(password, new_password)`: throws if it is refused. `on_changed()`:
+  /** `change(password, new_password)`: throws if it is refused. `onChanged()`:
    * the password has changed. */
-  constructor({ change, on_changed }) {
+  constructor({ change, onChanged }) {
     this.#change = change;
-    this.#on_changed = on_changed;
+    this.#onChanged = onChanged;
     this.#build();
   }
 
@@ -35,7 +35,7 @@ export class PasswordDialog {
     this.problem = h("p", { class: "problem", role: "alert" });
     this.submit = h("button", { type: "submit", class: "primary" },
                     "Change password");
-    const form = h("form", { class: "card-form", on_submit: event => {
+    const form = h("form", { class: "card-form", onSubmit: event => {
       event.preventDefault();
       this.#save();
     } }, this.user, field("Current password", this.current),
@@ -43,7 +43,7 @@ export class PasswordDialog {
     this.element = h("dialog", { class: "dialog", id: "password-dialog",
                                  "aria-labelledby": "password-h" },
       h("header", {}, h("h2", { id: "password-h" }, "Change password"),
-        icon_button("close", "Close", () => this.element.close())), form);
+        iconButton("close", "Close", () => this.element.close())), form);
   }
 
   open(user) {
@@ -61,7 +61,7 @@ export class PasswordDialog {
     try {
       await this.#change(this.current.value, this.wanted.value);
       this.element.close();
-      this.#on_changed();
+      this.#onChanged();
     } catch (error) {
       this.problem.textContent = error.message;
     } finally {

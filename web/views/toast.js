@@ -5,7 +5,7 @@ import { h } from "../ui/dom.js";
 const SHOWN_MS = 6000;
 
 /** Returns an element that shows the store's `problem` events. */
-export function toast_view(store) {
+export function toastView(store) {
   const element = h("div", { class: "toast", role: "alert" });
   let timer = null;
   store.on("problem", ({ text }) => {

@@ -2,8 +2,8 @@
 
 import { h } from "../ui/dom.js";
 
-/** `on_token(token)`: the operator has entered a token. */
-export function token_view({ on_token, notice = "" }) {
+/** `onToken(token)`: the operator has entered a token. */
+export function tokenView({ onToken, notice = "" }) {
   const input = h("input", {
     id: "token", type: "password", required: true, maxlength: 4096,
     autocomplete: "off", spellcheck: "false",
@@ -13,9 +13,9 @@ export function token_view({ on_token, notice = "" }) {
   });
   const form = h("form", {
     class: "card-form",
-    on_submit: event => {
+    onSubmit: event => {
       event.preventDefault();
-      on_token(input.value.trim());
+      onToken(input.value.trim());
     },
   },
   h("div", { class: "field" },
@@ -24,8 +24,8 @@ export function token_view({ on_token, notice = "" }) {
       "To get one, run: caucus admin token --data DIR")),
   h("p", { class: "problem", role: "alert" }, notice),
   h("button", { type: "submit", class: "primary" }, "Show the cluster"));
-  return h("main", { class: "door" },
-           h("section", { class: "door-card" },
+  return h("main", { class: "login" },
+           h("section", { class: "login-card" },
              h("h1", {}, "Cluster"),
              h("p", { class: "lead" }, "For operators of this cluster."),
              form));

@@ -3,25 +3,25 @@
 // "http://127.0.0.1:8080" or "https://host.example/chat".
 
 import { bearer } from "./checks.js";
-import { fetch_json } from "./http.js";
-import { to_json } from "./json.js";
+import { fetchJson } from "./http.js";
+import { toJson } from "./json.js";
 
 function post(fetch, url, fields, headers) {
-  return fetch_json(fetch, url, {
+  return fetchJson(fetch, url, {
     method: "POST",
     headers: { "Content-Type": "application/json", ...headers },
-    body: to_json(fields),
+    body: toJson(fields),
   });
 }
 
-async function post_with(token, fetch, url, fields) {
+async function postWith(token, fetch, url, fields) {
   return post(fetch, url, fields, { Authorization: bearer(token) });
 }
 
 /** Returns {registration}: "open" (everyone may register), "invite" (only with
  * an invitation) or "closed". */
 export function registration(base, fetch = globalThis.fetch) {
-  return fetch_json(fetch, `${base}/api/v1/register`, {});
+  return fetchJson(fetch, `${base}/api/v1/register`, {});
 }
 
 /** Creates an account. Returns {user}. `invitation`: needed where registration
@@ -41,24 +41,24 @@ export function login(base, { user, password }, fetch = globalThis.fetch) {
 /** Revokes this token; with `everywhere`, all of the user's tokens. */
 export function logout(base, { token, everywhere = false },
                        fetch = globalThis.fetch) {
-  return post_with(token, fetch, `${base}/api/v1/logout`,
-                   everywhere ? { everywhere } : {});
+  return postWith(token, fetch, `${base}/api/v1/logout`,
+                  everywhere ? { everywhere } : {});
 }
 
 /** Returns `base` for the node whose WebSocket is at `url`. */
-export function base_of(url) {
+export function baseOf(url) {
   return new URL(".", url).href.replace(/^ws/, "http").replace(/\/$/, "");
 }
 
 /** Gets a new token with a valid one. Returns {user, token, expires_ms}. */
 export function renew(base, { token }, fetch = globalThis.fetch) {
-  return post_with(token, fetch, `${base}/api/v1/token`, {});
+  return postWith(token, fetch, `${base}/api/v1/token`, {});
 }
 
 /** Changes the password and revokes all older tokens. Returns {user, token,
  * expires_ms}. */
-export function change_password(base, { token, password, new_password },
-                                fetch = globalThis.fetch) {
-  return post_with(token, fetch, `${base}/api/v1/password`,
-                   { password, new_password });
+export function changePassword(base, { token, password, new_password },
+                               fetch = globalThis.fetch) {
+  return postWith(token, fetch, `${base}/api/v1/password`,
+                  { password, new_password });
 }

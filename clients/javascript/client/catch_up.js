@@ -9,7 +9,7 @@ const SINCE_MAX = 1000;
 const SINCE_BYTES_MAX = 40 * 1024;
 
 /** Loads every page of the list. Calls `take(row)` for each row. */
-export async function load_list(connection, take) {
+export async function loadList(connection, take) {
   let after;
   do {
     const page = await connection.request(
@@ -20,14 +20,14 @@ export async function load_list(connection, take) {
 }
 
 /** Returns what the client has now: conv -> {seen, head}, see MessageLog. */
-export function known_of(conversations) {
+export function knownOf(conversations) {
   return new Map([...conversations].map(
     ({ conv, log: { seen, head } }) => [conv, { seen, head }]));
 }
 
 /** Returns `since` for the conversations after `after`, up to the limits.
  * `sync` goes through them in the same order. */
-export function since_of(known, after = "") {
+export function sinceOf(known, after = "") {
   const next = [...known.keys()].filter(conv => conv > after).sort();
   const since = {};
   let bytes = 0;
@@ -49,12 +49,12 @@ export function since_of(known, after = "") {
  * conversation that the user is no longer in. If a row lacks entries, Holes
  * loads them.
  */
-export async function catch_up(connection, handlers, first = null) {
+export async function catchUp(connection, handlers, first = null) {
   const { take, drop } = handlers;
   const ask = async after => {
     const known = handlers.known();
     return { known, page: await connection.request("sync", {
-      since: since_of(known, after), ...(after ? { after } : {}) }) };
+      since: sinceOf(known, after), ...(after ? { after } : {}) }) };
   };
   for (let next = first ?? await ask(); ; next = await ask(next.page.next)) {
     const { page, known } = next;
@@ -68,7 +68,7 @@ export async function catch_up(connection, handlers, first = null) {
 
 /** Loads up to `limit` entries older than the run. Returns the lines that they
  * add. */
-export async function load_older(connection, { conv, log }, limit) {
+export async function loadOlder(connection, { conv, log }, limit) {
   if (log.base === 0)
     return [];
   const page = await connection.request("msg.history", {
@@ -79,6 +79,6 @@ export async function load_older(connection, { conv, log }, limit) {
   });
   const lines = log.prepend(page.messages);
   if (page.messages.length === 0 && page.more === false)
-    log.reached_start();
+    log.reachedStart();
   return lines;
 }

@@ -9,7 +9,7 @@ const ID = /^(?!\.\.?$)[\w.@|+=~:-]+$/;
 const SUBJECTS = ["as", "conv", "user"];
 
 /** Returns an id for a path or a header. */
-export function checked_id(id, name = "an id") {
+export function checkedId(id, name = "an id") {
   if (typeof id === "string" && ID.test(id))
     return id;
   throw new TypeError(`${name} must be a string of letters, digits and `
@@ -18,7 +18,7 @@ export function checked_id(id, name = "an id") {
 
 /** Returns `options` if it has no other names than `known`, and no NaN, which
  * JSON would turn into null. */
-export function checked_options(options, ...known) {
+export function checkedOptions(options, ...known) {
   if (typeof options !== "object" || options === null)
     throw new TypeError(`expected an object with ${known.join(", ")}`);
   for (const [name, value] of Object.entries(options)) {
@@ -31,7 +31,7 @@ export function checked_options(options, ...known) {
 }
 
 /** Returns the fields of a command of the protocol. */
-export function checked_fields(fields = {}) {
+export function checkedFields(fields = {}) {
   for (const name of ["op", "rid"])
     if (name in fields)
       throw new TypeError(`${name} cannot be a field of a command`);

@@ -1,9 +1,9 @@
 // The commands of docs/reference/protocol.md as methods. Each resolves
 // with the `ok` of its command, or throws CaucusError.
 
-import { checked_options } from "./checks.js";
+import { checkedOptions } from "./checks.js";
 import { Emitter } from "./emitter.js";
-import { random_id } from "./timers.js";
+import { randomId } from "./timers.js";
 
 /** Leaves out fields that are undefined. */
 function given(fields) {
@@ -18,17 +18,17 @@ export class Commands extends Emitter {
 
   /** The `cid` prevents a late retry from undoing a newer edit. */
   edit(conv, seq, body) {
-    return this.enter("msg.edit", { conv, seq, body, cid: random_id() });
+    return this.enter("msg.edit", { conv, seq, body, cid: randomId() });
   }
 
-  delete_message(conv, seq) {
+  deleteMessage(conv, seq) {
     return this.enter("msg.delete", { conv, seq });
   }
 
   /** Adds a reaction to a message, or removes it. */
   react(conv, seq, reaction, on = true) {
     return this.enter("msg.react",
-                      { conv, seq, reaction, on, cid: random_id() });
+                      { conv, seq, reaction, on, cid: randomId() });
   }
 
   /** Pins a message, or takes the pin off. */
@@ -46,7 +46,7 @@ export class Commands extends Emitter {
   /** Returns one page, {messages, more}. The client does not keep it. Options:
    * before, after, limit, seen, linearizable. */
   async history(conv, options = {}) {
-    checked_options(options, "before", "after", "limit", "seen", "linearizable");
+    checkedOptions(options, "before", "after", "limit", "seen", "linearizable");
     return this.request("msg.history", { conv, ...given(options) });
   }
 
@@ -66,7 +66,7 @@ export class Commands extends Emitter {
   }
 
   /** `role`: "owner", "admin" or "member". */
-  set_role(conv, members, role) {
+  setRole(conv, members, role) {
     return this.enter("conv.update", { conv, members, role });
   }
 
@@ -83,7 +83,7 @@ export class Commands extends Emitter {
   async create({ kind, members, title, open, data }) {
     const { conv } = await this.persist("conv.create", {
       kind, members, ...(title ? { title } : {}), ...(open ? { open } : {}),
-      ...(data ? { data } : {}), ...(kind === "group" && { cid: random_id() }) });
+      ...(data ? { data } : {}), ...(kind === "group" && { cid: randomId() }) });
     return this.known(conv);
   }
 
@@ -113,19 +113,19 @@ export class Commands extends Emitter {
   /** Asks for `presence.batch` events about a group's members, until the
    * connection ends or a `resync` comes. For their presence now, call
    * `members` afterwards. */
-  watch_group(conv) {
+  watchGroup(conv) {
     return this.request("presence.watch", { conv });
   }
 
-  unwatch_group(conv) {
+  unwatchGroup(conv) {
     return this.request("presence.unwatch", { conv });
   }
 
-  add_contact(user) {
+  addContact(user) {
     return this.persist("contact.add", { user });
   }
 
-  remove_contact(user) {
+  removeContact(user) {
     return this.persist("contact.remove", { user });
   }
 

@@ -1,9 +1,9 @@
 // One WebSocket. Sends commands in batches, matches replies to them by
-// `rid`, and passes events on. It never reconnects: Link makes a new one.
+// `rid`, and passes events on. ReconnectingSocket replaces it when it ends.
 
-import { is_own_fault } from "./backoff.js";
+import { isOwnFault } from "./backoff.js";
 import { CaucusError } from "./errors.js";
-import { to_json } from "./json.js";
+import { toJson } from "./json.js";
 
 export const SUBPROTOCOL = "caucus.v1.json";
 
@@ -24,7 +24,7 @@ const NO_ANSWER = { code: "no_answer", text: "The server has not answered.",
                     retry: true };
 const OPEN_TIMEOUT_MS = 10_000;
 
-function bytes_of(text) {
+function bytesOf(text) {
   return new TextEncoder().encode(text).length;
 }
 
@@ -34,22 +34,22 @@ export class Connection {
   #socket = null;
   #timers;
   #handlers;
-  #next_rid = 1;
+  #nextRid = 1;
   #waiting = new Map();
   #pages = 0; // requests for pages without a reply
   #held = []; // commands that may not be sent yet
   /** Set after the node could not read a frame. Then only one command is under
    * way at a time, until the bad one is found. */
-  #one_by_one = false;
+  #oneByOne = false;
   #outgoing = [];
   #expected = null; // {names, resolve, reject}
-  #open_timer = null;
+  #openTimer = null;
   #ended = false;
 
-  /** `on_event(event)` gets each event; `on_end(close_code)` is called once. */
-  constructor({ url, WebSocket, timers, on_event, on_end }) {
+  /** `onEvent(event)` gets each event; `onEnd(closeCode)` is called once. */
+  constructor({ url, WebSocket, timers, onEvent, onEnd }) {
     this.#timers = timers;
-    this.#handlers = { on_event, on_end };
+    this.#handlers = { onEvent, onEnd };
     this.#socket = new WebSocket(url, SUBPROTOCOL);
   }
 
@@ -57,19 +57,19 @@ export class Connection {
   opened() {
     return new Promise((resolve, reject) => {
       const socket = this.#socket;
-      this.#open_timer = this.#timers.set(() => this.end(), OPEN_TIMEOUT_MS);
+      this.#openTimer = this.#timers.set(() => this.end(), OPEN_TIMEOUT_MS);
       socket.onopen = () => {
-        this.#timers.clear(this.#open_timer);
+        this.#timers.clear(this.#openTimer);
         resolve();
       };
       socket.onmessage = message => this.#receive(message.data);
       // A close follows every error, so `onclose` handles both.
       socket.onerror = event => {
         if (event?.error && !this.#ended)
-          this.error = CaucusError.from_network(event.error);
+          this.error = CaucusError.fromNetwork(event.error);
       };
       socket.onclose = closing => this.#finish(closing?.code ?? 1006);
-      this.refuse_open = () => reject(CaucusError.disconnected());
+      this.refuseOpen = () => reject(CaucusError.disconnected());
     });
   }
 
@@ -77,22 +77,22 @@ export class Connection {
   async request(op, fields = {}) {
     if (this.#ended)
       throw CaucusError.disconnected();
-    const rid = this.#next_rid++;
-    const text = to_json({ op, rid, ...fields });
+    const rid = this.#nextRid++;
+    const text = toJson({ op, rid, ...fields });
     // The node would close the connection, and again after each retry.
-    if (bytes_of(text) > FRAME_BYTES_MAX)
+    if (bytesOf(text) > FRAME_BYTES_MAX)
       throw new CaucusError("too_large", "This is too long.");
     return new Promise((resolve, reject) => {
       const asked = { rid, text, resolve, reject, page: PAGE_OPS.has(op) };
-      if (this.#may_ask(asked))
+      if (this.#mayAsk(asked))
         this.#ask(asked);
       else
         this.#held.push(asked);
     });
   }
 
-  #may_ask({ page }) {
-    return this.#one_by_one ? this.#waiting.size === 0
+  #mayAsk({ page }) {
+    return this.#oneByOne ? this.#waiting.size === 0
       : !page || this.#pages < PAGES_IN_FLIGHT_MAX;
   }
 
@@ -103,8 +103,8 @@ export class Connection {
     this.#enqueue(asked.text);
   }
 
-  #ask_held() {
-    while (this.#held.length > 0 && this.#may_ask(this.#held[0]))
+  #askHeld() {
+    while (this.#held.length > 0 && this.#mayAsk(this.#held[0]))
       this.#ask(this.#held.shift());
   }
 
@@ -117,22 +117,22 @@ export class Connection {
 
   /** Tests the connection. Resolves when the node has answered, or when the
    * connection was closed because the node did not answer. */
-  probe(timeout_ms = PROBE_TIMEOUT_MS) {
-    const rid = this.#next_rid++;
+  probe(timeoutMs = PROBE_TIMEOUT_MS) {
+    const rid = this.#nextRid++;
     const [op, fields] = PROBE;
-    const timer = this.#timers.set(() => this.end(), timeout_ms);
-    this.#enqueue(to_json({ op, rid, ...fields }));
+    const timer = this.#timers.set(() => this.end(), timeoutMs);
+    this.#enqueue(toJson({ op, rid, ...fields }));
     return new Promise(resolve => this.#waiting.set(
-      rid, { timer, resolve, reject: resolve, is_probe: true }));
+      rid, { timer, resolve, reject: resolve, isProbe: true }));
   }
 
   /** Sends a command that asks for no reply. */
   tell(op, fields = {}) {
     if (!this.#ended)
-      this.#enqueue(to_json({ op, ...fields }));
+      this.#enqueue(toJson({ op, ...fields }));
   }
 
-  /** Resolves with the next event of one of these names; `on_event` does not
+  /** Resolves with the next event of one of these names; `onEvent` does not
    * get it. Call this before you send the command that causes the event. */
   expect(...names) {
     return new Promise((resolve, reject) => {
@@ -152,13 +152,13 @@ export class Connection {
     if (this.#ended)
       return;
     this.#ended = true;
-    this.#timers.clear(this.#open_timer);
+    this.#timers.clear(this.#openTimer);
     const waiting = [...this.#waiting.values(), ...this.#held];
     // The node closed because of a command, not because of the connection. If
     // only one was under way, that one is refused. Otherwise nobody knows which
     // one it was, and all are sent again.
-    const has_culprit = is_own_fault(code) && this.#waiting.size > 0;
-    const error = has_culprit && waiting.length === 1
+    const hasCulprit = isOwnFault(code) && this.#waiting.size > 0;
+    const error = hasCulprit && waiting.length === 1
       ? new CaucusError("bad_request", "The server cannot read this.")
       : CaucusError.disconnected();
     this.#waiting.clear();
@@ -169,8 +169,8 @@ export class Connection {
       reject(error);
     }
     this.#expected?.reject(CaucusError.disconnected());
-    this.refuse_open?.();
-    this.#handlers.on_end(has_culprit ? 1006 : code);
+    this.refuseOpen?.();
+    this.#handlers.onEnd(hasCulprit ? 1006 : code);
   }
 
   /** All commands of one turn of the event loop leave as one array frame. */
@@ -186,7 +186,7 @@ export class Connection {
     let batch = [];
     let bytes = 0;
     for (const text of commands) {
-      const size = bytes_of(text) + 1;
+      const size = bytesOf(text) + 1;
       if (batch.length === FRAME_COMMANDS_MAX
           || (batch.length > 0 && bytes + size > FRAME_BYTES_MAX)) {
         this.#write(batch);
@@ -228,32 +228,32 @@ export class Connection {
     if (item.re !== undefined)
       this.#settle(item);
     else if (item.ev === "error" && item.code === "bad_request")
-      this.#on_unreadable_frame(item);
+      this.#onUnreadableFrame(item);
     else
-      this.#take_event(item);
+      this.#takeEvent(item);
   }
 
   /** The node could not read a frame, so its error has no `rid`. If only one
    * command is under way, it must be the bad one. If there are several, they
    * are sent again one by one until the bad one is found. */
-  #on_unreadable_frame(event) {
+  #onUnreadableFrame(event) {
     const out = [...this.#waiting];
     // This error has been handled already: the node answers a probe after the
     // errors of all earlier frames.
-    if (out.some(([, { is_probe }]) => is_probe))
+    if (out.some(([, { isProbe }]) => isProbe))
       return;
-    this.#one_by_one = out.length > 1;
-    if (this.#one_by_one)
+    this.#oneByOne = out.length > 1;
+    if (this.#oneByOne)
       this.probe();
     for (const [re] of out)
-      this.#settle({ re, err: this.#one_by_one ? NO_ANSWER : event });
-    this.#take_event(event);
+      this.#settle({ re, err: this.#oneByOne ? NO_ANSWER : event });
+    this.#takeEvent(event);
   }
 
-  #take_event(event) {
+  #takeEvent(event) {
     const expected = this.#expected;
     if (!expected?.names.includes(event.ev))
-      return this.#handlers.on_event(event);
+      return this.#handlers.onEvent(event);
     this.#expected = null;
     expected.resolve(event);
   }
@@ -265,9 +265,9 @@ export class Connection {
     this.#waiting.delete(reply.re);
     this.#timers.clear(waiting.timer);
     this.#pages -= waiting.page ? 1 : 0;
-    this.#ask_held();
+    this.#askHeld();
     if (reply.err)
-      waiting.reject(CaucusError.from_wire(reply.err));
+      waiting.reject(CaucusError.fromWire(reply.err));
     else
       waiting.resolve(reply.ok ?? {});
   }

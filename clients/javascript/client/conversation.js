@@ -1,6 +1,6 @@
 // What the client knows about one conversation.
 
-import { changed, is_message } from "./entries.js";
+import { changed, isMessage } from "./entries.js";
 import { MessageLog } from "./message_log.js";
 
 const ROW_FIELDS = ["kind", "title", "peer", "creator", "created", "open",
@@ -32,7 +32,7 @@ export class Conversation {
   /** Only a part of `#counted` was read, so the node must count again. */
   #unsure = false;
   /** The seq up to which the fields of the row are up to date. */
-  #as_of = 0;
+  #asOf = 0;
 
   constructor(conv, start) {
     this.conv = conv;
@@ -42,14 +42,14 @@ export class Conversation {
   /** How many messages are above the user's read mark. Deleted messages and
    * other entries do not count. */
   get unread() {
-    if (this.#read_is_held)
-      return this.#messages_above(this.read);
-    return this.#counted.unread + this.#messages_above(this.#counted.head);
+    if (this.#readIsHeld)
+      return this.#messagesAbove(this.read);
+    return this.#counted.unread + this.#messagesAbove(this.#counted.head);
   }
 
   /** Whether `unread` may be wrong until the node sends a new row. */
-  get wants_row() {
-    return this.#unsure && !this.#read_is_held;
+  get wantsRow() {
+    return this.#unsure && !this.#readIsHeld;
   }
 
   /** Whether a loaded unread message mentions the user. */
@@ -70,17 +70,17 @@ export class Conversation {
   }
 
   /** Lists are sorted by this time, in ms since 1970. */
-  get active_at() {
+  get activeAt() {
     return this.last?.ts ?? this.created;
   }
 
   /** Takes over a row of `conv.list`, `conv.info` or `sync`. */
   absorb(row) {
-    if (row.head >= this.#as_of) {
+    if (row.head >= this.#asOf) {
       for (const field of ROW_FIELDS)
         if (row[field] !== undefined)
           this[field] = row[field];
-      this.#as_of = row.head;
+      this.#asOf = row.head;
     }
     if (row.last && row.last.seq >= (this.#listed?.seq ?? 0))
       this.#listed = row.last;
@@ -101,9 +101,9 @@ export class Conversation {
   follow(entry, me) {
     if (this.#listed && this.#listed.seq === entry.target)
       this.#listed = changed(this.#listed, entry);
-    if (entry.seq <= this.#as_of)
+    if (entry.seq <= this.#asOf)
       return;
-    this.#as_of = entry.seq;
+    this.#asOf = entry.seq;
     switch (entry.ev) {
       case "message.deleted":
         if (entry.target > this.read && entry.target <= this.#counted.head)
@@ -126,7 +126,7 @@ export class Conversation {
   }
 
   /** Raises the user's marks. Returns whether one of them rose. */
-  raise_marks(marks) {
+  raiseMarks(marks) {
     const { read } = this;
     const rose = this.#raise(marks);
     if (this.read > read && this.read >= this.#counted.head)
@@ -149,7 +149,7 @@ export class Conversation {
     this.delivered = 0;
     this.#listed = null;
     this.#counted = { unread: 0, head: 0 };
-    this.#as_of = 0;
+    this.#asOf = 0;
   }
 
   #raise({ read = 0, delivered = 0 }) {
@@ -161,16 +161,16 @@ export class Conversation {
 
   /** The user's own messages do not count: sending one marks everything before
    * it as read. Nor do imported ones. */
-  #messages_above(seq) {
+  #messagesAbove(seq) {
     const { lines } = this.log;
     let count = 0;
     for (let i = lines.length - 1; i >= 0 && lines[i].seq > seq; --i)
-      count += is_message(lines[i]) && lines[i].deleted === undefined
+      count += isMessage(lines[i]) && lines[i].deleted === undefined
                && !lines[i].imported ? 1 : 0;
     return count;
   }
 
-  get #read_is_held() {
+  get #readIsHeld() {
     return this.read >= this.log.base;
   }
 }

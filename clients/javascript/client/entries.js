@@ -4,12 +4,12 @@
 // replaced.
 
 /** Whether an entry is a message. All others have the event's name in `ev`. */
-export function is_message(entry) {
+export function isMessage(entry) {
   return entry.ev === undefined || entry.ev === "message";
 }
 
 /** Whether an entry changes the message `entry.target`. */
-export function is_change(entry) {
+export function isChange(entry) {
   return entry.ev?.startsWith("message.") ?? false;
 }
 
@@ -17,32 +17,32 @@ const NOTICES = ["conv.member_added", "conv.member_removed", "conv.updated"];
 
 /** Whether an entry changes the group or pins a message. Kinds of newer nodes
  * are not known. */
-export function is_notice(entry) {
+export function isNotice(entry) {
   return NOTICES.includes(entry.ev)
     || (entry.ev === "message.pinned" && entry.on);
 }
 
 /** Whether people see the entry as a line of the conversation. */
-export function is_line(entry) {
-  return is_message(entry) || is_notice(entry);
+export function isLine(entry) {
+  return isMessage(entry) || isNotice(entry);
 }
 
 /** Returns [name, users] of a reaction. Messages from older nodes may have its
  * name without U+FE0F, the mark that makes an emoji colourful. */
-export function find_reaction(reactions, reaction) {
+export function findReaction(reactions, reaction) {
   const plain = name => name.replaceAll("\ufe0f", "");
   return Object.entries(reactions).find(
     ([name]) => plain(name) === plain(reaction)) ?? [reaction, []];
 }
 
-function with_reaction({ reactions = {}, ...message }, change) {
+function withReaction({ reactions = {}, ...message }, change) {
   const { from, on } = change;
-  const [reaction, before] = find_reaction(reactions, change.reaction);
+  const [reaction, before] = findReaction(reactions, change.reaction);
   const { [reaction]: _, ...others } = reactions;
   const users = before.filter(user => user !== from);
   if (on)
     users.push(from);
-  // A reaction that exists keeps its place among the others.
+  // A reaction that exists keeps its position among the others.
   const left = users.length === 0 ? others
     : { ...reactions, [reaction]: users.sort() };
   return Object.keys(left).length === 0 ? message
@@ -68,7 +68,7 @@ export function changed(message, change) {
       return { ...rest, deleted: change.ts };
     }
     case "message.reaction":
-      return with_reaction(message, change);
+      return withReaction(message, change);
     default:
       return message;
   }

@@ -18,7 +18,7 @@ export class CaucusError extends Error {
     this.retry_after_ms = retry_after_ms;
   }
 
-  static from_wire(err) {
+  static fromWire(err) {
     return new CaucusError(err?.code ?? "internal", err?.text, {
       retry: err?.retry === true,
       retry_after_ms: err?.retry_after_ms ?? 0,
@@ -26,7 +26,7 @@ export class CaucusError extends Error {
   }
 
   /** Reads the answer to a request over HTTP that has failed. */
-  static async from_response(response) {
+  static async fromResponse(response) {
     const { status, headers } = response;
     const { code = "unavailable", detail = `The server answered ${status}.` }
       = await response.json().catch(() => ({}));
@@ -36,17 +36,17 @@ export class CaucusError extends Error {
   }
 
   /** Explains an error of `fetch` or of a WebSocket. */
-  static from_network(error) {
+  static fromNetwork(error) {
     const cause = error.cause ?? error;
     const text = String(cause.message || cause.code).trim();
     return LASTING_CODE.test(cause.code) || LASTING_TEXT.test(text)
-      ? CaucusError.cannot_connect(cause)
+      ? CaucusError.cannotConnect(cause)
       : new CaucusError("disconnected", `The connection has failed: ${text}`,
                         { retry: true, cause });
   }
 
   /** Another attempt would fail in the same way. */
-  static cannot_connect(cause) {
+  static cannotConnect(cause) {
     const hint = /wrong version number|packet length too long/.test(cause.message)
       ? "This port does not speak TLS. " : "";
     return new CaucusError(
@@ -61,6 +61,6 @@ export class CaucusError extends Error {
 }
 
 /** Whether the user must log in again. */
-export function needs_login(error) {
+export function needsLogin(error) {
   return ["bad_token", "token_expired"].includes(error?.code);
 }

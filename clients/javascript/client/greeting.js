@@ -1,8 +1,8 @@
 // Starts a session on a new connection: says hello and brings the
 // client up to date.
 
-import { since_of } from "./catch_up.js";
-import { needs_login } from "./errors.js";
+import { sinceOf } from "./catch_up.js";
+import { needsLogin } from "./errors.js";
 
 /** Errors that this one command may have caused in the node. */
 const FAULTS = ["internal", "no_answer"];
@@ -13,19 +13,19 @@ export class Greeting {
   /** Set if there is nothing to resume. */
   fresh = true;
   /** How many seconds the token of the newest session is valid. */
-  token_s = Infinity;
+  tokenSeconds = Infinity;
   #inbox;
   #timers;
-  #on_hello;
-  #on_event;
+  #onHello;
+  #onEvent;
 
-  /** `on_hello(ok)` gets the node's answer; `on_event(event)` gets a `resync`
+  /** `onHello(ok)` gets the node's answer; `onEvent(event)` gets a `resync`
    * that comes instead of the first page. */
-  constructor({ inbox, timers, on_hello, on_event }) {
+  constructor({ inbox, timers, onHello, onEvent }) {
     this.#inbox = inbox;
     this.#timers = timers;
-    this.#on_hello = on_hello;
-    this.#on_event = on_event;
+    this.#onHello = onHello;
+    this.#onEvent = onEvent;
   }
 
   /** `who`: {token, device, agent, status?}. Returns whether the client has
@@ -36,7 +36,7 @@ export class Greeting {
     } catch (error) {
       // The cause may be what the client tried to resume: start fresh next
       // time.
-      this.fresh ||= !needs_login(error)
+      this.fresh ||= !needsLogin(error)
         && (!error.retry || FAULTS.includes(error.code));
       throw error;
     }
@@ -45,22 +45,22 @@ export class Greeting {
   async #say(connection, who) {
     const resumed = !this.fresh;
     const known = this.#inbox.known();
-    const page = resumed && this.#first_page(connection);
+    const page = resumed && this.#firstPage(connection);
     const hello = await connection.request("hello", {
-      ...who, ...(resumed ? { since: since_of(known) } : {}) });
-    this.#on_hello(hello);
-    this.token_s = hello.token_s ?? Infinity;
+      ...who, ...(resumed ? { since: sinceOf(known) } : {}) });
+    this.#onHello(hello);
+    this.tokenSeconds = hello.token_s ?? Infinity;
     if (resumed)
       await this.#resume(connection, await page, known);
     else
-      await this.#inbox.load_anew(connection);
+      await this.#inbox.loadAnew(connection);
     this.fresh = false;
     return resumed;
   }
 
   /** Waits for the page that the node sends after a `hello` with `since`, and
    * ends the connection if it does not come. Null: the connection has ended. */
-  async #first_page(connection) {
+  async #firstPage(connection) {
     const timer = this.#timers.set(() => {
       this.fresh = true;
       connection.end();
@@ -76,7 +76,7 @@ export class Greeting {
    * request throws. */
   #resume(connection, page, known) {
     if (page?.ev === "resync")
-      return this.#on_event(page);
-    return this.#inbox.catch_up(connection, page && { page, known });
+      return this.#onEvent(page);
+    return this.#inbox.catchUp(connection, page && { page, known });
   }
 }

@@ -7,47 +7,47 @@ const GRACE_MS = 250;
 const RETRY_MS = 1500;
 
 export class Holes {
-  #link;
+  #socket;
   #timers;
   #longest;
   #handlers;
 
   /** `deliver(one, entries)` takes a page. `restart(one)` is called if more
-   * than `longest` entries are missing, `on_refused(one)` if the node refuses
+   * than `longest` entries are missing, `onRefused(one)` if the node refuses
    * to send them. */
-  constructor({ link, timers, longest, deliver, restart, on_refused }) {
-    this.#link = link;
+  constructor({ socket, timers, longest, deliver, restart, onRefused }) {
+    this.#socket = socket;
     this.#timers = timers;
     this.#longest = longest;
-    this.#handlers = { deliver, restart, on_refused };
+    this.#handlers = { deliver, restart, onRefused };
   }
 
   /** Fills the hole of a conversation after a delay, if there is one. */
-  look_at(one, delay_ms = GRACE_MS) {
+  lookAt(one, delayMs = GRACE_MS) {
     if (one.filling || one.log.missing === 0)
       return;
     one.filling = true;
-    this.#timers.set(() => this.#fill(one), delay_ms);
+    this.#timers.set(() => this.#fill(one), delayMs);
   }
 
   async #fill(one) {
     let closed = false;
-    let delay_ms = RETRY_MS;
+    let delayMs = RETRY_MS;
     try {
       closed = await this.#try(one);
     } catch (error) {
       if (!error.retry)
-        return this.#give_up(one);
-      delay_ms = Math.max(delay_ms, error.retry_after_ms);
+        return this.#giveUp(one);
+      delayMs = Math.max(delayMs, error.retry_after_ms);
     }
     one.filling = false;
-    if (!closed && this.#link.online)
-      this.look_at(one, delay_ms);
+    if (!closed && this.#socket.online)
+      this.lookAt(one, delayMs);
   }
 
-  #give_up(one) {
+  #giveUp(one) {
     one.filling = false;
-    this.#handlers.on_refused(one);
+    this.#handlers.onRefused(one);
   }
 
   /** Returns whether the hole is closed. */
@@ -59,7 +59,7 @@ export class Holes {
         return true;
       }
       const before = log.seen;
-      const page = await this.#link.request("msg.history", {
+      const page = await this.#socket.request("msg.history", {
         conv, after: before, limit: PAGE, seen: log.head });
       this.#handlers.deliver(one, page.messages);
       // The missing ones will never come: a conversation with this id was

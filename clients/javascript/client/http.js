@@ -3,17 +3,17 @@
 import { CaucusError } from "./errors.js";
 
 /** Returns the JSON of a successful answer, or throws a CaucusError. */
-export async function fetch_json(fetch, url, options) {
+export async function fetchJson(fetch, url, options) {
   let response;
   let text;
   try {
     response = await fetch(url, options);
     text = response.ok && await response.text();
   } catch (error) {
-    throw CaucusError.from_network(error);
+    throw CaucusError.fromNetwork(error);
   }
   if (!response.ok)
-    throw await CaucusError.from_response(response);
+    throw await CaucusError.fromResponse(response);
   try {
     return JSON.parse(text);
   } catch {

@@ -7,7 +7,7 @@ const ESCAPES = /\\(?:u(d[89a-f][0-9a-f]{2})|.)/g;
 
 /** Like `JSON.stringify`, but replaces half of a surrogate pair with U+FFFD.
  * Such halves are left when `slice` cuts an emoji. */
-export function to_json(value) {
+export function toJson(value) {
   const text = JSON.stringify(value);
   return text.includes("\\ud")
     ? text.replace(ESCAPES, (all, half) => half ? "\ufffd" : all) : text;

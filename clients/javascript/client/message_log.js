@@ -3,7 +3,7 @@
 // Its "lines" are what people see: messages as they are now, and notices about
 // the group.
 
-import { changed, is_change, is_line, is_message } from "./entries.js";
+import { changed, isChange, isLine, isMessage } from "./entries.js";
 
 /** Limit for entries that wait behind a hole. Further ones are dropped, and
  * come again when the hole is filled. */
@@ -39,15 +39,15 @@ export class MessageLog {
 
   /** The newest message of the run, or null. */
   get last() {
-    return this.lines.findLast(is_message) ?? null;
+    return this.lines.findLast(isMessage) ?? null;
   }
 
   /** The line with this seq, or undefined. */
   at(seq) {
-    return this.lines[this.#index_of(seq)];
+    return this.lines[this.#indexOf(seq)];
   }
 
-  note_head(head) {
+  noteHead(head) {
     if (Number.isInteger(head) && head > this.head)
       this.head = head;
   }
@@ -57,7 +57,7 @@ export class MessageLog {
     const { seq } = entry;
     if (!Number.isInteger(seq) || seq <= this.seen)
       return [];
-    this.note_head(seq);
+    this.noteHead(seq);
     if (seq !== this.seen + 1) {
       if (this.#held.size < HELD_MAX)
         this.#held.set(seq, entry);
@@ -76,23 +76,23 @@ export class MessageLog {
   }
 
   #take(entry) {
-    if (is_line(entry))
+    if (isLine(entry))
       this.lines.push(entry);
-    else if (is_change(entry))
+    else if (isChange(entry))
       this.#change(entry);
   }
 
   /** Applies a change to its message. If the message is older than the run,
    * keeps the change: a page that was requested before it may lack it. */
   #change(entry) {
-    const index = this.#index_of(entry.target);
+    const index = this.#indexOf(entry.target);
     if (index >= 0)
       this.lines[index] = changed(this.lines[index], entry);
     else if (entry.target <= this.base)
       this.#early = [...this.#early.slice(1 - EARLY_MAX), entry];
   }
 
-  #index_of(seq) {
+  #indexOf(seq) {
     let [low, high] = [0, this.lines.length];
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -120,7 +120,7 @@ export class MessageLog {
     for (const entry of [...page].sort((a, b) => b.seq - a.seq)) {
       if (entry.seq !== next)
         continue;
-      if (is_line(entry))
+      if (isLine(entry))
         older.unshift(entry);
       next--;
     }
@@ -133,7 +133,7 @@ export class MessageLog {
   }
 
   /** Call this when the node says that nothing older exists. */
-  reached_start() {
+  reachedStart() {
     this.base = 0;
   }
 
@@ -144,7 +144,7 @@ export class MessageLog {
     this.#early = [];
     this.base = start;
     this.seen = start;
-    this.note_head(start);
+    this.noteHead(start);
     const waiting = [...this.#held.values()].filter(m => m.seq > start);
     this.#held.clear();
     return waiting.sort((a, b) => a.seq - b.seq).flatMap(m => this.offer(m));

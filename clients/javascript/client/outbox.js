@@ -30,7 +30,7 @@ export class Outbox {
     const fresh = saved.filter(({ cid }) => !this.#entries.has(cid));
     for (const { refusal, ...entry } of fresh)
       this.#entries.set(entry.cid, refusal
-        ? { ...entry, state: "failed", outcome: CaucusError.from_wire(refusal) }
+        ? { ...entry, state: "failed", outcome: CaucusError.fromWire(refusal) }
         : { ...entry, state: "queued" });
     return new Set(fresh.map(({ conv }) => conv));
   }
@@ -74,18 +74,18 @@ export class Outbox {
     return entries.find(entry => entry.state === "queued") ?? null;
   }
 
-  set_state(cid, state, outcome = null) {
+  setState(cid, state, outcome = null) {
     const entry = this.#entries.get(cid);
     if (!entry)
       return;
-    const was_failed = entry.state === "failed";
+    const wasFailed = entry.state === "failed";
     entry.state = state;
     entry.outcome = outcome;
     if (state === "acked")
       entry.resolve?.(outcome);
     if (state === "failed")
       entry.reject?.(outcome);
-    if (was_failed || state === "failed")
+    if (wasFailed || state === "failed")
       this.#save();
   }
 

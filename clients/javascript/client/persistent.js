@@ -1,24 +1,24 @@
 // Sends commands that are safe to repeat until they have an outcome,
 // even if the connection is lost.
 
-import { retry_wait_ms } from "./backoff.js";
+import { retryWaitMs } from "./backoff.js";
 
 /** Nobody waits longer, and later the command may no longer be wanted. */
 const WITHIN_MS = 30_000;
 
 /** Returns the `ok` of a command, or throws CaucusError. */
-export async function request_persistently({ link, timers, random }, op,
-                                           fields) {
+export async function requestPersistently({ socket, timers, random }, op,
+                                          fields) {
   const until = timers.now() + WITHIN_MS;
   for (let tries = 1; ; ++tries) {
     try {
-      return await link.request(op, fields);
+      return await socket.request(op, fields);
     } catch (error) {
-      const delay_ms = retry_wait_ms(error, tries, random);
-      if (!error.retry || timers.now() + delay_ms > until
-          || link.state === "stopped")
+      const delayMs = retryWaitMs(error, tries, random);
+      if (!error.retry || timers.now() + delayMs > until
+          || socket.state === "stopped")
         throw error;
-      await new Promise(resolve => timers.set(resolve, delay_ms));
+      await new Promise(resolve => timers.set(resolve, delayMs));
     }
   }
 }

@@ -2,8 +2,8 @@
 // conversation, and again after each temporary failure. A message that cannot
 // be sent is given up, so that it does not block the others.
 
-import { retry_wait_ms } from "./backoff.js";
-import { CaucusError, needs_login } from "./errors.js";
+import { retryWaitMs } from "./backoff.js";
+import { CaucusError, needsLogin } from "./errors.js";
 
 /** Errors that this one message may have caused in the node. */
 const FAULTS = ["internal", "no_answer"];
@@ -21,58 +21,58 @@ const APART_MS = 300;
 
 export class Sender {
   #outbox;
-  #link;
+  #socket;
   #timers;
   #random;
   #handlers;
 
-  /** `on_change(conv, cid)`: the state of an entry has changed. `on_ack(entry,
+  /** `onChange(conv, cid)`: the state of an entry has changed. `onAck(entry,
    * ack)`: the node has stored the message. */
-  constructor({ outbox, link, timers, random, on_change, on_ack }) {
+  constructor({ outbox, socket, timers, random, onChange, onAck }) {
     this.#outbox = outbox;
-    this.#link = link;
+    this.#socket = socket;
     this.#timers = timers;
     this.#random = random;
-    this.#handlers = { on_change, on_ack };
+    this.#handlers = { onChange, onAck };
   }
 
   /** Call this after a new connection: sends everything that has no ack. */
   resume() {
-    const losses_of = conv => this.#outbox.next(conv)?.losses ?? 0;
+    const lossesOf = conv => this.#outbox.next(conv)?.losses ?? 0;
     const convs = [...this.#outbox.conversations()]
-      .sort((a, b) => losses_of(a) - losses_of(b));
-    let delay_ms = 0;
+      .sort((a, b) => lossesOf(a) - lossesOf(b));
+    let delayMs = 0;
     for (const conv of convs)
-      if (losses_of(conv) < LOSSES_MAX)
+      if (lossesOf(conv) < LOSSES_MAX)
         this.pump(conv);
       else
-        this.#timers.set(() => this.pump(conv), delay_ms += APART_MS);
+        this.#timers.set(() => this.pump(conv), delayMs += APART_MS);
   }
 
   retry(cid) {
     const entry = this.#outbox.get(cid);
     if (!entry)
       return;
-    this.#outbox.set_state(cid, "queued");
-    this.#handlers.on_change(entry.conv, cid);
+    this.#outbox.setState(cid, "queued");
+    this.#handlers.onChange(entry.conv, cid);
     this.pump(entry.conv);
   }
 
   async pump(conv) {
-    // A link that has failed refuses each message, and says why.
-    const { online, failure } = this.#link;
+    // A socket that has failed refuses each message, and says why.
+    const { online, failure } = this.#socket;
     const entry = online || failure ? this.#outbox.next(conv) : null;
     if (!entry)
       return;
     const { cid } = entry;
-    this.#outbox.set_state(cid, "sending");
+    this.#outbox.setState(cid, "sending");
     try {
       const ack = await this.#send(entry);
-      this.#outbox.set_state(cid, "acked", ack);
-      this.#handlers.on_change(conv, cid);
-      this.#handlers.on_ack(entry, ack);
+      this.#outbox.setState(cid, "acked", ack);
+      this.#handlers.onChange(conv, cid);
+      this.#handlers.onAck(entry, ack);
     } catch (error) {
-      this.#on_failure(entry, error);
+      this.#onFailure(entry, error);
     }
     this.pump(conv);
   }
@@ -81,35 +81,35 @@ export class Sender {
     if (this.#timers.now() - at > AGE_MAX_MS)
       throw new CaucusError("expired", "It has waited for days. Check whether "
                             + "an earlier attempt has arrived.");
-    return this.#link.request(
+    return this.#socket.request(
       "msg.send",
       { conv, cid, body, ...(mentions?.length ? { mentions } : {}) });
   }
 
-  #on_failure(entry, error) {
+  #onFailure(entry, error) {
     const { conv, cid } = entry;
     if (error.code === "disconnected") {
       entry.losses = (entry.losses ?? 0) + 1;
-      this.#outbox.set_state(cid, "queued");
-    } else if (this.#is_final(entry, error)) {
-      this.#outbox.set_state(cid, "failed", error);
-      this.#handlers.on_change(conv, cid);
+      this.#outbox.setState(cid, "queued");
+    } else if (this.#isFinal(entry, error)) {
+      this.#outbox.setState(cid, "failed", error);
+      this.#handlers.onChange(conv, cid);
     } else {
       // The state stays "sending", so that no later message overtakes it.
       entry.tries = (entry.tries ?? 0) + 1;
       this.#timers.set(() => this.retry(cid),
-                       retry_wait_ms(error, entry.tries, this.#random));
+                       retryWaitMs(error, entry.tries, this.#random));
     }
   }
 
-  #is_final(entry, error) {
+  #isFinal(entry, error) {
     const now = this.#timers.now();
-    const is_fault = FAULTS.includes(error.code);
-    entry.faulty_since = is_fault ? entry.faulty_since ?? now : null;
-    if (is_fault)
-      return now - entry.faulty_since >= FAULTS_FOR_MS;
+    const isFault = FAULTS.includes(error.code);
+    entry.faultySince = isFault ? entry.faultySince ?? now : null;
+    if (isFault)
+      return now - entry.faultySince >= FAULTS_FOR_MS;
     // If the token is not valid, the message is not to blame.
     return error.retry ? error.retry_after_ms > WAIT_MAX_MS
-      : !needs_login(error);
+      : !needsLogin(error);
   }
 }

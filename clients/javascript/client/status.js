@@ -2,20 +2,20 @@
 // the user's devices. A status chosen without a connection goes into the next
 // `hello`, so that nobody sees the old one.
 
-import { retry_wait_ms } from "./backoff.js";
+import { retryWaitMs } from "./backoff.js";
 
 export class Status {
   value = "online";
   /** The status that was chosen here and that the node does not know yet; or
    * null. */
   unsaid = null;
-  #link;
+  #socket;
   #timers;
   #random;
   #saying = false;
 
-  constructor({ link, timers, random }) {
-    this.#link = link;
+  constructor({ socket, timers, random }) {
+    this.#socket = socket;
     this.#timers = timers;
     this.#random = random;
   }
@@ -40,19 +40,19 @@ export class Status {
     if (this.#saying)
       return;
     this.#saying = true;
-    for (let tries = 1; this.unsaid !== null && this.#link.online; ++tries) {
+    for (let tries = 1; this.unsaid !== null && this.#socket.online; ++tries) {
       const status = this.unsaid;
-      const error = await this.#link.request("presence.set", { status })
+      const error = await this.#socket.request("presence.set", { status })
         .then(() => null, failure => failure);
       if (error?.retry)
-        await this.#wait(retry_wait_ms(error, tries, this.#random));
+        await this.#wait(retryWaitMs(error, tries, this.#random));
       else if (status === this.unsaid)
         this.unsaid = null;
     }
     this.#saying = false;
   }
 
-  #wait(delay_ms) {
-    return new Promise(resolve => this.#timers.set(resolve, delay_ms));
+  #wait(delayMs) {
+    return new Promise(resolve => this.#timers.set(resolve, delayMs));
   }
 }

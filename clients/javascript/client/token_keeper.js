@@ -1,16 +1,16 @@
 // Keeps the client's token and gets a new one before it expires, so
 // that a session can last for weeks.
 
-import { base_of, renew } from "./account.js";
-import { backoff_ms } from "./backoff.js";
-import { claims_of } from "./claims.js";
+import { baseOf, renew } from "./account.js";
+import { backoffMs } from "./backoff.js";
+import { claimsOf } from "./claims.js";
 import { CaucusError } from "./errors.js";
 
 /** With less time left, the client gets a new token. */
 const RENEW_BELOW_S = 3 * 24 * 3600;
 /** No browser's timer waits longer than 24 days, so a long wait has parts. */
 const LONGEST_WAIT_S = 24 * 3600;
-/** After this time, a call of `renew_token` counts as failed. */
+/** After this time, a call of `renewToken` counts as failed. */
 const RENEW_TIMEOUT_MS = 30_000;
 /** If the node refuses so many tokens in a row, the next one will not help. */
 const REFUSALS_MAX = 3;
@@ -19,7 +19,7 @@ export class TokenKeeper {
   /** The token for the next `hello`. */
   token;
   /** How far the node's clock is ahead of this device's, to about a second. */
-  clock_offset_ms = 0;
+  clockOffsetMs = 0;
   #said; // the last one that was sent to the node
   #ended; // the last one that the node has refused or ended
   #refusals = 0;
@@ -27,8 +27,8 @@ export class TokenKeeper {
   #options;
   #timer = null;
 
-  /** `link`, `timers`, `random`. `renew_token(token)`: returns {token}, where
-   * the node does not issue the tokens. `on_token(answer)`: there is a new
+  /** `socket`, `timers`, `random`. `renewToken(token)`: returns {token}, where
+   * the node does not issue the tokens. `onToken(answer)`: there is a new
    * token. */
   constructor(token, options) {
     this.token = token;
@@ -42,18 +42,18 @@ export class TokenKeeper {
   }
 
   /** Whether there is a newer token than the last one sent to the node. */
-  get is_new() {
+  get isNew() {
     return this.token !== this.#said;
   }
 
   /** Call this when the node has refused or ended the token that it got last.
    * Returns whether `prepare` will get another one. */
-  can_renew(error) {
+  canRenew(error) {
     this.#ended = this.#said;
     if (error && error.code !== "token_expired")
       ++this.#refusals;
     if (this.#refusals < REFUSALS_MAX)
-      return Boolean(this.#options.renew_token) && !this.is_new;
+      return Boolean(this.#options.renewToken) && !this.isNew;
     this.#refusals = 0;
     return false;
   }
@@ -61,25 +61,25 @@ export class TokenKeeper {
   /** Call this before a connection opens. If the token has ended, returns a
    * promise for the next one, which may reject with a CaucusError. */
   prepare() {
-    return this.#options.renew_token && this.token === this.#ended
+    return this.#options.renewToken && this.token === this.#ended
       ? this.#fetch() : null;
   }
 
-  /** Call this when the node has accepted the token, for `left_s` seconds. Waits
+  /** Call this when the node has accepted the token, for `leftS` seconds. Waits
    * until it is time to renew it. `renewed`: the token is new; if it is
    * short-lived, wait for half of its time. */
-  watch(left_s, renewed = false) {
+  watch(leftS, renewed = false) {
     this.#refusals = 0;
     this.#failures = 0;
-    this.#wait(Math.max(left_s - RENEW_BELOW_S, renewed ? left_s / 2 : 0));
+    this.#wait(Math.max(leftS - RENEW_BELOW_S, renewed ? leftS / 2 : 0));
   }
 
-  /** The node counts `left_s` from its own clock to the end of the token, so the
+  /** The node counts `leftS` from its own clock to the end of the token, so the
    * two tell its time. */
-  set_clock(left_s) {
-    const node_ms = (claims_of(this.#said).exp - left_s) * 1000;
-    if (Number.isFinite(node_ms))
-      this.clock_offset_ms = node_ms - this.#options.timers.now();
+  setClock(leftS) {
+    const nodeMs = (claimsOf(this.#said).exp - leftS) * 1000;
+    if (Number.isFinite(nodeMs))
+      this.clockOffsetMs = nodeMs - this.#options.timers.now();
   }
 
   /** Call this when the session has ended. */
@@ -90,32 +90,32 @@ export class TokenKeeper {
 
   async #try() {
     const mine = this.#timer;
-    const again_s = backoff_ms(this.#failures++, this.#options.random) / 1000;
+    const againS = backoffMs(this.#failures++, this.#options.random) / 1000;
     try {
-      const left_s = await this.#renew();
+      const leftS = await this.#renew();
       if (mine === this.#timer)
-        this.watch(left_s, true);
+        this.watch(leftS, true);
     } catch (error) {
       // After a refusal the session ends with its token.
       if (error.retry && mine === this.#timer)
-        this.#wait(again_s);
+        this.#wait(againS);
     }
   }
 
   async #renew() {
-    if (!this.is_new)
+    if (!this.isNew)
       await this.#fetch();
     const { token } = this;
     try {
-      const { token_s } = await this.#options.link.request("token.renew",
+      const { token_s } = await this.#options.socket.request("token.renew",
                                                            { token });
       this.#said = token;
-      this.set_clock(token_s);
+      this.setClock(token_s);
       return token_s;
     } catch (error) {
-      if (!error.retry && this.#options.renew_token) {
+      if (!error.retry && this.#options.renewToken) {
         this.#said = token;
-        error.retry = this.can_renew(error);
+        error.retry = this.canRenew(error);
       }
       throw error;
     }
@@ -123,32 +123,32 @@ export class TokenKeeper {
 
   /** Gets the next token, or throws a CaucusError. */
   async #fetch() {
-    const { link, renew_token, on_token } = this.#options;
+    const { socket, renewToken, onToken } = this.#options;
     const before = this.token;
-    const next = renew_token ? await this.#ask_caller(before)
-      : await renew(base_of(link.url), { token: before });
+    const next = renewToken ? await this.#askCaller(before)
+      : await renew(baseOf(socket.url), { token: before });
     if (this.token !== before) // it was replaced in the meantime
       return;
     this.token = next.token;
     this.#ended = null; // even the same token gets another chance
-    on_token(next);
+    onToken(next);
   }
 
-  /** Calls `renew_token`. Only an error with `retry: false` is final. */
-  async #ask_caller(token) {
-    const { renew_token, timers } = this.#options;
+  /** Calls `renewToken`. Only an error with `retry: false` is final. */
+  async #askCaller(token) {
+    const { renewToken, timers } = this.#options;
     let timer;
     try {
       const next = await new Promise((resolve, reject) => {
         timer = timers.set(() => reject(new Error("no answer")),
                            RENEW_TIMEOUT_MS);
-        Promise.resolve(renew_token(token)).then(resolve, reject);
+        Promise.resolve(renewToken(token)).then(resolve, reject);
       });
       if (typeof next?.token !== "string" || next.token === "")
         throw new TypeError("it must return {token}");
       return next;
     } catch (cause) {
-      throw new CaucusError("no_token", `renew_token has failed: ${cause}`,
+      throw new CaucusError("no_token", `renewToken has failed: ${cause}`,
                             { retry: cause?.retry !== false, cause });
     } finally {
       timers.clear(timer);
@@ -156,10 +156,10 @@ export class TokenKeeper {
   }
 
   #wait(seconds) {
-    const now_s = Math.min(seconds, LONGEST_WAIT_S);
+    const nowS = Math.min(seconds, LONGEST_WAIT_S);
     this.stop();
     this.#timer = this.#options.timers.set(
-      () => seconds > now_s ? this.#wait(seconds - now_s) : this.#try(),
-      now_s * 1000);
+      () => seconds > nowS ? this.#wait(seconds - nowS) : this.#try(),
+      nowS * 1000);
   }
 }

@@ -4,9 +4,9 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { change_password, login, logout, register, renew }
+import { changePassword, login, logout, register, renew }
   from "../../../clients/javascript/caucus.js";
-import { connected, one_conversation, one_group }
+import { connected, oneConversation, oneGroup }
   from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
@@ -31,8 +31,8 @@ describe("an account", () => {
     await register(BASE, { user: "anna", password, name: "Anna" }, fetch);
     await login(BASE, { user: "anna", password }, fetch);
     await renew(BASE, { token: "t" }, fetch);
-    await change_password(BASE, { token: "t", password, new_password: "n" },
-                          fetch);
+    await changePassword(BASE, { token: "t", password, new_password: "n" },
+                         fetch);
     await logout(BASE, { token: "t" }, fetch);
     assert.deepEqual(await logout(BASE, { token: "t", everywhere: true },
                                   fetch), { user: "anna" });
@@ -68,10 +68,10 @@ describe("an account", () => {
 
 describe("a token", () => {
   it("can be replaced before the old one expires", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client } = await connected(node);
     client.on("unauthorized", () => assert.fail("the new one is good"));
-    client.set_token("new");
+    client.setToken("new");
     node.drop(4101);
     await settled();
     assert.equal(client.state, "online");
@@ -79,12 +79,12 @@ describe("a token", () => {
   });
 
   it("can be replaced after the node has refused it", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client } = await connected(node);
     let told = 0;
     client.on("unauthorized", () => {
       ++told;
-      client.set_token("new");
+      client.setToken("new");
       client.connect();
     });
     node.drop(4101);
@@ -94,13 +94,13 @@ describe("a token", () => {
 });
 
 it("each method of the client sends its command", async () => {
-  const { node } = one_group(1);
+  const { node } = oneGroup(1);
   const { client } = await connected(node);
   node.heard = [];
   await client.watch(["ben"]);
   await client.unwatch();
-  await client.add_contact("ben");
-  await client.remove_contact("ben");
+  await client.addContact("ben");
+  await client.removeContact("ben");
   await client.contacts({ limit: 5 });
   await client.history("c", { before: 2 });
   await client.info("c");

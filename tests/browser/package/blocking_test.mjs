@@ -3,26 +3,26 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { to_json } from "../../../clients/javascript/client/json.js";
-import { connected, LONG_MS, one_conversation, reconnect }
+import { toJson } from "../../../clients/javascript/client/json.js";
+import { connected, LONG_MS, oneConversation, reconnect }
   from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 const BAD = { code: "bad_request", text: "not JSON", retry: false };
 
 /** A fake node with two conversations. */
-function two_conversations() {
-  const node = one_conversation();
-  node.add_conversation("d", 0);
+function twoConversations() {
+  const node = oneConversation();
+  node.addConversation("d", 0);
   return node;
 }
 
-const texts_of = (node, conv = "c") =>
+const textsOf = (node, conv = "c") =>
   node.conversations.get(conv).log.map(({ body }) => body.text);
 
 /** Refuses every frame that contains `text`, like a node that cannot read it:
  * with one error for the whole frame, without a `rid`. */
-function refuse_frames_with(node, text) {
+function refuseFramesWith(node, text) {
   const { WebSocket } = node;
   node.refused = 0;
   node.WebSocket = class extends WebSocket {
@@ -43,20 +43,20 @@ describe("what is sent", () => {
       ["\\\ud83d\\", "\\\ufffd\\"], ["\n\u2028\"", "\n\u2028\""],
       [{ "\udc00": ["\udc00"] }, { "\ufffd": ["\ufffd"] }],
     ])
-      assert.deepEqual(JSON.parse(to_json(value)), expected);
+      assert.deepEqual(JSON.parse(toJson(value)), expected);
   });
 
   it("arrives, and so does the next message", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client } = await connected(node);
-    refuse_frames_with(node, "\\ud83d");
+    refuseFramesWith(node, "\\ud83d");
     await client.send("c", { text: "half \ud83d" });
     await client.send("c", { text: "whole" });
-    assert.deepEqual(texts_of(node), ["half \ufffd", "whole"]);
+    assert.deepEqual(textsOf(node), ["half \ufffd", "whole"]);
   });
 
   it("is refused at once if it cannot be written as JSON", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client } = await connected(node);
     await assert.rejects(client.send("c", { text: 1n }), TypeError);
     await assert.rejects(client.edit("c", 1, { text: 1n }), TypeError);
@@ -68,8 +68,8 @@ describe("what is sent", () => {
 describe("a frame that the node cannot read", () => {
   it("gives up its command if there was only one, and later ones follow",
      async () => {
-    const node = one_conversation();
-    refuse_frames_with(node, "poison");
+    const node = oneConversation();
+    refuseFramesWith(node, "poison");
     const { client, timers } = await connected(node);
     await assert.rejects(client.send("c", { text: "poison" }),
                          { code: "bad_request", message: "not JSON" });
@@ -80,8 +80,8 @@ describe("a frame that the node cannot read", () => {
   });
 
   it("does not affect the other commands in it", async () => {
-    const node = two_conversations();
-    refuse_frames_with(node, "poison");
+    const node = twoConversations();
+    refuseFramesWith(node, "poison");
     const { client, timers } = await connected(node);
     const outcomes = Promise.allSettled([
       client.send("d", { text: "first" }),
@@ -94,15 +94,15 @@ describe("a frame that the node cannot read", () => {
     assert.deepEqual(
       (await outcomes).map(({ status, reason }) => reason?.code ?? status),
       ["fulfilled", "bad_request", "fulfilled", "bad_request", "no_answer"]);
-    assert.deepEqual([texts_of(node), texts_of(node, "d")],
+    assert.deepEqual([textsOf(node), textsOf(node, "d")],
                      [["behind"], ["first"]]);
     assert.equal(node.opened.length, 1, "on the same connection");
   });
 
   it("can be the hello: then the client sends it without `since`",
      async () => {
-    const node = one_conversation(1);
-    refuse_frames_with(node, '"since"');
+    const node = oneConversation(1);
+    refuseFramesWith(node, '"since"');
     const { client, timers } = await connected(node);
     await reconnect(node, timers);
     assert.deepEqual([client.state, node.refused], ["online", 1]);
@@ -110,10 +110,10 @@ describe("a frame that the node cannot read", () => {
 });
 
 it("a page of sync is not requested again if the node fails with it", async () => {
-  const node = one_conversation(1);
+  const node = oneConversation(1);
   const { client, timers } = await connected(node);
-  node.first_page = () => ({ ev: "sync", conversations: [], more: true,
-                             next: "b" });
+  node.firstPage = () => ({ ev: "sync", conversations: [], more: true,
+                            next: "b" });
   node.intercept = ({ op, rid }, socket) => op === "sync"
     && (socket.say({ re: rid, err: { code: "internal", retry: true } }), true);
   await reconnect(node, timers);
@@ -123,7 +123,7 @@ it("a page of sync is not requested again if the node fails with it", async () =
 
 describe("a message that the node never answers", () => {
   it("is given up, while other messages are sent", async () => {
-    const node = two_conversations();
+    const node = twoConversations();
     const { client, timers } = await connected(node);
     node.intercept = ({ op, body }) => op === "msg.send"
       && body.text === "poison";
@@ -138,7 +138,7 @@ describe("a message that the node never answers", () => {
   });
 
   it("ends the connection if nothing else is answered either", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     node.intercept = () => true;
     const sent = client.send("c", { text: "hello?" });
@@ -152,19 +152,19 @@ describe("a message that the node never answers", () => {
 
 describe("a message at which the connection breaks", () => {
   it("is sent last, so that the others arrive", async () => {
-    const node = two_conversations();
+    const node = twoConversations();
     const { client, timers } = await connected(node);
     node.intercept = ({ op, body }) => op === "msg.send"
       && body.text === "poison" && (node.drop(), true);
     client.send("c", { text: "poison" });
     client.send("d", { text: "beside" });
     await timers.advance(LONG_MS);
-    assert.deepEqual(texts_of(node, "d"), ["beside"]);
+    assert.deepEqual(textsOf(node, "d"), ["beside"]);
     assert.ok(node.opened.length < 15, "less and less often");
   });
 
   it("is given up if the close code says that the node cannot read it", async () => {
-    const node = two_conversations();
+    const node = twoConversations();
     const { client, timers } = await connected(node);
     node.intercept = ({ op, body }) => op === "msg.send"
       && body.text === "poison" && (node.drop(1009), true);
@@ -182,7 +182,7 @@ describe("an error for a message", () => {
   /** Sends a message that is always refused with `err`, and another one after
    * it. */
   async function refused(err) {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     node.intercept = ({ op, rid, body }, socket) => op === "msg.send"
       && body.text === "refused" && (socket.say({ re: rid, err }), true);
@@ -198,7 +198,7 @@ describe("an error for a message", () => {
                         "too_large", "forbidden", "quota_exceeded"]) {
       const { node, entry } = await refused({ code, retry: false });
       await settled();
-      assert.deepEqual([entry.state, texts_of(node)], ["failed", ["behind"]],
+      assert.deepEqual([entry.state, textsOf(node)], ["failed", ["behind"]],
                        code);
     }
   });
@@ -209,15 +209,15 @@ describe("an error for a message", () => {
       const { node, timers, entry } = await refused(
         { code, retry: true, retry_after_ms: 1000 });
       await timers.advance(10 * LONG_MS);
-      assert.deepEqual([entry.state, texts_of(node)], ["sending", []], code);
+      assert.deepEqual([entry.state, textsOf(node)], ["sending", []], code);
       node.intercept = () => false;
       await timers.advance(2000);
-      assert.deepEqual(texts_of(node), ["refused", "behind"], code);
+      assert.deepEqual(textsOf(node), ["refused", "behind"], code);
     }
   });
 
   it("that is temporary holds nothing up once the message is gone", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     // The node stores the message, but too late for its answer.
     const refusal = { code: "timeout", retry: true, retry_after_ms: 5000 };
@@ -231,14 +231,14 @@ describe("an error for a message", () => {
     node.intercept = ({ op, rid, body }, socket) => op === "msg.send"
       && body.text === "discarded" && (socket.say({ re: rid, err: refusal }), true);
     const [{ cid }, , { cid: third }] = client.outbox.all();
-    node.tell_entry(node.append("c", "anna", "late", cid));
+    node.tellEntry(node.append("c", "anna", "late", cid));
     assert.equal((await sent).seq, 1);
     await settled();
     const gone = assert.rejects(dropped, { code: "discarded" });
     client.discard(third);
     await gone;
     await timers.advance(0);
-    assert.deepEqual(texts_of(node), ["late", "behind it", "last"]);
+    assert.deepEqual(textsOf(node), ["late", "behind it", "last"]);
   });
 
   it("that concerns the session keeps the message", async () => {
@@ -255,7 +255,7 @@ describe("an error for a message", () => {
     await timers.advance(20_000);
     assert.equal(entry.state, "sending");
     await timers.advance(LONG_MS);
-    assert.deepEqual([entry.state, texts_of(node)], ["failed", ["behind"]]);
+    assert.deepEqual([entry.state, textsOf(node)], ["failed", ["behind"]]);
   });
 
   it("with a wait of hours gives the message up, so that the user can decide", async () => {
@@ -269,7 +269,7 @@ describe("an error for a message", () => {
 
 describe("a message of long ago", () => {
   it("is not sent automatically, because the node has forgotten its cid", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     node.intercept = ({ op, conv, cid, body }) => op === "msg.send"
       && (node.append(conv, "anna", body.text, cid), true);
@@ -282,36 +282,36 @@ describe("a message of long ago", () => {
     await timers.advance(8 * 24 * 3600 * 1000);
     node.reachable = true;
     await timers.advance(LONG_MS);
-    assert.deepEqual(texts_of(node), []);
+    assert.deepEqual(textsOf(node), []);
     assert.equal(client.outbox.all()[0].outcome.code, "expired");
   });
 });
 
 describe("an outbox", () => {
   it("sends nothing in the name of the next user who logs in", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     node.reachable = false;
     node.drop();
     client.send("c", { text: "anna's" });
     node.reachable = true;
     node.user = "ben";
-    client.set_token("of ben");
+    client.setToken("of ben");
     await timers.advance(LONG_MS);
-    assert.deepEqual([client.me, texts_of(node)], ["ben", []]);
+    assert.deepEqual([client.me, textsOf(node)], ["ben", []]);
     node.user = "anna";
     await reconnect(node, timers);
-    assert.deepEqual(texts_of(node), ["anna's"]);
+    assert.deepEqual(textsOf(node), ["anna's"]);
   });
 
   it("takes over the messages that another page has left", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client } = await connected(node);
     const left = { conv: "c", cid: "k", body: { text: "left" }, mentions: [],
                    at: Date.now(), user: "anna" };
-    client.take_over([left, { ...left, cid: "l", user: "ben" }]);
-    client.take_over([left]);
+    client.takeOver([left, { ...left, cid: "l", user: "ben" }]);
+    client.takeOver([left]);
     await settled();
-    assert.deepEqual(texts_of(node), ["left"]);
+    assert.deepEqual(textsOf(node), ["left"]);
   });
 });

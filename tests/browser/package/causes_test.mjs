@@ -10,8 +10,8 @@ import WebSocket from "ws";
 
 import { CaucusClient, login, renew } from "../../../clients/javascript/caucus.js";
 import { CaucusServer } from "../../../clients/javascript/server.js";
-import { free_port } from "../support/caucusd.mjs";
-import { connected, LONG_MS, one_conversation } from "../support/client.mjs";
+import { freePort } from "../support/caucusd.mjs";
+import { connected, LONG_MS, oneConversation } from "../support/client.mjs";
 import { FakeTimers } from "../support/fake_timers.mjs";
 
 describe("a wrong address", () => {
@@ -28,23 +28,23 @@ describe("a wrong address", () => {
     site.close();
   });
 
-  const server_at = (url, options) =>
+  const serverAt = (url, options) =>
     new CaucusServer({ url, key: "ck_1", timers: new FakeTimers(), ...options });
 
   it("is an error for a back end and for a login", async () => {
-    const no_tls = { code: "cannot_connect", retry: false,
-                     message: /does not speak TLS/ };
-    await assert.rejects(server_at(`https://${host}`).user("ann"), no_tls);
-    await assert.rejects(server_at(`https://${host}`).events().next(), no_tls);
-    await assert.rejects(login(`https://${host}`, {}), no_tls);
-    await assert.rejects(server_at(`http://${host}`).user("ann"), /not JSON/);
-    await assert.rejects(server_at(`http://${host}/moved`).send("a:1", {}), /301/);
+    const noTls = { code: "cannot_connect", retry: false,
+                    message: /does not speak TLS/ };
+    await assert.rejects(serverAt(`https://${host}`).user("ann"), noTls);
+    await assert.rejects(serverAt(`https://${host}`).events().next(), noTls);
+    await assert.rejects(login(`https://${host}`, {}), noTls);
+    await assert.rejects(serverAt(`http://${host}`).user("ann"), /not JSON/);
+    await assert.rejects(serverAt(`http://${host}/moved`).send("a:1", {}), /301/);
     await assert.rejects(renew(`http://${host}`, { token: "a\n" }), /newline/);
   });
 
   it("is tried again if nobody listens, and the error says so", async () => {
-    const server = server_at(`http://127.0.0.1:${await free_port()}`,
-                             { patience_ms: 0 });
+    const server = serverAt(`http://127.0.0.1:${await freePort()}`,
+                            { patienceMs: 0 });
     await assert.rejects(server.user("ann"), {
       code: "disconnected", retry: true, message: /ECONNREFUSED/ });
   });
@@ -69,7 +69,7 @@ describe("a wrong address", () => {
   });
 
   it("does not stop a client that has another one", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     function Socket(url) {
       return new node.WebSocket(new URL(url).href); // throws for the first one
     }
@@ -82,7 +82,7 @@ describe("a wrong address", () => {
 
 describe("a wrong argument of the client", () => {
   it("is an error, and nothing is sent", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client } = await connected(node);
     node.heard.length = 0;
     for (const call of [
@@ -90,8 +90,8 @@ describe("a wrong argument of the client", () => {
       () => client.send("c", { order: 1n }),
       () => client.edit("c", 1, { order: 1n }),
       () => client.history("c", { conv: "other" }),
-      () => client.unwatch_group(undefined), // would end all watches
-      () => client.add_contact(undefined),
+      () => client.unwatchGroup(undefined), // would end all watches
+      () => client.addContact(undefined),
       () => client.request("conv.info", { conv: "c", op: "conv.leave" }),
       () => client.request("conv.info", { conv: "c", as: undefined }),
       async () => new CaucusClient({ url: "ws://node/ws", token: undefined }),

@@ -5,8 +5,8 @@ import { describe, it } from "node:test";
 
 import { CaucusClient } from "../../../clients/javascript/caucus.js";
 import { Store } from "../../../web/store.js";
-import { tick_of } from "../../../web/ui/rows.js";
-import { connected, LONG_MS, one_conversation, reconnect }
+import { tickOf } from "../../../web/ui/rows.js";
+import { connected, LONG_MS, oneConversation, reconnect }
   from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
@@ -14,7 +14,7 @@ import { FakeTimers, settled } from "../support/fake_timers.mjs";
 describe("a client that starts", () => {
   it("knows every conversation, its head and the number of unread messages", async () => {
     const node = new FakeNode();
-    node.add_conversation("c", 7, { read: 5 });
+    node.addConversation("c", 7, { read: 5 });
     const { client } = await connected(node);
     const one = client.conversations.get("c");
     assert.equal(client.state, "online");
@@ -24,10 +24,10 @@ describe("a client that starts", () => {
   });
 
   it("can load older messages up to the first one", async () => {
-    const { client } = await connected(one_conversation(120));
+    const { client } = await connected(oneConversation(120));
     const { log } = client.conversations.get("c");
     while (log.base > 0)
-      await client.load_older("c", 50);
+      await client.loadOlder("c", 50);
     assert.deepEqual(log.lines.map(({ seq }) => seq),
                      Array.from({ length: 120 }, (_, i) => i + 1));
   });
@@ -43,7 +43,7 @@ describe("a client that starts", () => {
       }
     }));
     const client = new CaucusClient({
-      url: "ws://node/ws", WebSocket: one_conversation(2).WebSocket,
+      url: "ws://node/ws", WebSocket: oneConversation(2).WebSocket,
       token: "good", timers: new FakeTimers() });
     let heard = 0;
     client.on("conversation", () => { throw new Error("a bug"); });
@@ -54,7 +54,7 @@ describe("a client that starts", () => {
   });
 
   it("stops and says so if the node refuses its token", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     node.intercept = ({ op, rid }, socket) => op === "hello"
       && (socket.say({ re: rid, err: { code: "bad_token", text: "" } }), true);
     const timers = new FakeTimers();
@@ -73,36 +73,36 @@ describe("a client that starts", () => {
 
 describe("messages that come in", () => {
   it("are shown once, even if their event comes twice", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { shown } = await connected(node);
     const message = node.append("c", "ben", "hello");
-    node.tell_entry(message);
-    node.tell_entry(message);
+    node.tellEntry(message);
+    node.tellEntry(message);
     await settled();
     assert.deepEqual(shown, ["hello"]);
   });
 
   it("are shown in order, even if their events are not", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { shown } = await connected(node);
     const messages = ["a", "b", "c"].map(t => node.append("c", "ben", t));
-    [2, 0, 1].forEach(i => node.tell_entry(messages[i]));
+    [2, 0, 1].forEach(i => node.tellEntry(messages[i]));
     await settled();
     assert.deepEqual(shown, ["a", "b", "c"]);
     assert.equal(node.count("msg.history"), 0);
   });
 
   it("are fetched if an event is lost", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { shown, timers } = await connected(node);
     node.append("c", "ben", "lost");
-    node.tell_entry(node.append("c", "ben", "came"));
+    node.tellEntry(node.append("c", "ben", "came"));
     await timers.advance(1000);
     assert.deepEqual(shown, ["lost", "came"]);
   });
 
   it("are requested again if the node does not have them yet", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { shown, timers } = await connected(node);
     node.intercept = ({ op, rid, conv }, socket) => op === "msg.history"
       && (socket.say({ re: rid, ok: { conv, messages: [], more: false } }),
@@ -117,7 +117,7 @@ describe("messages that come in", () => {
   });
 
   it("are fetched if only their heads arrive", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { shown, timers } = await connected(node);
     node.append("c", "ben", "a");
     node.append("c", "ben", "b");
@@ -127,7 +127,7 @@ describe("messages that come in", () => {
   });
 
   it("are fetched within the given time after a resync event", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { shown, timers } = await connected(node);
     node.append("c", "ben", "a");
     node.append("c", "ben", "b");
@@ -140,8 +140,8 @@ describe("messages that come in", () => {
   });
 
   it("make the client start again with the newest page if too many are missing", async () => {
-    const node = one_conversation(1);
-    const { client, timers } = await connected(node, { longest_hole: 500 });
+    const node = oneConversation(1);
+    const { client, timers } = await connected(node, { longestHole: 500 });
     let restarted = 0;
     client.on("restarted", () => ++restarted);
     for (let i = 0; i < 2000; ++i)
@@ -152,12 +152,12 @@ describe("messages that come in", () => {
     const one = client.conversations.get("c");
     assert.equal(one.log.missing, 0);
     assert.equal(one.unread, 2001, "counted by the node");
-    assert.equal(await client.load_older("c", 50), 50);
+    assert.equal(await client.loadOlder("c", 50), 50);
     assert.equal(one.unread, 2001);
   });
 
   it("make the client start again if a new conversation has the id of a deleted one", async () => {
-    const node = one_conversation(3);
+    const node = oneConversation(3);
     const { client, timers } = await connected(node);
     let restarted = 0;
     client.on("restarted", () => ++restarted);
@@ -172,39 +172,39 @@ describe("messages that come in", () => {
     assert.deepEqual([restarted, node.count("msg.history")], [1, 1]);
     const { log } = client.conversations.get("c");
     assert.deepEqual([log.missing, log.lines], [0, []]);
-    await client.load_older("c", 50);
+    await client.loadOlder("c", 50);
     assert.deepEqual(log.lines.map(({ seq }) => seq), [8, 9]);
   });
 
   it("are requested with `seen`, the newest head that any node has reported", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     node.append("c", "ben", "a");
     node.append("c", "ben", "b");
     node.tell({ ev: "heads", heads: { c: 2 } });
     await timers.advance(1000);
     client.conversations.get("c").log.restart(2);
-    await client.load_older("c", 50);
+    await client.loadOlder("c", 50);
     const asked = node.heard.filter(({ op }) => op === "msg.history");
     assert.deepEqual(asked.map(({ seen }) => seen), [2, 2]);
   });
 
   it("load their conversation if the client does not know it", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
-    node.add_conversation("new", 3, { peer: "clara" });
-    node.tell_entry(node.append("new", "clara", "surprise"));
+    node.addConversation("new", 3, { peer: "clara" });
+    node.tellEntry(node.append("new", "clara", "surprise"));
     await timers.advance(1000);
     assert.equal(client.conversations.get("new").peer, "clara");
     assert.equal(client.conversations.get("new").last.body.text, "surprise");
   });
 
   it("move the delivered mark, unless they are one's own", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client } = await connected(node);
     await client.send("c", { text: "mine" });
     assert.equal(node.count("mark.delivered"), 0);
-    node.tell_entry(node.append("c", "ben", "theirs"));
+    node.tellEntry(node.append("c", "ben", "theirs"));
     await settled();
     assert.deepEqual(node.heard.filter(({ op }) => op === "mark.delivered"),
                      [{ op: "mark.delivered", conv: "c", seq: 2 }]);
@@ -213,29 +213,29 @@ describe("messages that come in", () => {
 
 describe("a user who sends a message has read everything before it", () => {
   it("even if another device has sent it", async () => {
-    const node = one_conversation(3);
+    const node = oneConversation(3);
     const { client } = await connected(node);
     assert.equal(client.conversations.get("c").unread, 3);
-    node.tell_entry(node.append("c", "anna", "from the phone"));
+    node.tellEntry(node.append("c", "anna", "from the phone"));
     await settled();
     assert.equal(client.conversations.get("c").unread, 0);
     assert.equal(node.count("mark.read"), 0, "the node knows");
   });
 
   it("and the page shows that for other users", async () => {
-    const node = one_conversation(1);
+    const node = oneConversation(1);
     node.intercept = ({ op, rid, conv }, socket) => op === "conv.members"
       && (socket.say({ re: rid, ok: { conv, members: [
         { user: "anna", role: "owner", delivered: 1, read: 1 },
         { user: "ben", role: "member", delivered: 0, read: 0 }] } }), true);
     const { client } = await connected(node);
     const store = new Store(client);
-    await store.load_members("c");
+    await store.loadMembers("c");
     const { seq } = await client.send("c", { text: "hello?" });
-    assert.equal(tick_of(seq, store.members_of("c"), "anna"), "sent");
-    node.tell_entry(node.append("c", "ben", "yes"));
+    assert.equal(tickOf(seq, store.membersOf("c"), "anna"), "sent");
+    node.tellEntry(node.append("c", "ben", "yes"));
     await settled();
-    assert.equal(tick_of(seq, store.members_of("c"), "anna"), "read");
+    assert.equal(tickOf(seq, store.membersOf("c"), "anna"), "read");
   });
 });
 
@@ -243,16 +243,16 @@ describe("a message that is sent", () => {
   it("is shown once, whether its event comes before or after the answer",
      async () => {
     for (const early of [true, false]) {
-      const node = one_conversation();
+      const node = oneConversation();
       const { client, shown } = await connected(node);
       node.intercept = ({ op, conv, cid, body }) => {
         if (op === "msg.send" && early)
-          node.tell_entry(node.append(conv, "anna", body.text, cid));
+          node.tellEntry(node.append(conv, "anna", body.text, cid));
         return false;
       };
       const ack = await client.send("c", { text: "hi" });
       if (!early)
-        node.tell_entry(node.conversations.get("c").log[0]);
+        node.tellEntry(node.conversations.get("c").log[0]);
       await settled();
       assert.equal(ack.seq, 1);
       assert.deepEqual(shown, ["hi"]);
@@ -261,7 +261,7 @@ describe("a message that is sent", () => {
   });
 
   it("is sent again with the same cid if the answer was lost", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers, shown } = await connected(node);
     node.intercept = ({ op, conv, cid, body }) => op === "msg.send"
       && (node.append(conv, "anna", body.text, cid), true);
@@ -275,7 +275,7 @@ describe("a message that is sent", () => {
   });
 
   it("waits for a connection and keeps its place", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     node.reachable = false;
     node.drop();
@@ -290,7 +290,7 @@ describe("a message that is sent", () => {
   });
 
   it("waits as long as the node says, and no other message overtakes it", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     let refusals = 1;
     node.intercept = ({ op, rid }, socket) => op === "msg.send"
@@ -308,7 +308,7 @@ describe("a message that is sent", () => {
 
   it("is kept as failed if the node refuses it, until the user decides",
      async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client } = await connected(node);
     node.intercept = ({ op, rid }, socket) => op === "msg.send"
       && (socket.say({ re: rid, err: { code: "forbidden", text: "No." } }),
@@ -325,16 +325,16 @@ describe("a message that is sent", () => {
   });
 
   it("survives a reload of the page", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     let kept = [];
-    const outbox_store = { load: () => kept, save: e => { kept = e; } };
-    const first = await connected(node, { outbox_store });
+    const outboxStore = { load: () => kept, save: e => { kept = e; } };
+    const first = await connected(node, { outboxStore });
     node.reachable = false;
     node.drop();
     first.client.send("c", { text: "kept" });
     first.client.close();
     node.reachable = true;
-    await connected(node, { outbox_store });
+    await connected(node, { outboxStore });
     assert.equal(node.conversations.get("c").log[0].body.text, "kept");
     assert.deepEqual(kept, []);
   });

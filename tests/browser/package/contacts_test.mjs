@@ -6,10 +6,10 @@ import { beforeEach, describe, it } from "node:test";
 import { Contacts } from "../../../web/contacts.js";
 import { Store } from "../../../web/store.js";
 import { Watching } from "../../../web/watching.js";
-import { connected, one_conversation, reconnect } from "../support/client.mjs";
+import { connected, oneConversation, reconnect } from "../support/client.mjs";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
-async function store_of(node) {
+async function storeOf(node) {
   const { client, timers } = await connected(node, {});
   const store = new Store(client);
   // The store was created after the client's first `ready` event.
@@ -21,35 +21,35 @@ async function store_of(node) {
 describe("contacts", () => {
   it("are loaded at the start, page by page, with their presence",
      async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const names = Array.from({ length: 250 }, (_, i) => `user${1000 + i}`);
     names.forEach(name => node.contacts.add(name));
-    const { store } = await store_of(node);
+    const { store } = await storeOf(node);
     assert.deepEqual(store.contacts.names, names);
-    assert.equal(store.presence_of("user1200").status, "online");
+    assert.equal(store.presenceOf("user1200").status, "online");
     assert.deepEqual(
       node.heard.filter(({ op }) => op === "contact.list")
         .map(({ after }) => after), [undefined, "user1099", "user1199"]);
   });
 
   it("can be added, in alphabetical order, and removed", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     node.contacts.add("clara");
-    const { store } = await store_of(node);
+    const { store } = await storeOf(node);
     await store.contacts.add("ben");
     await store.contacts.add("ben");
     assert.deepEqual(store.contacts.names, ["ben", "clara"]);
     assert.ok(store.contacts.has("ben"));
-    assert.equal(store.presence_of("ben").status, "online");
+    assert.equal(store.presenceOf("ben").status, "online");
     await store.contacts.remove("clara");
     assert.deepEqual(store.contacts.names, ["ben"]);
     assert.deepEqual([...node.contacts], ["ben"]);
   });
 
   it("keep what is added before or while they are loaded", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     node.contacts.add("clara");
-    const { store } = await store_of(node);
+    const { store } = await storeOf(node);
     let release;
     node.intercept = ({ op, rid }, socket) => op === "contact.list"
       && (release = () => socket.say(
@@ -61,14 +61,14 @@ describe("contacts", () => {
     await Promise.all([loaded, added]);
     assert.deepEqual(store.contacts.names, ["ben", "clara"]);
     node.intercept = () => false;
-    const late = new Contacts(store.client, { on_row() {}, on_change() {} });
+    const late = new Contacts(store.client, { onRow() {}, onChange() {} });
     await late.add("dora");
     assert.deepEqual(late.names, ["ben", "clara", "dora"]);
   });
 
   it("stay the same if the node refuses a change", async () => {
-    const node = one_conversation();
-    const { store } = await store_of(node);
+    const node = oneConversation();
+    const { store } = await storeOf(node);
     node.intercept = ({ op, rid }, socket) => op === "contact.add"
       && (socket.say({ re: rid, err: { code: "user_not_found" } }), true);
     await assert.rejects(store.contacts.add("nobody"),
@@ -78,8 +78,8 @@ describe("contacts", () => {
 
   it("are loaded again after a lost connection, because another device may have changed them",
      async () => {
-    const node = one_conversation();
-    const { store, timers } = await store_of(node);
+    const node = oneConversation();
+    const { store, timers } = await storeOf(node);
     node.contacts.add("dora");
     await reconnect(node, timers);
     assert.deepEqual(store.contacts.names, ["dora"]);
@@ -108,7 +108,7 @@ describe("the list of watched users", () => {
         return { presence: users.map(user => ({ user, status: "away" })) };
       },
       unwatch: users => say("unwatch", users),
-    }, { on_row: ({ user }) => rows.push(user), timers });
+    }, { onRow: ({ user }) => rows.push(user), timers });
   });
 
   it("has the users on the screen, and drops those who left it", async () => {

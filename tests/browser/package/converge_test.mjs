@@ -44,10 +44,10 @@ async function meddle({ node, client, timers, waiting, pick }) {
     case 0: return node.drop();
     case 1: return timers.advance(pick(3000));
     case 2:
-      return void client.load_older("c", 1 + pick(30)).catch(() => {});
+      return void client.loadOlder("c", 1 + pick(30)).catch(() => {});
     case 3: return void waiting.splice(pick(waiting.length + 1), 1);
     case 4: return void waiting.sort(() => pick(3) - 1);
-    default: return waiting.splice(0).forEach(e => node.tell_entry(e));
+    default: return waiting.splice(0).forEach(e => node.tellEntry(e));
   }
 }
 
@@ -55,7 +55,7 @@ it("a client has the same data as its node in the end", async () => {
   for (let seed = 1; seed <= ROUNDS; ++seed) {
     const pick = chance(seed);
     const node = new FakeNode();
-    const group = node.add_conversation("c", pick(40), { kind: "group" });
+    const group = node.addConversation("c", pick(40), { kind: "group" });
     USERS.forEach(user => group.people.set(user, "owner"));
     const { client, timers } = await connected(node);
     const waiting = [];
@@ -67,7 +67,7 @@ it("a client has the same data as its node in the end", async () => {
     await timers.advance(LONG_MS);
     const one = client.conversations.get("c");
     while (one.log.base > 0)
-      await client.load_older("c");
+      await client.loadOlder("c");
     const expected = group.page(0).filter(
       ({ ev }) => !ev?.startsWith("message."));
     assert.deepEqual(one.log.lines.map(plain), expected.map(plain),

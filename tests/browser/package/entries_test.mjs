@@ -3,24 +3,24 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { connected, LONG_MS, one_conversation, one_group, reconnect }
+import { connected, LONG_MS, oneConversation, oneGroup, reconnect }
   from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
-const lines_of = client => client.conversations.get("c").log.lines;
+const linesOf = client => client.conversations.get("c").log.lines;
 
 describe("changes of messages", () => {
   it("apply to their message, and fill their place in the log",
      async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const group = node.conversations.get("c");
     const { client, timers } = await connected(node);
-    node.tell_entry(group.say("ben", "helo"));
-    node.tell_entry(group.edit("ben", 1, "hello"));
-    node.tell_entry(group.react("anna", 1, "👍"));
-    node.tell_entry(group.say("ben", "next"));
+    node.tellEntry(group.say("ben", "helo"));
+    node.tellEntry(group.edit("ben", 1, "hello"));
+    node.tellEntry(group.react("anna", 1, "👍"));
+    node.tellEntry(group.say("ben", "next"));
     await timers.advance(1000);
-    const [first, second] = lines_of(client);
+    const [first, second] = linesOf(client);
     assert.equal(first.body.text, "hello");
     assert.equal(first.edited, group.log[1].ts);
     assert.deepEqual(first.reactions, { "👍": ["anna"] });
@@ -30,20 +30,20 @@ describe("changes of messages", () => {
   });
 
   it("are fetched if one was lost", async () => {
-    const node = one_conversation(1);
+    const node = oneConversation(1);
     const group = node.conversations.get("c");
     const { client, timers } = await connected(node);
-    await client.load_older("c");
+    await client.loadOlder("c");
     group.erase("ben", 1);
-    node.tell_entry(group.say("ben", "next"));
+    node.tellEntry(group.say("ben", "next"));
     await timers.advance(1000);
-    assert.equal(lines_of(client)[0].body, undefined);
-    assert.notEqual(lines_of(client)[0].deleted, undefined);
+    assert.equal(linesOf(client)[0].body, undefined);
+    assert.notEqual(linesOf(client)[0].deleted, undefined);
     assert.equal(client.conversations.get("c").log.missing, 0);
   });
 
   it("apply to messages of a page that was requested earlier", async () => {
-    const node = one_conversation(3);
+    const node = oneConversation(3);
     const group = node.conversations.get("c");
     const { client } = await connected(node);
     let answer = null;
@@ -54,97 +54,97 @@ describe("changes of messages", () => {
       answer = () => socket.say({ re: rid, ok });
       return true;
     };
-    const loaded = client.load_older("c");
+    const loaded = client.loadOlder("c");
     await settled();
-    node.tell_entry(group.edit("ben", 2, "edited meanwhile"));
+    node.tellEntry(group.edit("ben", 2, "edited meanwhile"));
     answer();
     await loaded;
-    assert.equal(lines_of(client)[1].body.text, "edited meanwhile");
+    assert.equal(linesOf(client)[1].body.text, "edited meanwhile");
   });
 
   it("do not undo newer changes that a page already has", async () => {
-    const node = one_conversation(1);
+    const node = oneConversation(1);
     const group = node.conversations.get("c");
     const { client } = await connected(node);
     const edits = [group.edit("ben", 1, "second"),
                    group.edit("ben", 1, "third")];
-    await client.load_older("c");
+    await client.loadOlder("c");
     for (const edit of edits) {
-      node.tell_entry(edit);
-      assert.equal(lines_of(client)[0].body.text, "third");
+      node.tellEntry(edit);
+      assert.equal(linesOf(client)[0].body.text, "third");
     }
   });
 
   it("do not restore a deleted message", async () => {
-    const node = one_conversation(1);
+    const node = oneConversation(1);
     const group = node.conversations.get("c");
     const { client } = await connected(node);
     const changes = [group.edit("ben", 1, "second"),
                      group.react("ben", 1, "👍"), group.erase("ben", 1)];
-    await client.load_older("c");
+    await client.loadOlder("c");
     for (const change of changes) {
-      node.tell_entry(change);
-      assert.equal(lines_of(client)[0].body, undefined);
-      assert.equal(lines_of(client)[0].reactions, undefined);
+      node.tellEntry(change);
+      assert.equal(linesOf(client)[0].body, undefined);
+      assert.equal(linesOf(client)[0].reactions, undefined);
     }
   });
 
   it("update the list, even if the conversation is not loaded",
      async () => {
-    const node = one_conversation(5);
+    const node = oneConversation(5);
     const { client } = await connected(node);
-    node.tell_entry(node.conversations.get("c").edit("ben", 5, "other words"));
+    node.tellEntry(node.conversations.get("c").edit("ben", 5, "other words"));
     assert.equal(client.conversations.get("c").last.body.text, "other words");
   });
 
   it("add the same reaction with and without U+FE0F", async () => {
-    const { node, group } = one_group(1);
+    const { node, group } = oneGroup(1);
     const { client } = await connected(node);
-    await client.load_older("c");
-    node.tell_entry(group.react("ben", 1, "❤"));
-    node.tell_entry(group.react("anna", 1, "❤\ufe0f"));
-    assert.deepEqual(lines_of(client)[0].reactions, { "❤": ["anna", "ben"] });
-    node.tell_entry(group.react("ben", 1, "❤\ufe0f", false));
-    node.tell_entry(group.react("anna", 1, "❤\ufe0f", false));
-    assert.equal(lines_of(client)[0].reactions, undefined);
+    await client.loadOlder("c");
+    node.tellEntry(group.react("ben", 1, "❤"));
+    node.tellEntry(group.react("anna", 1, "❤\ufe0f"));
+    assert.deepEqual(linesOf(client)[0].reactions, { "❤": ["anna", "ben"] });
+    node.tellEntry(group.react("ben", 1, "❤\ufe0f", false));
+    node.tellEntry(group.react("anna", 1, "❤\ufe0f", false));
+    assert.equal(linesOf(client)[0].reactions, undefined);
   });
 
   it("can use names of JavaScript's own properties as reactions", async () => {
-    const node = one_conversation(1);
+    const node = oneConversation(1);
     const group = node.conversations.get("c");
     const { client } = await connected(node);
-    await client.load_older("c");
-    node.tell_entry(group.react("ben", 1, "__proto__"));
-    node.tell_entry(group.react("ben", 1, "constructor"));
-    assert.deepEqual(Object.keys(lines_of(client)[0].reactions),
+    await client.loadOlder("c");
+    node.tellEntry(group.react("ben", 1, "__proto__"));
+    node.tellEntry(group.react("ben", 1, "constructor"));
+    assert.deepEqual(Object.keys(linesOf(client)[0].reactions),
                      ["__proto__", "constructor"]);
-    node.tell_entry(group.react("ben", 1, "__proto__", false));
-    assert.deepEqual(Object.keys(lines_of(client)[0].reactions),
+    node.tellEntry(group.react("ben", 1, "__proto__", false));
+    assert.deepEqual(Object.keys(linesOf(client)[0].reactions),
                      ["constructor"]);
   });
 });
 
 describe("a change that the user makes", () => {
   it("is complete once its event arrives or its seq is known", async () => {
-    const { node } = one_group(1);
+    const { node } = oneGroup(1);
     const { client } = await connected(node);
-    await client.load_older("c");
+    await client.loadOlder("c");
     await client.edit("c", 1, { text: "new words" });
     await client.react("c", 1, "🎉");
     await settled();
-    assert.equal(lines_of(client)[0].body.text, "new words");
-    assert.deepEqual(lines_of(client)[0].reactions, { "🎉": ["anna"] });
+    assert.equal(linesOf(client)[0].body.text, "new words");
+    assert.deepEqual(linesOf(client)[0].reactions, { "🎉": ["anna"] });
     await client.react("c", 1, "🎉", false);
-    await client.delete_message("c", 1);
+    await client.deleteMessage("c", 1);
     await settled();
-    assert.deepEqual([lines_of(client)[0].body, lines_of(client)[0].reactions],
+    assert.deepEqual([linesOf(client)[0].body, linesOf(client)[0].reactions],
                      [undefined, undefined]);
   });
 
   it("is fetched if its event never arrives", async () => {
-    const { node, group } = one_group(1);
+    const { node, group } = oneGroup(1);
     const { client, timers } = await connected(node);
-    await client.load_older("c");
+    await client.loadOlder("c");
     node.intercept = ({ op, rid, conv, seq, body }, socket) => {
       if (op !== "msg.edit")
         return false;
@@ -155,11 +155,11 @@ describe("a change that the user makes", () => {
     };
     await client.edit("c", 1, { text: "silently" });
     await timers.advance(1000);
-    assert.equal(lines_of(client)[0].body.text, "silently");
+    assert.equal(linesOf(client)[0].body.text, "silently");
   });
 
   it("is sent again after a lost connection", async () => {
-    const { node } = one_group(1);
+    const { node } = oneGroup(1);
     const { client, timers } = await connected(node);
     node.intercept = ({ op }) => op === "msg.react";
     const done = client.react("c", 1, "👍");
@@ -171,7 +171,7 @@ describe("a change that the user makes", () => {
   });
 
   it("waits as long as the node says", async () => {
-    const { node } = one_group(1);
+    const { node } = oneGroup(1);
     const { client, timers } = await connected(node);
     let refusals = 1;
     node.intercept = ({ op, rid }, socket) => op === "msg.react"
@@ -186,7 +186,7 @@ describe("a change that the user makes", () => {
   });
 
   it("is refused by the client if it is too large for a frame", async () => {
-    const { node } = one_group(1);
+    const { node } = oneGroup(1);
     const { client } = await connected(node);
     await assert.rejects(client.edit("c", 1, { text: "ä".repeat(31_000) }),
                          { code: "too_large" });
@@ -195,7 +195,7 @@ describe("a change that the user makes", () => {
   });
 
   it("fails if the node refuses it, and later if the node cannot be reached", async () => {
-    const { node } = one_group(1);
+    const { node } = oneGroup(1);
     const { client, timers } = await connected(node);
     node.intercept = ({ op, rid }, socket) => op === "msg.edit"
       && (socket.say({ re: rid, err: { code: "forbidden", text: "No." } }),

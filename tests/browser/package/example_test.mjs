@@ -95,10 +95,10 @@ describe("the bot of clients/javascript/README.md", {
     const anna = new CaucusClient({ url: `${base.replace("http", "ws")}/ws`,
                                     token, WebSocket });
     const heard = [];
-    let on_message;
+    let onMessage;
     anna.on("messages", ({ messages }) => {
       heard.push(...messages.filter(({ from }) => from === "bot"));
-      on_message?.();
+      onMessage?.();
     });
     const ready = new Promise(resolve => anna.on("ready", resolve));
     anna.connect();
@@ -107,7 +107,7 @@ describe("the bot of clients/javascript/README.md", {
     const answers = async count => {
       await anna.send(conv, { text: "ping" });
       while (heard.length < count)
-        await new Promise(resolve => { on_message = resolve; });
+        await new Promise(resolve => { onMessage = resolve; });
     };
     await answers(1);
     await node.kill();

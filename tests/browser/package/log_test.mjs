@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { backoff_ms, verdict_of } from "../../../clients/javascript/client/backoff.js";
+import { backoffMs, verdictOf } from "../../../clients/javascript/client/backoff.js";
 import { MessageLog } from "../../../clients/javascript/client/message_log.js";
 
 const seqs = messages => messages.map(({ seq }) => seq);
@@ -39,7 +39,7 @@ describe("a message log", () => {
     const log = new MessageLog(10);
     log.offer({ seq: 15 });
     assert.equal(log.missing, 5);
-    log.note_head(12);
+    log.noteHead(12);
     assert.equal(log.head, 15);
   });
 
@@ -81,20 +81,20 @@ describe("a message log", () => {
 describe("the wait before the next attempt", () => {
   it("doubles up to a limit, and half of it is fixed", () => {
     for (let attempt = 0; attempt < 40; ++attempt) {
-      const [least, most] = [0, 0.999].map(r => backoff_ms(attempt, () => r));
+      const [least, most] = [0, 0.999].map(r => backoffMs(attempt, () => r));
       assert.ok(least >= 200 && most <= 15_000);
       assert.ok(most >= 1.9 * least && most <= 2 * least);
-      assert.ok(backoff_ms(attempt + 1, () => 0) >= least);
+      assert.ok(backoffMs(attempt + 1, () => 0) >= least);
     }
   });
 
   it("depends on why the connection was closed", () => {
-    assert.equal(verdict_of(1006), "resume");
-    assert.equal(verdict_of(4000), "resume");
-    assert.equal(verdict_of(4100), "fresh");
-    assert.equal(verdict_of(4101), "login");
-    assert.equal(verdict_of(4200), "stay_away");
-    assert.equal(verdict_of(1009), "stay_away", "again would be no better");
-    assert.equal(verdict_of(1011), "resume");
+    assert.equal(verdictOf(1006), "resume");
+    assert.equal(verdictOf(4000), "resume");
+    assert.equal(verdictOf(4100), "fresh");
+    assert.equal(verdictOf(4101), "login");
+    assert.equal(verdictOf(4200), "stay_away");
+    assert.equal(verdictOf(1009), "stay_away", "again would be no better");
+    assert.equal(verdictOf(1011), "resume");
   });
 });

@@ -67,7 +67,7 @@ describe("the library in Node.js", {
     const { seq } = await anna.send(conv, { text: "hello" });
     await anna.edit(conv, seq, { text: "hallo" });
     await ben.react(conv, seq, "👍");
-    await anna.set_role(conv, ["ben"], "admin");
+    await anna.setRole(conv, ["ben"], "admin");
     await ben.update(conv, { open: true });
     const clara = await arrive("clara");
     const joined = await clara.join(conv);
@@ -80,7 +80,7 @@ describe("the library in Node.js", {
     assert.equal((await anna.info(conv)).members, 2);
     const last = when(ben, "entries", ({ entries }) =>
       entries.some(({ ev }) => ev === "message.deleted"));
-    await ben.delete_message(conv, seq);
+    await ben.deleteMessage(conv, seq);
     await last;
     assert.deepEqual(heard, [
       "message", "message.edited", "message.reaction", "conv.updated",

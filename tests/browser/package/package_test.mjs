@@ -19,7 +19,7 @@ const TSC = fileURLToPath(new URL("../node_modules/typescript/bin/tsc", import.m
 const PROGRAM = `
 import { CaucusClient, CaucusError, login } from "caucus-chat";
 import type { Ack } from "caucus-chat";
-import { CaucusServer, verify_webhook } from "caucus-chat/server";
+import { CaucusServer, verifyWebhook } from "caucus-chat/server";
 
 const server = new CaucusServer({ url: "http://127.0.0.1:8080", key: "ck_1" });
 const { token } = await server.token("ann");
@@ -39,7 +39,7 @@ for await (const event of server.events({ types: ["message"] })) {
 client.on("message", () => {});
 // @ts-expect-error: a body is an object
 client.send("a:1", "hi");
-export { ack, CaucusError, login, verify_webhook };
+export { ack, CaucusError, login, verifyWebhook };
 `;
 
 describe("the package caucus-chat", () => {
@@ -63,7 +63,7 @@ describe("the package caucus-chat", () => {
       console.log(modules.flatMap(Object.keys).join(" "));`],
       { cwd: project, encoding: "utf8" }).trim().split(" ");
     for (const name of ["CaucusClient", "CaucusError", "CaucusServer", "login",
-                        "verify_webhook"])
+                        "verifyWebhook"])
       assert.ok(names.includes(name), name);
   });
 

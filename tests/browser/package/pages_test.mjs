@@ -13,7 +13,7 @@ const IN_FLIGHT_MAX = 4;
 async function holes() {
   const node = new FakeNode();
   const convs = Array.from({ length: 10 }, (_, i) => `c${i}`);
-  convs.forEach(conv => node.add_conversation(conv, 0));
+  convs.forEach(conv => node.addConversation(conv, 0));
   const { client, timers, shown } = await connected(node);
   const held = [];
   node.intercept = (command, socket) => command.op === "msg.history"

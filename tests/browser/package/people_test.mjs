@@ -4,20 +4,20 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { connected, LONG_MS, one_conversation, one_group }
+import { connected, LONG_MS, oneConversation, oneGroup }
   from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 describe("a change to a group", () => {
   it("updates its row, and is shown between the messages", async () => {
-    const { node, group } = one_group(1);
+    const { node, group } = oneGroup(1);
     const { client } = await connected(node);
     const one = client.conversations.get("c");
-    node.tell_entry(group.add("ben", ["clara", "dora"]));
-    node.tell_entry(group.update("ben", { title: "Lunch", open: true }));
-    node.tell_entry(group.give_role("ben", ["anna"], "admin"));
-    node.tell_entry(group.remove("anna", ["dora"]));
+    node.tellEntry(group.add("ben", ["clara", "dora"]));
+    node.tellEntry(group.update("ben", { title: "Lunch", open: true }));
+    node.tellEntry(group.giveRole("ben", ["anna"], "admin"));
+    node.tellEntry(group.remove("anna", ["dora"]));
     assert.deepEqual([one.members, one.title, one.open, one.role],
                      [3, "Lunch", true, "admin"]);
     assert.deepEqual(one.log.lines.map(({ ev }) => ev),
@@ -27,20 +27,20 @@ describe("a change to a group", () => {
   });
 
   it("is not counted twice if the row already includes it", async () => {
-    const { node, group } = one_group();
+    const { node, group } = oneGroup();
     const { client, timers } = await connected(node);
     const added = group.add("ben", ["clara"]);
     node.tell({ ev: "resync", within_ms: 0 });
     await timers.advance(1);
-    node.tell_entry(added);
+    node.tellEntry(added);
     assert.equal(client.conversations.get("c").members, 3);
   });
 
   it("is not undone by an older row", async () => {
-    const { node, group } = one_group();
+    const { node, group } = oneGroup();
     const { client, timers } = await connected(node);
-    const old = group.row_for("anna");
-    node.tell_entry(group.update("ben", { title: "New" }));
+    const old = group.rowFor("anna");
+    node.tellEntry(group.update("ben", { title: "New" }));
     node.intercept = ({ op, rid }, socket) => op === "conv.list"
       && (socket.say({ re: rid, ok: { conversations: [old] } }), true);
     node.tell({ ev: "resync", within_ms: 0 });
@@ -52,7 +52,7 @@ describe("a change to a group", () => {
   it("loads a new group once, and tries again until there is an answer", async () => {
     const node = new FakeNode();
     const { client, timers } = await connected(node);
-    node.add_conversation("c", 0, { kind: "group", title: "Late" });
+    node.addConversation("c", 0, { kind: "group", title: "Late" });
     let refusals = 2;
     node.intercept = ({ op, rid }, socket) => op === "conv.info"
       && refusals-- > 0
@@ -70,27 +70,27 @@ describe("a change to a group", () => {
   it("shows the group to an added user, with nothing unread", async () => {
     const node = new FakeNode();
     const { client, timers } = await connected(node);
-    const group = node.add_conversation("c", 700, { kind: "group" });
+    const group = node.addConversation("c", 700, { kind: "group" });
     group.people.set("ben", "owner");
     const added = group.add("ben", ["anna"]);
     group.row.read = added.seq;
     node.tell({ ev: "conv.added", conv: "c", kind: "group", title: "" });
-    node.tell_entry(added);
+    node.tellEntry(added);
     await timers.advance(1000);
     const one = client.conversations.get("c");
     assert.deepEqual([one.unread, one.members, one.role], [0, 2, "member"]);
     assert.equal(one.log.missing, 0);
     assert.equal(node.count("msg.history"), 0);
-    assert.equal(await client.load_older("c"), 50);
+    assert.equal(await client.loadOlder("c"), 50);
   });
 
   it("removes the group for a user who is removed or leaves", async () => {
     for (const end of [({ node, group }) =>
-                         node.tell_entry(group.remove("ben", ["anna"])),
+                         node.tellEntry(group.remove("ben", ["anna"])),
                        ({ client }) => client.leave("c"),
                        ({ node }) =>
                          node.tell({ ev: "conv.removed", conv: "c" })]) {
-      const { node, group } = one_group();
+      const { node, group } = oneGroup();
       const { client } = await connected(node);
       const removed = [];
       client.on("removed", ({ conv }) => removed.push(conv));
@@ -103,7 +103,7 @@ describe("a change to a group", () => {
 
   it("does not remove the group again when an old removal is loaded",
      async () => {
-    const { node, group } = one_group();
+    const { node, group } = oneGroup();
     const { client, timers } = await connected(node);
     group.remove("ben", ["anna"]);
     group.add("ben", ["anna"]);
@@ -113,7 +113,7 @@ describe("a change to a group", () => {
   });
 
   it("removes the group if the node refuses its missing messages", async () => {
-    const { node } = one_group();
+    const { node } = oneGroup();
     const { client, timers } = await connected(node);
     node.intercept = ({ op, rid }, socket) =>
       ["msg.history", "conv.info"].includes(op)
@@ -127,7 +127,7 @@ describe("a change to a group", () => {
   it("shows the group to a user who joins by its id", async () => {
     const node = new FakeNode();
     const { client, timers } = await connected(node);
-    node.add_conversation("c", 3, { kind: "group", title: "Open", open: true });
+    node.addConversation("c", 3, { kind: "group", title: "Open", open: true });
     const one = await client.join("c");
     await timers.advance(1000);
     assert.deepEqual([one.title, one.log.missing], ["Open", 0]);
@@ -147,34 +147,34 @@ describe("a change to a group", () => {
 
 describe("the number of unread messages", () => {
   it("comes from the node until the read mark is loaded", async () => {
-    const node = one_conversation(60);
+    const node = oneConversation(60);
     const group = node.conversations.get("c");
     group.row.read = 20;
     group.react("ben", 60, "👍");
     const { client } = await connected(node);
     const one = client.conversations.get("c");
     assert.equal(one.unread, 40);
-    node.tell_entry(group.say("ben", "one more"));
+    node.tellEntry(group.say("ben", "one more"));
     assert.equal(one.unread, 41);
-    await client.load_older("c", 50);
+    await client.loadOlder("c", 50);
     assert.equal(one.unread, 41);
-    client.mark_read("c", 62);
+    client.markRead("c", 62);
     assert.equal(one.unread, 0);
   });
 
   it("does not include deleted messages, loaded or not", async () => {
-    const node = one_conversation(60);
+    const node = oneConversation(60);
     const group = node.conversations.get("c");
     group.row.read = 20;
     const { client } = await connected(node);
     const one = client.conversations.get("c");
-    node.tell_entry(group.erase("ben", 30)); // the node had counted it
-    node.tell_entry(group.erase("ben", 10)); // was read already
+    node.tellEntry(group.erase("ben", 30)); // the node had counted it
+    node.tellEntry(group.erase("ben", 10)); // was read already
     assert.equal(one.unread, 39);
-    node.tell_entry(group.say("ben", "one more"));
-    node.tell_entry(group.erase("ben", 63)); // had come as an event
+    node.tellEntry(group.say("ben", "one more"));
+    node.tellEntry(group.erase("ben", 63)); // had come as an event
     assert.equal(one.unread, 39);
-    await client.load_older("c", 50);
+    await client.loadOlder("c", 50);
     assert.equal(one.unread, 39);
     client.request("conv.info", { conv: "c" }).then(row => one.absorb(row));
     await settled();
@@ -182,19 +182,19 @@ describe("the number of unread messages", () => {
   });
 
   it("does not include imported messages", async () => {
-    const node = one_conversation(3);
+    const node = oneConversation(3);
     const { client } = await connected(node);
     const one = client.conversations.get("c");
     const { unread } = one;
     const old = node.conversations.get("c").say("ben", "from long ago");
-    node.tell_entry({ ...old, imported: true, mentions: ["anna"] });
+    node.tellEntry({ ...old, imported: true, mentions: ["anna"] });
     assert.equal(one.log.last.imported, true);
     assert.equal(one.unread, unread);
     assert.equal(one.mentions("anna"), false);
   });
 
   it("is loaded again if another device has read some messages", async () => {
-    const node = one_conversation(60);
+    const node = oneConversation(60);
     const group = node.conversations.get("c");
     const { client } = await connected(node);
     group.row.read = 45;

@@ -4,14 +4,14 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { Store } from "../../../web/store.js";
-import { connected, LONG_MS, one_conversation, one_group, reconnect }
+import { connected, LONG_MS, oneConversation, oneGroup, reconnect }
   from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 describe("a client that reconnects", () => {
   it("gets all that it missed, in pages, once and in order", async () => {
-    const node = one_conversation(3);
+    const node = oneConversation(3);
     const { timers, shown } = await connected(node);
     shown.length = 0;
     node.drop();
@@ -26,16 +26,16 @@ describe("a client that reconnects", () => {
   });
 
   it("accepts the node's data if that was restored from an older backup", async () => {
-    const node = one_conversation(10);
+    const node = oneConversation(10);
     const { client, timers, shown } = await connected(node);
-    client.mark_read("c", 10);
+    client.markRead("c", 10);
     node.drop();
-    node.add_conversation("c", 5); // the same conversation, as in an older backup
+    node.addConversation("c", 5); // the same conversation, as in an older backup
     for (const text of ["six", "seven"])
       node.append("c", "ben", text);
     shown.length = 0;
     await timers.advance(LONG_MS);
-    node.tell_entry(node.append("c", "ben", "eight"));
+    node.tellEntry(node.append("c", "ben", "eight"));
     await timers.advance(LONG_MS);
     const one = client.conversations.get("c");
     assert.deepEqual([one.log.seen, one.log.missing, one.read], [8, 0, 0]);
@@ -43,39 +43,39 @@ describe("a client that reconnects", () => {
   });
 
   it("forgets how far others had read before a backup was restored", async () => {
-    const { node } = one_group(10);
+    const { node } = oneGroup(10);
     const { client, timers } = await connected(node);
     const store = new Store(client);
-    await store.load_members("c");
+    await store.loadMembers("c");
     store.open("c");
-    store.look_away();
-    const read_by_ben = () => store.members_of("c").get("ben").read;
+    store.lookAway();
+    const readByBen = () => store.membersOf("c").get("ben").read;
     node.tell({ ev: "mark", conv: "c", user: "ben", delivered: 10, read: 10 });
-    assert.equal(read_by_ben(), 10);
+    assert.equal(readByBen(), 10);
     node.drop();
     const { people } = node.conversations.get("c");
-    node.add_conversation("c", 5, { kind: "group" }).people = people;
+    node.addConversation("c", 5, { kind: "group" }).people = people;
     await timers.advance(LONG_MS);
-    assert.equal(read_by_ben(), 0);
-    assert.equal(store.divider_of("c"), 0);
+    assert.equal(readByBen(), 0);
+    assert.equal(store.dividerOf("c"), 0);
   });
 
   it("notices a restored backup also of conversations that `since` cannot name",
      async () => {
     const node = new FakeNode();
     for (let i = 0; i < 1100; ++i)
-      node.add_conversation(`c${1000 + i}`, 3);
+      node.addConversation(`c${1000 + i}`, 3);
     const { client, timers } = await connected(node);
     node.drop();
-    node.add_conversation("c2010", 1);
+    node.addConversation("c2010", 1);
     await timers.advance(LONG_MS);
-    node.tell_entry(node.append("c2010", "ben", "two"));
+    node.tellEntry(node.append("c2010", "ben", "two"));
     await timers.advance(LONG_MS);
     assert.equal(client.conversations.get("c2010").last.body.text, "two");
   });
 
   it("does not take a late page for a restored backup", async () => {
-    const node = one_conversation(5);
+    const node = oneConversation(5);
     const { client, timers, shown } = await connected(node);
     const { log } = client.conversations.get("c");
     const resync = async () => {
@@ -87,14 +87,14 @@ describe("a client that reconnects", () => {
       if (op !== "sync" || answer)
         return false;
       const one = node.conversations.get("c");
-      const row = { ...one.row_for("anna"), messages: one.page(since.c) };
+      const row = { ...one.rowFor("anna"), messages: one.page(since.c) };
       answer = () => socket.say({ re: rid, ok: { conversations: [row] } });
       return true;
     };
     const six = node.append("c", "ben", "six");
     await resync();
-    node.tell_entry(six);
-    node.tell_entry(node.append("c", "ben", "seven"));
+    node.tellEntry(six);
+    node.tellEntry(node.append("c", "ben", "seven"));
     await resync(); // tells the node that the client has both
     answer();
     await timers.advance(LONG_MS);
@@ -105,7 +105,7 @@ describe("a client that reconnects", () => {
   it("catches up with more conversations than `since` can name", async () => {
     const node = new FakeNode();
     const convs = Array.from({ length: 2500 }, (_, i) => `c${i}`);
-    convs.forEach(conv => node.add_conversation(conv, 1));
+    convs.forEach(conv => node.addConversation(conv, 1));
     const { client, timers } = await connected(node);
     node.drop();
     convs.forEach(conv => node.append(conv, "ben", "missed"));
@@ -121,7 +121,7 @@ describe("a client that reconnects", () => {
   it("needs only the hello if nothing is new, even with many conversations", async () => {
     const node = new FakeNode();
     for (let i = 0; i < 900; ++i)
-      node.add_conversation(`c${i}`, 1);
+      node.addConversation(`c${i}`, 1);
     const { timers } = await connected(node);
     await reconnect(node, timers);
     assert.equal(node.count("hello"), 2);
@@ -131,7 +131,7 @@ describe("a client that reconnects", () => {
   it("requests the pages after the one that comes with the hello", async () => {
     const node = new FakeNode();
     const convs = Array.from({ length: 100 }, (_, i) => `c${1000 + i}`);
-    convs.forEach(conv => node.add_conversation(conv, 1));
+    convs.forEach(conv => node.addConversation(conv, 1));
     const { client, timers } = await connected(node);
     node.drop();
     convs.forEach(conv => node.append(conv, "ben", "missed"));
@@ -144,9 +144,9 @@ describe("a client that reconnects", () => {
   });
 
   it("waits and syncs later if the node cannot answer at once", async () => {
-    const node = one_conversation(3);
+    const node = oneConversation(3);
     const { client, timers, shown } = await connected(node);
-    node.first_page = () => ({ ev: "resync", within_ms: 2000 });
+    node.firstPage = () => ({ ev: "resync", within_ms: 2000 });
     node.drop();
     node.append("c", "ben", "missed");
     client.wake();
@@ -159,22 +159,22 @@ describe("a client that reconnects", () => {
   });
 
   it("gives up a connection that answers the hello, but sends no page", async () => {
-    const node = one_conversation(3);
+    const node = oneConversation(3);
     const { client, timers } = await connected(node);
-    const { first_page } = node;
-    node.first_page = () => ({ ev: "typing", conv: "c", user: "b", on: true });
+    const { firstPage } = node;
+    node.firstPage = () => ({ ev: "typing", conv: "c", user: "b", on: true });
     node.drop();
     client.wake();
     await timers.advance(29_000);
     assert.equal(client.state, "connecting");
-    node.first_page = first_page;
+    node.firstPage = firstPage;
     await timers.advance(5000);
     assert.equal(client.state, "online");
     assert.equal(node.count("hello"), 3);
   });
 
   it("asks the user to log in if the token has expired", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     let told = 0;
     client.on("unauthorized", () => ++told);
@@ -185,10 +185,10 @@ describe("a client that reconnects", () => {
   });
 
   it("learns of conversations that were created in the meantime", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     node.drop();
-    node.add_conversation("later", 30, { peer: "clara" });
+    node.addConversation("later", 30, { peer: "clara" });
     await timers.advance(LONG_MS);
     const one = client.conversations.get("later");
     assert.equal(one.log.head, 30);
@@ -197,7 +197,7 @@ describe("a client that reconnects", () => {
   });
 
   it("tries again if the node could not say what was missed", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { timers, shown } = await connected(node);
     let refusals = 3;
     node.intercept = ({ op, rid }, socket) => op === "sync" && refusals-- > 0
@@ -211,9 +211,9 @@ describe("a client that reconnects", () => {
   });
 
   it("sends a read mark again that was lost with the connection", async () => {
-    const node = one_conversation(4);
+    const node = oneConversation(4);
     const { client, timers } = await connected(node);
-    client.mark_read("c", 4);
+    client.markRead("c", 4);
     node.drop();
     node.append("c", "ben", "five");
     await timers.advance(LONG_MS);
@@ -222,9 +222,9 @@ describe("a client that reconnects", () => {
   });
 
   it("sends a delivered mark again that was lost with the connection", async () => {
-    const node = one_conversation(4);
+    const node = oneConversation(4);
     const { timers } = await connected(node);
-    node.tell_entry(node.append("c", "ben", "five"));
+    node.tellEntry(node.append("c", "ben", "five"));
     node.drop();
     await timers.advance(LONG_MS);
     const marks = node.heard.filter(({ op }) => op === "mark.delivered");
@@ -233,11 +233,11 @@ describe("a client that reconnects", () => {
 
   it("waits longer after each failure, and tries immediately when woken",
      async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     const waits = [];
-    client.on("state", ({ state, retry_ms }) =>
-      state === "waiting" && waits.push(retry_ms));
+    client.on("state", ({ state, retryMs }) =>
+      state === "waiting" && waits.push(retryMs));
     node.reachable = false;
     node.drop();
     await timers.advance(5000);
@@ -250,7 +250,7 @@ describe("a client that reconnects", () => {
   });
 
   it("notices a dead connection", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     node.intercept = ({ op }) => op === "presence.unwatch";
     await timers.advance(55_000);
@@ -260,7 +260,7 @@ describe("a client that reconnects", () => {
 
   it("loads the whole list if the node closes with code 4100",
      async () => {
-    const node = one_conversation(2);
+    const node = oneConversation(2);
     const { client, timers } = await connected(node);
     node.drop(4100);
     await timers.advance(LONG_MS);
@@ -271,17 +271,17 @@ describe("a client that reconnects", () => {
 
   it("also notices then what the user has left, and what was restored",
      async () => {
-    const node = one_conversation(5);
-    node.add_conversation("left", 2);
-    node.add_conversation("same", 2);
+    const node = oneConversation(5);
+    node.addConversation("left", 2);
+    node.addConversation("same", 2);
     const { client, timers } = await connected(node);
     node.drop(4100);
     node.conversations.delete("left");
     node.intercept = ({ conv, rid }, socket) => conv === "left"
       && (socket.say({ re: rid, err: { code: "conv_not_found" } }), true);
-    node.add_conversation("c", 1);
+    node.addConversation("c", 1);
     await timers.advance(LONG_MS);
-    node.tell_entry(node.append("c", "ben", "two"));
+    node.tellEntry(node.append("c", "ben", "two"));
     await timers.advance(LONG_MS);
     assert.deepEqual([...client.conversations.keys()], ["c", "same"]);
     assert.equal(client.conversations.get("c").last.body.text, "two");
@@ -290,7 +290,7 @@ describe("a client that reconnects", () => {
 
   it("forgets a conversation that the user has left, with its unsent messages",
      async () => {
-    const node = one_conversation(2);
+    const node = oneConversation(2);
     const { client, timers } = await connected(node);
     const removed = [];
     client.on("removed", ({ conv }) => removed.push(conv));
@@ -305,7 +305,7 @@ describe("a client that reconnects", () => {
   });
 
   it("does not come back if the node has closed it as abusive", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     node.drop(4200);
     await timers.advance(LONG_MS);
@@ -314,7 +314,7 @@ describe("a client that reconnects", () => {
   });
 
   it("waits as long as a goaway says", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { timers } = await connected(node);
     node.tell({ ev: "goaway", delay_ms: 5000 });
     node.drop(4000);
@@ -326,44 +326,44 @@ describe("a client that reconnects", () => {
 });
 
 describe("the address of the next attempt", () => {
-  const urls_of = node => node.opened.map(url => new URL(url).host);
+  const urlsOf = node => node.opened.map(url => new URL(url).host);
 
   it("comes from a goaway, or is the first one again if nobody answers there",
      async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     node.tell({ ev: "goaway", delay_ms: 100, url: "https://other:8443" });
     node.dead = ["other:8443"];
     node.drop(4000);
     await timers.advance(LONG_MS);
-    assert.deepEqual(urls_of(node), ["node", "other:8443", "node"]);
+    assert.deepEqual(urlsOf(node), ["node", "other:8443", "node"]);
     assert.equal(node.opened[1], "wss://other:8443/ws");
     assert.equal(client.state, "online");
   });
 
   it("stays the same for a client that may not change nodes", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { timers } = await connected(node, { roams: false });
     node.tell({ ev: "goaway", delay_ms: 100, url: "http://other:8080" });
     node.drop(4000);
     await timers.advance(LONG_MS);
-    assert.deepEqual(urls_of(node), ["node", "node"]);
+    assert.deepEqual(urlsOf(node), ["node", "node"]);
   });
 
   it("is taken from all given addresses in turn", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     node.dead = ["a", "b"];
     const { client, timers } = await connected(
       node, { url: ["ws://a/ws", "ws://b/ws", "ws://c/ws"] });
     await timers.advance(LONG_MS);
-    assert.deepEqual(urls_of(node), ["a", "b", "c"]);
+    assert.deepEqual(urlsOf(node), ["a", "b", "c"]);
     assert.equal(client.state, "online");
   });
 });
 
 describe("a user with several devices", () => {
   it("sees what another device has read in the meantime", async () => {
-    const node = one_conversation(4);
+    const node = oneConversation(4);
     const { client, timers } = await connected(node);
     node.drop();
     node.conversations.get("c").row.read = 4;
@@ -372,7 +372,7 @@ describe("a user with several devices", () => {
   });
 
   it("sees it also if the node is too busy to send the list at once", async () => {
-    const node = one_conversation(4);
+    const node = oneConversation(4);
     const { client, timers } = await connected(node);
     node.drop();
     node.conversations.get("c").row.read = 4;
@@ -386,7 +386,7 @@ describe("a user with several devices", () => {
   });
 
   it("gets the status that was chosen on another device", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     node.status = "invisible";
     const { client, timers } = await connected(node);
     assert.equal(client.status, "invisible");
@@ -401,12 +401,12 @@ describe("a user with several devices", () => {
 
   it("sends a status that was chosen offline with the hello, before others see the user",
      async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     node.reachable = false;
     node.drop();
-    client.set_status("busy");
-    client.set_status("invisible");
+    client.setStatus("busy");
+    client.setStatus("invisible");
     node.reachable = true;
     await timers.advance(LONG_MS);
     assert.equal(node.heard.findLast(({ op }) => op === "hello").status,
@@ -420,14 +420,14 @@ describe("a user with several devices", () => {
 
   it("keeps the status of the hello if an earlier choice had no answer",
      async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     node.intercept = ({ op }) => op === "presence.set";
-    client.set_status("busy");
+    client.setStatus("busy");
     await settled();
     node.reachable = false;
     node.drop();
-    client.set_status("invisible");
+    client.setStatus("invisible");
     node.intercept = () => false;
     node.reachable = true;
     client.wake();
@@ -437,15 +437,15 @@ describe("a user with several devices", () => {
   });
 
   it("sends the last of two statuses that are chosen quickly", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     const { client, timers } = await connected(node);
     let refusals = 1;
     node.intercept = ({ op, rid }, socket) => op === "presence.set"
       && refusals-- > 0
       && (socket.say({ re: rid, err: { code: "unavailable", retry: true } }),
           true);
-    client.set_status("busy");
-    client.set_status("invisible");
+    client.setStatus("busy");
+    client.setStatus("invisible");
     await timers.advance(LONG_MS);
     assert.equal(node.status, "invisible");
     assert.equal(client.status, "invisible");

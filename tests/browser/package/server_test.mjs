@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { CaucusServer, sign_webhook, verify_webhook }
+import { CaucusServer, signWebhook, verifyWebhook }
   from "../../../clients/javascript/server.js";
 import { FakeTimers } from "../support/fake_timers.mjs";
 
@@ -16,7 +16,7 @@ function refusal(status, code, headers = {}) {
 }
 
 /** A server that gives these answers in turn. `asked` has the requests. */
-function server_with(...answers) {
+function serverWith(...answers) {
   const timers = new FakeTimers();
   const asked = [];
   const fetch = async (url, { method, headers, body }) => {
@@ -37,9 +37,9 @@ describe("the back end's client", () => {
     /caucus admin key add/));
 
   it("names the key, the user and the ids", async () => {
-    const { server, asked } = server_with({ seq: 1 }, { user: "a+b@c.d" });
-    await server.as_user("ann").send("a:order|1", { text: "hi" }, { cid: "c" });
-    await server.put_user("a+b@c.d", { name: "A" });
+    const { server, asked } = serverWith({ seq: 1 }, { user: "a+b@c.d" });
+    await server.asUser("ann").send("a:order|1", { text: "hi" }, { cid: "c" });
+    await server.putUser("a+b@c.d", { name: "A" });
     assert.deepEqual(asked, [
       { method: "POST", url: "http://node/api/v1/conversations/a%3Aorder%7C1/messages",
         headers: { Authorization: "Bearer ck_1", "Caucus-User": "ann",
@@ -52,7 +52,7 @@ describe("the back end's client", () => {
   });
 
   it("repeats a message with the same cid until it has an answer", async () => {
-    const { server, timers, asked } = server_with(
+    const { server, timers, asked } = serverWith(
       LOST, refusal(503, "unavailable", { "Retry-After": "2" }), { seq: 1 });
     const sent = server.send("a:1", { text: "hi" });
     await timers.advance(10_000);
@@ -62,7 +62,7 @@ describe("the back end's client", () => {
   });
 
   it("waits as long as the server says", async () => {
-    const { server, timers, asked } = server_with(
+    const { server, timers, asked } = serverWith(
       refusal(429, "rate_limited", { "Retry-After": "7" }), {});
     const answer = server.user("ann");
     await timers.advance(6_999);
@@ -72,39 +72,39 @@ describe("the back end's client", () => {
   });
 
   it("reports a refusal at once, and gives up after a while", async () => {
-    const refused = server_with(refusal(403, "forbidden"));
+    const refused = serverWith(refusal(403, "forbidden"));
     await assert.rejects(refused.server.token("ann"),
                          { code: "forbidden", retry: false, message: "no" });
-    const full = server_with(refusal(429, "quota_exceeded"));
+    const full = serverWith(refusal(429, "quota_exceeded"));
     await assert.rejects(full.server.send("a:1", {}), { code: "quota_exceeded" });
-    const { server, timers } = server_with(...Array(100).fill(LOST));
+    const { server, timers } = serverWith(...Array(100).fill(LOST));
     const lost = assert.rejects(server.user("ann"), { code: "disconnected" });
     await timers.advance(31_000);
     await lost;
   });
 
   it("has deleted a conversation if a repeated attempt finds none", async () => {
-    const { server, timers } = server_with(
+    const { server, timers } = serverWith(
       LOST, refusal(404, "conv_not_found"), refusal(404, "conv_not_found"));
-    const deleted = server.delete_conversation("a:1");
+    const deleted = server.deleteConversation("a:1");
     await timers.advance(1_000);
     await deleted;
-    await assert.rejects(server.delete_conversation("a:1"),
+    await assert.rejects(server.deleteConversation("a:1"),
                          { code: "conv_not_found" });
   });
 
   it("imports messages, again if the answer was lost", async () => {
-    const { server, timers, asked } = server_with(
+    const { server, timers, asked } = serverWith(
       LOST, { ok: { conv: "a:1", added: 1 } });
     const messages = [{ from: "ann", ts: 1, cid: "c", body: {} }];
-    const added = server.import_messages("a:1", messages);
+    const added = server.importMessages("a:1", messages);
     await timers.advance(1_000);
     assert.equal(await added, 1);
     assert.deepEqual(asked[1].body, { op: "msg.import", conv: "a:1", messages });
   });
 
   it("sends any command, and reports its error", async () => {
-    const { server, asked } = server_with(
+    const { server, asked } = serverWith(
       { re: 1, ok: { head: 3 } }, refusal(409, "conflict"));
     assert.deepEqual(await server.command("conv.info", { conv: "a:1" }), { head: 3 });
     await assert.rejects(server.command("conv.leave", { conv: "a:1" }),
@@ -118,15 +118,15 @@ describe("a wrong argument of the back end's client", () => {
                    "ann\n", " ", undefined, null, NaN, 7, {}, ["ann"]];
 
   it("is an error in each place of an id, and nothing is sent", async () => {
-    const { server, asked } = server_with();
+    const { server, asked } = serverWith();
     const calls = {
-      as_user: async id => server.as_user(id),
+      asUser: async id => server.asUser(id),
       constructor: async id =>
         new CaucusServer({ url: "http://node", key: "k", user: id }),
-      add_member: id => Promise.any([server.add_member(id, "ann"),
-                                     server.add_member("a:1", id)]),
-      remove_member: id => Promise.any([server.remove_member(id, "ann"),
-                                        server.remove_member("a:1", id)]),
+      addMember: id => Promise.any([server.addMember(id, "ann"),
+                                    server.addMember("a:1", id)]),
+      removeMember: id => Promise.any([server.removeMember(id, "ann"),
+                                       server.removeMember("a:1", id)]),
     };
     // A new method is tried with the id as its first argument.
     const names = Object.getOwnPropertyNames(CaucusServer.prototype)
@@ -139,16 +139,16 @@ describe("a wrong argument of the back end's client", () => {
   });
 
   it("is an error if it is an unknown option, or no JSON", async () => {
-    const { server, asked } = server_with();
-    const ann = server.as_user("ann");
+    const { server, asked } = serverWith();
+    const ann = server.asUser("ann");
     for (const call of [
       () => ann.messages("a:1", { as: "bob" }),
       () => ann.command("conv.info", { as: "bob" }),
       () => server.command("conv.info", { as: undefined }),
       () => server.command("conv.info", { as: "" }),
-      () => server.put_user("ann", { user: "bob" }),
-      () => server.put_user("ann", { disable: true }),
-      () => server.put_conversation("a:1", { conv: "a:2" }),
+      () => server.putUser("ann", { user: "bob" }),
+      () => server.putUser("ann", { disable: true }),
+      () => server.putConversation("a:1", { conv: "a:2" }),
       () => server.command("conv.info", { op: "conv.delete" }),
       () => server.token("ann", { ttl: 60 }),
       () => server.token("ann", { ttl_s: NaN }),
@@ -174,11 +174,11 @@ describe("a wrong argument of the back end's client", () => {
 });
 
 describe("the event feed", () => {
-  const asked_after = asked => asked.map(({ url }) =>
+  const askedAfter = asked => asked.map(({ url }) =>
     new URL(url).searchParams.get("after"));
 
   it("saves where it begins, and each event after it was handled", async () => {
-    const { server, asked } = server_with(
+    const { server, asked } = serverWith(
       { events: [], next: "c0" },
       { events: [{ seq: 1, cursor: "c1" }, { seq: 2, cursor: "c2" }], next: "c3" },
       { events: [{ seq: 3, cursor: "c4" }], next: "c4" });
@@ -189,22 +189,22 @@ describe("the event feed", () => {
         break;
     }
     assert.deepEqual(done, ["c0", 1, "c1", 2, "c2", "c3", 3]);
-    assert.deepEqual(asked_after(asked), [null, "c0", "c3"]);
+    assert.deepEqual(askedAfter(asked), [null, "c0", "c3"]);
   });
 
   it("continues where it was after any failure", async () => {
-    const { server, timers, asked } = server_with(
+    const { server, timers, asked } = serverWith(
       ...Array(50).fill(LOST), refusal(503, "shutting_down"),
       { events: [{ seq: 8, cursor: "c8" }], next: "c8" });
     const next = server.events({ after: "c7", types: ["message", "mark"] }).next();
     await timers.advance(3_600_000);
     assert.equal((await next).value.seq, 8);
-    assert.deepEqual([...new Set(asked_after(asked))], ["c7"]);
+    assert.deepEqual([...new Set(askedAfter(asked))], ["c7"]);
     assert.equal(new URL(asked[0].url).searchParams.get("types"), "message,mark");
   });
 
   it("reports a cursor that is too old", async () => {
-    const { server } = server_with(refusal(410, "cursor_expired"));
+    const { server } = serverWith(refusal(410, "cursor_expired"));
     await assert.rejects(server.events({ after: "old" }).next(),
                          { code: "cursor_expired" });
   });
@@ -219,17 +219,17 @@ describe("a webhook", () => {
   const headers = { "webhook-id": "msg_p5jXN8AQM9LWM0D4loKWxJek",
                     "webhook-timestamp": String(AT_S),
                     "webhook-signature": SIGNATURE };
-  const verify = (change = {}, body = BODY, at_s = AT_S) =>
-    verify_webhook(SECRET, { ...headers, ...change }, body, at_s * 1000);
+  const verify = (change = {}, body = BODY, atS = AT_S) =>
+    verifyWebhook(SECRET, { ...headers, ...change }, body, atS * 1000);
 
   it("is signed as the standard says", async () => {
-    assert.equal(await sign_webhook(
+    assert.equal(await signWebhook(
       SECRET, { id: headers["webhook-id"], timestamp: AT_S }, BODY), SIGNATURE);
     assert.deepEqual(await verify(), { test: 2432232314 });
     assert.deepEqual(await verify({}, new TextEncoder().encode(BODY)),
                      { test: 2432232314 });
-    assert.deepEqual(await verify_webhook(SECRET, new Headers(headers), BODY,
-                                          AT_S * 1000), { test: 2432232314 });
+    assert.deepEqual(await verifyWebhook(SECRET, new Headers(headers), BODY,
+                                         AT_S * 1000), { test: 2432232314 });
   });
 
   it("may have signatures of several keys and kinds", async () => {
@@ -238,8 +238,8 @@ describe("a webhook", () => {
 
   it("cannot be checked with an empty or a short secret", async () => {
     for (const secret of ["", "whsec_", "whsec_!!!!", "whsec_AAAA", undefined, null])
-      for (const call of [verify_webhook(secret, headers, BODY, AT_S * 1000),
-                          sign_webhook(secret, { id: "1", timestamp: 1 }, BODY)])
+      for (const call of [verifyWebhook(secret, headers, BODY, AT_S * 1000),
+                          signWebhook(secret, { id: "1", timestamp: 1 }, BODY)])
         await assert.rejects(call, /secret is empty or malformed/);
   });
 

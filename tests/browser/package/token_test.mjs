@@ -4,15 +4,15 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { CaucusError } from "../../../clients/javascript/caucus.js";
-import { connected, LONG_MS, one_conversation } from "../support/client.mjs";
+import { connected, LONG_MS, oneConversation } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 const DAY_MS = 24 * 3600 * 1000;
 
 /** A fake node whose tokens are valid for `days`. `renewals` has the new tokens
  * that it received. */
-function node_with_tokens(days) {
-  const node = one_conversation(1);
+function nodeWithTokens(days) {
+  const node = oneConversation(1);
   const token_s = days * 24 * 3600;
   const renewals = [];
   node.intercept = ({ op, rid, token }, socket) => {
@@ -29,10 +29,10 @@ function node_with_tokens(days) {
 
 describe("a token that expires", () => {
   it("is replaced in time, on the same connection", async () => {
-    const { node, renewals } = node_with_tokens(7);
+    const { node, renewals } = nodeWithTokens(7);
     let made = 0;
     const { client, timers } = await connected(node, {
-      renew_token: async token => ({ token: `${token}${++made}` }) });
+      renewToken: async token => ({ token: `${token}${++made}` }) });
     const told = [];
     client.on("token", ({ token }) => told.push(token));
     await timers.advance(3.9 * DAY_MS);
@@ -48,9 +48,9 @@ describe("a token that expires", () => {
 
   it("is replaced immediately if it expires soon, but not again and again",
      async () => {
-    const { node, renewals } = node_with_tokens(1);
+    const { node, renewals } = nodeWithTokens(1);
     const { client, timers } = await connected(node, {
-      renew_token: async () => ({ token: "next" }) });
+      renewToken: async () => ({ token: "next" }) });
     await timers.advance(1);
     assert.equal(renewals.length, 1);
     await timers.advance(0.4 * DAY_MS);
@@ -62,13 +62,13 @@ describe("a token that expires", () => {
 
   it("is requested again after a temporary error, but not after a refusal",
      async () => {
-    const { node, renewals } = node_with_tokens(1);
+    const { node, renewals } = nodeWithTokens(1);
     let asked = 0;
     const failures = [new TypeError("fetch failed"),
                       new CaucusError("unavailable", "", { retry: true }),
                       new CaucusError("forbidden")];
     const { client, timers } = await connected(node, {
-      renew_token: async () => { throw failures[asked++]; } });
+      renewToken: async () => { throw failures[asked++]; } });
     await timers.advance(DAY_MS / 2);
     assert.equal(asked, 3);
     assert.deepEqual(renewals, []);
@@ -78,10 +78,10 @@ describe("a token that expires", () => {
   it("is requested again within a second after one failure", async () => {
     for (const fail of [() => { throw new Error("500"); }, async () => ({}),
                         () => Promise.reject(undefined)]) {
-      const { node, renewals } = node_with_tokens(1);
+      const { node, renewals } = nodeWithTokens(1);
       const answers = [fail, async () => ({ token: "next" })];
       const { client, timers } = await connected(node, {
-        renew_token: () => answers.shift()() });
+        renewToken: () => answers.shift()() });
       await timers.advance(1000);
       assert.deepEqual(renewals, ["next"]);
       client.close();
@@ -89,11 +89,11 @@ describe("a token that expires", () => {
   });
 
   it("is requested again with backoff after it has ended", async () => {
-    const node = one_conversation(1);
+    const node = oneConversation(1);
     let asked = 0;
     let renew = () => new Promise(() => {}); // the first call hangs
     const { client, timers } = await connected(node, {
-      renew_token: () => (++asked, renew()) });
+      renewToken: () => (++asked, renew()) });
     client.on("unauthorized", () => assert.fail("it has given up"));
     node.drop(4101);
     const sent = client.send("c", { text: "waits" });
@@ -110,12 +110,12 @@ describe("a token that expires", () => {
   });
 
   it("ends the client if the node refuses each new one", async () => {
-    const node = one_conversation();
+    const node = oneConversation();
     node.intercept = ({ rid }, socket) =>
       (socket.say({ re: rid, err: { code: "bad_token" } }), true);
     let made = 0;
     const { client, timers } = await connected(node, {
-      renew_token: async () => ({ token: `${++made}` }) });
+      renewToken: async () => ({ token: `${++made}` }) });
     let told = 0;
     client.on("unauthorized", () => ++told);
     await timers.advance(10 * LONG_MS);
@@ -123,10 +123,10 @@ describe("a token that expires", () => {
   });
 
   it("is not renewed by a closed client", async () => {
-    const { node } = node_with_tokens(7);
+    const { node } = nodeWithTokens(7);
     let asked = 0;
     const { client, timers } = await connected(node, {
-      renew_token: async () => ({ token: `${++asked}` }) });
+      renewToken: async () => ({ token: `${++asked}` }) });
     client.close();
     await timers.advance(7 * DAY_MS);
     await settled();

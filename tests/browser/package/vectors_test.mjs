@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 
 import { Connection } from "../../../clients/javascript/client/connection.js";
-import { to_json } from "../../../clients/javascript/client/json.js";
+import { toJson } from "../../../clients/javascript/client/json.js";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
 const vectors = name => JSON.parse(readFileSync(
@@ -18,7 +18,7 @@ async function open() {
   let socket;
   const connection = new Connection({
     url: "ws://node/ws", timers: new FakeTimers(),
-    on_event: event => heard.push(event), on_end: () => {},
+    onEvent: event => heard.push(event), onEnd: () => {},
     WebSocket: class {
       constructor() {
         socket = this;
@@ -41,7 +41,7 @@ describe("the examples in tests/vectors", () => {
     assert.ok(good.length > 50);
     for (const { name, json } of good) {
       // Halves of an emoji are replaced before they are sent.
-      const { op, rid, ...fields } = JSON.parse(to_json(JSON.parse(json)));
+      const { op, rid, ...fields } = JSON.parse(toJson(JSON.parse(json)));
       const answer = connection.request(op, fields);
       await settled();
       const frame = JSON.parse(sent.pop());

@@ -5,9 +5,9 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { LIMIT_MS, with_node } from "../support/with_node.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-with_node("what is done to a message", world => {
+withNode("what is done to a message", world => {
   it("both users see an edit, even after a reload",
      { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await world.pair("anna", "ben");
@@ -16,7 +16,7 @@ with_node("what is done to a message", world => {
     await anna.edit("Helo", "Hello");
     for (const person of [anna, ben]) {
       await person.sees("Hello");
-      await person.sees_exactly(["Hello"]);
+      await person.seesExactly(["Hello"]);
       await person.page.getByText("(edited)").waitFor();
     }
     await ben.row(anna.name).getByText("Hello").waitFor();
@@ -36,13 +36,13 @@ with_node("what is done to a message", world => {
     await anna.delete("Too much said");
     const left = ["Message deleted", "This stays"];
     await ben.sees("Message deleted");
-    await ben.sees_exactly(left);
+    await ben.seesExactly(left);
     await anna.sees("Message deleted");
-    await anna.sees_exactly(left);
+    await anna.seesExactly(left);
     await ben.page.reload();
     await ben.connected();
     await ben.sees("This stays");
-    await ben.sees_exactly(left);
+    await ben.seesExactly(left);
     assert.ok(!(await ben.page.content()).includes("Too much"));
     await world.leave(anna, ben);
   });
@@ -53,17 +53,17 @@ with_node("what is done to a message", world => {
     await anna.write("Cake?");
     await ben.sees("Cake?");
     await ben.react("Cake?", "Heart");
-    await anna.sees_reaction("Cake?", `❤️ 1: ${ben.name}`);
+    await anna.seesReaction("Cake?", `❤️ 1: ${ben.name}`);
     await anna.message("Cake?").locator(".reaction").click();
     const both = `❤️ 2: ${anna.name} and ${ben.name}`;
-    await anna.sees_reaction("Cake?", both);
-    await ben.sees_reaction("Cake?", both);
+    await anna.seesReaction("Cake?", both);
+    await ben.seesReaction("Cake?", both);
     await ben.message("Cake?").locator('.reaction[aria-pressed="true"]')
       .click();
-    await anna.sees_reaction("Cake?", `❤️ 1: ${anna.name}`);
+    await anna.seesReaction("Cake?", `❤️ 1: ${anna.name}`);
     await ben.page.reload();
     await ben.connected();
-    await ben.sees_reaction("Cake?", `❤️ 1: ${anna.name}`);
+    await ben.seesReaction("Cake?", `❤️ 1: ${anna.name}`);
     await world.leave(anna, ben);
   });
 
@@ -73,11 +73,11 @@ with_node("what is done to a message", world => {
     await anna.write("one");
     await anna.write("two");
     await ben.sees("two");
-    await anna.sees_tick("two", "read");
+    await anna.seesTick("two", "read");
     await ben.page.goto("about:blank");
     await anna.edit("one", "ONE");
     await anna.react("two", "Party");
-    await anna.sees_reaction("two", `🎉 1: ${anna.name}`);
+    await anna.seesReaction("two", `🎉 1: ${anna.name}`);
     await ben.page.goto(world.node.url);
     await ben.connected();
     await ben.row(anna.name).getByText("two").waitFor();
@@ -85,8 +85,8 @@ with_node("what is done to a message", world => {
     await anna.write("three");
     await ben.row(anna.name).locator(".badge", { hasText: "1" }).waitFor();
     await ben.open(anna.name);
-    await ben.sees_exactly(["ONE", "two", "three"]);
-    await ben.sees_reaction("two", `🎉 1: ${anna.name}`);
+    await ben.seesExactly(["ONE", "two", "three"]);
+    await ben.seesReaction("two", `🎉 1: ${anna.name}`);
     await world.leave(anna, ben);
   });
 
@@ -101,8 +101,8 @@ with_node("what is done to a message", world => {
     await world.node.start();
     await anna.connected();
     await ben.sees("after");
-    await anna.sees_exactly(["after"]);
-    await ben.sees_exactly(["after"]);
+    await anna.seesExactly(["after"]);
+    await ben.seesExactly(["after"]);
     await world.leave(anna, ben);
   });
 });

@@ -5,13 +5,13 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { pair_by_forms, PHONE } from "../support/person.mjs";
-import { LIMIT_MS, with_node } from "../support/with_node.mjs";
+import { pairByForms, PHONE } from "../support/person.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-with_node("two people in two browsers", world => {
+withNode("two people in two browsers", world => {
   it("register, find each other and talk", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await pair_by_forms(world.browser, world.node.url,
-                                            "anna", "ben");
+    const [anna, ben] = await pairByForms(world.browser, world.node.url,
+                                          "anna", "ben");
     await anna.write("Hello Ben");
     await ben.sees("Hello Ben");
     await ben.write("Hello Anna");
@@ -21,26 +21,26 @@ with_node("two people in two browsers", world => {
     assert.equal(await ben.page.locator(".bubble b").count(), 0);
     const all = ["Hello Ben", "Hello Anna",
                  "<b>not bold</b> & https://example.org/"];
-    await anna.sees_exactly(all);
-    await ben.sees_exactly(all);
+    await anna.seesExactly(all);
+    await ben.seesExactly(all);
     await world.leave(anna, ben);
   });
 
   it("see who is online, who types and what was read",
      { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await world.pair("anna", "ben");
-    await anna.sees_status("Online");
+    await anna.seesStatus("Online");
     await Promise.all([ // it is shown only for some seconds
-      ben.begin("I am about to"), anna.sees_status("typing"),
+      ben.begin("I am about to"), anna.seesStatus("typing"),
       anna.page.locator(".typing-bubble").waitFor()]);
     await anna.write("Take your time");
-    await anna.sees_tick("Take your time", "read");
+    await anna.seesTick("Take your time", "read");
     await ben.page.locator("#composer").press("Enter");
     await anna.sees("I am about to");
     await ben.context.close();
-    await anna.sees_status("Last seen");
+    await anna.seesStatus("Last seen");
     await anna.write("Are you gone?");
-    await anna.sees_tick("Are you gone?", "sent");
+    await anna.seesTick("Are you gone?", "sent");
     await anna.leave();
   });
 
@@ -54,18 +54,18 @@ with_node("two people in two browsers", world => {
     await anna.write("third");
     await ben.row(anna.name).locator(".badge", { hasText: "2" }).waitFor();
     await ben.page.waitForFunction(() => document.title.startsWith("(2)"));
-    await anna.sees_tick("third", "delivered");
+    await anna.seesTick("third", "delivered");
     await ben.open(anna.name);
     await ben.page.locator(".divider").waitFor();
     await ben.row(anna.name).locator(".badge").waitFor({ state: "detached" });
-    await anna.sees_tick("third", "read");
+    await anna.seesTick("third", "read");
     await world.leave(anna, ben);
   });
 
   it("can create a group of three with a title", { timeout: LIMIT_MS }, async () => {
     const people = await world.people("anna", "ben", "clara");
     const [anna, ben, clara] = people;
-    await anna.start_conversation([ben.name, clara.name], "Lisbon trip");
+    await anna.startConversation([ben.name, clara.name], "Lisbon trip");
     await anna.write("Who is in?");
     for (const person of [ben, clara]) {
       await person.open("Lisbon trip");
@@ -73,8 +73,8 @@ with_node("two people in two browsers", world => {
       await person.write(`${person.name} is`);
       await anna.sees(`${person.name} is`);
     }
-    await anna.sees_status("3 members, 3 online");
-    await anna.sees_tick("Who is in?", "read");
+    await anna.seesStatus("3 members, 3 online");
+    await anna.seesTick("Who is in?", "read");
     await world.leave(...people);
   });
 
@@ -86,18 +86,18 @@ with_node("two people in two browsers", world => {
     await world.node.kill();
     await anna.disconnected();
     await anna.write("written while it was down");
-    await anna.sees_tick("written while it was down", "waiting");
+    await anna.seesTick("written while it was down", "waiting");
     await world.node.start();
     await anna.connected();
     await ben.sees("written while it was down");
     await ben.write("after");
     await anna.sees("after");
     const all = ["before", "written while it was down", "after"];
-    await anna.sees_exactly(all);
-    await ben.sees_exactly(all);
+    await anna.seesExactly(all);
+    await ben.seesExactly(all);
     await ben.page.reload();
     await ben.connected();
-    await ben.sees_exactly(all);
+    await ben.seesExactly(all);
     await world.leave(anna, ben);
   });
 
@@ -114,8 +114,8 @@ with_node("two people in two browsers", world => {
       }
     }
     await ben.sees(all.at(-1));
-    await anna.sees_exactly(all);
-    await ben.sees_exactly(all);
+    await anna.seesExactly(all);
+    await ben.seesExactly(all);
     await world.leave(anna, ben);
   });
 
@@ -124,15 +124,15 @@ with_node("two people in two browsers", world => {
     const [anna, ben] = await world.pair("anna", "ben");
     await anna.write("one");
     await ben.sees("one");
-    await cut_off(ben);
+    await cutOff(ben);
     const missed = Array.from({ length: 12 }, (_, i) => `missed ${i}`);
     for (const text of missed)
       await anna.write(text);
-    await anna.sees_tick("missed 11", "sent");
+    await anna.seesTick("missed 11", "sent");
     await restore(ben);
     await ben.sees("missed 11");
-    await ben.sees_exactly(["one", ...missed]);
-    await anna.sees_tick("missed 11", "read");
+    await ben.seesExactly(["one", ...missed]);
+    await anna.seesTick("missed 11", "read");
     await world.leave(anna, ben);
   });
 
@@ -146,9 +146,9 @@ with_node("two people in two browsers", world => {
     await ben.connected();
     await ben.sees(`line ${total}`);
     assert.ok((await ben.texts()).length < total, "a page, not everything");
-    await scroll_to_start(ben);
+    await scrollToStart(ben);
     const expected = Array.from({ length: total }, (_, i) => `line ${i + 1}`);
-    await ben.sees_exactly(expected);
+    await ben.seesExactly(expected);
     await ben.page.getByLabel("Go to the newest message").click();
     await ben.page.locator(".jump:not(.shown)").waitFor({ state: "attached" });
     await world.leave(anna, ben);
@@ -162,18 +162,18 @@ with_node("two people in two browsers", world => {
     await anna.choose("Log out");
     await anna.knock("wrong one");
     await anna.page.getByText("Unknown name or wrong password.").waitFor();
-    await anna.log_in();
+    await anna.logIn();
     await anna.page.reload(); // the page has stored the new session
     await anna.connected();
     await anna.open(ben.name);
-    await anna.sees_exactly(["still here?"]);
+    await anna.seesExactly(["still here?"]);
     await world.leave(anna, ben);
   });
 });
 
 /** Takes the browser offline. The page gets the event and checks its
  * connection, which does not answer. */
-async function cut_off(person) {
+async function cutOff(person) {
   await person.context.setOffline(true);
   // The browser's own event may come before Chromium stops the traffic. An
   // answer would then still arrive, and the page would stay online.
@@ -205,16 +205,16 @@ async function fill(person, count) {
 
 /** Scrolls up to the first message, page by page. The message at the top must
  * stay in its place each time. */
-async function scroll_to_start({ page }) {
+async function scrollToStart({ page }) {
   const start = page.locator(".history-start", { hasText: "beginning" });
   while (await start.count() === 0) {
-    const drift = await page.evaluate(scroll_up_once);
+    const drift = await page.evaluate(scrollUpOnce);
     assert.ok(drift < 2, `the reader's place moved by ${drift} pixels`);
   }
 }
 
 /** Runs in the page. Returns by how many pixels the top message moved. */
-async function scroll_up_once() {
+async function scrollUpOnce() {
   const scroller = document.querySelector(".scroller");
   const list = scroller.querySelector(".messages");
   const start = scroller.querySelector(".history-start");

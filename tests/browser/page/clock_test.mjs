@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { it } from "node:test";
 
 import { Person } from "../support/person.mjs";
-import { LIMIT_MS, with_node } from "../support/with_node.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const DAY_MS = 24 * 3600 * 1000;
 const WEB = new URL("../../../web/", import.meta.url);
@@ -17,10 +17,10 @@ it("no file of the page reads the browser's date, except for its drafts", () => 
     .flatMap(folder => readdirSync(new URL(folder, WEB)).map(name => folder + name))
     .filter(path => path.endsWith(".js")
       && /Date\.now|new Date\(\)/.test(readFileSync(new URL(path, WEB), "utf8")));
-  assert.deepEqual(readers, ["written.js"]); // use `client.node_time()`
+  assert.deepEqual(readers, ["written.js"]); // use `client.nodeTime()`
 });
 
-with_node("a browser whose clock is wrong", world => {
+withNode("a browser whose clock is wrong", world => {
   for (const days of [8, -8])
     it(`by ${days} days stays logged in, and shows the node's times`,
        { timeout: LIMIT_MS }, async () => {
@@ -33,7 +33,7 @@ with_node("a browser whose clock is wrong", world => {
           const { now } = Date;
           Date.now = () => now() + offset;
         }, days * DAY_MS) });
-      await wrong.log_in();
+      await wrong.logIn();
       await wrong.page.reload();
       await wrong.connected();
       await wrong.sees("Hello");

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 
 import { Caucusd } from "../support/caucusd.mjs";
-import { launch_browser, Person } from "../support/person.mjs";
+import { launchBrowser, Person } from "../support/person.mjs";
 
 const CAUCUSD = process.env.CAUCUSD;
 const LIMIT_MS = 600_000;
@@ -19,7 +19,7 @@ let node;
 let browser;
 
 /** Makes a token like `caucus admin token` (decisions/0010-admin-tokens.md). */
-async function admin_token() {
+async function adminToken() {
   const part = object =>
     Buffer.from(JSON.stringify(object)).toString("base64url");
   const now = Math.floor(Date.now() / 1000);
@@ -63,7 +63,7 @@ describe("the status page", {
 }, () => {
   before(async () => {
     node = await Caucusd.start(CAUCUSD);
-    browser = await launch_browser();
+    browser = await launchBrowser();
   });
   after(async () => {
     await browser?.close();
@@ -74,7 +74,7 @@ describe("the status page", {
     const { person, page, card, enter, sees } = await arrive();
     await enter("rubbish");
     await page.locator(".problem", { hasText: /\w/ }).waitFor();
-    await enter(await admin_token());
+    await enter(await adminToken());
     await sees("all groups settled");
     await card(0).getByText("65 of 65").waitFor();
     await page.reload();

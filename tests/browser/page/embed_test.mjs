@@ -15,7 +15,7 @@ import WebSocket from "ws";
 
 import { CaucusClient } from "../../../web/caucus.js";
 import { Caucusd } from "../support/caucusd.mjs";
-import { launch_browser, Person } from "../support/person.mjs";
+import { launchBrowser, Person } from "../support/person.mjs";
 import { Site } from "../support/site.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
@@ -27,7 +27,7 @@ const TOKEN_S = 20;
 
 const encode = part => Buffer.from(JSON.stringify(part)).toString("base64url");
 
-function token_for(user) {
+function tokenFor(user) {
   const now = Math.floor(Date.now() / 1000);
   const text = [{ alg: "HS256", typ: "JWT" },
                 { iss: "shop", aud: "chat", sub: user, iat: now,
@@ -49,7 +49,7 @@ async function ask([url, options]) {
 }
 
 /** Runs in a page. Returns whether a WebSocket opens. */
-function opens_socket(url) {
+function opensSocket(url) {
   return new Promise(resolve => {
     const socket = new WebSocket(url);
     socket.onopen = () => {
@@ -62,7 +62,7 @@ function opens_socket(url) {
 
 /** Runs in a page: shows `url` in a frame. Returns what the frame has said when
  * it is loaded. */
-function show_frame(url) {
+function showFrame(url) {
   return new Promise(resolve => {
     const said = [];
     addEventListener("message", ({ data }) => said.push(data));
@@ -76,8 +76,8 @@ function show_frame(url) {
 /** A client of this user outside the browser. Resolves when it is ready. */
 async function connect(node, user) {
   const client = new CaucusClient({
-    url: `${node.url.replace("http", "ws")}ws`, token: token_for(user),
-    WebSocket, renew_token: async () => ({ token: token_for(user) }) });
+    url: `${node.url.replace("http", "ws")}ws`, token: tokenFor(user),
+    WebSocket, renewToken: async () => ({ token: tokenFor(user) }) });
   const ready = new Promise(resolve => client.on("ready", resolve));
   client.connect();
   await ready;
@@ -113,7 +113,7 @@ describe("pages of other sites", {
       "--allow-origin", friend.origin,
       "--jwt-issuer", `issuer=shop,audience=chat,secret=${secret}`]);
     closed = await Caucusd.start(CAUCUSD);
-    browser = await launch_browser();
+    browser = await launchBrowser();
   });
   after(async () => {
     await browser?.close();
@@ -132,7 +132,7 @@ describe("pages of other sites", {
 
   it("an allowed page can use HTTP and read errors", () =>
     visit(friend, async page => {
-      const headers = { "Authorization": `Bearer ${token_for("ann")}`,
+      const headers = { "Authorization": `Bearer ${tokenFor("ann")}`,
                         "Content-Type": "application/json" };
       const asked = (path, options) =>
         page.evaluate(ask, [`${node.url}${path}`, options]);
@@ -150,7 +150,7 @@ describe("pages of other sites", {
   it("an allowed page can open a WebSocket", () =>
     visit(friend, async page => {
       const url = `${node.url.replace("http", "ws")}ws`;
-      assert.equal(await page.evaluate(opens_socket, url), true);
+      assert.equal(await page.evaluate(opensSocket, url), true);
     }));
 
   it("endpoints for operators stay closed to an allowed page", () =>
@@ -167,12 +167,12 @@ describe("pages of other sites", {
           assert.equal(await page.evaluate(ask, [`${other.url}${path}`]),
                        "blocked");
         assert.equal(await page.evaluate(ask, [`${other.url}api/v1/sync`, {
-          headers: { Authorization: `Bearer ${token_for("ann")}` } }]),
+          headers: { Authorization: `Bearer ${tokenFor("ann")}` } }]),
                      "blocked");
         const url = `${other.url.replace("http", "ws")}ws`;
-        assert.equal(await page.evaluate(opens_socket, url), false);
+        assert.equal(await page.evaluate(opensSocket, url), false);
         assert.deepEqual(await page.evaluate(
-          show_frame, `${other.url}embed.html#conv=a:1`), []);
+          showFrame, `${other.url}embed.html#conv=a:1`), []);
       });
   });
 
@@ -192,22 +192,22 @@ describe("pages of other sites", {
     const { conv } = await ben.create({ kind: "direct", members: ["ann"] });
     await ben.send(conv, { text: "Hello Ann" });
     await publish(conv);
-    const has_read = new Promise(resolve => ben.on("mark", ({ user, read }) =>
+    const hasRead = new Promise(resolve => ben.on("mark", ({ user, read }) =>
       user === "ann" && read > 0 && resolve()));
     let renew; // called when the frame asks after its first token has expired
-    const is_renewed = new Promise(resolve => { renew = resolve; });
+    const isRenewed = new Promise(resolve => { renew = resolve; });
     const start = Date.now();
     const ann = await Person.arrive(browser, friend.origin, "ann", {
       before: page => page.exposeFunction("fetch_chat_token", () => {
         if (Date.now() - start > TOKEN_S * 1000)
           renew();
-        return token_for("ann");
+        return tokenFor("ann");
       }) });
     const frame = ann.page.frameLocator("#chat");
     const shown = text => frame.locator(".bubble .text", { hasText: text })
       .waitFor();
     await shown("Hello Ann");
-    await has_read;
+    await hasRead;
     const write = async text => {
       const heard = hear(ben, text);
       await frame.locator("#composer").fill(text);
@@ -215,7 +215,7 @@ describe("pages of other sites", {
       await heard;
     };
     await write("Hello Ben");
-    await is_renewed;
+    await isRenewed;
     await write("Are you still there?");
     await ben.send(conv, { text: "Sure" });
     await shown("Sure");
@@ -232,12 +232,12 @@ describe("pages of other sites", {
     let user = "ada";
     const person = await Person.arrive(browser, friend.origin, user, {
       before: page => page.exposeFunction("fetch_chat_token",
-                                          () => token_for(user)) });
+                                          () => tokenFor(user)) });
     const frame = person.page.frameLocator("#chat");
     const composer = frame.locator("#composer");
     const tell = message => person.page.evaluate(
       data => frames[0].postMessage(data, "*"), message);
-    const log_in = name => tell({ caucus: "token", token: token_for(user = name) });
+    const logIn = name => tell({ caucus: "token", token: tokenFor(user = name) });
     /** Writes a message. Returns its author. */
     const write = async text => {
       const heard = hear(cleo, text);
@@ -249,7 +249,7 @@ describe("pages of other sites", {
     assert.equal(await write("one"), "ada");
     await composer.fill("a draft of Ada");
     const old = await composer.elementHandle();
-    await log_in("bob");
+    await logIn("bob");
     await old.waitForElementState("hidden");
     assert.equal(await composer.inputValue(), "");
     assert.equal(await write("two"), "bob");
@@ -257,7 +257,7 @@ describe("pages of other sites", {
     await tell({ caucus: "logout" });
     await frame.getByText("You are logged out.").waitFor();
     assert.equal(await frame.locator(".bubble").count(), 0);
-    await log_in("bob");
+    await logIn("bob");
     assert.equal(await composer.inputValue(), "");
     assert.equal(await write("three"), "bob");
     for (const client of [...clients, cleo])
@@ -272,20 +272,20 @@ describe("pages of other sites", {
     page.on("websocket", socket => socket.on(
       "framesent", ({ payload }) => sent.push(String(payload))));
     const good = [];
-    const bad = token_for("eve");
+    const bad = tokenFor("eve");
     let admit;
     const admitted = new Promise(resolve => { admit = resolve; });
     let asked;
-    const is_asked = new Promise(resolve => { asked = resolve; });
+    const isAsked = new Promise(resolve => { asked = resolve; });
     await page.exposeFunction("fetch_chat_token", async () => {
       asked();
       await admitted;
-      good.push(token_for("ann"));
+      good.push(tokenFor("ann"));
       return good.at(-1);
     });
     await page.goto(friend.origin);
-    await is_asked;
-    await page.evaluate(show_frame, stranger.origin);
+    await isAsked;
+    await page.evaluate(showFrame, stranger.origin);
     const other = page.frames().find(
       frame => frame.url().startsWith(stranger.origin));
     await other.evaluate(token => parent.frames[0].postMessage(

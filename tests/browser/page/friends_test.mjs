@@ -5,13 +5,13 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { LIMIT_MS, with_node } from "../support/with_node.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-with_node("users who know each other", world => {
+withNode("users who know each other", world => {
   it("can mention each other, and users who were away see it",
      { timeout: LIMIT_MS }, async () => {
     const [anna, ben, clara] = await world.people("anna", "ben", "clara");
-    await anna.start_conversation([ben.name, clara.name], "Lunch");
+    await anna.startConversation([ben.name, clara.name], "Lunch");
     await ben.open("Lunch");
     await clara.page.goto("about:blank");
     await ben.begin(`Ask @${clara.name.slice(0, 2)}`);
@@ -55,7 +55,7 @@ with_node("users who know each other", world => {
     await field.fill(ben.name);
     await field.press("Enter");
     await row.getByText("Online").waitFor();
-    await ben.choose_status("Away");
+    await ben.chooseStatus("Away");
     await row.getByText("Away").waitFor();
     await ben.page.goto("about:blank");
     await row.getByText("Last seen").waitFor();

@@ -5,108 +5,108 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { LIMIT_MS, with_node } from "../support/with_node.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 /** Waits until the page has told the user `text`. It is shown for 6 s, which may
  * be over already. */
-function was_told({ page }, text) {
+function wasTold({ page }, text) {
   return page.locator(".toast", { hasText: text }).waitFor({ state: "attached" });
 }
 
 /** Anna and Ben have a group, and both have it open. Clara is not a member. */
-async function group_of_two(world) {
+async function groupOfTwo(world) {
   const [anna, ben, clara] = await world.people("anna", "ben", "clara");
-  await anna.start_conversation([ben.name], "Lunch");
+  await anna.startConversation([ben.name], "Lunch");
   await anna.write("Where?");
   await ben.open("Lunch");
   await ben.sees("Where?");
   return [anna, ben, clara];
 }
 
-with_node("a group", world => {
+withNode("a group", world => {
   it("can have new members, who can read the earlier messages",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await group_of_two(world);
-    await (await anna.open_group()).getByLabel("Add people").fill(clara.name);
+    const [anna, ben, clara] = await groupOfTwo(world);
+    await (await anna.openGroup()).getByLabel("Add people").fill(clara.name);
     await anna.page.getByRole("button", { name: "Add", exact: true }).click();
     await anna.member(clara.name).waitFor();
-    await anna.close_group();
-    await anna.sees_notice(`You added ${clara.name}`);
-    await ben.sees_notice(`${anna.name} added ${clara.name}`);
+    await anna.closeGroup();
+    await anna.seesNotice(`You added ${clara.name}`);
+    await ben.seesNotice(`${anna.name} added ${clara.name}`);
     await clara.row("Lunch").waitFor();
     assert.equal(await clara.row("Lunch").locator(".badge").count(), 0);
     await clara.open("Lunch");
-    await clara.sees_exactly(["Where?"]);
+    await clara.seesExactly(["Where?"]);
     await clara.write("Hi all");
     await ben.sees("Hi all");
-    await anna.sees_status("3 members");
-    await anna.sees_tick("Where?", "read");
+    await anna.seesStatus("3 members");
+    await anna.seesTick("Where?", "read");
     await world.leave(anna, ben, clara);
   });
 
   it("can remove members, who then see nothing of it",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await group_of_two(world);
-    const dialog = await anna.open_group();
+    const [anna, ben, clara] = await groupOfTwo(world);
+    const dialog = await anna.openGroup();
     await dialog.getByRole("button", { name: `Remove ${ben.name}` }).click();
     await anna.confirm("Remove");
     await anna.member(ben.name).waitFor({ state: "detached" });
-    await anna.close_group();
-    await was_told(ben, "You are no longer in “Lunch”.");
+    await anna.closeGroup();
+    await wasTold(ben, "You are no longer in “Lunch”.");
     await ben.row("Lunch").waitFor({ state: "detached" });
-    await anna.sees_notice(`You removed ${ben.name}`);
+    await anna.seesNotice(`You removed ${ben.name}`);
     await anna.write("Only me here");
-    await anna.sees_tick("Only me here", "sent");
+    await anna.seesTick("Only me here", "sent");
     await ben.page.reload();
     await ben.connected();
     assert.equal(await ben.row("Lunch").count(), 0);
     await ben.page.getByText("You are not in this conversation").waitFor();
     await ben.page.getByRole("button", { name: "Join" })
       .filter({ visible: true }).click();
-    await was_told(ben, /\w/);
+    await wasTold(ben, /\w/);
     await world.leave(anna, ben, clara);
   });
 
   it("needs an owner, who can make another one and leave",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await group_of_two(world);
-    const dialog = await anna.open_group();
-    const leave_group = async () => {
+    const [anna, ben, clara] = await groupOfTwo(world);
+    const dialog = await anna.openGroup();
+    const leaveGroup = async () => {
       await dialog.getByRole("button", { name: "Leave group" }).click();
       await anna.confirm("Leave");
     };
-    await leave_group();
+    await leaveGroup();
     await dialog.getByText("A group needs an owner").waitFor();
     await dialog.getByLabel(`Role of ${ben.name}`).selectOption("owner");
-    await ben.sees_notice(`${anna.name} made you an owner`);
-    await leave_group();
+    await ben.seesNotice(`${anna.name} made you an owner`);
+    await leaveGroup();
     await dialog.waitFor({ state: "hidden" });
     await anna.row("Lunch").waitFor({ state: "detached" });
-    await ben.sees_notice(`${anna.name} left`);
-    await ben.sees_status("1 member");
-    await ben.open_group();
+    await ben.seesNotice(`${anna.name} left`);
+    await ben.seesStatus("1 member");
+    await ben.openGroup();
     await ben.page.getByLabel("Title", { exact: true }).fill("Dinner");
     await ben.page.getByRole("button", { name: "Save" }).click();
-    await ben.close_group();
+    await ben.closeGroup();
     await ben.row("Dinner").waitFor();
     await world.leave(anna, ben, clara);
   });
 
   it("lets an admin do what the role allows", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await group_of_two(world);
-    await ben.open_group();
+    const [anna, ben, clara] = await groupOfTwo(world);
+    await ben.openGroup();
     assert.equal(await ben.page.getByLabel("Add people")
       .filter({ visible: true }).count(), 0);
-    await anna.open_group();
+    await anna.openGroup();
     await anna.page.getByLabel(`Role of ${ben.name}`).selectOption("admin");
     await ben.page.getByLabel("Add people").fill(clara.name);
     await ben.page.getByRole("button", { name: "Add", exact: true }).click();
     await ben.member(clara.name).waitFor();
     await anna.member(clara.name).waitFor();
     assert.equal(await ben.page.getByLabel(`Remove ${anna.name}`).count(), 0);
-    await ben.close_group();
-    await anna.close_group();
-    await anna.sees_notice(`You made ${ben.name} an admin`);
+    await ben.closeGroup();
+    await anna.closeGroup();
+    await anna.seesNotice(`You made ${ben.name} an admin`);
     await anna.write("not for long");
     await ben.sees("not for long");
     await ben.delete("not for long");
@@ -116,24 +116,24 @@ with_node("a group", world => {
 
   it("can be joined by its link if it is open, and can get a new title",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await group_of_two(world);
+    const [anna, ben, clara] = await groupOfTwo(world);
     const link = anna.page.url();
     await clara.page.goto(link);
     const join = clara.page.getByRole("button", { name: "Join" })
       .filter({ visible: true });
     await join.click();
-    await was_told(clara, /\w/);
-    const dialog = await anna.open_group();
+    await wasTold(clara, /\w/);
+    const dialog = await anna.openGroup();
     await dialog.getByLabel("Anyone with the link can join").check();
-    await ben.sees_notice(
+    await ben.seesNotice(
       `${anna.name} changed the group: “Lunch”, open to everyone`);
     await join.click();
     await clara.sees("Where?");
-    await ben.sees_notice(`${clara.name} joined`);
+    await ben.seesNotice(`${clara.name} joined`);
     await dialog.getByLabel("Title", { exact: true }).fill("Picnic");
     await dialog.getByRole("button", { name: "Save" }).click();
     for (const person of [ben, clara]) {
-      await person.sees_notice(`${anna.name} named the group “Picnic”`);
+      await person.seesNotice(`${anna.name} named the group “Picnic”`);
       await person.row("Picnic").waitFor();
       await person.page.locator(".chat-title", { hasText: "Picnic" }).waitFor();
     }
@@ -146,13 +146,13 @@ with_node("a group", world => {
   });
 
   it("shows the status that each member has chosen", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await group_of_two(world);
-    await anna.sees_status("2 members, 2 online");
-    await ben.choose_status("Do not disturb");
-    await anna.sees_status("2 members, 1 online");
-    await anna.open_group();
+    const [anna, ben, clara] = await groupOfTwo(world);
+    await anna.seesStatus("2 members, 2 online");
+    await ben.chooseStatus("Do not disturb");
+    await anna.seesStatus("2 members, 1 online");
+    await anna.openGroup();
     await anna.member(ben.name).getByText("Do not disturb").waitFor();
-    await ben.choose_status("Invisible");
+    await ben.chooseStatus("Invisible");
     await anna.member(ben.name).getByText(/Last seen|Offline/).waitFor();
     await world.leave(anna, ben, clara);
   });

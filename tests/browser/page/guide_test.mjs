@@ -14,8 +14,8 @@ import { createInterface } from "node:readline";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 
-import { Caucusd, free_port } from "../support/caucusd.mjs";
-import { launch_browser, Person } from "../support/person.mjs";
+import { Caucusd, freePort } from "../support/caucusd.mjs";
+import { launchBrowser, Person } from "../support/person.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
 const { CAUCUSD } = process.env;
@@ -30,20 +30,20 @@ describe("docs/guides/embed.md", {
   const programs = [];
   const secrets = {}; // the guide's environment variables
   let port; // of the shop
-  let hook_port;
+  let hookPort;
   let node;
   let browser;
 
   /** Replaces the ports of the guide by those of this test. */
-  const here_and_now = text => text.replaceAll("8080", node.port)
-    .replaceAll("3000", port).replaceAll("3001", hook_port);
+  const hereAndNow = text => text.replaceAll("8080", node.port)
+    .replaceAll("3000", port).replaceAll("3001", hookPort);
 
   /** Runs a command of the guide that sets this variable. */
   function set(name) {
     const [, command] = new RegExp(
       `export ${name}=.*caucus (admin .*) --data`).exec(GUIDE);
     secrets[name] = execFileSync(join(dirname(CAUCUSD), "caucus"), [
-      ...here_and_now(command).split(" "), "--data", node.folder,
+      ...hereAndNow(command).split(" "), "--data", node.folder,
       "--url", `http://127.0.0.1:${node.port}`], { encoding: "utf8" }).trim();
   }
 
@@ -51,7 +51,7 @@ describe("docs/guides/embed.md", {
   function write(name) {
     const [, text] = new RegExp(
       `\`\`\`\\w+\n((?://|<!--) ${name}.*?)\`\`\``, "s").exec(GUIDE);
-    writeFileSync(join(folder, name), here_and_now(text));
+    writeFileSync(join(folder, name), hereAndNow(text));
   }
 
   /** Starts a program of the guide. Returns the lines that it prints. */
@@ -70,11 +70,11 @@ describe("docs/guides/embed.md", {
   };
 
   before(async () => {
-    port = await free_port();
-    hook_port = await free_port();
+    port = await freePort();
+    hookPort = await freePort();
     node = await Caucusd.start(CAUCUSD, [
       "--allow-origin", `http://localhost:${port}`, "--push-private"]);
-    browser = await launch_browser();
+    browser = await launchBrowser();
     mkdirSync(join(folder, "node_modules"));
     symlinkSync(here("../../../clients/javascript"),
                 join(folder, "../node_modules/caucus-chat"));
@@ -101,9 +101,9 @@ describe("docs/guides/embed.md", {
     });
     write("chat.html");
     run("shop.mjs");
-    const page_url = `http://localhost:${port}/chat.html`;
-    await until(() => fetch(page_url).then(({ ok }) => ok, () => false));
-    const ann = await Person.arrive(browser, page_url, "ann");
+    const pageUrl = `http://localhost:${port}/chat.html`;
+    await until(() => fetch(pageUrl).then(({ ok }) => ok, () => false));
+    const ann = await Person.arrive(browser, pageUrl, "ann");
     const sees = text => ann.page.locator("li", { hasText: text }).waitFor();
     await sees("shop: Your parcel has left.");
     await ann.page.locator("input").fill("Thank you!");

@@ -6,23 +6,23 @@ import { it } from "node:test";
 
 import { caucus } from "../../process/lib/caucus.mjs";
 import { PASSWORD, Person } from "../support/person.mjs";
-import { LIMIT_MS, with_node } from "../support/with_node.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const NEW_PASSWORD = "battery staple 8";
 const ENDED = "Your session has ended. Please log in again.";
 
 /** Logs the same user in on another device. */
-async function another_device(world, person) {
+async function anotherDevice(world, person) {
   const other = await Person.arrive(world.browser, world.node.url, person.name);
-  await other.log_in();
+  await other.logIn();
   return other;
 }
 
-with_node("the user's own account", world => {
+withNode("the user's own account", world => {
   it("can get a new password: this page stays logged in, other devices do not",
      { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await world.pair("anna", "ben");
-    const phone = await another_device(world, anna);
+    const phone = await anotherDevice(world, anna);
     const tab = await anna.context.newPage();
     await tab.goto(anna.page.url());
     await tab.locator("#composer").waitFor();
@@ -46,7 +46,7 @@ with_node("the user's own account", world => {
     await anna.sees("Still here");
     await phone.knock(PASSWORD);
     await phone.page.getByText("Unknown name or wrong password.").waitFor();
-    await phone.log_in(NEW_PASSWORD);
+    await phone.logIn(NEW_PASSWORD);
     await tab.close();
     await world.leave(anna, ben, phone);
   });
@@ -58,26 +58,26 @@ with_node("the user's own account", world => {
     for (const id of ids) {
       const { text } = await caucus("admin", "invite", id, "--data", world.node.folder);
       const invited = await arrive(id, `#invitation=${text.trim()}`);
-      await invited.log_in(`the password of ${id}`);
+      await invited.logIn(`the password of ${id}`);
       await invited.leave();
     }
     const [bob, dora] = [await arrive("Bob"), await arrive(ids[2])];
-    await bob.log_in("the password of Bob");
-    await dora.log_in(`the password of ${ids[2]}`);
-    await dora.start_conversation(["Bob"]);
+    await bob.logIn("the password of Bob");
+    await dora.logIn(`the password of ${ids[2]}`);
+    await dora.startConversation(["Bob"]);
     await dora.write("For the capital one");
     await bob.open(ids[2]);
     await bob.sees("For the capital one");
     const phone = await arrive("Bob"); // its keyboard has made the capital
-    await phone.log_in("the password of bob");
-    await phone.start_conversation(["Dora@shop.example"]);
+    await phone.logIn("the password of bob");
+    await phone.startConversation(["Dora@shop.example"]);
     await world.leave(bob, dora, phone);
   });
 
   it("can be logged out everywhere, after a question",
      { timeout: LIMIT_MS }, async () => {
     const [anna] = await world.people("anna");
-    const phone = await another_device(world, anna);
+    const phone = await anotherDevice(world, anna);
     await anna.choose("Log out everywhere");
     await anna.confirm("Cancel");
     await anna.connected();
@@ -86,7 +86,7 @@ with_node("the user's own account", world => {
     await anna.page.getByText("Welcome back").waitFor();
     await phone.page.getByText(ENDED).waitFor();
     await anna.page.reload();
-    await anna.log_in();
+    await anna.logIn();
     await world.leave(anna, phone);
   });
 });

@@ -5,35 +5,35 @@ import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, it } from "node:test";
 
 import { FakeNode } from "../support/fake_node.mjs";
-import { arrive_at } from "../support/fake_page.mjs";
-import { chromium_is_here, launch_browser, PHONE } from "../support/person.mjs";
+import { arriveAt } from "../support/fake_page.mjs";
+import { chromiumIsHere, launchBrowser, PHONE } from "../support/person.mjs";
 
 const LIMIT_MS = 600_000;
 
 let browser;
 let node;
 
-async function anna_at(options = {}) {
-  const anna = await arrive_at(node, browser, options);
+async function annaAt(options = {}) {
+  const anna = await arriveAt(node, browser, options);
   await anna.connected();
   return anna;
 }
 
 describe("contacts on the page", {
-  skip: chromium_is_here() ? false : "needs Chromium",
+  skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
-  before(async () => { browser = await launch_browser(); });
+  before(async () => { browser = await launchBrowser(); });
   after(() => browser?.close());
   beforeEach(() => {
     node = new FakeNode();
-    node.add_conversation("d", 1);
+    node.addConversation("d", 1);
     node.contacts.add("clara");
     node.contacts.add("dora");
   });
 
   it("can be added and removed with the keyboard", { timeout: LIMIT_MS },
      async () => {
-    const anna = await anna_at();
+    const anna = await annaAt();
     const { page } = anna;
     await page.getByRole("button", { name: "Contacts" }).press("Enter");
     const dialog = page.getByRole("dialog", { name: "Contacts" });
@@ -62,7 +62,7 @@ describe("contacts on the page", {
   it("report a user whom the node does not know", { timeout: LIMIT_MS }, async () => {
     node.intercept = ({ op, rid }, socket) => op === "contact.add"
       && (socket.say({ re: rid, err: { code: "user_not_found" } }), true);
-    const anna = await anna_at();
+    const anna = await annaAt();
     await anna.page.getByRole("button", { name: "Contacts" }).click();
     await anna.page.getByLabel("Add a contact").fill("nobody");
     await anna.page.getByLabel("Add a contact").press("Enter");
@@ -74,7 +74,7 @@ describe("contacts on the page", {
   it("can start a conversation, and fit on a phone", { timeout: LIMIT_MS }, async () => {
     node.intercept = ({ op, rid }, socket) => op === "conv.create"
       && (socket.say({ re: rid, ok: { conv: "d", created: false } }), true);
-    const anna = await anna_at({ viewport: PHONE, hasTouch: true });
+    const anna = await annaAt({ viewport: PHONE, hasTouch: true });
     const { page } = anna;
     await page.getByRole("button", { name: "Contacts" }).tap();
     const wide = await page.evaluate(() => document.querySelector(
@@ -90,7 +90,7 @@ describe("contacts on the page", {
 
   it("can be added and removed at the top of a conversation",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await anna_at({ hash: "#/c/d" });
+    const anna = await annaAt({ hash: "#/c/d" });
     const keep = anna.page.getByRole("button", { name: "Keep as a contact" });
     for (const kept of [true, false]) {
       await keep.and(anna.page.locator(`[aria-pressed="${!kept}"]`)).click();
@@ -102,13 +102,13 @@ describe("contacts on the page", {
 
   it("are not watched, but other members of a large group are, while they are on screen",
      { timeout: LIMIT_MS }, async () => {
-    const group = node.add_conversation("g", 1, { kind: "group", title: "All" });
+    const group = node.addConversation("g", 1, { kind: "group", title: "All" });
     const names = ["clara", ...Array.from({ length: 150 },
                                           (_, i) => `user${1000 + i}`)];
     group.people = new Map(["anna", ...names].map(name => [name, "member"]));
-    const anna = await anna_at({ hash: "#/c/g" });
+    const anna = await annaAt({ hash: "#/c/g" });
     const asked = () => node.heard.filter(({ op }) => op === "presence.watch");
-    const dialog = await anna.open_group();
+    const dialog = await anna.openGroup();
     await until(() => node.watched.has("user1000"));
     assert.ok(!node.watched.has("anna") && !node.watched.has("clara"));
     assert.ok(node.watched.size < 30, `${node.watched.size}`);
@@ -119,7 +119,7 @@ describe("contacts on the page", {
     await until(() => node.watched.has("user1100")
                 && !node.watched.has("user1000"));
     assert.ok(asked().length < 10);
-    await anna.close_group();
+    await anna.closeGroup();
     await dialog.waitFor({ state: "hidden" });
     await until(() => node.watched.size === 0);
     await anna.leave();

@@ -5,19 +5,19 @@ import { test } from "node:test";
 
 import { Importer, redisOfCase } from "../../process/lib/importer.mjs";
 import { password } from "../../process/lib/node.mjs";
-import { chromium_is_here, launch_browser, Person } from "../support/person.mjs";
+import { chromiumIsHere, launchBrowser, Person } from "../support/person.mjs";
 
 test("redis-capital-name: Bob logs in with his old password", {
-  skip: chromium_is_here() ? false : "needs Chromium",
+  skip: chromiumIsHere() ? false : "needs Chromium",
 }, async () => {
   const redis = await redisOfCase("redis-capital-name");
   const importer = await Importer.start({ realHashes: true });
-  const browser = await launch_browser();
+  const browser = await launchBrowser();
   try {
     const { code, text } = await importer.runRedis(redis);
     assert.equal(code, 0, text);
     const bob = await Person.arrive(browser, `${importer.node.http}/`, "Bob");
-    await bob.log_in(password);
+    await bob.logIn(password);
     await bob.open("1");
     await bob.sees("hello");
     await bob.leave();

@@ -5,9 +5,9 @@ import assert from "node:assert/strict";
 import { after, before, it } from "node:test";
 
 import { FakeNode } from "../support/fake_node.mjs";
-import { arrive_at } from "../support/fake_page.mjs";
-import { chromium_is_here, launch_browser } from "../support/person.mjs";
-import { MESSAGE_LENGTH, text_of_length, TEXTS }
+import { arriveAt } from "../support/fake_page.mjs";
+import { chromiumIsHere, launchBrowser } from "../support/person.mjs";
+import { MESSAGE_LENGTH, textOfLength, TEXTS }
   from "../support/worst_texts.mjs";
 
 const LIMIT_MS = 600_000;
@@ -15,20 +15,20 @@ const LIMIT_MS = 600_000;
  * machine. */
 const DRAWN_MS = 500;
 /** Chromium itself needs about 350 ms if the direction changes at each letter. */
-const MIXED_DIRECTIONS = { unit: "aא", drawn_ms: 1500 };
+const MIXED_DIRECTIONS = { unit: "aא", drawnMs: 1500 };
 
 let browser;
 
 /** Runs in the page: builds a message, makes the browser lay it out, and
  * removes it. */
 async function draw({ text, mentions }) {
-  const { keyed_row } = await import("/views/message_row.js");
+  const { keyedRow } = await import("/views/message_row.js");
   const message = { seq: 9, from: "ben", ts: 1, cid: "x", body: { text },
                     mentions };
   const context = { kind: "group", me: "anna", now: 2, animate: () => false,
-                    tick_of: () => "", actions: {} };
+                    tickOf: () => "", actions: {} };
   const row = { type: "message", message, first: true, last: true };
-  const node = keyed_row(row, context).build(false);
+  const node = keyedRow(row, context).build(false);
   document.querySelector(".messages").append(node);
   node.getBoundingClientRect(); // forces a layout
   node.remove();
@@ -36,7 +36,7 @@ async function draw({ text, mentions }) {
 
 /** Returns a function for the CPU time of the page's thread, so that other
  * programs do not count. */
-async function clock_of(page) {
+async function clockOf(page) {
   const session = await page.context().newCDPSession(page);
   await session.send("Performance.enable", { timeDomain: "threadTicks" });
   return async () => {
@@ -45,29 +45,29 @@ async function clock_of(page) {
   };
 }
 
-before(async () => { browser = chromium_is_here() && await launch_browser(); });
+before(async () => { browser = chromiumIsHere() && await launchBrowser(); });
 after(() => browser?.close());
 
 it("the page draws the slowest messages quickly", {
-  skip: chromium_is_here() ? false : "needs Chromium", timeout: LIMIT_MS,
+  skip: chromiumIsHere() ? false : "needs Chromium", timeout: LIMIT_MS,
 }, async () => {
   const node = new FakeNode();
-  node.add_conversation("c", 1);
-  const anna = await arrive_at(node, browser, { hash: "#/c/c" });
+  node.addConversation("c", 1);
+  const anna = await arriveAt(node, browser, { hash: "#/c/c" });
   await anna.sees("text 1");
-  const clock_ms = await clock_of(anna.page);
+  const clockMs = await clockOf(anna.page);
   const mentions = Array.from({ length: 50 }, (_, i) => `a${i}`)
     .concat("anna", "a");
   for (const parts of TEXTS) {
-    const text = text_of_length(MESSAGE_LENGTH, parts);
+    const text = textOfLength(MESSAGE_LENGTH, parts);
     let best = Infinity;
     for (let i = 0; i < 5 && best > DRAWN_MS / 8; ++i) {
-      const began = await clock_ms();
+      const began = await clockMs();
       await anna.page.evaluate(draw, { text, mentions });
-      best = Math.min(best, await clock_ms() - began);
+      best = Math.min(best, await clockMs() - began);
     }
     const limit = parts[1] === MIXED_DIRECTIONS.unit
-      ? MIXED_DIRECTIONS.drawn_ms : DRAWN_MS;
+      ? MIXED_DIRECTIONS.drawnMs : DRAWN_MS;
     assert.ok(best < limit, `${JSON.stringify(parts)}: ${best} ms`);
   }
   await anna.leave();

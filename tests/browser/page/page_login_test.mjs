@@ -5,8 +5,8 @@ import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, it } from "node:test";
 
 import { FakeNode } from "../support/fake_node.mjs";
-import { arrive_at } from "../support/fake_page.mjs";
-import { chromium_is_here, launch_browser, PASSWORD }
+import { arriveAt } from "../support/fake_page.mjs";
+import { chromiumIsHere, launchBrowser, PASSWORD }
   from "../support/person.mjs";
 
 const LIMIT_MS = 600_000;
@@ -20,7 +20,7 @@ let registered;
 
 /** Opens the page for Anna, who is not logged in. */
 async function knock({ registration = "open", ...options } = {}) {
-  const anna = await arrive_at(node, browser, { ...options, logged_in: false,
+  const anna = await arriveAt(node, browser, { ...options, loggedIn: false,
     before: async page => {
       await page.route(REGISTER, route => {
         if (route.request().method() === "GET")
@@ -35,21 +35,21 @@ async function knock({ registration = "open", ...options } = {}) {
 }
 
 describe("the login page", {
-  skip: chromium_is_here() ? false : "needs Chromium",
+  skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
-  before(async () => { browser = await launch_browser(); });
+  before(async () => { browser = await launchBrowser(); });
   after(() => browser?.close());
   beforeEach(() => {
     registered = [];
     node = new FakeNode();
-    group = node.add_conversation("g:a b/c", 0, { kind: "group",
-                                                  title: "Lunch" });
+    group = node.addConversation("g:a b/c", 0, { kind: "group",
+                                                 title: "Lunch" });
     group.people = new Map([["ben", "owner"]]);
     group.say("ben", "When?");
   });
 
   /** Hides the group in Anna's list until she has joined it. */
-  function hide_group() {
+  function hideGroup() {
     node.intercept = ({ op, rid }, socket) => {
       if (op === "conv.join")
         node.intercept = () => false;
@@ -61,11 +61,11 @@ describe("the login page", {
   for (const way of ["logs in", "registers"])
     it(`leads a user who ${way} to the group in the link`, { timeout: LIMIT_MS },
        async () => {
-      hide_group();
+      hideGroup();
       const anna = await knock({ hash: "#/c/g%3Aa%20b%2Fc" });
       if (way === "registers")
         await anna.page.getByRole("tab", { name: "Register" }).click();
-      await anna.log_in(PASSWORD);
+      await anna.logIn(PASSWORD);
       await anna.page.getByRole("button", { name: "Join", exact: true })
         .filter({ visible: true }).click();
       await anna.sees("When?");
@@ -75,7 +75,7 @@ describe("the login page", {
   it("reports a link that leads nowhere or is invalid", { timeout: LIMIT_MS },
      async () => {
     const anna = await knock({ hash: "#/c/d%3Aben%3Aclara" });
-    await anna.log_in(PASSWORD);
+    await anna.logIn(PASSWORD);
     await anna.page.getByText("The link may be wrong or too old.").waitFor();
     assert.equal(await anna.page.getByRole("button", { name: "Join" })
       .filter({ visible: true }).count(), 0);
@@ -100,7 +100,7 @@ describe("the login page", {
       else
         await page.getByLabel("Invitation").fill(
           ` https://chat.example/#invitation=${token} `);
-      await anna.log_in(PASSWORD);
+      await anna.logIn(PASSWORD);
       assert.deepEqual(registered.pop(), { user: "anna", password: PASSWORD,
                                            invitation: token });
       assert.equal(new URL(page.url()).hash, "");
@@ -116,7 +116,7 @@ describe("the login page", {
     assert.equal(await page.locator("form").filter({ visible: true }).count(),
                  0);
     await page.getByRole("tab", { name: "Log in" }).click();
-    await anna.log_in(PASSWORD);
+    await anna.logIn(PASSWORD);
     await anna.leave();
   });
 
@@ -130,7 +130,7 @@ describe("the login page", {
         outside.push(pathname);
     });
     await anna.page.reload();
-    await anna.log_in(PASSWORD);
+    await anna.logIn(PASSWORD);
     await anna.open("Lunch");
     await anna.sees("When?");
     assert.deepEqual(node.opened.map(url => new URL(url).pathname),

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, it } from "node:test";
 
 import { FakeNode } from "../support/fake_node.mjs";
-import { arrive_at } from "../support/fake_page.mjs";
-import { chromium_is_here, launch_browser, PHONE } from "../support/person.mjs";
+import { arriveAt } from "../support/fake_page.mjs";
+import { chromiumIsHere, launchBrowser, PHONE } from "../support/person.mjs";
 
 const LIMIT_MS = 600_000;
 
@@ -13,21 +13,21 @@ let browser;
 let node;
 let group;
 
-async function anna_in_group(options = {}) {
-  const anna = await arrive_at(node, browser, { hash: "#/c/g", ...options });
+async function annaInGroup(options = {}) {
+  const anna = await arriveAt(node, browser, { hash: "#/c/g", ...options });
   await anna.connected();
   await anna.sees("When?");
   return anna;
 }
 
 describe("mentioning users", {
-  skip: chromium_is_here() ? false : "needs Chromium",
+  skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
-  before(async () => { browser = await launch_browser(); });
+  before(async () => { browser = await launchBrowser(); });
   after(() => browser?.close());
   beforeEach(() => {
     node = new FakeNode();
-    group = node.add_conversation("g", 0, { kind: "group", title: "Lunch" });
+    group = node.addConversation("g", 0, { kind: "group", title: "Lunch" });
     group.people = new Map(["anna", "ben", "clara", "claus"].map(
       name => [name, "member"]));
     group.say("ben", "When?");
@@ -36,7 +36,7 @@ describe("mentioning users", {
 
   it("suggests the members after an @, for the keyboard too",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await anna_in_group();
+    const anna = await annaInGroup();
     const { page } = anna;
     const box = page.getByRole("textbox", { name: "Message" });
     const list = page.getByRole("listbox", { name: "People to mention" });
@@ -72,7 +72,7 @@ describe("mentioning users", {
 
   it("accepts a suggestion by touch, and keeps the focus",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await anna_in_group({ viewport: PHONE, hasTouch: true });
+    const anna = await annaInGroup({ viewport: PHONE, hasTouch: true });
     const box = anna.page.getByRole("textbox", { name: "Message" });
     await box.tap();
     await box.pressSequentially("@c");
@@ -84,10 +84,10 @@ describe("mentioning users", {
 
   it("highlights mentions, and marks the conversation if the user is mentioned",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await anna_in_group();
+    const anna = await annaInGroup();
     const { page } = anna;
     await page.goto(`${new URL(page.url()).origin}/#/`);
-    node.tell_entry(group.put("ben", {
+    node.tellEntry(group.put("ben", {
       cid: "x", body: { text: "@anna, not @eve, see https://e.org/@anna" },
       mentions: ["anna"] }));
     const mark = anna.row("Lunch").getByRole("img",

@@ -5,8 +5,8 @@ import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, it } from "node:test";
 
 import { FakeNode } from "../support/fake_node.mjs";
-import { arrive_at } from "../support/fake_page.mjs";
-import { chromium_is_here, launch_browser } from "../support/person.mjs";
+import { arriveAt } from "../support/fake_page.mjs";
+import { chromiumIsHere, launchBrowser } from "../support/person.mjs";
 
 const LIMIT_MS = 600_000;
 
@@ -15,8 +15,8 @@ let node;
 let group;
 
 /** Opens Anna's page with the group. */
-async function anna_in_group() {
-  const anna = await arrive_at(node, browser, { hash: "#/c/g" });
+async function annaInGroup() {
+  const anna = await arriveAt(node, browser, { hash: "#/c/g" });
   await anna.connected();
   await anna.page.locator(".bubble").first().waitFor();
   return anna;
@@ -28,18 +28,18 @@ function refuse(op, code, text) {
 }
 
 describe("the page", {
-  skip: chromium_is_here() ? false : "needs Chromium",
+  skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
-  before(async () => { browser = await launch_browser(); });
+  before(async () => { browser = await launchBrowser(); });
   after(() => browser?.close());
   beforeEach(() => {
     node = new FakeNode();
-    group = node.add_lunch_group();
+    group = node.addLunchGroup();
   });
 
   it("makes a message's buttons and reactions usable with the keyboard",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await anna_in_group();
+    const anna = await annaInGroup();
     const { page } = anna;
     await page.getByRole("region", { name: "Messages" }).focus();
     await page.keyboard.press("ArrowUp");
@@ -64,7 +64,7 @@ describe("the page", {
 
   it("edits the user's last message with ArrowUp in the empty box",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await anna_in_group();
+    const anna = await annaInGroup();
     const box = anna.page.getByRole("textbox", { name: "Message" });
     await box.press("ArrowUp");
     await anna.page.getByText("Editing").waitFor();
@@ -82,12 +82,12 @@ describe("the page", {
 
   it("shows why an action failed", { timeout: LIMIT_MS }, async () => {
     refuse("msg.react", "too_large", "This message has enough reactions.");
-    const anna = await anna_in_group();
+    const anna = await annaInGroup();
     await anna.react("When?", "Party");
     await anna.page.getByRole("alert").getByText(
       "This message has enough reactions.").waitFor();
     refuse("conv.update", "conflict", "no owner");
-    await anna.open_group();
+    await anna.openGroup();
     const picker = anna.page.getByLabel("Role of anna");
     await picker.selectOption("member");
     await anna.page.getByText("A group needs an owner").waitFor();
@@ -103,23 +103,23 @@ describe("the page", {
         node.intercept = () => false;
         socket.send(JSON.stringify(command));
       }, true);
-    const anna = await anna_in_group();
-    await anna.open_group();
+    const anna = await annaInGroup();
+    await anna.openGroup();
     const box = anna.page.getByRole("checkbox");
     await box.click();
-    node.tell_entry(group.say("ben", "Soon?"));
+    node.tellEntry(group.say("ben", "Soon?"));
     await anna.sees("Soon?");
     assert.equal(await box.isChecked(), true);
     held();
-    await anna.sees_notice(
+    await anna.seesNotice(
       "You changed the group: “Lunch”, open to everyone");
     assert.equal(await box.isChecked(), true);
     node.intercept = ({ op, rid, conv }, socket) => op === "conv.update"
       && (socket.say({ re: rid, ok: { conv, changed: false } }), true);
     await box.click(); // somebody else was faster
-    node.tell_entry(group.update("ben", { open: false }));
-    await anna.sees_notice("ben closed the group to others");
-    node.tell_entry(group.update("ben", { open: true }));
+    node.tellEntry(group.update("ben", { open: false }));
+    await anna.seesNotice("ben closed the group to others");
+    node.tellEntry(group.update("ben", { open: true }));
     await anna.page.waitForFunction(
       () => document.getElementById("group-open").checked);
     refuse("conv.update", "forbidden", "Not now.");
@@ -131,7 +131,7 @@ describe("the page", {
 
   it("continues in every tab when the user has logged in again in one of them",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await arrive_at(node, browser);
+    const anna = await arriveAt(node, browser);
     await anna.connected();
     node.drop(4101);
     await anna.page.getByText("Your session has ended.").waitFor();
@@ -151,15 +151,15 @@ describe("the page", {
   it("offers only the actions that the user's role allows",
      { timeout: LIMIT_MS }, async () => {
     group.people = new Map([["anna", "member"], ["ben", "owner"]]);
-    const anna = await anna_in_group();
-    await anna.open_group();
+    const anna = await annaInGroup();
+    await anna.openGroup();
     const dialog = anna.page.getByRole("dialog");
     await dialog.getByRole("button", { name: "Leave group" }).waitFor();
     for (const label of ["Title", "Add people", "Anyone with the link",
                          "Role of ben", "Remove ben"])
       assert.equal(await dialog.getByLabel(label).filter({ visible: true })
         .count(), 0, label);
-    node.tell_entry(group.give_role("ben", ["anna"], "admin"));
+    node.tellEntry(group.giveRole("ben", ["anna"], "admin"));
     await dialog.getByLabel("Add people").waitFor();
     await anna.leave();
   });
@@ -169,14 +169,14 @@ describe("the page", {
     for (let i = 0; i < 60; ++i)
       group.say("ben", `line ${i}`);
     group.row.read = group.log.length;
-    const anna = await anna_in_group();
+    const anna = await annaInGroup();
     await anna.sees("line 59");
     const line = anna.page.locator('.message[data-seq="40"]');
     await line.evaluate(node => node.scrollIntoView({ block: "start" }));
     const top = () => line.evaluate(node => node.getBoundingClientRect().top);
     const was = await top();
-    node.tell_entry(group.edit("ben", 20, "a much longer line\n".repeat(5)));
-    node.tell_entry(group.react("ben", 21, "👍"));
+    node.tellEntry(group.edit("ben", 20, "a much longer line\n".repeat(5)));
+    node.tellEntry(group.react("ben", 21, "👍"));
     await anna.page.getByText("(edited)").waitFor();
     assert.ok(Math.abs(await top() - was) < 2);
     await anna.leave();
@@ -189,21 +189,21 @@ describe("the page", {
       && refusals-- > 0
       && (socket.say({ re: rid, err: { code: "rate_limited", retry: true } }),
           true);
-    const anna = await anna_in_group();
-    await anna.sees_exactly(["When?", "At noon"]);
+    const anna = await annaInGroup();
+    await anna.seesExactly(["When?", "At noon"]);
     assert.equal(node.count("msg.history"), 3);
     await anna.leave();
   });
 
   it("says that the user was removed, and offers to join again",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await anna_in_group();
-    node.tell_entry(group.remove("ben", ["anna"]));
+    const anna = await annaInGroup();
+    node.tellEntry(group.remove("ben", ["anna"]));
     await anna.page.getByText("You are no longer in “Lunch”.").waitFor();
     await anna.page.getByRole("button", { name: "Join", exact: true })
       .filter({ visible: true }).click();
     await anna.sees("At noon");
-    await anna.sees_notice("You joined");
+    await anna.seesNotice("You joined");
     await anna.leave();
   });
 });

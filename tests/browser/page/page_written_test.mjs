@@ -5,8 +5,8 @@ import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, it } from "node:test";
 
 import { FakeNode } from "../support/fake_node.mjs";
-import { arrive_at, open_tab } from "../support/fake_page.mjs";
-import { chromium_is_here, launch_browser, PASSWORD, PHONE }
+import { arriveAt, openTab } from "../support/fake_page.mjs";
+import { chromiumIsHere, launchBrowser, PASSWORD, PHONE }
   from "../support/person.mjs";
 
 const LIMIT_MS = 600_000;
@@ -15,30 +15,30 @@ let browser;
 let node;
 let group;
 
-async function anna_in_group(options = {}) {
-  const anna = await arrive_at(node, browser, { hash: "#/c/g", ...options });
+async function annaInGroup(options = {}) {
+  const anna = await arriveAt(node, browser, { hash: "#/c/g", ...options });
   await anna.connected();
   await anna.sees("When?");
   return anna;
 }
 
-const box_of = ({ page }) => page.getByRole("textbox", { name: "Message" });
+const boxOf = ({ page }) => page.getByRole("textbox", { name: "Message" });
 
 /** Waits until the box has this text. */
-const box_has = ({ page }, text) => page.waitForFunction(
+const boxHas = ({ page }, text) => page.waitForFunction(
   wanted => document.getElementById("composer")?.value === wanted, text);
 
 const texts = () => group.page(0).filter(({ ev }) => ev === undefined)
   .map(({ body }) => body.text);
 
 /** Makes the node unreachable until the test changes that. */
-async function lose_node(person) {
+async function loseNode(person) {
   node.reachable = false;
   node.drop();
   await person.disconnected();
 }
 
-function refuse_messages(err) {
+function refuseMessages(err) {
   node.intercept = (command, socket) => command.op === "msg.send"
     && (socket.say({ re: command.rid, err }), true);
 }
@@ -51,76 +51,76 @@ function press(locator, key, fields) {
 }
 
 describe("what the user has written", {
-  skip: chromium_is_here() ? false : "needs Chromium",
+  skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
-  before(async () => { browser = await launch_browser(); });
+  before(async () => { browser = await launchBrowser(); });
   after(() => browser?.close());
   beforeEach(() => {
     node = new FakeNode();
-    group = node.add_conversation("g", 0, { kind: "group", title: "Lunch" });
+    group = node.addConversation("g", 0, { kind: "group", title: "Lunch" });
     group.people = new Map([["anna", "owner"], ["ben", "member"]]);
     group.say("ben", "When?");
     group.row.read = 1;
-    node.add_conversation("d", 1, { peer: "clara" });
+    node.addConversation("d", 1, { peer: "clara" });
   });
 
   it("is still in the box after a reload, in its conversation",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await anna_in_group();
-    await box_of(anna).fill("At noon, I\nthink");
+    const anna = await annaInGroup();
+    await boxOf(anna).fill("At noon, I\nthink");
     await anna.open("clara");
-    await box_of(anna).fill("Hi Clara");
+    await boxOf(anna).fill("Hi Clara");
     await anna.page.reload();
     await anna.connected();
-    await box_has(anna, "Hi Clara");
+    await boxHas(anna, "Hi Clara");
     await anna.open("Lunch");
-    await box_has(anna, "At noon, I\nthink");
-    await box_of(anna).press("Enter");
+    await boxHas(anna, "At noon, I\nthink");
+    await boxOf(anna).press("Enter");
     await anna.sees("At noon");
     await anna.page.reload();
     await anna.sees("At noon");
-    await box_has(anna, "");
+    await boxHas(anna, "");
     await anna.leave();
   });
 
   it("is still an edit after a reload", { timeout: LIMIT_MS },
      async () => {
     group.say("anna", "At noon");
-    const anna = await anna_in_group();
-    await box_of(anna).fill("begun");
+    const anna = await annaInGroup();
+    await boxOf(anna).fill("begun");
     await anna.act("At noon", "Edit");
-    await box_of(anna).fill("At one");
+    await boxOf(anna).fill("At one");
     await anna.page.reload();
     await anna.page.getByText("Editing").waitFor();
-    await box_has(anna, "At one");
+    await boxHas(anna, "At one");
     await anna.connected();
-    await box_of(anna).press("Enter");
+    await boxOf(anna).press("Enter");
     await anna.page.getByText("(edited)").waitFor();
-    await box_has(anna, "begun");
+    await boxHas(anna, "begun");
     await anna.leave();
   });
 
   it("is sent after a reload, in order and once", { timeout: LIMIT_MS },
      async () => {
-    const anna = await anna_in_group();
-    await lose_node(anna);
+    const anna = await annaInGroup();
+    await loseNode(anna);
     for (const text of ["one", "two", "three"])
       await anna.write(text);
     await anna.page.reload();
     node.reachable = true;
     await anna.connected();
-    await anna.sees_exactly(["When?", "one", "two", "three"]);
+    await anna.seesExactly(["When?", "one", "two", "three"]);
     assert.deepEqual(texts(), ["When?", "one", "two", "three"]);
     await anna.leave();
   });
 
   it("is sent by another tab if its own tab was closed", { timeout: LIMIT_MS },
      async () => {
-    const anna = await anna_in_group();
-    await lose_node(anna);
-    const tab = await open_tab(node, anna, "#/c/g");
+    const anna = await annaInGroup();
+    await loseNode(anna);
+    const tab = await openTab(node, anna, "#/c/g");
     await anna.write("from a tab that closes");
-    await box_of(anna).fill("and a draft");
+    await boxOf(anna).fill("and a draft");
     await anna.page.close();
     node.reachable = true;
     await tab.locator(".tick.sent").waitFor();
@@ -132,10 +132,10 @@ describe("what the user has written", {
 
   it("waits for its user after an expired session, and is not sent for another one",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await anna_in_group();
-    await lose_node(anna);
+    const anna = await annaInGroup();
+    await loseNode(anna);
     await anna.write("anna's words");
-    await box_of(anna).fill("anna's draft");
+    await boxOf(anna).fill("anna's draft");
     const { page } = anna;
     await page.route("**/api/v1/login", route => {
       const { user } = route.request().postDataJSON();
@@ -143,39 +143,39 @@ describe("what the user has written", {
       return route.fulfill({ json: { user, token: `of ${user}`,
                                      expires_ms: Date.now() + 1e9 } });
     });
-    const log_in = async name => {
+    const logIn = async name => {
       await page.getByText("Your session has ended.").waitFor();
       anna.name = name;
-      await anna.log_in(PASSWORD);
+      await anna.logIn(PASSWORD);
     };
     node.intercept = ({ op, rid, token }, socket) => op === "hello"
       && token === "good"
       && (socket.say({ re: rid, err: { code: "token_expired", text: "" } }),
           true);
     node.reachable = true;
-    await log_in("ben");
+    await logIn("ben");
     await anna.open("Lunch");
-    await box_has(anna, "");
+    await boxHas(anna, "");
     assert.deepEqual(await anna.texts(), ["When?"]);
     node.drop(4101);
-    await log_in("anna");
+    await logIn("anna");
     await anna.open("Lunch");
     await anna.sees("anna's words");
     await page.locator(".tick.sent").waitFor();
     assert.deepEqual(group.log.map(({ from }) => from), ["ben", "anna"]);
-    await box_has(anna, "anna's draft");
+    await boxHas(anna, "anna's draft");
     await anna.leave();
   });
 
   it("is deleted by a logout, after a question",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await anna_in_group();
-    await box_of(anna).fill("a secret");
+    const anna = await annaInGroup();
+    await boxOf(anna).fill("a secret");
     await anna.choose("Log out");
     await anna.confirm("Cancel");
     await anna.connected();
-    await box_has(anna, "a secret");
-    const tab = await open_tab(node, anna, "#/c/g");
+    await boxHas(anna, "a secret");
+    const tab = await openTab(node, anna, "#/c/g");
     await tab.locator("#composer").waitFor();
     await anna.choose("Log out");
     await anna.confirm("Log out");
@@ -188,22 +188,22 @@ describe("what the user has written", {
 
   it("can be put back into the box if the node refuses it", { timeout: LIMIT_MS },
      async () => {
-    const anna = await anna_in_group();
+    const anna = await annaInGroup();
     const { page } = anna;
-    refuse_messages({ code: "too_large", text: "Too long.", retry: false });
+    refuseMessages({ code: "too_large", text: "Too long.", retry: false });
     await anna.write("refused one");
     await anna.write("refused two");
     await page.getByText("Not sent. Too long.").nth(1).waitFor();
     node.intercept = () => false;
     await anna.write("behind them");
-    await anna.sees_tick("behind them", "sent");
+    await anna.seesTick("behind them", "sent");
     await page.reload(); // the page must not send it again by itself
     await page.getByText("Not sent. Too long.").nth(1).waitFor();
     await anna.connected();
-    await box_of(anna).fill("begun");
+    await boxOf(anna).fill("begun");
     await anna.message("refused one").getByRole("button", { name: "Edit" })
       .click();
-    await box_has(anna, "refused one\nbegun");
+    await boxHas(anna, "refused one\nbegun");
     await anna.message("refused two").getByRole("button", { name: "Discard" })
       .click();
     await page.locator(".failure").first().waitFor({ state: "detached" });
@@ -214,8 +214,8 @@ describe("what the user has written", {
 
   it("is not sent by the Enter key that ends a word in an input method",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await anna_in_group();
-    const box = box_of(anna);
+    const anna = await annaInGroup();
+    const box = boxOf(anna);
     await box.fill("お昼");
     await press(box, "Enter", { isComposing: true });
     await press(box, "Enter", { keyCode: 229 }); // Safari
@@ -237,9 +237,9 @@ describe("what the user has written", {
 
   it("can have several lines on a touch screen, where only the button sends",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await anna_in_group(
+    const anna = await annaInGroup(
       { viewport: PHONE, hasTouch: true, isMobile: true });
-    const box = box_of(anna);
+    const box = boxOf(anna);
     await box.pressSequentially("one");
     await box.press("Enter");
     await box.pressSequentially("two @b");
@@ -256,14 +256,14 @@ describe("what the user has written", {
   it("is not lost if the node refuses an edit", { timeout: LIMIT_MS },
      async () => {
     group.say("anna", "At noon");
-    const anna = await anna_in_group();
+    const anna = await annaInGroup();
     node.intercept = (command, socket) => command.op === "msg.edit"
       && (socket.say({ re: command.rid,
                        err: { code: "forbidden", text: "Not now." } }), true);
     await anna.edit("At noon", "a long and careful text");
     await anna.page.getByText("Not now.").waitFor();
     await anna.page.getByText("Editing").waitFor();
-    await box_has(anna, "a long and careful text");
+    await boxHas(anna, "a long and careful text");
     await anna.leave();
   });
 });

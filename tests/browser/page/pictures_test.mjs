@@ -5,7 +5,7 @@
 import { after, before, describe, it } from "node:test";
 
 import { Caucusd } from "../support/caucusd.mjs";
-import { DESK, launch_browser, Person, PHONE } from "../support/person.mjs";
+import { DESK, launchBrowser, Person, PHONE } from "../support/person.mjs";
 
 const { CAUCUSD, CAUCUS_SCREENSHOTS } = process.env;
 const LIMIT_MS = 600_000;
@@ -50,35 +50,35 @@ async function talk(lines) {
 }
 
 /** Logs Anna in on another device, for a picture. */
-async function on_device(options, look) {
+async function onDevice(options, look) {
   const person = await Person.arrive(browser, node.url, "anna", options);
-  await person.log_in();
+  await person.logIn();
   await look(person);
   await person.leave();
 }
 
-async function look_at_group(person, picture) {
+async function lookAtGroup(person, picture) {
   await person.open("Lisbon trip");
   await person.sees("We would never");
   await person.picture(picture);
 }
 
 /** Some reactions, an edit and a new role, so that the pictures show them. */
-async function do_things(anna, ben, clara) {
+async function doThings(anna, ben, clara) {
   const place = GROUP[2][1];
   await ben.react(place, "Heart");
   await anna.react(place, "Heart");
   await clara.react("We would never", "Laughing");
   await clara.edit(place, place.replace("one table", "a table"));
-  await anna.open_group();
+  await anna.openGroup();
   await anna.page.getByLabel("Role of ben").selectOption("admin");
-  await ben.sees_notice("anna made you an admin");
+  await ben.seesNotice("anna made you an admin");
   await anna.picture("group_dialog_desk_light");
-  await anna.close_group();
+  await anna.closeGroup();
 }
 
 /** Adds one contact at the top of the conversation, and two in the dialog. */
-async function keep_contacts({ page }) {
+async function keepContacts({ page }) {
   await page.getByRole("button", { name: "Keep as a contact" }).click();
   await page.getByRole("button", { name: "Contacts" }).click();
   for (const name of ["clara", "dmitri"])
@@ -88,10 +88,10 @@ async function keep_contacts({ page }) {
   await page.keyboard.press("Escape");
 }
 
-async function look_at_direct(person, picture) {
+async function lookAtDirect(person, picture) {
   await person.open("ben");
   await people.ben.begin("So ");
-  await person.sees_status("typing");
+  await person.seesStatus("typing");
   await person.picture(picture);
   await people.ben.page.locator("#composer").fill("");
 }
@@ -102,7 +102,7 @@ describe("pictures", {
 }, () => {
   before(async () => {
     node = await Caucusd.start(CAUCUSD);
-    browser = await launch_browser();
+    browser = await launchBrowser();
   });
   after(async () => {
     await browser?.close();
@@ -114,41 +114,41 @@ describe("pictures", {
     for (const name of ["anna", "ben", "clara", "dmitri"]) {
       people[name] = await Person.arrive(browser, node.url, name);
       if (name === "anna")
-        await people.anna.picture("door_desk_light");
+        await people.anna.picture("login_desk_light");
       await people[name].register();
     }
     const { anna, ben, clara, dmitri } = people;
-    await anna.start_conversation(["ben", "clara", "dmitri"], "Lisbon trip");
+    await anna.startConversation(["ben", "clara", "dmitri"], "Lisbon trip");
     for (const person of [ben, clara, dmitri])
       await person.open("Lisbon trip");
     await talk(GROUP);
-    await do_things(anna, ben, clara);
-    await anna.start_conversation(["ben"]);
+    await doThings(anna, ben, clara);
+    await anna.startConversation(["ben"]);
     await ben.open("anna");
-    await keep_contacts(anna);
+    await keepContacts(anna);
     await talk(DIRECT);
-    await clara.start_conversation(["anna"]);
+    await clara.startConversation(["anna"]);
     await clara.write("The draft is in the shared folder");
-    await dmitri.start_conversation(["anna"]);
+    await dmitri.startConversation(["anna"]);
     await dmitri.write("Thanks for the help yesterday");
     await anna.row("dmitri").locator(".badge").waitFor();
     const phone = { viewport: PHONE, deviceScaleFactor: 2, isMobile: true,
                     hasTouch: true };
     const dark = { colorScheme: "dark" };
-    await on_device({ viewport: DESK }, person =>
-      look_at_direct(person, "direct_desk_light"));
-    await on_device({ viewport: DESK, ...dark }, person =>
-      look_at_group(person, "group_desk_dark"));
-    await on_device(phone, async person => {
+    await onDevice({ viewport: DESK }, person =>
+      lookAtDirect(person, "direct_desk_light"));
+    await onDevice({ viewport: DESK, ...dark }, person =>
+      lookAtGroup(person, "group_desk_dark"));
+    await onDevice(phone, async person => {
       await person.picture("list_phone_light");
       await person.page.getByRole("button", { name: "Contacts" }).click();
       await person.page.locator('.contacts-dialog [data-user="dmitri"]')
         .waitFor();
       await person.picture("contacts_phone_light");
       await person.page.keyboard.press("Escape");
-      await look_at_direct(person, "direct_phone_light");
+      await lookAtDirect(person, "direct_phone_light");
     });
-    await on_device({ ...phone, ...dark }, person =>
-      look_at_group(person, "group_phone_dark"));
+    await onDevice({ ...phone, ...dark }, person =>
+      lookAtGroup(person, "group_phone_dark"));
   });
 });

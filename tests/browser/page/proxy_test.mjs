@@ -6,9 +6,9 @@ import { after, before, it } from "node:test";
 
 import { Person } from "../support/person.mjs";
 import { Proxy } from "../support/proxy.mjs";
-import { LIMIT_MS, with_node } from "../support/with_node.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-with_node("behind a proxy that serves the node in a folder", world => {
+withNode("behind a proxy that serves the node in a folder", world => {
   let proxy;
   before(async () => { proxy = await Proxy.start(world.node, "/chat/"); });
   after(() => proxy?.stop());
@@ -19,7 +19,7 @@ with_node("behind a proxy that serves the node in a folder", world => {
       name => Person.arrive(world.browser, proxy.url, world.name(name))));
     await anna.register();
     await ben.register();
-    await anna.start_conversation([ben.name]);
+    await anna.startConversation([ben.name]);
     await anna.write("Hello Ben");
     await ben.open(anna.name);
     await ben.sees("Hello Ben");

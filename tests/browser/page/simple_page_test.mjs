@@ -5,16 +5,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Redis, startSimple } from "../../process/lib/redis.mjs";
-import { chromium_is_here, launch_browser, pair_by_forms } from "../support/person.mjs";
+import { chromiumIsHere, launchBrowser, pairByForms } from "../support/person.mjs";
 
 test("the page works on caucus-redis, and shows only what it can do", {
-  skip: chromium_is_here() ? false : "needs Chromium",
+  skip: chromiumIsHere() ? false : "needs Chromium",
 }, async () => {
   const redis = await Redis.start();
   const node = await startSimple(redis);
-  const browser = await launch_browser();
+  const browser = await launchBrowser();
   try {
-    const [ann, bob] = await pair_by_forms(browser, `${node.http}/`, "ann", "bob");
+    const [ann, bob] = await pairByForms(browser, `${node.http}/`, "ann", "bob");
     await ann.write("Hello Bob!");
     await bob.sees("Hello Bob!");
     await bob.write("Hello Ann!");

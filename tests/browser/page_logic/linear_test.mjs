@@ -4,13 +4,13 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { to_json } from "../../../clients/javascript/client/json.js";
-import { beginning_of, hue_of, initials_of, link_parts, text_of }
+import { toJson } from "../../../clients/javascript/client/json.js";
+import { beginningOf, hueOf, initialsOf, linkParts, textOf }
   from "../../../web/ui/format.js";
-import { begun_at, mention_parts, mentions_in, suggestions }
+import { begunAt, mentionParts, mentionsIn, suggestions }
   from "../../../web/ui/mentions.js";
-import { conv_of, names_in } from "../../../web/ui/names.js";
-import { MESSAGE_LENGTH, text_of_length, TEXTS }
+import { convOf, namesIn } from "../../../web/ui/names.js";
+import { MESSAGE_LENGTH, textOfLength, TEXTS }
   from "../support/worst_texts.mjs";
 
 const LONGER = 8;
@@ -20,31 +20,31 @@ const MESSAGE_MAX_MS = 100;
 const NOISE_MS = 2;
 
 const USERS = Array.from({ length: 50 }, (_, i) => `a${i}`).concat("anna", "a");
-const is_user = name => USERS.includes(name);
+const isUser = name => USERS.includes(name);
 
 const FORMATTERS = {
-  link_parts, initials_of, hue_of, names_in, conv_of, to_json,
-  beginning_of: text => beginning_of(text),
-  text_of: text => text_of({ body: { text } }),
-  mention_parts: text => mention_parts(text, is_user),
-  mentions_in: text => mentions_in(text, is_user),
-  begun_at: text => begun_at(text, text.length),
+  linkParts, initialsOf, hueOf, namesIn, convOf, toJson,
+  beginningOf: text => beginningOf(text),
+  textOf: text => textOf({ body: { text } }),
+  mentionParts: text => mentionParts(text, isUser),
+  mentionsIn: text => mentionsIn(text, isUser),
+  begunAt: text => begunAt(text, text.length),
   suggestions: text => suggestions(text, USERS),
 };
 
 /** The CPU time of this process, so that other programs do not count. */
-function now_ms() {
+function nowMs() {
   return process.cpuUsage().user / 1000;
 }
 
 /** The shortest of several attempts, because garbage collection can delay some
  * of them. */
-function time_of(format, text, good_enough_ms) {
+function timeOf(format, text, goodEnoughMs) {
   let best = Infinity;
-  for (let i = 0; i < 5 && best > good_enough_ms; ++i) {
-    const began = now_ms();
+  for (let i = 0; i < 5 && best > goodEnoughMs; ++i) {
+    const began = nowMs();
     format(text);
-    best = Math.min(best, now_ms() - began);
+    best = Math.min(best, nowMs() - began);
   }
   return best;
 }
@@ -54,16 +54,16 @@ describe("the time for a text is in proportion to its length", () => {
     it(name, () => {
       for (const parts of TEXTS) {
         const what = `${name} of ${JSON.stringify(parts)}`;
-        const short_ms = time_of(
-          format, text_of_length(MESSAGE_LENGTH, parts), NOISE_MS);
-        assert.ok(short_ms < MESSAGE_MAX_MS, `${what}: ${short_ms} ms`);
+        const shortMs = timeOf(
+          format, textOfLength(MESSAGE_LENGTH, parts), NOISE_MS);
+        assert.ok(shortMs < MESSAGE_MAX_MS, `${what}: ${shortMs} ms`);
         // Allows four times more than proportional time. Quadratic time would
         // be eight times more.
-        const allowed_ms = 4 * LONGER * Math.max(short_ms, NOISE_MS);
-        const long_ms = time_of(
-          format, text_of_length(LONGER * MESSAGE_LENGTH, parts), allowed_ms);
-        assert.ok(long_ms < allowed_ms,
-                  `${what}: ${short_ms} ms, then ${long_ms} ms`);
+        const allowedMs = 4 * LONGER * Math.max(shortMs, NOISE_MS);
+        const longMs = timeOf(
+          format, textOfLength(LONGER * MESSAGE_LENGTH, parts), allowedMs);
+        assert.ok(longMs < allowedMs,
+                  `${what}: ${shortMs} ms, then ${longMs} ms`);
       }
     });
 });

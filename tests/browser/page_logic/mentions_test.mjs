@@ -4,18 +4,18 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { look_back } from "../../../web/look_back.js";
+import { lookBack } from "../../../web/look_back.js";
 import { Store } from "../../../web/store.js";
-import { begun_at, mention_parts, mentions_in, suggestions }
+import { begunAt, mentionParts, mentionsIn, suggestions }
   from "../../../web/ui/mentions.js";
-import { connected, one_group, reconnect } from "../support/client.mjs";
+import { connected, oneGroup, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 const USERS = ["ben", "ben.b", "clara", "ann"];
-const is_user = name => USERS.includes(name);
+const isUser = name => USERS.includes(name);
 
 /** The parts of Anna's page that need no browser. */
-async function store_of(node) {
+async function storeOf(node) {
   const { client, timers } = await connected(node);
   return { store: new Store(client), client, timers };
 }
@@ -29,12 +29,12 @@ describe("a mention", () => {
       ["mail ben@ann.org"], ["a@ben"], ["@@ben"], ["https://x.org/@ben"],
       ["ü@ben"], ["@nobody and @"],
     ])
-      assert.deepEqual(mentions_in(text, is_user), users, text);
+      assert.deepEqual(mentionsIn(text, isUser), users, text);
   });
 
   it("can name users whose ids a product has made", () => {
     assert.deepEqual(
-      mentions_in("@Bob, @_x", name => ["bob", "Bob", "_x"].includes(name)),
+      mentionsIn("@Bob, @_x", name => ["bob", "Bob", "_x"].includes(name)),
       ["Bob", "_x"]);
     const ids = ["ann@example.org", "kJ8sF", "auth0|5f", "ben"];
     for (const [text, ...users] of [
@@ -42,30 +42,30 @@ describe("a mention", () => {
       ["@auth0|5f, @ben+1", "auth0|5f", "ben"], ["@ben.=x", "ben"],
       ["@ben@clara", "ben"], ["@kj8sf"],
     ])
-      assert.deepEqual(mentions_in(text, id => ids.includes(id)), users, text);
-    assert.deepEqual(begun_at("@ann@ex", 7), { start: 0, begun: "ann@ex" });
+      assert.deepEqual(mentionsIn(text, id => ids.includes(id)), users, text);
+    assert.deepEqual(begunAt("@ann@ex", 7), { start: 0, begun: "ann@ex" });
     assert.deepEqual(suggestions("kj", ids), ["kJ8sF"]);
   });
 
   it("is sent for at most as many users as the node allows", () => {
     const names = Array.from({ length: 60 }, (_, i) => `user${i}`);
     const text = names.map(name => `@${name}`).join(" ");
-    assert.deepEqual(mentions_in(text, name => names.includes(name)),
+    assert.deepEqual(mentionsIn(text, name => names.includes(name)),
                      names.slice(0, 50));
   });
 
   it("splits a text into parts without losing any of it", () => {
-    assert.deepEqual(mention_parts("Hi @Ben, and @ann.", is_user), [
+    assert.deepEqual(mentionParts("Hi @Ben, and @ann.", isUser), [
       { text: "Hi " }, { text: "@Ben", user: "ben" }, { text: ", and " },
       { text: "@ann", user: "ann" }, { text: "." }]);
-    assert.deepEqual(mention_parts("none", is_user), [{ text: "none" }]);
+    assert.deepEqual(mentionParts("none", isUser), [{ text: "none" }]);
   });
 
   it("is suggested while the user types it", () => {
-    assert.deepEqual(begun_at("hi @cl and more", 6), { start: 3, begun: "cl" });
-    assert.deepEqual(begun_at("@", 1), { start: 0, begun: "" });
-    assert.equal(begun_at("hi @cl and more", 9), null);
-    assert.equal(begun_at("ben@x", 5), null);
+    assert.deepEqual(begunAt("hi @cl and more", 6), { start: 3, begun: "cl" });
+    assert.deepEqual(begunAt("@", 1), { start: 0, begun: "" });
+    assert.equal(begunAt("hi @cl and more", 9), null);
+    assert.equal(begunAt("ben@x", 5), null);
     assert.deepEqual(suggestions("n", USERS), ["ann", "ben", "ben.b"]);
     assert.deepEqual(suggestions("be", USERS), ["ben", "ben.b"]);
     assert.deepEqual(suggestions("a", USERS), ["ann", "clara"]);
@@ -74,8 +74,8 @@ describe("a mention", () => {
 
 describe("a message with a mention", () => {
   it("names the mentioned members for the node", async () => {
-    const { node } = one_group();
-    const { store } = await store_of(node);
+    const { node } = oneGroup();
+    const { store } = await storeOf(node);
     store.open("c");
     await settled();
     store.send("@ben and @clara and @anna");
@@ -85,21 +85,21 @@ describe("a message with a mention", () => {
   });
 
   it("marks the conversation until it is read", async () => {
-    const { node, group } = one_group();
+    const { node, group } = oneGroup();
     const { client } = await connected(node);
     const one = client.conversations.get("c");
-    node.tell_entry(group.say("ben", "nobody"));
+    node.tellEntry(group.say("ben", "nobody"));
     assert.equal(one.mentions("anna"), false);
-    node.tell_entry(group.put("ben", { cid: "x", body: { text: "@anna" },
-                                       mentions: ["anna"] }));
-    node.tell_entry(group.say("ben", "and more"));
+    node.tellEntry(group.put("ben", { cid: "x", body: { text: "@anna" },
+                                      mentions: ["anna"] }));
+    node.tellEntry(group.say("ben", "and more"));
     assert.equal(one.mentions("anna"), true);
-    client.mark_read("c", 3);
+    client.markRead("c", 3);
     assert.equal(one.mentions("anna"), false);
   });
 
   it("marks it even after a lost connection, until it is deleted", async () => {
-    const { node, group } = one_group();
+    const { node, group } = oneGroup();
     const { client, timers } = await connected(node);
     node.drop();
     const { seq } = group.put("ben", { cid: "x", body: { text: "@anna" },
@@ -107,31 +107,31 @@ describe("a message with a mention", () => {
     await reconnect(node, timers);
     const one = client.conversations.get("c");
     assert.equal(one.mentions("anna"), true);
-    node.tell_entry(group.erase("ben", seq));
+    node.tellEntry(group.erase("ben", seq));
     assert.equal(one.mentions("anna"), false);
   });
 
   it("is searched for in the unread messages at the start", async () => {
-    const { node, group } = one_group();
+    const { node, group } = oneGroup();
     group.put("ben", { cid: "x", body: { text: "@anna" },
                        mentions: ["anna"] });
     group.say("ben", "and more");
-    const quiet = node.add_conversation("d", 5, { kind: "group", read: 5 });
-    const { store, client } = await store_of(node);
+    const quiet = node.addConversation("d", 5, { kind: "group", read: 5 });
+    const { store, client } = await storeOf(node);
     const one = client.conversations.get("c");
     assert.equal(one.mentions("anna"), false);
-    await look_back(store);
+    await lookBack(store);
     assert.equal(one.mentions("anna"), true);
     assert.equal(one.unread, 2);
     assert.equal(node.count("msg.history"), 1, `not ${quiet.row.conv}`);
   });
 
   it("is searched for only in the newest conversations", async () => {
-    const { node } = one_group();
+    const { node } = oneGroup();
     for (let i = 0; i < 30; ++i)
-      node.add_conversation(`g${i}`, 3, { kind: "group" });
-    const { store } = await store_of(node);
-    await look_back(store);
+      node.addConversation(`g${i}`, 3, { kind: "group" });
+    const { store } = await storeOf(node);
+    await lookBack(store);
     assert.equal(node.count("msg.history"), 20);
   });
 });

@@ -9,7 +9,7 @@ import { Notifications } from "../../../web/notifications.js";
 
 /** A fake browser with service workers, and the page's `Notifications` in
  * it. */
-function fake_browser({ permission = "granted", refuses = false } = {}) {
+function fakeBrowser({ permission = "granted", refuses = false } = {}) {
   const asked = [];
   let subscription = null;
   const pushManager = {
@@ -40,7 +40,7 @@ function fake_browser({ permission = "granted", refuses = false } = {}) {
 }
 
 test("a device can turn notifications on and off", async () => {
-  const { notifications, asked, subscribed } = fake_browser();
+  const { notifications, asked, subscribed } = fakeBrowser();
   assert.equal(await notifications.toggle(), true);
   assert.equal(subscribed().key, "KEY");
   const [[op, { device, ...rest }]] = asked;
@@ -53,38 +53,38 @@ test("a device can turn notifications on and off", async () => {
 });
 
 test("without the user's permission, nothing is registered", async () => {
-  const { notifications, asked } = fake_browser({ permission: "denied" });
+  const { notifications, asked } = fakeBrowser({ permission: "denied" });
   await assert.rejects(notifications.toggle(), /does not allow/);
   assert.deepEqual(asked, []);
 });
 
 test("if the node refuses, notifications stay off", async () => {
-  const { notifications, subscribed } = fake_browser({ refuses: true });
+  const { notifications, subscribed } = fakeBrowser({ refuses: true });
   await assert.rejects(notifications.toggle(), /no/);
   assert.equal(subscribed(), null);
 });
 
 test("after a new password, a device with notifications is registered again",
   async () => {
-    const { notifications, asked } = fake_browser();
-    await notifications.keep_on();
+    const { notifications, asked } = fakeBrowser();
+    await notifications.keepOn();
     assert.deepEqual(asked, []);
-    await notifications.turn_on();
-    await notifications.keep_on();
+    await notifications.turnOn();
+    await notifications.keepOn();
     assert.equal(asked.length, 2);
     assert.deepEqual(asked[1], asked[0]);
   });
 
 test("an error of the node does not turn notifications off", async () => {
-  const { notifications, subscribed, refuse } = fake_browser();
-  await notifications.turn_on();
+  const { notifications, subscribed, refuse } = fakeBrowser();
+  await notifications.turnOn();
   refuse();
-  await assert.rejects(notifications.keep_on(), /no/);
+  await assert.rejects(notifications.keepOn(), /no/);
   assert.equal(subscribed().key, "KEY");
 });
 
 /** Returns the worker's event handlers by name. */
-function worker_handlers(registration, fetch, clients) {
+function workerHandlers(registration, fetch, clients) {
   const handlers = {};
   const self = {
     addEventListener: (name, handler) => { handlers[name] = handler; },
@@ -97,7 +97,7 @@ function worker_handlers(registration, fetch, clients) {
 
 test("if the browser changes the subscription, the worker subscribes again", async () => {
   const asked = [];
-  const handlers = worker_handlers(
+  const handlers = workerHandlers(
     { pushManager: { subscribe: async options => asked.push(options) } },
     async () => ({ json: async () => ({ key: "OF THE NODE" }) }));
   for (const what of [
@@ -114,7 +114,7 @@ test("if the browser changes the subscription, the worker subscribes again", asy
 
 test("the worker takes over pages that were open before it", async () => {
   let claimed = false;
-  const handlers = worker_handlers({}, null, {
+  const handlers = workerHandlers({}, null, {
     claim: async () => { claimed = true; } });
   let done;
   handlers.activate({ waitUntil: promise => { done = promise; } });
@@ -124,7 +124,7 @@ test("the worker takes over pages that were open before it", async () => {
 
 test("the worker shows one notification for each conversation", async () => {
   const shown = [];
-  const handlers = worker_handlers({
+  const handlers = workerHandlers({
     showNotification: async (...what) => shown.push(what) });
   const push = async news => {
     let done;

@@ -3,18 +3,18 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { beginning_of, hue_of, initials_of, link_parts, list_names,
-         presence_text, text_of, typing_text } from "../../../web/ui/format.js";
-import { conv_of, link_of, names_in, user_in, with_names }
+import { beginningOf, hueOf, initialsOf, linkParts, listNames,
+         presenceText, textOf, typingText } from "../../../web/ui/format.js";
+import { convOf, linkOf, namesIn, userIn, withNames }
   from "../../../web/ui/names.js";
-import { notice_text } from "../../../web/ui/notices.js";
-import { rows_of, tick_of } from "../../../web/ui/rows.js";
+import { noticeText } from "../../../web/ui/notices.js";
+import { rowsOf, tickOf } from "../../../web/ui/rows.js";
 
 const MIN = 60_000;
 const NOON = new Date(2025, 5, 10, 12).getTime();
 
-function rows(lines, { pending = [], read_up_to = null, base = 0 } = {}) {
-  return rows_of({ lines, pending, me: "anna", read_up_to, base });
+function rows(lines, { pending = [], readUpTo = null, base = 0 } = {}) {
+  return rowsOf({ lines, pending, me: "anna", readUpTo, base });
 }
 
 const said = (seq, from, ts) => ({ seq, from, ts, body: { text: "x" } });
@@ -39,7 +39,7 @@ describe("rows of a conversation", () => {
   it("have one divider above the first unread message of others", () => {
     const messages = [said(1, "ben", NOON), said(2, "anna", NOON),
                       said(3, "ben", NOON), said(4, "ben", NOON)];
-    const found = rows(messages, { read_up_to: 1 });
+    const found = rows(messages, { readUpTo: 1 });
     assert.deepEqual(found.map(({ type }) => type),
                      ["day", "message", "message", "divider", "message",
                       "message"]);
@@ -47,7 +47,7 @@ describe("rows of a conversation", () => {
   });
 
   it("have no divider while its place is not loaded", () => {
-    const found = rows([said(60, "ben", NOON)], { read_up_to: 5, base: 59 });
+    const found = rows([said(60, "ben", NOON)], { readUpTo: 5, base: 59 });
     assert.ok(found.every(({ type }) => type !== "divider"));
   });
 
@@ -61,7 +61,7 @@ describe("rows of a conversation", () => {
 
 describe("a change to a group", () => {
   const notice = (fields, earlier) =>
-    notice_text({ from: "ben", ...fields }, "anna", earlier);
+    noticeText({ from: "ben", ...fields }, "anna", earlier);
   const added = { ev: "conv.member_added" };
   const removed = { ev: "conv.member_removed" };
   const updated = { ev: "conv.updated" };
@@ -100,7 +100,7 @@ describe("a change to a group", () => {
       said(1, "ben", NOON),
       { seq: 2, ts: NOON, from: "ben", ...updated, title: "A", open: false },
       { seq: 3, ts: NOON, from: "ben", ...updated, title: "B", open: false },
-      said(4, "ben", NOON)], { read_up_to: 1 });
+      said(4, "ben", NOON)], { readUpTo: 1 });
     assert.deepEqual(found.map(({ type, text }) => text ?? type), [
       "day", "message", "ben changed the group: “A”, closed to others",
       "ben named the group “B”", "divider", "message"]);
@@ -114,21 +114,21 @@ describe("ticks", () => {
     ...marks.map(([delivered, read], i) => [`u${i}`, { delivered, read }])]);
 
   it("need the marks of all other members", () => {
-    assert.equal(tick_of(5, members([5, 5], [5, 5]), "anna"), "read");
-    assert.equal(tick_of(5, members([5, 5], [5, 2]), "anna"), "delivered");
-    assert.equal(tick_of(5, members([5, 5], [2, 2]), "anna"), "sent");
+    assert.equal(tickOf(5, members([5, 5], [5, 5]), "anna"), "read");
+    assert.equal(tickOf(5, members([5, 5], [5, 2]), "anna"), "delivered");
+    assert.equal(tickOf(5, members([5, 5], [2, 2]), "anna"), "sent");
   });
 
   it("promise nothing if the members are not known", () => {
-    assert.equal(tick_of(5, undefined, "anna"), "sent");
-    assert.equal(tick_of(5, members(), "anna"), "sent");
+    assert.equal(tickOf(5, undefined, "anna"), "sent");
+    assert.equal(tickOf(5, members(), "anna"), "sent");
   });
 });
 
 describe("texts", () => {
   it("link web addresses and nothing else", () => {
     const text = "see https://a.example/x?y=1, or javascript:alert(1).";
-    assert.deepEqual(link_parts(text), [
+    assert.deepEqual(linkParts(text), [
       { text: "see " },
       { text: "https://a.example/x?y=1", href: "https://a.example/x?y=1" },
       { text: ", or javascript:alert(1)." }]);
@@ -156,7 +156,7 @@ describe("texts", () => {
       ["https://a.org/x\u202egnp.exe", "https://a.org/x"],
       ["http://"], ["http://."], ["http://["], ["ftp://a.org/"],
     ]) {
-      const parts = link_parts(text);
+      const parts = linkParts(text);
       assert.deepEqual(parts.filter(({ href }) => href).map(({ href }) => href),
                        links, text);
       assert.equal(parts.map(({ text: part }) => part).join(""), text);
@@ -164,35 +164,35 @@ describe("texts", () => {
   });
 
   it("are cut between characters", () => {
-    assert.equal(beginning_of("abc", 3), "abc");
-    assert.equal(beginning_of("abcd", 3), "abc…");
-    assert.equal(beginning_of("ab😀d", 3), "ab…");
-    assert.equal(beginning_of("a😀cd", 3), "a😀…");
+    assert.equal(beginningOf("abc", 3), "abc");
+    assert.equal(beginningOf("abcd", 3), "abc…");
+    assert.equal(beginningOf("ab😀d", 3), "ab…");
+    assert.equal(beginningOf("a😀cd", 3), "a😀…");
   });
 
   it("say when a user was last online", () => {
-    const seen = minutes => presence_text(
+    const seen = minutes => presenceText(
       { status: "offline", last_seen: NOON - minutes * MIN }, NOON);
     assert.equal(seen(0), "Last seen just now");
     assert.equal(seen(7), "Last seen 7 min ago");
     assert.match(seen(90), /^Last seen today at /);
     assert.match(seen(24 * 60), /^Last seen yesterday at /);
-    assert.equal(presence_text({ status: "offline", last_seen: 0 }, NOON),
+    assert.equal(presenceText({ status: "offline", last_seen: 0 }, NOON),
                  "Offline");
-    assert.equal(presence_text({ status: "online", last_seen: 0 }, NOON),
+    assert.equal(presenceText({ status: "online", last_seen: 0 }, NOON),
                  "Online");
   });
 
   it("say that a message was deleted, or has no text", () => {
-    assert.equal(text_of({ body: { text: "hi" } }), "hi");
-    assert.equal(text_of({ deleted: 1 }), "Message deleted");
-    assert.equal(text_of({ body: { poll: [] } }), "Unsupported message");
+    assert.equal(textOf({ body: { text: "hi" } }), "hi");
+    assert.equal(textOf({ deleted: 1 }), "Message deleted");
+    assert.equal(textOf({ body: { poll: [] } }), "Unsupported message");
   });
 
   it("list a few names, and count the others", () => {
-    assert.equal(list_names(["a"]), "a");
-    assert.equal(list_names(["a", "b", "c"]), "a, b and c");
-    assert.equal(list_names(["a", "b", "c", "d"]), "a, b and 2 others");
+    assert.equal(listNames(["a"]), "a");
+    assert.equal(listNames(["a", "b", "c"]), "a, b and c");
+    assert.equal(listNames(["a", "b", "c", "d"]), "a, b and 2 others");
   });
 
   it("drop a capital only from a name that the node does not know", async () => {
@@ -203,46 +203,46 @@ describe("texts", () => {
                             { code: "user_not_found" });
       return names;
     };
-    assert.deepEqual(await with_names(["Bob", "Ann"], find), ["Bob", "ann"]);
-    await assert.rejects(with_names(["Bob", "Eve"], find), /user: eve/);
-    await assert.rejects(with_names(["BOB"], find), /user: BOB/);
+    assert.deepEqual(await withNames(["Bob", "Ann"], find), ["Bob", "ann"]);
+    await assert.rejects(withNames(["Bob", "Eve"], find), /user: eve/);
+    await assert.rejects(withNames(["BOB"], find), /user: BOB/);
   });
 
   it("recognise names and links of groups", () => {
-    assert.deepEqual(names_in(" Ben, clara;d.e  Ünal _x"),
+    assert.deepEqual(namesIn(" Ben, clara;d.e  Ünal _x"),
                      { good: ["Ben", "clara", "d.e", "_x"], bad: ["Ünal"] });
-    assert.deepEqual(names_in("ann+1@example.org kJ8sF, .. a/b"),
+    assert.deepEqual(namesIn("ann+1@example.org kJ8sF, .. a/b"),
                      { good: ["ann+1@example.org", "kJ8sF"], bad: ["..", "a/b"] });
     const conv = "g:7/a b";
-    assert.equal(conv_of(link_of(conv, "https://x.example")), conv);
-    assert.equal(conv_of(" abc123 "), "abc123");
-    for (const no_link of ["", "two words", "https://x.example/", "#/c/%"])
-      assert.equal(conv_of(no_link), null);
+    assert.equal(convOf(linkOf(conv, "https://x.example")), conv);
+    assert.equal(convOf(" abc123 "), "abc123");
+    for (const noLink of ["", "two words", "https://x.example/", "#/c/%"])
+      assert.equal(convOf(noLink), null);
   });
 
   it("tell whose token it is", () => {
     const claims = Buffer.from('{"sub":"ann~~?"}').toString("base64url");
-    assert.equal(user_in(`e30.${claims}.x`), "ann~~?");
+    assert.equal(userIn(`e30.${claims}.x`), "ann~~?");
     for (const text of ["", "x", "a.b.c", "e30.e30.x", `ck_${claims}`])
-      assert.equal(user_in(text), "");
+      assert.equal(userIn(text), "");
   });
 
   it("name a few users who are typing, but not many", () => {
-    assert.equal(typing_text([], "group"), "");
-    assert.equal(typing_text(["ben"], "direct"), "typing");
-    assert.equal(typing_text(["ben", "eva"], "group"),
+    assert.equal(typingText([], "group"), "");
+    assert.equal(typingText(["ben"], "direct"), "typing");
+    assert.equal(typingText(["ben", "eva"], "group"),
                  "ben and eva are typing");
-    assert.equal(typing_text(["a", "b", "c"], "group"),
+    assert.equal(typingText(["a", "b", "c"], "group"),
                  "Several people are typing");
   });
 
   it("give each name the same colour and letters every time", () => {
     for (const name of ["anna", "ben", "clara", "frank.o", "Ünal", ""]) {
-      assert.equal(hue_of(name), hue_of(name));
-      assert.ok(hue_of(name) >= 0 && hue_of(name) < 10);
+      assert.equal(hueOf(name), hueOf(name));
+      assert.ok(hueOf(name) >= 0 && hueOf(name) < 10);
     }
-    assert.equal(initials_of("frank.o"), "FO");
-    assert.equal(initials_of("anna"), "A");
-    assert.equal(initials_of(""), "?");
+    assert.equal(initialsOf("frank.o"), "FO");
+    assert.equal(initialsOf("anna"), "A");
+    assert.equal(initialsOf(""), "?");
   });
 });

@@ -19,21 +19,21 @@ globalThis.fetch = async (url, { headers }) => {
   return Response.json({});
 };
 
-const { remember, remembered_session } = await import("../../../web/api.js");
+const { remember, rememberedSession } = await import("../../../web/api.js");
 const { Session } = await import("../../../web/session.js");
 
-const session_of = (user, token) => (
+const sessionOf = (user, token) => (
   { user, token, expires_ms: Date.now() + 1e9 });
 
 /** A tab of Anna, who logged in with the token "first". */
-function open_tab() {
+function openTab() {
   const client = new Emitter();
   client.close = () => {};
   const ended = [];
-  const session = new Session(remember(session_of("anna", "first")), client,
-                              { on_end: expired => ended.push(expired) });
+  const session = new Session(remember(sessionOf("anna", "first")), client,
+                              { onEnd: expired => ended.push(expired) });
   return { session, ended,
-           renew: token => client.emit("token", session_of("anna", token)) };
+           renew: token => client.emit("token", sessionOf("anna", token)) };
 }
 
 describe("a logout", () => {
@@ -43,28 +43,28 @@ describe("a logout", () => {
   });
 
   it("ends the session of all tabs, also if each has its own token", () => {
-    const [one, two] = [open_tab(), open_tab()];
+    const [one, two] = [openTab(), openTab()];
     one.renew("of-one");
     two.renew("of-two");
-    one.session.log_out();
-    assert.equal(remembered_session(), null);
-    two.session.follow_out(); // the browser tells the other tab
+    one.session.logOut();
+    assert.equal(rememberedSession(), null);
+    two.session.followOut(); // the browser tells the other tab
     assert.deepEqual([one.ended, two.ended], [[false], [false]]);
     assert.deepEqual(revoked, ["of-one", "of-two"]);
   });
 
   it("also ends a token that arrives a moment later", () => {
-    const { session, renew } = open_tab();
-    session.log_out();
+    const { session, renew } = openTab();
+    session.logOut();
     renew("late");
-    assert.equal(remembered_session(), null);
+    assert.equal(rememberedSession(), null);
     assert.deepEqual(revoked, ["first", "late"]);
   });
 
   it("keeps the session of another user", () => {
-    const { session } = open_tab();
-    remember(session_of("ben", "of-ben"));
-    session.log_out();
-    assert.equal(remembered_session().user, "ben");
+    const { session } = openTab();
+    remember(sessionOf("ben", "of-ben"));
+    session.logOut();
+    assert.equal(rememberedSession().user, "ben");
   });
 });

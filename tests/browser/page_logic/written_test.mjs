@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { Written } from "../../../web/written.js";
-import { connected, one_conversation, reconnect } from "../support/client.mjs";
+import { connected, oneConversation, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 /** A browser's storage with space for `room` characters. */
@@ -69,25 +69,25 @@ describe("unsent messages", () => {
     const [one, two] = [new Written("anna", storage),
                         new Written("anna", storage)];
     one.save([entry("old", Date.now() - 60_000), entry("new")]);
-    assert.deepEqual(cids(two.left_behind()), ["old"]);
-    assert.deepEqual(two.left_behind(), []);
+    assert.deepEqual(cids(two.leftBehind()), ["old"]);
+    assert.deepEqual(two.leftBehind(), []);
     two.save([]); // it was sent
     assert.deepEqual(cids(new Written("anna", storage).load()), ["new"]);
   });
 
   it("that the node refused are not sent again after a reload", async () => {
     const storage = new Storage();
-    const node = one_conversation();
+    const node = oneConversation();
     node.intercept = ({ op, rid }, socket) => op === "msg.send"
       && (socket.say({ re: rid, err: { code: "forbidden", text: "No." } }),
           true);
     const first = await connected(
-      node, { outbox_store: new Written("anna", storage) });
+      node, { outboxStore: new Written("anna", storage) });
     await assert.rejects(first.client.send("c", { text: "x" }));
     first.client.close();
     node.intercept = () => false;
     const { client, timers } = await connected(
-      node, { outbox_store: new Written("anna", storage) });
+      node, { outboxStore: new Written("anna", storage) });
     await reconnect(node, timers);
     const [kept] = client.outbox.all();
     assert.deepEqual([kept.state, kept.outcome.message], ["failed", "No."]);
@@ -100,13 +100,13 @@ describe("unsent messages", () => {
 
   it("report when they have become too many", () => {
     const written = new Written("anna", new Storage());
-    assert.equal(written.is_full, false);
+    assert.equal(written.isFull, false);
     const long = "x".repeat(15_000);
     written.save(Array.from({ length: 140 }, (_, i) => (
       { ...entry(`${i}`), body: { text: long } })));
-    assert.equal(written.is_full, true);
+    assert.equal(written.isFull, true);
     written.save([]);
-    assert.equal(written.is_full, false);
+    assert.equal(written.isFull, false);
   });
 });
 
@@ -115,13 +115,13 @@ describe("drafts", () => {
     const storage = new Storage();
     const anna = new Written("anna", storage);
     const annabel = new Written("anna.bel", storage);
-    anna.keep_draft("c", { text: "anna's" });
+    anna.keepDraft("c", { text: "anna's" });
     anna.save([entry("a")]);
-    annabel.keep_draft("c", { text: "annabel's" });
+    annabel.keepDraft("c", { text: "annabel's" });
     assert.equal(annabel.draft("c").text, "annabel's");
-    assert.equal(anna.is_empty, false);
+    assert.equal(anna.isEmpty, false);
     anna.forget();
-    assert.equal(anna.is_empty, true);
+    assert.equal(anna.isEmpty, true);
     assert.deepEqual([anna.draft("c").text, annabel.draft("c").text],
                      ["", "annabel's"]);
   });
@@ -130,7 +130,7 @@ describe("drafts", () => {
     const storage = new Storage();
     const written = new Written("anna", storage);
     written.forget();
-    written.keep_draft("c", {
+    written.keepDraft("c", {
       text: "", edited: { message: { conv: "c", seq: 1 }, text: "secret" } });
     written.save([entry("late")]);
     assert.equal(storage.length, 0);
@@ -139,8 +139,8 @@ describe("drafts", () => {
   it("are removed once they are empty", () => {
     const storage = new Storage();
     const written = new Written("anna", storage);
-    written.keep_draft("c", { text: "x" });
-    written.keep_draft("c", { text: "" });
+    written.keepDraft("c", { text: "x" });
+    written.keepDraft("c", { text: "" });
     assert.equal(storage.length, 0);
   });
 
@@ -148,13 +148,13 @@ describe("drafts", () => {
     const storage = new Storage(50_000);
     const written = new Written("anna", storage);
     for (let i = 0; i < 300; ++i)
-      written.keep_draft(`${i}`, { text: "x" });
+      written.keepDraft(`${i}`, { text: "x" });
     assert.equal(storage.length, 100);
     assert.equal(written.draft("299").text, "x");
-    written.keep_draft("long", { text: "y".repeat(47_000) });
+    written.keepDraft("long", { text: "y".repeat(47_000) });
     assert.equal(written.draft("long").text.length, 47_000);
     written.save([{ ...entry("a"), body: { text: "z".repeat(15_000) } }]);
     assert.deepEqual(cids(new Written("anna", storage).load()), ["a"]);
-    written.keep_draft("huge", { text: "y".repeat(100_000) }); // no error
+    written.keepDraft("huge", { text: "y".repeat(100_000) }); // no error
   });
 });

@@ -18,7 +18,7 @@ const POLL_MS = 25;
 /** Returns a port that was free a moment ago. It is below the kernel's range for
  * outgoing connections, so that none of them takes it while the node is down,
  * and above 10080, the highest port that browsers refuse. */
-export async function free_port() {
+export async function freePort() {
   for (;;) {
     const port = randomInt(10_100, 30_000);
     const server = createServer().listen(port, "127.0.0.1");
@@ -43,7 +43,7 @@ export class Caucusd {
     node.binary = binary;
     node.options = options;
     node.folder = await mkdtemp(join(tmpdir(), "caucus-browser-"));
-    node.port = await free_port();
+    node.port = await freePort();
     node.url = `http://127.0.0.1:${node.port}/`;
     await node.start();
     return node;

@@ -21,16 +21,16 @@ export async function connected(node, options = {}) {
   return { client, timers, shown };
 }
 
-export function one_conversation(count = 0) {
+export function oneConversation(count = 0) {
   const node = new FakeNode();
-  node.add_conversation("c", count);
+  node.addConversation("c", count);
   return node;
 }
 
 /** A fake node with a group of Anna and Ben: {node, group}. */
-export function one_group(count = 0, fields = {}) {
+export function oneGroup(count = 0, fields = {}) {
   const node = new FakeNode();
-  const group = node.add_conversation("c", count, { kind: "group", ...fields });
+  const group = node.addConversation("c", count, { kind: "group", ...fields });
   group.people = new Map([["anna", "owner"], ["ben", "member"]]);
   return { node, group };
 }

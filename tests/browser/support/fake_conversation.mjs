@@ -63,7 +63,7 @@ export class FakeConversation {
     return this.put(from, { ev: "conv.member_removed", members });
   }
 
-  give_role(from, members, role) {
+  giveRole(from, members, role) {
     members.forEach(user => this.people.set(user, role));
     return this.put(from, { ev: "conv.updated", members, role });
   }
@@ -105,7 +105,7 @@ export class FakeConversation {
       : { ...message, reactions: Object.fromEntries(left) };
   }
 
-  row_for(user) {
+  rowFor(user) {
     const messages = this.page(0).filter(
       ({ ev, deleted }) => ev === undefined && deleted === undefined);
     return {

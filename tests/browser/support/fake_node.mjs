@@ -8,7 +8,7 @@ const SYNC_ROWS = 40;
 /** The most conversations that one `since` may have. */
 const SINCE_MAX = 1000;
 
-function page_of(rows, limit) {
+function pageOf(rows, limit) {
   const contacts = rows.slice(0, limit);
   return rows.length > limit ? { contacts, next: contacts.at(-1).user }
     : { contacts };
@@ -57,7 +57,7 @@ export class FakeNode {
     };
   }
 
-  add_conversation(conv, count, fields = {}) {
+  addConversation(conv, count, fields = {}) {
     const one = new FakeConversation(conv, fields);
     this.conversations.set(conv, one);
     for (let seq = 1; seq <= count; ++seq)
@@ -66,9 +66,9 @@ export class FakeNode {
   }
 
   /** Adds the group "g" of anna, its owner, and ben. Anna has read all. */
-  add_lunch_group() {
+  addLunchGroup() {
     const group
-      = this.add_conversation("g", 0, { kind: "group", title: "Lunch" });
+      = this.addConversation("g", 0, { kind: "group", title: "Lunch" });
     group.people = new Map([["anna", "owner"], ["ben", "member"]]);
     group.say("ben", "When?");
     group.say("anna", "At noon");
@@ -87,7 +87,7 @@ export class FakeNode {
   }
 
   /** Sends an entry as an event. */
-  tell_entry(entry) {
+  tellEntry(entry) {
     this.tell({ ev: "message", ...entry });
   }
 
@@ -104,7 +104,7 @@ export class FakeNode {
 
   /** The page of sync after a `hello` with `since`. A test may replace this
    * function. */
-  first_page({ since }) {
+  firstPage({ since }) {
     return { ev: "sync", ...this.#sync({ since }) };
   }
 
@@ -127,7 +127,7 @@ export class FakeNode {
                              && socket.say({ re: command.rid, ok }));
       if (command.op === "hello" && command.since)
         queueMicrotask(() => this.sockets.has(socket)
-                             && socket.say(this.first_page(command)));
+                             && socket.say(this.firstPage(command)));
     }
   }
 
@@ -141,9 +141,9 @@ export class FakeNode {
                  limits: {}, resumed: command.since !== undefined };
       case "conv.list":
         return { conversations: [...this.conversations.values()].map(
-          each => ({ ...each.row_for(this.user), ...each.last() })) };
+          each => ({ ...each.rowFor(this.user), ...each.last() })) };
       case "conv.info":
-        return one.row_for(this.user);
+        return one.rowFor(this.user);
       case "conv.members":
         return { conv: command.conv, members: [...one.people].map(
           ([user, role]) => ({ user, role, delivered: 0, read: 0,
@@ -158,11 +158,11 @@ export class FakeNode {
       case "sync":
         return this.#sync(command);
       default:
-        return this.#tell_people(command) ?? this.#enter(one, command) ?? {};
+        return this.#tellPeople(command) ?? this.#enter(one, command) ?? {};
     }
   }
 
-  #tell_people({ op, user, users, status, after = "", limit = 50 }) {
+  #tellPeople({ op, user, users, status, after = "", limit = 50 }) {
     const row = name => ({ user: name, status: "online", last_seen: 0 });
     switch (op) {
       case "presence.set":
@@ -175,7 +175,7 @@ export class FakeNode {
         this.contacts.delete(user);
         return {};
       case "contact.list":
-        return page_of([...this.contacts].sort().filter(name => name > after)
+        return pageOf([...this.contacts].sort().filter(name => name > after)
           .map(row), limit);
       case "presence.watch":
         users.forEach(name => this.watched.add(name));
@@ -208,12 +208,12 @@ export class FakeNode {
       "conv.leave": () => one.remove(me, [me]),
       "conv.add": () => one.add(me, members),
       "conv.remove": () => one.remove(me, members),
-      "conv.update": () => role ? one.give_role(me, members, role)
+      "conv.update": () => role ? one.giveRole(me, members, role)
         : one.update(me, what),
     }[op]?.();
     if (!entry)
       return null;
-    queueMicrotask(() => queueMicrotask(() => this.tell_entry(entry)));
+    queueMicrotask(() => queueMicrotask(() => this.tellEntry(entry)));
     return { conv, changed: true, seq: entry.seq, id: entry.id, ts: entry.ts };
   }
 
@@ -248,7 +248,7 @@ export class FakeNode {
       const messages = one.page(from, from + SYNC_ENTRIES);
       if (since[conv] !== head)
         conversations.push({
-          ...one.row_for(this.user), messages,
+          ...one.rowFor(this.user), messages,
           complete: known === undefined ? from === 0
             : from + messages.length === head });
     }

@@ -11,7 +11,7 @@ const TYPES = { js: "text/javascript", css: "text/css", html: "text/html",
                 svg: "image/svg+xml" };
 
 /** Answers a request with a file from web/. `root` is the path of the page. */
-async function answer_file(route, root) {
+async function answerFile(route, root) {
   const { pathname } = new URL(route.request().url());
   const path = pathname === root ? "index.html" : pathname.slice(root.length);
   try {
@@ -22,7 +22,7 @@ async function answer_file(route, root) {
   }
 }
 
-function answer_socket(node, outer) {
+function answerSocket(node, outer) {
   const inner = new node.WebSocket(outer.url());
   inner.onopen = () => {};
   inner.onmessage = ({ data }) => outer.send(data);
@@ -33,12 +33,12 @@ function answer_socket(node, outer) {
 }
 
 async function connect(node, page, root = "/") {
-  await page.route(`${ORIGIN}/**`, route => answer_file(route, root));
-  await page.routeWebSocket(/\/ws$/, socket => answer_socket(node, socket));
+  await page.route(`${ORIGIN}/**`, route => answerFile(route, root));
+  await page.routeWebSocket(/\/ws$/, socket => answerSocket(node, socket));
 }
 
 /** Runs in the page: logs the user in at the first visit only. */
-function log_in_once(user) {
+function logInOnce(user) {
   if (sessionStorage.getItem("arrived"))
     return;
   sessionStorage.setItem("arrived", "yes");
@@ -48,20 +48,20 @@ function log_in_once(user) {
 
 /** Opens the page of the user of `node`. `path` is the path under which a proxy
  * serves the page. `before(page)` can prepare the page further. */
-export async function arrive_at(node, browser, {
-  hash = "", path = "/", logged_in = true, before, ...options } = {}) {
+export async function arriveAt(node, browser, {
+  hash = "", path = "/", loggedIn = true, before, ...options } = {}) {
   return Person.arrive(browser, `${ORIGIN}${path}${hash}`, node.user, {
     ...options, before: async page => {
       await connect(node, page, path);
-      if (logged_in)
-        await page.addInitScript(log_in_once, node.user);
+      if (loggedIn)
+        await page.addInitScript(logInOnce, node.user);
       await before?.(page);
     },
   });
 }
 
 /** Opens another tab in the same browser, with the same storage. */
-export async function open_tab(node, person, hash = "") {
+export async function openTab(node, person, hash = "") {
   const page = await person.context.newPage();
   await connect(node, page);
   await page.goto(`${ORIGIN}/${hash}`);

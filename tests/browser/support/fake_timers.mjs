@@ -9,9 +9,9 @@ export class FakeTimers {
     return this.#now;
   }
 
-  set(callback, delay_ms) {
+  set(callback, delayMs) {
     const handle = this.#next++;
-    this.#pending.set(handle, { callback, at: this.#now + delay_ms });
+    this.#pending.set(handle, { callback, at: this.#now + delayMs });
     return handle;
   }
 

@@ -25,11 +25,11 @@ const FLAGS = ["--headless", "--no-sandbox", "--disable-gpu", "--disable-quic",
 export const DESK = { width: 1280, height: 800 };
 export const PHONE = { width: 390, height: 844 };
 
-export function chromium_is_here() {
+export function chromiumIsHere() {
   return CHROMIUM !== undefined;
 }
 
-export function launch_browser() {
+export function launchBrowser() {
   return chromium.launch({ executablePath: CHROMIUM, args: FLAGS });
 }
 
@@ -63,10 +63,10 @@ export class Person {
 
   async register() {
     await this.page.getByRole("tab", { name: "Register" }).click();
-    await this.log_in();
+    await this.logIn();
   }
 
-  async log_in(password = PASSWORD) {
+  async logIn(password = PASSWORD) {
     await this.knock(password);
     await this.connected();
   }
@@ -78,7 +78,7 @@ export class Person {
     await this.page.locator("form .primary").click();
   }
 
-  async start_conversation(people, title) {
+  async startConversation(people, title) {
     await this.page.locator("#new-conversation").click();
     const dialog = this.page.locator("#new-dialog");
     const field = dialog.getByLabel("People");
@@ -121,12 +121,12 @@ export class Person {
       .waitFor();
   }
 
-  async sees_status(text) {
+  async seesStatus(text) {
     await this.page.locator(".chat-subtitle", { hasText: text }).waitFor();
   }
 
   /** `state`: waiting, sent, delivered or read. */
-  async sees_tick(text, state) {
+  async seesTick(text, state) {
     // Compares only the message's own text. The time comes right after it, so
     // "missed 1" sent at 10:33 would also match "missed 11".
     const words = this.page.locator(".text")
@@ -169,19 +169,19 @@ export class Person {
 
   /** `label` has a reaction, its number and its users, such as "👍 2: ben and
    * clara". */
-  async sees_reaction(text, label) {
+  async seesReaction(text, label) {
     await this.message(text)
       .getByRole("button", { name: label, exact: true }).waitFor();
   }
 
-  async sees_notice(text) {
+  async seesNotice(text) {
     await this.page.locator(".notice").getByText(text, { exact: true })
       .waitFor();
   }
 
   // -- the group --------------------------------------------------------------
 
-  async open_group() {
+  async openGroup() {
     await this.page.getByRole("button", { name: "Group and members" }).click();
     return this.page.locator(".group-dialog");
   }
@@ -191,7 +191,7 @@ export class Person {
     return this.page.locator(`.group-dialog [data-user="${name}"]`);
   }
 
-  async close_group() {
+  async closeGroup() {
     await this.page.locator(".group-dialog")
       .getByRole("button", { name: "Close" }).click();
   }
@@ -202,7 +202,7 @@ export class Person {
       .click();
   }
 
-  async choose_status(text) {
+  async chooseStatus(text) {
     await this.page.getByLabel("Account and status").click();
     await this.page.getByRole("menuitemradio", { name: text }).click();
   }
@@ -228,7 +228,7 @@ export class Person {
 
   /** Waits until the messages are exactly these texts, each once and in this
    * order. */
-  async sees_exactly(expected) {
+  async seesExactly(expected) {
     try {
       await this.page.waitForFunction(
         texts => !document.querySelector(".tick.waiting") && texts === JSON
@@ -258,13 +258,13 @@ export class Person {
 }
 
 /** Two users register and open their direct conversation, using the forms. */
-export async function pair_by_forms(browser, url, first, second) {
+export async function pairByForms(browser, url, first, second) {
   const [a, b] = await Promise.all([Person.arrive(browser, url, first),
                                     Person.arrive(browser, url, second)]);
   await a.register();
   await b.register();
   // Before the first message, each user must create the conversation to see it.
-  await a.start_conversation([second]);
-  await b.start_conversation([first]);
+  await a.startConversation([second]);
+  await b.startConversation([first]);
   return [a, b];
 }

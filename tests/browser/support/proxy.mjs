@@ -15,7 +15,7 @@ export class Proxy {
   static async start(node, folder) {
     const proxy = new Proxy();
     proxy.#server = createServer((asked, answer) => {
-      const path = proxy.#inner_path(asked.url, folder);
+      const path = proxy.#innerPath(asked.url, folder);
       if (path === null)
         return answer.writeHead(404).end();
       asked.pipe(request({
@@ -43,7 +43,7 @@ export class Proxy {
     await gone;
   }
 
-  #inner_path(url, folder) {
+  #innerPath(url, folder) {
     if (url.startsWith(folder))
       return url.slice(folder.length - 1);
     this.strays.push(url);
@@ -57,7 +57,7 @@ export class Proxy {
   }
 
   #upgrade(node, folder, asked, outer, head) {
-    const path = this.#inner_path(asked.url, folder);
+    const path = this.#innerPath(asked.url, folder);
     if (path === null)
       return outer.destroy();
     const inner = connect(node.port, "127.0.0.1");

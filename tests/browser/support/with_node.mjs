@@ -6,7 +6,7 @@ import { after, before, beforeEach, describe } from "node:test";
 
 import { Client } from "../../process/lib/client.mjs";
 import { Caucusd } from "./caucusd.mjs";
-import { DESK, launch_browser, PASSWORD, Person } from "./person.mjs";
+import { DESK, launchBrowser, PASSWORD, Person } from "./person.mjs";
 
 const { CAUCUSD } = process.env;
 /** The time limit of one test, for a machine that is busy or stalls. */
@@ -14,11 +14,11 @@ export const LIMIT_MS = 600_000;
 
 /** Runs in the page at each load. Stores the session only on the first load,
  * because the user may log out. */
-function store_session_once(session) {
-  if (location.href === "about:blank" || sessionStorage.has_arrived)
+function storeSessionOnce(session) {
+  if (location.href === "about:blank" || sessionStorage.hasArrived)
     return;
   localStorage.setItem("caucus.session", JSON.stringify(session));
-  sessionStorage.has_arrived = true;
+  sessionStorage.hasArrived = true;
 }
 
 class World {
@@ -28,7 +28,7 @@ class World {
 
   async begin() {
     this.node = await Caucusd.start(CAUCUSD);
-    this.browser = await launch_browser();
+    this.browser = await launchBrowser();
   }
 
   async end() {
@@ -36,7 +36,7 @@ class World {
     await this.node?.stop();
   }
 
-  next_round() {
+  nextRound() {
     ++this.#round;
   }
 
@@ -92,7 +92,7 @@ class World {
   }
 
   async #arrive(session, hash = "", viewport = DESK) {
-    const before = page => page.addInitScript(store_session_once, session);
+    const before = page => page.addInitScript(storeSessionOnce, session);
     const person = await Person.arrive(
       this.browser, this.node.url + hash, session.user, { viewport, before });
     await person.connected();
@@ -101,14 +101,14 @@ class World {
 }
 
 /** Like `describe`, for `tests(world)` that need a node and a browser. */
-export function with_node(title, tests) {
+export function withNode(title, tests) {
   const world = new World();
   describe(title, {
     skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
   }, () => {
     before(() => world.begin());
     after(() => world.end());
-    beforeEach(() => world.next_round());
+    beforeEach(() => world.nextRound());
     tests(world);
   });
 }

@@ -25,7 +25,7 @@ export const TEXTS = [
   ["", "ຳ", ""], ["", "ำ", ""],
 ];
 
-export function text_of_length(length, [before, repeated, behind]) {
+export function textOfLength(length, [before, repeated, behind]) {
   const { length: bytes } = new TextEncoder().encode(repeated);
   return before + repeated.repeat(length / bytes) + behind;
 }

@@ -5,7 +5,7 @@ import { connect, createServer } from "node:net";
 import { after, before, describe, test } from "node:test";
 import WebSocket from "ws";
 import { CaucusClient } from "../../../clients/javascript/caucus.js";
-import { base_of, login, renew } from "../../../clients/javascript/client/account.js";
+import { baseOf, login, renew } from "../../../clients/javascript/client/account.js";
 import { badFrames } from "../lib/faults/bad_frames.mjs";
 import { Client } from "../lib/client.mjs";
 import { password } from "../lib/node.mjs";
@@ -220,7 +220,7 @@ describe("strangers and garbage", () => {
 
 /// The client of the web page. `texts`: what it has heard of `conv`, in order.
 async function page(node, user) {
-  const base = base_of(node.ws);
+  const base = baseOf(node.ws);
   const { token } = await login(base, { user, password });
   assert.equal((await renew(base, { token })).user, user);
   const client = new CaucusClient({ url: node.ws, token, WebSocket });

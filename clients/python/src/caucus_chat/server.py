@@ -27,7 +27,7 @@ from .errors import CaucusError, retry_wait
 from .types import Ack, Event, ImportedMessage, Page, Token, User
 
 _WAIT_S = 30
-"""How long a request for events waits for news. Caucus allows no more."""
+"""How long a request for events waits for the next one. Caucus allows no more."""
 _ANSWER_S = _WAIT_S + 15.0
 """Longer than Caucus works on a request."""
 

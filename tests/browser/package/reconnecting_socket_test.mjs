@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { Link } from "../../../clients/javascript/client/link.js";
+import { ReconnectingSocket } from "../../../clients/javascript/client/reconnecting_socket.js";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
 /** A socket that opens immediately and never receives anything. */
@@ -15,23 +15,23 @@ class OpenSocket {
   close() {}
 }
 
-describe("a link", () => {
+describe("a socket", () => {
   it("stays closed if it is closed while the greeting ends", async () => {
     let answer;
     const greeted = new Promise(resolve => answer = resolve);
     let ready = 0;
-    const link = new Link({
+    const socket = new ReconnectingSocket({
       WebSocket: OpenSocket, timers: new FakeTimers(), urls: ["http://node/"],
-      random: () => 0, on_event() {}, on_state() {},
+      random: () => 0, onEvent() {}, onState() {},
       greet: () => greeted,
     });
-    link.connect();
+    socket.connect();
     await settled();
     answer(() => ready++);
-    link.close();
+    socket.close();
     await settled();
-    assert.equal(link.state, "stopped");
+    assert.equal(socket.state, "stopped");
     assert.equal(ready, 0);
-    await assert.rejects(link.request("conv.list", {}), { code: "disconnected" });
+    await assert.rejects(socket.request("conv.list", {}), { code: "disconnected" });
   });
 });

@@ -6,7 +6,7 @@ export const BASE = new URL(".", import.meta.url).href.replace(/\/$/, "");
 
 /** The key of a value in the browser's storage. It contains the path, so that
  * two nodes on one host do not share values. */
-export function key_of(name) {
+export function keyOf(name) {
   const { pathname } = new URL(BASE);
   return `caucus.${name}${pathname === "/" ? "" : ` ${pathname}`}`;
 }

@@ -1,9 +1,9 @@
 // Keeps a client connected: opens a connection, says hello, notices
 // when it is dead, and opens a new one after a wait with jitter.
 
-import { backoff_ms, verdict_of } from "./backoff.js";
+import { backoffMs, verdictOf } from "./backoff.js";
 import { Connection } from "./connection.js";
-import { CaucusError, needs_login } from "./errors.js";
+import { CaucusError, needsLogin } from "./errors.js";
 
 /** After this silence the client tests the connection. It cannot wait for the
  * node's pings, because browsers hide them from pages. */
@@ -15,27 +15,27 @@ const STEADY_MS = 15_000;
 
 /** Returns the WebSocket's address. `url`: the address of a node's pages, which
  * may have a path. */
-function socket_url(url) {
+function socketUrl(url) {
   const result = new URL("ws", url.endsWith("/") ? url : `${url}/`);
   result.protocol = result.protocol === "https:" ? "wss:" : "ws:";
   return result.href;
 }
 
-export class Link {
+export class ReconnectingSocket {
   /** "connecting", "online", "waiting" (for the next attempt) or "stopped". */
   state = "stopped";
-  /** Why the link has stopped by itself, if it never worked: a CaucusError. */
+  /** Why the socket has stopped by itself, if it never worked: a CaucusError. */
   failure = null;
   #options;
   #timers;
   #connection = null;
   #attempt = 0;
-  #retry_timer = null;
-  #silence_timer = null;
-  #heard_at = 0;
-  #online_at = 0;
+  #retryTimer = null;
+  #silenceTimer = null;
+  #heardAt = 0;
+  #onlineAt = 0;
   #goaway = null;
-  #has_worked = false;
+  #hasWorked = false;
   /** Addresses at which another attempt would fail in the same way. */
   #useless = new Set();
   /** Changes when an attempt begins or is cancelled. */
@@ -43,10 +43,10 @@ export class Link {
   /** The address of the current connection or the next attempt. */
   #url;
 
-  /** `greet(connection)` says hello and catches up. `on_fresh()` is called when
+  /** `greet(connection)` says hello and catches up. `onFresh()` is called when
    * the client can no longer resume. `urls` are tried in turn. `roams`:
    * whether to go to the address in a `goaway`. `prepare()` returns a promise
-   * if an attempt has to wait for a token. `can_renew(error)`: whether there
+   * if an attempt has to wait for a token. `canRenew(error)`: whether there
    * will be another token, after the node has refused one. */
   constructor(options) {
     this.#options = options;
@@ -66,18 +66,18 @@ export class Link {
   connect() {
     if (this.online || this.state === "connecting")
       return;
-    this.#timers.clear(this.#retry_timer);
+    this.#timers.clear(this.#retryTimer);
     this.failure = null;
     this.#begin();
   }
 
   /** Closes the connection. It stays closed until `connect()` is called. */
   close() {
-    this.#timers.clear(this.#retry_timer);
-    this.#timers.clear(this.#silence_timer);
+    this.#timers.clear(this.#retryTimer);
+    this.#timers.clear(this.#silenceTimer);
     ++this.#generation;
     this.#useless.clear();
-    this.#set_state("stopped", 0, this.failure);
+    this.#setState("stopped", 0, this.failure);
     this.#connection?.end(1000);
     this.#connection = null;
   }
@@ -93,8 +93,8 @@ export class Link {
 
   /** Keeps the delay and the address of a `goaway` for the next attempt. The
    * node closes the connection itself. */
-  note_goaway({ delay_ms = 0, url }) {
-    this.#goaway = { delay_ms, url };
+  noteGoaway({ delay_ms: delayMs = 0, url }) {
+    this.#goaway = { delayMs, url };
   }
 
   request(op, fields) {
@@ -111,7 +111,7 @@ export class Link {
 
   async #begin() {
     const generation = ++this.#generation;
-    this.#set_state("connecting");
+    this.#setState("connecting");
     const preparing = this.#options.prepare?.();
     const error = preparing && await preparing.then(() => null, thrown => thrown);
     if (generation !== this.#generation)
@@ -119,26 +119,26 @@ export class Link {
     if (!error)
       this.#open();
     else if (error.retry)
-      this.#retry_later(0, error);
+      this.#retryLater(0, error);
     else
       this.#expel();
   }
 
   #open() {
-    const { WebSocket, on_event } = this.#options;
+    const { WebSocket, onEvent } = this.#options;
     try {
       const connection = new Connection({
         url: this.#url, WebSocket, timers: this.#timers,
-        on_event: event => {
-          this.#heard_at = this.#timers.now();
-          on_event(event);
+        onEvent: event => {
+          this.#heardAt = this.#timers.now();
+          onEvent(event);
         },
-        on_end: code => this.#on_end(connection, code),
+        onEnd: code => this.#onEnd(connection, code),
       });
       this.#connection = connection;
       this.#greet(connection);
     } catch (error) { // a malformed address, or no class for WebSockets
-      this.#on_loss(CaucusError.cannot_connect(error));
+      this.#onLoss(CaucusError.cannotConnect(error));
     }
   }
 
@@ -148,13 +148,13 @@ export class Link {
       const ready = await this.#options.greet(connection);
       if (this.#connection !== connection)
         return; // it has ended in the meantime
-      this.#online_at = this.#timers.now();
-      this.#has_worked = true;
-      this.#set_state("online");
+      this.#onlineAt = this.#timers.now();
+      this.#hasWorked = true;
+      this.#setState("online");
       ready();
-      this.#watch_silence();
+      this.#watchSilence();
     } catch (error) {
-      if (needs_login(error) && !this.#options.can_renew(error))
+      if (needsLogin(error) && !this.#options.canRenew(error))
         return this.#expel();
       if (["bad_request", "too_large"].includes(error.code))
         connection.error = error; // for example, `device` is too long
@@ -162,71 +162,71 @@ export class Link {
     }
   }
 
-  #on_end(connection, code) {
+  #onEnd(connection, code) {
     if (connection !== this.#connection || this.state === "stopped")
       return;
     this.#connection = null;
-    this.#timers.clear(this.#silence_timer);
+    this.#timers.clear(this.#silenceTimer);
     const goaway = this.#goaway ?? {};
     this.#goaway = null;
-    if (this.online && this.#timers.now() - this.#online_at >= STEADY_MS)
+    if (this.online && this.#timers.now() - this.#onlineAt >= STEADY_MS)
       this.#attempt = 0;
-    const verdict = verdict_of(code);
-    if (verdict === "login" && !this.#options.can_renew())
+    const verdict = verdictOf(code);
+    if (verdict === "login" && !this.#options.canRenew())
       return this.#expel();
     if (verdict === "stay_away")
       return this.close();
     if (verdict === "fresh")
-      this.#options.on_fresh();
-    this.#on_loss(connection.error, goaway);
+      this.#options.onFresh();
+    this.#onLoss(connection.error, goaway);
   }
 
-  /** Chooses the next address. A link that has worked never gives up: a bad
+  /** Chooses the next address. A socket that has worked never gives up: a bad
    * certificate, for example, may be that of a hotel's login page. */
-  #on_loss(error, { delay_ms = 0, url } = {}) {
+  #onLoss(error, { delayMs = 0, url } = {}) {
     const { roams, urls } = this.#options;
-    if (error?.retry === false && !this.#has_worked)
+    if (error?.retry === false && !this.#hasWorked)
       this.#useless.add(this.#url);
     if (urls.every(one => this.#useless.has(one))) {
       this.failure = error;
       return this.close();
     }
     if (url && roams)
-      this.#url = socket_url(url);
+      this.#url = socketUrl(url);
     else if (!this.online)
       this.#url = urls[(this.#attempt + 1) % urls.length];
-    this.#retry_later(delay_ms, error);
+    this.#retryLater(delayMs, error);
   }
 
-  #retry_later(delay_ms, error) {
-    const retry_ms = delay_ms
-      + backoff_ms(this.#attempt++, this.#options.random);
-    this.#retry_timer = this.#timers.set(() => this.connect(), retry_ms);
-    this.#set_state("waiting", retry_ms, error);
+  #retryLater(delayMs, error) {
+    const retryMs = delayMs
+      + backoffMs(this.#attempt++, this.#options.random);
+    this.#retryTimer = this.#timers.set(() => this.connect(), retryMs);
+    this.#setState("waiting", retryMs, error);
   }
 
   #expel() {
     this.close();
-    this.#options.on_unauthorized();
+    this.#options.onUnauthorized();
   }
 
-  #watch_silence() {
-    this.#heard_at = this.#timers.now();
+  #watchSilence() {
+    this.#heardAt = this.#timers.now();
     const look = () => {
-      if (this.#timers.now() - this.#heard_at >= SILENCE_MS)
+      if (this.#timers.now() - this.#heardAt >= SILENCE_MS)
         this.#probe();
-      this.#silence_timer = this.#timers.set(look, SILENCE_MS);
+      this.#silenceTimer = this.#timers.set(look, SILENCE_MS);
     };
-    this.#silence_timer = this.#timers.set(look, SILENCE_MS);
+    this.#silenceTimer = this.#timers.set(look, SILENCE_MS);
   }
 
   async #probe() {
     await this.#connection.probe(PROBE_TIMEOUT_MS);
-    this.#heard_at = this.#timers.now();
+    this.#heardAt = this.#timers.now();
   }
 
-  #set_state(state, retry_ms = 0, error = null) {
+  #setState(state, retryMs = 0, error = null) {
     this.state = state;
-    this.#options.on_state({ state, retry_ms, ...(error && { error }) });
+    this.#options.onState({ state, retryMs, ...(error && { error }) });
   }
 }
