@@ -51,7 +51,7 @@ describe("the package caucus-chat", () => {
   before(() => {
     const [{ filename }] = JSON.parse(npm("pack", PACKAGE, "--json", "--silent"));
     writeFileSync(join(project, "package.json"), '{"type":"module"}');
-    npm("install", `../${filename}`, "--offline", "--no-audit", "--no-fund",
+    npm("install", `./${filename}`, "--offline", "--no-audit", "--no-fund",
         "--silent");
   });
 
