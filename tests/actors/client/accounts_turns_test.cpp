@@ -130,7 +130,7 @@ TEST_CASE_FIXTURE(fixture, "addresses take turns") {
 TEST_CASE_FIXTURE(fixture,
                   "a request is skipped if its client has disconnected") {
   log_in("a1", "ann", {1});
-  const auto gone = requester::of_client();
+  const auto gone = cancel_token::of_client();
   for (int i = 0; i < 100; ++i)
     log_in("gone" + std::to_string(i), "ann", {1, gone});
   log_in("a2", "ann", {1});

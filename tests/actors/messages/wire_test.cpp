@@ -84,7 +84,7 @@ TEST_CASE("fields of all kinds survive the link") {
   CHECK(page.messages == std::vector{some_entry()});
   const membership_row link{
     conv_id{"g:1"}, conv_kind::group, user_id{}, 3, message_seq{4}, true};
-  CHECK(cross(read_summaries{user_id{"ann"}, {link}}).links
+  CHECK(cross(read_summaries{user_id{"ann"}, {link}}).memberships
         == std::vector{link});
   const std::vector users{
     user_row{user_id{"ann"}, "Ann", 1, 2, presence_status::away}};
