@@ -8,6 +8,9 @@ namespace caucus::cluster {
 
 std::optional<command> next_duty(const cluster_map& map,
                                  const duty_facts& facts) {
+  if (map.format.version == 0)
+    return raise_version{{facts.program.highest, facts.program.shards},
+                         map.version};
   const auto self = facts.said.find(facts.self);
   if (self != facts.said.end() && find_node(map, facts.self) == nullptr)
     return admit_node{self->second.cluster_address, self->second.client_url,

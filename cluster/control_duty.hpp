@@ -26,12 +26,14 @@ struct duty_facts {
   plan_facts plan{};
   unix_ms now = 0;
   std::vector<service_key> used_keys{}; // as the nodes report them
+  program_format program = this_program();
 };
 
-/// The next command for the control group. Adds this node to the map first,
-/// then updates changed addresses, then the placement, then the last use of
-/// service keys. Returns nothing if the map is up to date. Each of these
-/// commands is safe to repeat.
+/// The next command for the control group. Gives a new cluster the highest
+/// version of its first node. Then adds this node to the map, then updates
+/// changed addresses, then the placement, then the last use of service keys.
+/// Returns nothing if the map is up to date. Each of these commands is safe to
+/// repeat.
 [[nodiscard]] std::optional<command> next_duty(const cluster_map& map,
                                                const duty_facts& facts);
 

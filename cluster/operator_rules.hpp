@@ -23,7 +23,8 @@ enum class admin_op : std::uint8_t {
   replace = 4,
   add_key = 5, // these two are about a service key, not about a node
   remove_key = 6,
-  last = remove_key,
+  finish_upgrade = 7, // raises the cluster version
+  last = finish_upgrade,
 };
 
 } // namespace caucus

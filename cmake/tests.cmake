@@ -126,6 +126,15 @@ add_test(NAME layers COMMAND Python3::Interpreter
   "${PROJECT_SOURCE_DIR}/scripts/check_layers.py" "${PROJECT_SOURCE_DIR}")
 set_tests_properties(layers PROPERTIES LABELS unit)
 
+add_test(NAME formats COMMAND Python3::Interpreter
+  "${PROJECT_SOURCE_DIR}/scripts/check_formats.py")
+set_tests_properties(formats PROPERTIES LABELS unit)
+
+# caucusd with one function replaced, for the tests of upgrades.
+add_executable(caucusd-older "${PROJECT_SOURCE_DIR}/node/main.cpp"
+               "${PROJECT_SOURCE_DIR}/tests/process/older/older_program.cpp")
+target_link_libraries(caucusd-older PRIVATE caucus_node)
+
 add_test(NAME bench_report COMMAND Python3::Interpreter
   "${PROJECT_SOURCE_DIR}/bench/report/report_test.py")
 set_tests_properties(bench_report PROPERTIES LABELS unit)

@@ -4,6 +4,7 @@
 #include "model/ids.hpp"
 #include "model/message.hpp"
 #include "model/time.hpp"
+#include "model/version.hpp"
 
 namespace caucus {
 
@@ -60,12 +61,16 @@ struct cluster_map {
   std::vector<node_row> nodes{};          // by number
   std::vector<placement_row> placement{}; // by shard, with the control group
   std::vector<service_key> keys{};        // by name
+  cluster_format format{};
 
   bool operator==(const cluster_map&) const = default;
 };
 
 /// A setting of the control group: the cluster's id, in decimal, set once.
 inline constexpr std::string_view setting_cluster_id = "cluster_id";
+/// The cluster_format, in decimal. Only `raise_version` writes these two.
+inline constexpr std::string_view setting_cluster_version = "cluster_version";
+inline constexpr std::string_view setting_shards = "shards";
 /// A service key is stored in the setting `key/NAME`. An empty value removes
 /// the key.
 inline constexpr std::string_view setting_key_prefix = "key/";

@@ -51,6 +51,9 @@ constexpr std::array<entry, errc_max + 1> entries{{
   {"cursor_expired", false,
    "This cursor is older than the feed. Begin again without `after`, and read "
    "the conversations that you need."},
+  {"upgrade_pending", false,
+   "This needs a newer version, and the cluster's upgrade is not finished."},
+  {"incompatible", false, "This node's program does not fit the cluster."},
 }};
 
 const entry& entry_of(errc code) noexcept {

@@ -39,9 +39,11 @@ enum class errc : std::uint8_t {
   node_removed = 25,   // INTERNAL: the asking node must stop
   message_not_found = 26, // or it was deleted
   quota_exceeded = 27,    // `retry_after_ms` says when the next day begins
-  overloaded = 28,     // INTERNAL: too many reads wait. Becomes `unavailable`
-  cursor_expired = 29, // of the event feed
-  last = cursor_expired,
+  overloaded = 28,      // INTERNAL: too many reads wait. Becomes `unavailable`
+  cursor_expired = 29,  // of the event feed
+  upgrade_pending = 30, // needs a higher cluster version; nothing was done
+  incompatible = 31,    // INTERNAL: the asking node's program does not fit
+  last = incompatible,
 };
 
 /// The highest value, for decoders.

@@ -6,6 +6,7 @@
 #include "model/ids.hpp"
 #include "model/key_grant.hpp"
 #include "model/time.hpp"
+#include "support/version_marks.hpp"
 
 #include <memory>
 #include <optional>
@@ -46,6 +47,10 @@ enum class message_kind : std::uint8_t {
   first = message,
   last = pinned,
 };
+
+constexpr auto added_values(message_kind) {
+  return std::array{added_value{message_kind::pinned, 2}};
+}
 
 /// Who put the same reaction on a message, in name order.
 struct reaction_row {

@@ -28,18 +28,23 @@ std::string to_text(const json& value) {
 }
 
 json node_json(const admin_node& node) {
-  return {{"node", node.row.node.value()},
-          {"state", name_in({"active", "draining", "removed"}, node.row.state)},
-          {"cluster_address", node.row.cluster_address},
-          {"client_url", node.row.client_url},
-          {"since", node.row.since_ms},
-          {"up", node.up},
-          {"connections", node.connections},
-          {"leaders", node.leaders},
-          {"replicas", node.replicas},
-          {"placed", node.placed},
-          {"lag", node.lag},
-          {"purging", node.purging}};
+  json result{
+    {"node", node.row.node.value()},
+    {"state", name_in({"active", "draining", "removed"}, node.row.state)},
+    {"cluster_address", node.row.cluster_address},
+    {"client_url", node.row.client_url},
+    {"since", node.row.since_ms},
+    {"up", node.up},
+    {"connections", node.connections},
+    {"leaders", node.leaders},
+    {"replicas", node.replicas},
+    {"placed", node.placed},
+    {"lag", node.lag},
+    {"purging", node.purging}};
+  if (node.program.highest != 0)
+    result["versions"]
+      = {{"lowest", node.program.lowest}, {"highest", node.program.highest}};
+  return result;
 }
 
 json copy_json(const std::string& dir, const node_copy& copy) {
@@ -53,7 +58,6 @@ json copy_json(const std::string& dir, const node_copy& copy) {
   return result;
 }
 
-/// `{"cluster", "version", "controller", "unsettled", "nodes", "jobs"}`.
 std::string admin_json(const admin_answer& answer) {
   auto nodes = json::array();
   for (const auto& one : answer.nodes)
@@ -66,7 +70,9 @@ std::string admin_json(const admin_answer& answer) {
                     {"total", job.total},
                     {"waiting", job.waiting}});
   return to_text({{"cluster", fmt::format("{:x}", answer.cluster.value())},
-                  {"version", answer.version},
+                  {"cluster_version", answer.format.version},
+                  {"shards", answer.format.shards},
+                  {"map_version", answer.version},
                   {"controller", answer.controller.value()},
                   {"unsettled", answer.unsettled},
                   {"nodes", std::move(nodes)},
@@ -220,6 +226,7 @@ admin_op op_of(net::admin_action action) noexcept {
     case net::admin_action::undrain: return admin_op::undrain;
     case net::admin_action::remove: return admin_op::remove;
     case net::admin_action::replace: return admin_op::replace;
+    case net::admin_action::finish_upgrade: return admin_op::finish_upgrade;
     case net::admin_action::add_key: return admin_op::add_key;
     case net::admin_action::remove_key: return admin_op::remove_key;
   }

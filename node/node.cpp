@@ -228,6 +228,8 @@ void node::start_all(found_on_disk found) {
   services_->now = now_ms;
   services_->push_private = settings_.push.private_addresses;
   services_->feed_ms = in_ms(std::chrono::days{settings_.feed_days});
+  if (identity_.map.version != 0) // replicas need the cluster version at once
+    services_->map.put(identity_.map);
   start_disk(found.horizon_ms);
   start_pusher(std::move(found.accounts));
   start_webhooks();
@@ -373,12 +375,13 @@ void node::start_accounts() {
 
 // -- the node's part in the cluster -------------------------------------------
 
-/// The cluster has removed this node: signals the main thread to stop it. Any
-/// thread; both the controller and the link keeper may call this.
-void node::leave() {
+/// The cluster has removed this node, or has left its program behind: signals
+/// the main thread to stop it. Any thread; both the controller and the link
+/// keeper may call this.
+void node::leave(std::string_view event, std::string_view reason) {
   if (removed_.exchange(true))
     return;
-  spdlog::error("msg=removed reason=\"the cluster has removed this node\"");
+  spdlog::error("msg={} reason=\"{}\"", event, reason);
   if (!services_->stopping) // a second signal would cut the stop short
     ::kill(::getpid(), SIGTERM);
 }
@@ -434,6 +437,8 @@ void node::start_cluster() {
   };
   deps.fatal = die;
   deps.on_removed = [this] { leave(); };
+  deps.on_incompatible
+    = [this](const std::string& reason) { leave("incompatible", reason); };
   deps.keys = keys_;
   services_->controller = keep(spawn_controller(*system_, std::move(deps)));
   if (keeper_)

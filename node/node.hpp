@@ -110,7 +110,8 @@ private:
   void start_disk_guard();
   void start_accounts();
   std::string open_cluster();
-  void leave();
+  void leave(std::string_view event = "removed",
+             std::string_view reason = "the cluster has removed this node");
 
   /// Registers an actor that lives as long as the node. The log shows its name.
   template <class Handle>

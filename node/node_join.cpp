@@ -69,7 +69,8 @@ private:
       return std::move(*admitted);
     auto& problem = std::get<dial_problem>(answer);
     cluster_seen_ = cluster_seen_ || problem.answered;
-    if (problem.code == errc::node_taken || problem.code == errc::node_removed)
+    if (problem.code == errc::node_taken || problem.code == errc::node_removed
+        || problem.code == errc::incompatible)
       stop_with(problem.text);
     if (problem.text != last_problem_)
       spdlog::info("msg=not_joined reason=\"{}\"", problem.text);
@@ -175,6 +176,7 @@ void node::join(const std::function<bool()>& stopped) {
     request.client_url = here.client_url;
     if (settings_.node)
       request.wanted = node_id{*settings_.node};
+    request.program = this_program();
     request.attempt = join_attempt(db_->node());
     if (request.attempt == 0)
       stop_with(data_folder() + "cannot be written");

@@ -17,11 +17,14 @@
 namespace caucus::replication {
 
 enum class role : std::uint8_t {
-  follower = CRAFT_FOLLOWER,
-  candidate = CRAFT_CANDIDATE,
-  leader = CRAFT_LEADER,
+  follower = 0,
+  candidate = 1,
+  leader = 2,
   last = leader,
 };
+static_assert(role{CRAFT_FOLLOWER} == role::follower
+              && role{CRAFT_CANDIDATE} == role::candidate
+              && role{CRAFT_LEADER} == role::leader);
 
 struct peer_options {
   replica_id id;

@@ -66,6 +66,7 @@ check_shell() {
 
 "$root/scripts/deps.sh" format
 check layers python3 "$root/scripts/check_layers.py" "$root"
+check "stored and sent formats" python3 "$root/scripts/check_formats.py"
 check sizes python3 "$root/scripts/check_sizes.py" "$root"
 check format check_format
 check "names of this machine" check_machine_names

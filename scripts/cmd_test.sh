@@ -59,7 +59,7 @@ for choice in "$@"; do
   esac
 done
 # shellcheck disable=SC2034 # build_preset reads it
-[ -n "$with_unit" ] || targets=(caucusd caucus caucus-redis)
+[ -n "$with_unit" ] || targets=(caucusd caucusd-older caucus caucus-redis)
 build_preset "$preset" "${words[@]}"
 [ -z "$with_unit" ] || run_unit
 [ ${#node_tests[@]} = 0 ] || run_node_tests "${node_tests[@]}"

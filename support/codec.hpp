@@ -2,16 +2,19 @@
 // struct needs code of its own: Boost.PFR finds its fields.
 //
 // THE RULE for every struct that is stored or sent:
-// - A new field goes at the end and has a default.
+// - A new field goes at the end. Its default is 0, false or empty.
 // - Fields are never removed, reordered or given another meaning or default.
+// - Whatever is new has a mark with its version (support/version_marks.hpp).
 //
 // Then a newer program reads older bytes: missing fields have their defaults.
-// And an older program skips fields that it does not know. Both also hold
-// inside lists. Only commands of the log are stricter (command.cpp).
+// And an older program reads newer bytes that use nothing new. Both also hold
+// inside lists. scripts/check_formats.py checks the rule.
 //
 // Only source files include this file, because Boost.PFR takes long to compile.
 // docs/reference/storage_format.md describes the bytes.
 #pragma once
+
+#include "support/version_marks.hpp"
 
 #include <boost/pfr.hpp>
 
@@ -42,6 +45,15 @@ concept never_encoded_type = requires {
   typename T::never_encoded;
 };
 
+/// Each alternative of a variant has its own `static constexpr unsigned
+/// wire_id`. That number is in the bytes, so the order of the list is free.
+template <class... Ts>
+consteval bool has_distinct_wire_ids() {
+  std::array ids{Ts::wire_id...};
+  std::sort(ids.begin(), ids.end());
+  return std::adjacent_find(ids.begin(), ids.end()) == ids.end();
+}
+
 /// Appends values to a string that the caller owns.
 class encoder {
 public:
@@ -52,6 +64,7 @@ public:
   template <class T>
   void put(const T& x) {
     if constexpr (std::is_enum_v<T>) {
+      note_version_of_value(x);
       put_number(static_cast<std::uint64_t>(x));
     } else if constexpr (std::is_integral_v<T>) {
       put_number(zigzag(x));
@@ -99,11 +112,15 @@ public:
     x ? put(*x) : put(T{});
   }
 
-  /// The index of an alternative is part of the format: append new ones.
   template <class... Ts>
   void put(const std::variant<Ts...>& x) {
-    put_number(x.index());
-    std::visit([this](const auto& value) { put(value); }, x);
+    static_assert(has_distinct_wire_ids<Ts...>(), "a wire_id is used twice");
+    std::visit(
+      [this](const auto& value) {
+        put_number(value.wire_id);
+        put(value);
+      },
+      x);
   }
 
   /// Writes the only or the last value of some bytes: a struct needs no length
@@ -125,10 +142,37 @@ public:
     out_.append(raw, number_to(value, raw));
   }
 
+  /// The lowest cluster version that has everything that was written.
+  [[nodiscard]] version_number version() const noexcept { return version_; }
+
 private:
+  void require(version_number version) {
+    version_ = std::max(version_, version);
+  }
+
+  template <class Enum>
+  void note_version_of_value(Enum x) {
+    if constexpr (requires { added_values(x); })
+      for (const auto& added : added_values(x))
+        require(added.value == x ? added.added_in : first_version);
+  }
+
+  template <class T>
+  void note_version_of_struct(const T& x) {
+    if constexpr (requires { T::added_in; })
+      require(T::added_in);
+    if constexpr (requires { T::added_fields; })
+      std::apply(
+        [&](const auto&... added) {
+          (require(added.is_set(x) ? added.added_in : first_version), ...);
+        },
+        T::added_fields);
+  }
+
   template <std::size_t First = 0, class T>
   void put_fields(const T& x) {
     static_assert(std::is_aggregate_v<T>, "the codec does not know this type");
+    note_version_of_struct(x);
     boost::pfr::for_each_field(x, [this](const auto& field, auto index) {
       using field_type = std::remove_cvref_t<decltype(field)>;
       if constexpr (index + 1 > First && !never_encoded_type<field_type>)
@@ -165,6 +209,7 @@ private:
   }
 
   std::string& out_;
+  version_number version_ = first_version;
 };
 
 /// Reads values back. It trusts nothing: after the first invalid value, `ok` is
@@ -172,7 +217,7 @@ private:
 class decoder {
 public:
   /// `refuses_unknown`: fields that only a newer program knows are invalid,
-  /// unless all their bytes are 0, as those of most defaults are.
+  /// unless all their bytes are 0, as those of their defaults are.
   explicit decoder(std::string_view bytes, bool refuses_unknown = false)
     : rest_(bytes), refuses_unknown_(refuses_unknown) {}
 
@@ -237,10 +282,9 @@ public:
 
   template <class... Ts>
   void get(std::variant<Ts...>& x) {
-    const auto index = get_number();
-    std::size_t i = 0;
+    const auto id = get_number();
     const bool found
-      = ((i++ == index && (get(x.template emplace<Ts>()), true)) || ...);
+      = ((id == Ts::wire_id && (get(x.template emplace<Ts>()), true)) || ...);
     if (!found)
       fail();
   }
@@ -349,6 +393,15 @@ template <class T>
   bytes.reserve(256); // enough for the command of a short message
   encoder{bytes}.put(x);
   return bytes;
+}
+
+/// The lowest cluster version in which `x` may be stored or sent.
+template <class T>
+[[nodiscard]] version_number version_needed(const T& x) {
+  std::string bytes;
+  encoder to{bytes};
+  to.put(x);
+  return to.version();
 }
 
 /// Reads a new `x`. False if `bytes` are not exactly one valid value.

@@ -147,6 +147,10 @@ private:
                             const quota_cost& cost) {
     if (auto why = refusal_by_quota(cost); why.code != errc::none)
       return why;
+    if (auto why = refusal_by_version(
+          services_->node_services->cluster_version(), command.op);
+        why.code != errc::none)
+      return why;
     const bool is_greeted = !user_.value().empty();
     if (std::holds_alternative<frame::hello>(command.op)
         && command.as.value().empty())

@@ -139,6 +139,22 @@ frame::failure refusal_by_role(user_role role, const frame::op& op) {
   return {errc::none, {}};
 }
 
+frame::failure refusal_by_version(version_number cluster_version,
+                                  const frame::op& op) {
+  // Outside an upgrade this saves encoding each command.
+  const auto needed = cluster_version >= this_program().highest
+                        ? first_version
+                        : frame::version_of(op);
+  if (needed <= cluster_version)
+    return {errc::none, {}};
+  return {errc::upgrade_pending,
+          "this `" + std::string{frame::declaration_of(op).name}
+            + "` needs cluster version " + std::to_string(needed)
+            + ", but the cluster is at version "
+            + std::to_string(cluster_version)
+            + " until the operator finishes the upgrade"};
+}
+
 audit_step audit_of(user_role role, const frame::command& command) {
   const auto& declared = frame::declaration_of(command.op);
   if (role != user_role::service)

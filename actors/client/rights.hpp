@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/frames/frame.hpp"
+#include "model/version.hpp"
 
 #include <string>
 
@@ -30,6 +31,10 @@ struct person {
 /// What the user must be in the conversation is checked there.
 [[nodiscard]] frame::failure refusal_by_role(user_role role,
                                              const frame::op& op);
+
+/// Why the command must wait for a higher cluster version, or errc::none.
+[[nodiscard]] frame::failure refusal_by_version(version_number cluster_version,
+                                                const frame::op& op);
 
 enum class audit_step : std::uint8_t { none, count, log };
 

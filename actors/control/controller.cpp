@@ -12,6 +12,7 @@
 #include "cluster/key_rules.hpp"
 #include "cluster/map_rules.hpp"
 #include "cluster/operator_rules.hpp"
+#include "cluster/version_rules.hpp"
 
 #include <algorithm>
 #include <map>
@@ -108,6 +109,11 @@ private:
   void take_map(const cluster_map& heard) {
     if (ended_ || !cluster::replaces(heard, map_))
       return;
+    if (auto why = find_incompatibility(deps_.services->program, heard.format);
+        !why.empty()) {
+      ended_ = true;
+      return deps_.on_incompatible("this program " + why);
+    }
     map_ = heard;
     take_keys();
     if (auto why = deps_.keep(map_); !why.empty()) {
@@ -178,7 +184,8 @@ private:
                                  replicas,
                                  deps_.keys->used(),
                                  work.jobs,
-                                 work.purging()};
+                                 work.purging(),
+                                 deps_.services->program};
           on_report(mine);
           if (deps_.on_report)
             deps_.on_report(mine, map_);
@@ -308,21 +315,22 @@ private:
 
   /// Calls `then` after the commit, when this node's map is up to date.
   void write(const command& command, written then) {
-    propose_command(self_, *deps_.services, control_shard, command,
-                    [this, then = std::move(then)](const apply_result& result) {
-                      if (result.error != errc::none)
-                        return then(result);
-                      self_
-                        ->request(deps_.services->background(), caf::infinite,
-                                  read_cluster{})
-                        .then(
-                          [this, then, result](const cluster_map& found) {
-                            take_map(found);
-                            then(result);
-                          },
-                          // The next duty reads the map again.
-                          [then, result](const caf::error&) { then(result); });
-                    });
+    propose_command(
+      self_, *deps_.services, control_shard, command,
+      [this, then = std::move(then)](const apply_result& result) {
+        // `unavailable` may mean that our map is out of date.
+        if (result.error != errc::none && result.error != errc::unavailable)
+          return then(result);
+        self_
+          ->request(deps_.services->background(), caf::infinite, read_cluster{})
+          .then(
+            [this, then, result](const cluster_map& found) {
+              take_map(found);
+              then(result);
+            },
+            // The next duty reads the map again.
+            [then, result](const caf::error&) { then(result); });
+      });
   }
 
   cluster::duty_facts facts() const {
@@ -330,6 +338,7 @@ private:
     known.self = deps_.services->node;
     known.attempt = deps_.attempt;
     known.now = deps_.services->now();
+    known.program = deps_.services->program;
     known.said[known.self] = deps_.address;
     for (const auto& [node, report] : reports_) {
       known.said[node] = {report.cluster_address, report.client_url};
@@ -428,7 +437,7 @@ private:
       ->request(gate, limits::join_timeout,
                 join_request{deps_.cluster_name, deps_.address.cluster_address,
                              deps_.address.client_url, deps_.services->node,
-                             deps_.attempt})
+                             deps_.attempt, false, deps_.services->program})
       .then(
         [this](const join_answer& answer) {
           take_map(answer.map);
@@ -449,6 +458,9 @@ private:
     if (request.cluster_name != deps_.cluster_name)
       return caf::make_error(errc::forbidden,
                              "this is cluster " + deps_.cluster_name);
+    if (auto why = find_incompatibility(request.program, map_.format);
+        !why.empty())
+      return caf::make_error(errc::incompatible, "this program " + why);
     if (request.wanted)
       claim_address(*request.wanted, request.cluster_address);
     if (!ready())
@@ -457,6 +469,9 @@ private:
     if (cluster::find_node(map_, deps_.services->node) == nullptr)
       return caf::make_error(errc::unavailable,
                              std::string{"the cluster is only just beginning"});
+    if (raises_version_) // the check above may be out of date in a moment
+      return caf::make_error(errc::unavailable,
+                             std::string{"the cluster version is rising"});
     auto promise = self_->make_response_promise<join_answer>();
     if (const auto known = joins_.find(request.attempt, request.wanted)) {
       finish_join(promise, request, *known);
@@ -547,6 +562,8 @@ private:
       return answer();
     if (call.op == admin_op::add_key || call.op == admin_op::remove_key)
       return on_key(call);
+    if (call.op == admin_op::finish_upgrade)
+      return finish_upgrade();
     // One operation at a time: its checks depend on the result of the last one.
     if (operator_writes_)
       return caf::make_error(errc::unavailable,
@@ -573,6 +590,30 @@ private:
     return promise;
   }
 
+  caf::result<admin_answer> finish_upgrade() {
+    if (raises_version_)
+      return caf::make_error(errc::unavailable,
+                             std::string{"the cluster version is rising"});
+    cluster::node_programs programs;
+    for (const auto& [node, report] : reports_)
+      if (cluster::may_speak(map_, node))
+        programs[node] = report.program;
+    if (const auto no = cluster::judge_upgrade(
+          map_, programs, [this](node_id node) { return is_up(node); });
+        no.code != errc::none)
+      return caf::make_error(no.code, no.text);
+    auto promise = self_->make_response_promise<admin_answer>();
+    raises_version_ = true;
+    write(raise_version{{cluster::highest_version(programs),
+                         deps_.services->program.shards},
+                        map_.version},
+          [this, promise](const apply_result& result) {
+            raises_version_ = false;
+            answer_operator(promise, result.error);
+          });
+    return promise;
+  }
+
   void answer_operator(admin_promise caller, errc outcome) {
     if (outcome == errc::none)
       caller.deliver(answer());
@@ -587,7 +628,8 @@ private:
                        {},
                        unsettled(map_, reports_),
                        map_.keys,
-                       jobs_of_leaders(reports_)};
+                       jobs_of_leaders(reports_),
+                       map_.format};
     for (const auto& row : map_.nodes) {
       admin_node one{row, is_up(row.node)};
       one.placed
@@ -598,6 +640,7 @@ private:
         one.replicas = static_cast<std::uint16_t>(report.replicas.size());
         one.lag = lags_.of(row.node);
         one.purging = report.purging;
+        one.program = report.program;
         for (const auto& replica : report.replicas)
           one.leaders += replica.leads ? 1 : 0;
       }
@@ -699,6 +742,7 @@ private:
   bool caught_up_ = false;
   bool busy_ = false; // with a duty, or with catching up
   bool operator_writes_ = false;
+  bool raises_version_ = false;
   cluster::join_memory joins_; // still true under another leader
   mono_ms plan_at_ = 0;
 };

@@ -36,6 +36,8 @@ struct controller_deps {
   /// Called once when this node was removed from the cluster: the node must
   /// stop. Thread safe.
   std::function<void()> on_removed;
+  /// The same, if this program does not fit the cluster any more.
+  std::function<void(const std::string& reason)> on_incompatible;
   /// Gets the service keys of each newer map.
   std::shared_ptr<auth::key_registry> keys
     = std::make_shared<auth::key_registry>();

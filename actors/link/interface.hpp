@@ -94,8 +94,9 @@ using link_core_actor = caf::typed_actor<
 /// GATE: published on the cluster's port. The only actor that another node can
 /// reach before the two have a link.
 using gate_actor = caf::typed_actor<
-  // To the link of that node. errc::forbidden: another cluster or protocol
-  // version; errc::node_removed; errc::unavailable: not in the map yet.
+  // To the link of that node. errc::forbidden: another cluster;
+  // errc::incompatible; errc::node_removed; errc::unavailable: not in the map
+  // yet.
   caf::result<link_welcome, link_peer_actor>(link_hello, link_peer_actor),
   // To the node's own join_actor.
   caf::result<join_answer>(join_request)>;

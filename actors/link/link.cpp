@@ -11,6 +11,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/backoff.hpp"
 #include "actors/runtime/fresh_seed.hpp"
+#include "cluster/version_rules.hpp"
 
 #include <caf/all.hpp>
 
@@ -128,6 +129,7 @@ private:
   }
 
   void carry() {
+    drop_outdated_peer();
     auto& work = *self_->current_mailbox_element();
     if (!work.mid.is_request())
       return carry_post(work.payload);
@@ -144,7 +146,7 @@ private:
     const auto bytes = add_item(link_item_kind::request, number, work.payload);
     if (bytes == 0) {
       (void)requests_.take(number);
-      return errc::too_large;
+      return writer_.refusal();
     }
     count_item(bytes);
     return errc::none;
@@ -160,8 +162,8 @@ private:
     if (bytes == 0)
       deps_.services->events.add(
         log_level::error, "link_item_refused", {"node", peer_.node.value()},
-        "a message is too large for a link, which is a bug: "
-          + caf::to_string(message));
+        "a message cannot cross the link (" + to_string(writer_.refusal())
+          + "), which is a bug: " + caf::to_string(message));
     return bytes;
   }
 
@@ -290,7 +292,7 @@ private:
       return down("a batch was lost");
     for (const auto& position : batch.seen)
       deps_.services->reads.heard(position); // before any item is delivered
-    link_items_reader items{batch.items};
+    link_items_reader items{batch.items, deps_.services->program.highest};
     link_item item;
     while (session_ && items.next(item))
       hand_on(item);
@@ -312,7 +314,24 @@ private:
       send_heads();
   }
 
+  /// The link stays up, because the item would come again after a restart. But
+  /// whoever waits for the item gets an error.
+  void refuse_unknown(const link_item& item) {
+    deps_.services->events.add(
+      log_level::error, "link_item_unknown", {"node", peer_.node.value()},
+      "the node has sent something that this program does not know; it was "
+      "not used");
+    if (item.kind == link_item_kind::request)
+      answer_error(item.number, errc::upgrade_pending, {});
+    else if (item.kind == link_item_kind::answer
+             || item.kind == link_item_kind::error)
+      if (const auto to = requests_.take(item.number))
+        refuse(*to, errc::internal);
+  }
+
   void hand_on(link_item& item) {
+    if (item.is_unknown)
+      return refuse_unknown(item);
     switch (item.kind) {
       case link_item_kind::post: return hand_on_post(item.message);
       case link_item_kind::request: return hand_on_request(item);
@@ -361,7 +380,10 @@ private:
     const auto had_credit = session_->has_credit();
     const auto bytes = add_item(link_item_kind::answer, number, message);
     if (bytes == 0)
-      return answer_error(number, errc::too_large, "the answer is too large");
+      return answer_error(number,
+                          writer_.refusal() == errc::too_large ? errc::too_large
+                                                               : errc::internal,
+                          "the answer cannot cross the link");
     if (!had_credit && bytes > limits::link_small_answer_bytes) {
       writer_.remove_last(bytes);
       return answer_error(number, errc::unavailable, "too much is on its way");
@@ -403,7 +425,7 @@ private:
                                    const link_peer_actor& remote) {
           dialing_ = awaits_welcome_ = false;
           down("there is a direct way again");
-          up(remote, welcome.boot, epoch);
+          up(remote, welcome.boot, welcome.program, epoch);
         },
         [this](const caf::error& why) {
           awaits_welcome_ = false;
@@ -426,12 +448,35 @@ private:
   accept(const link_hello& hello, const link_peer_actor& peer) {
     if (is_dialer())
       return caf::make_error(errc::forbidden, std::string{"we dial you"});
+    if (auto why = find_refusal(hello.program, hello.format); !why.empty()) {
+      report(why);
+      return caf::make_error(errc::incompatible, std::move(why));
+    }
     down("the peer begins anew");
-    up(peer, hello.boot, hello.epoch);
-    return {link_welcome{deps_.boot}, self_as<link_peer_actor>()};
+    up(peer, hello.boot, hello.program, hello.epoch);
+    return {link_welcome{deps_.boot, deps_.services->program},
+            self_as<link_peer_actor>()};
   }
 
-  void up(const link_peer_actor& remote, boot_id boot, std::uint64_t epoch,
+  /// Why the peer must not have this link. Empty: it may.
+  [[nodiscard]] std::string find_refusal(const program_format& program,
+                                         const cluster_format& heard) const {
+    const auto& here = *deps_.services;
+    return cluster::find_link_refusal(
+      {here.node, here.program, here.map.format()},
+      {peer_.node, program, heard});
+  }
+
+  /// The peer may have gone back to an older program just before the cluster
+  /// version rose. It must not get log entries that it cannot apply.
+  void drop_outdated_peer() {
+    if (session_
+        && peer_program_.highest < deps_.services->map.format().version)
+      down(find_refusal(peer_program_, {}));
+  }
+
+  void up(const link_peer_actor& remote, boot_id boot,
+          const program_format& program, std::uint64_t epoch,
           std::optional<node_id> via = {}) {
     constexpr std::uint64_t tags = 0xfffff; // 20 bits, above number_bits
     tag_ = tag_ % tags + 1;
@@ -440,6 +485,9 @@ private:
     remote_ = remote;
     via_ = via;
     peer_boot_ = boot;
+    peer_program_ = program;
+    writer_ = link_items_writer{
+      std::min(program.highest, deps_.services->program.highest)};
     flush_due_ = false;
     failures_ = 0;
     wait_.reset();
@@ -490,6 +538,7 @@ private:
     self_->delayed_send(self_, limits::link_ping_interval, caf::tick_atom_v);
     const auto now = mono_now(self_);
     pulse_.tick(now);
+    drop_outdated_peer();
     if (!session_)
       return;
     if (session_->dead(now) || (via_ && !deps_.services->links.find(*via_))) {
@@ -558,8 +607,9 @@ private:
   }
 
   [[nodiscard]] link_hello hello(std::uint64_t epoch) const {
-    return {link_version, deps_.cluster, deps_.services->node,
-            peer_.node,   deps_.boot,    epoch};
+    const auto& here = *deps_.services;
+    return {here.program, deps_.cluster, here.node,        peer_.node,
+            deps_.boot,   epoch,         here.map.format()};
   }
 
   void on_relay(const link_forward& relayed) {
@@ -603,18 +653,21 @@ private:
   /// The dialer sends a hello through all other nodes at once. The peer accepts
   /// the first one that arrives, and answers with a hello.
   void on_relayed_hello(node_id via, const link_hello& greeting) {
-    if (greeting.version != link_version || greeting.cluster != deps_.cluster)
+    if (greeting.cluster != deps_.cluster)
       return;
+    if (auto why = find_refusal(greeting.program, greeting.format);
+        !why.empty())
+      return report(why);
     if (is_dialer()) {
       if (!session_ && greeting.epoch == next_epoch_)
-        up({}, greeting.boot, greeting.epoch, via);
+        up({}, greeting.boot, greeting.program, greeting.epoch, via);
       return;
     }
     if (session_ && greeting.boot == peer_boot_
         && greeting.epoch <= session_->epoch())
       return; // arrived through another node before
     down("the peer begins anew");
-    up({}, greeting.boot, greeting.epoch, via);
+    up({}, greeting.boot, greeting.program, greeting.epoch, via);
     send_to_peer(caf::make_message(hello(greeting.epoch)));
   }
 
@@ -645,6 +698,7 @@ private:
   link_peer_actor remote_; // null while a third node is in between
   std::optional<node_id> via_;
   boot_id peer_boot_;
+  program_format peer_program_;
   std::uint64_t tag_ = 0;
   link_requests<requester> requests_;
   link_items_writer writer_;

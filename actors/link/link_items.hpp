@@ -1,15 +1,19 @@
 // Encodes and decodes the items of a link's batch. The link does this, not
 // CAF's network thread, so it knows the size before it sends, and a malformed
 // item ends only the link.
+//
+// An item is its kind (u8), its number (u64), the version that it needs (u8),
+// and its content with the length in front (u32). This frame never changes, so
+// a node can skip an item that it does not know.
 #pragma once
 
 #include "actors/messages/type_ids.hpp"
 #include "model/error.hpp"
 #include "model/limits.hpp"
+#include "model/version.hpp"
+#include "support/bytes.hpp"
 
 #include <caf/all.hpp>
-#include <caf/binary_deserializer.hpp>
-#include <caf/binary_serializer.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -30,30 +34,43 @@ struct link_item {
   link_item_kind kind = link_item_kind::post;
   std::uint64_t number = 0; // 0: a post
   caf::message message;     // in `error`: a caf::error
+  /// This node does not know the kind, or a type, value or field of the
+  /// message. Then `message` is empty.
+  bool is_unknown = false;
 };
 
 /// Encodes items, one after the other.
 class link_items_writer {
 public:
+  link_items_writer() = default;
+  /// `version`: the highest one that both ends know.
+  explicit link_items_writer(version_number version) : version_(version) {}
+
   /// Adds an item and returns its size in bytes. Returns 0 and adds nothing if
-  /// it has more than `bytes_max`, which would make the peer cut the link, or
-  /// if the message cannot be encoded. Both are bugs of the message's sender.
+  /// the peer could not take it: see `refusal`.
   std::size_t add(link_item_kind kind, std::uint64_t number,
                   const caf::message& message,
                   std::size_t bytes_max = limits::link_item_bytes_max) {
-    const auto bytes
-      = put(kind, number, [&](auto& sink) { return message.save(sink); });
-    if (bytes <= bytes_max)
-      return bytes;
-    remove_last(bytes);
+    content_.clear();
+    const auto needed = encode_link_message(message, content_);
+    if (!needed)
+      refusal_ = errc::internal;
+    else if (*needed > version_)
+      refusal_ = errc::upgrade_pending;
+    else if (frame_bytes + content_.size() > bytes_max)
+      refusal_ = errc::too_large;
+    else
+      return put(kind, number, *needed);
     return 0;
   }
 
+  /// Why `add` has returned 0.
+  [[nodiscard]] errc refusal() const noexcept { return refusal_; }
+
   std::size_t add_error(std::uint64_t number, errc code,
                         const std::string& text) {
-    return put(link_item_kind::error, number, [&](auto& sink) {
-      return sink.value(static_cast<std::uint8_t>(code)) && sink.value(text);
-    });
+    content_.assign(1, static_cast<char>(code)).append(text);
+    return put(link_item_kind::error, number, first_version);
   }
 
   /// Removes the last item, which has this size.
@@ -61,68 +78,81 @@ public:
 
   /// Returns all bytes, and starts with an empty buffer.
   [[nodiscard]] std::string take() {
-    std::string result{reinterpret_cast<const char*>(bytes_.data()),
-                       bytes_.size()};
+    auto result = bytes_; // a copy, so that the buffer keeps its memory
     bytes_.clear();
     return result;
   }
 
 private:
-  template <class Save>
-  std::size_t put(link_item_kind kind, std::uint64_t number, Save save) {
-    const auto before = bytes_.size();
-    caf::binary_serializer sink{nullptr, bytes_};
-    if (!sink.value(static_cast<std::uint8_t>(kind)) || !sink.value(number)
-        || !save(sink))
-      bytes_.resize(before);
-    return bytes_.size() - before;
+  static constexpr std::size_t frame_bytes = 1 + 8 + 1 + 4;
+
+  std::size_t put(link_item_kind kind, std::uint64_t number,
+                  version_number needed) {
+    byte_writer out{bytes_};
+    out.u8(static_cast<std::uint8_t>(kind));
+    out.u64(number);
+    out.u8(needed);
+    out.bytes(content_);
+    return frame_bytes + content_.size();
   }
 
-  caf::byte_buffer bytes_;
+  version_number version_ = newest_version;
+  errc refusal_ = errc::none;
+  std::string content_; // of the newest item
+  std::string bytes_;
 };
 
 /// Decodes items. The bytes come from another node, so all of it is checked.
 class link_items_reader {
 public:
-  explicit link_items_reader(const std::string& bytes)
-    : source_(nullptr, bytes.data(), bytes.size()) {}
+  /// `version`: the highest one that this node knows.
+  explicit link_items_reader(const std::string& bytes,
+                             version_number version = newest_version)
+    : source_(bytes), version_(version) {}
 
   /// Reads the next item. False at the end, or if the rest is malformed.
   [[nodiscard]] bool next(link_item& into) {
-    if (!ok_ || source_.remaining() == 0)
+    if (source_.done())
       return false;
-    std::uint8_t kind = 0;
-    ok_ = source_.value(kind) && source_.value(into.number);
-    into.kind = static_cast<link_item_kind>(kind);
-    switch (into.kind) {
-      case link_item_kind::post:
-      case link_item_kind::request:
-      case link_item_kind::answer:
-        ok_ = ok_ && into.message.load(source_);
-        break;
-      case link_item_kind::error: ok_ = ok_ && load_error(into.message); break;
-      default: ok_ = false;
-    }
-    return ok_;
-  }
-
-  /// After `next` returned false: whether all items were well-formed.
-  [[nodiscard]] bool ok() const noexcept { return ok_; }
-
-private:
-  bool load_error(caf::message& into) {
-    std::uint8_t code = 0;
-    errc why = errc::none;
-    std::string text;
-    if (!source_.value(code) || !source_.value(text)
-        || !from_integer(code, why))
+    into.kind = static_cast<link_item_kind>(source_.u8());
+    into.number = source_.u64();
+    const auto needed = source_.u8();
+    const auto content = source_.bytes();
+    if (!source_.ok())
       return false;
-    into = caf::make_message(caf::make_error(why, std::move(text)));
+    auto message = needed <= version_ ? read(into.kind, content) : std::nullopt;
+    into.is_unknown = !message;
+    into.message = std::move(message).value_or(caf::message{});
     return true;
   }
 
-  caf::binary_deserializer source_;
-  bool ok_ = true;
+  /// After `next` returned false: whether all items were well-formed.
+  [[nodiscard]] bool ok() const noexcept { return source_.ok(); }
+
+private:
+  static std::optional<caf::message> read(link_item_kind kind,
+                                          std::string_view content) {
+    switch (kind) {
+      case link_item_kind::post:
+      case link_item_kind::request:
+      case link_item_kind::answer: return decode_link_message(content);
+      case link_item_kind::error: return read_error(content);
+    }
+    return std::nullopt;
+  }
+
+  /// An unknown code becomes errc::internal, and keeps its text.
+  static std::optional<caf::message> read_error(std::string_view content) {
+    if (content.empty())
+      return std::nullopt;
+    auto code = errc::internal;
+    (void)from_integer(static_cast<std::uint8_t>(content.front()), code);
+    return caf::make_message(
+      caf::make_error(code, std::string{content.substr(1)}));
+  }
+
+  byte_reader source_;
+  version_number version_;
 };
 
 } // namespace caucus

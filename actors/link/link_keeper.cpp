@@ -2,7 +2,6 @@
 #include "actors/link/link_keeper.hpp"
 
 #include "actors/link/link.hpp"
-#include "actors/link/link_session.hpp"
 #include "actors/messages/type_ids.hpp"
 
 #include <map>
@@ -120,8 +119,6 @@ private:
     const auto no = [](std::string text, errc code = errc::forbidden) {
       return caf::make_error(code, std::move(text));
     };
-    if (hello.version != link_version)
-      return no("this node speaks version " + std::to_string(link_version));
     if (hello.cluster != deps_.cluster)
       return no("this node belongs to another cluster");
     if (removed_.contains(hello.from))

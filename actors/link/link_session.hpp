@@ -15,9 +15,6 @@
 
 namespace caucus {
 
-/// Version of the protocol between links. Both ends must have the same one.
-inline constexpr std::uint32_t link_version = 9;
-
 /// Tracks order, credit and signs of life in one epoch. Time is monotonic.
 ///
 /// Batches are numbered 1, 2, 3, ... in each direction. This shows when one is

@@ -34,15 +34,16 @@ namespace caucus {
 
 namespace {
 
-/// Checks that `found` is a gate that handles the messages of this version.
+/// What a gate says about itself. CAF would list the C++ names of its messages,
+/// which may change from one version to the next.
+constexpr const char* gate_name = "caucus.gate";
+
+/// Checks that `found` is a gate.
 std::variant<gate_actor, dial_problem>
-to_gate(caf::actor_system& system, const std::string& address,
-        caf::strong_actor_ptr found, const std::set<std::string>& speaks) {
-  const auto wanted
-    = system.message_types(caf::detail::type_list<gate_actor>{});
-  if (!found || !system.assignable(speaks, wanted))
-    return dial_problem{errc::forbidden,
-                        address + " is not a gate of this version"};
+to_gate(const std::string& address, caf::strong_actor_ptr found,
+        const std::set<std::string>& speaks) {
+  if (!found || !speaks.contains(gate_name))
+    return dial_problem{errc::forbidden, address + " is not a node of Caucus"};
   return caf::actor_cast<gate_actor>(std::move(found));
 }
 
@@ -124,7 +125,7 @@ open_gate(caf::actor_system& system, const gate_actor& gate,
   self
     ->request(find_middleman(system).actor, caf::infinite, caf::publish_atom_v,
               options.port, caf::actor_cast<caf::strong_actor_ptr>(gate),
-              system.message_types(gate), options.host, true)
+              std::set<std::string>{gate_name}, options.host, true)
     .receive([&](std::uint16_t port) { result = port; },
              [&](const caf::error& why) {
                result = "cannot listen on " + options.host + ":"
@@ -183,7 +184,7 @@ std::variant<gate_actor, dial_problem> dial(caf::actor_system& system,
     .receive(
       [&](const caf::node_id&, const caf::strong_actor_ptr& found,
           const std::set<std::string>& speaks) {
-        result = to_gate(system, address, found, speaks);
+        result = to_gate(address, found, speaks);
       },
       [&, tls = over_tls](const caf::error& why) {
         // A hint for operators: only CAF experts know CAF's error text.

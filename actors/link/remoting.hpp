@@ -63,9 +63,10 @@ struct dial_problem {
 dial(caf::actor_system& system, const std::string& address);
 
 /// Asks the node at `address` to admit this one, which has no number yet.
-/// Blocks as long as `dial`, and then for at most `limit`. errc::node_taken and
-/// errc::node_removed are final. After errc::timeout, the number may have been
-/// given. After other errors try again, at the same node or at another one.
+/// Blocks as long as `dial`, and then for at most `limit`. errc::node_taken,
+/// errc::node_removed and errc::incompatible are final. After errc::timeout,
+/// the number may have been given. After other errors try again, at the same
+/// node or at another one.
 [[nodiscard]] std::variant<join_answer, dial_problem>
 ask_to_join(caf::actor_system& system, const std::string& address,
             const join_request& request, std::chrono::milliseconds limit);

@@ -89,6 +89,8 @@ struct propose {
   shared_bytes command; // see `encode_command`
   /// Only if the replica leads in this term. 0: in any term.
   log_term term{};
+  /// The cluster version that the command needs, or else errc::upgrade_pending.
+  version_number needs = first_version;
 };
 
 /// Which of these users do not exist? errc::too_large: `adder` may not put one

@@ -182,6 +182,8 @@ struct join_request {
   std::uint64_t attempt = 0;
   /// INTERNAL: another controller sent this, so it is not forwarded again.
   bool forwarded = false;
+  /// errc::incompatible: it does not fit the cluster, and gets no number.
+  program_format program{};
 };
 
 /// What the new node stores on disk before it starts.
@@ -208,19 +210,22 @@ struct link_report {
   std::optional<node_id> via{};
 };
 
-/// The dialer's first message. Refused if version, cluster or node is wrong.
+/// The dialer's first message. Refused if the cluster or the node is wrong, or
+/// by cluster/version_rules.hpp.
 struct link_hello {
-  std::uint32_t version = 0;
+  program_format program;
   cluster_id cluster;
   node_id from;
   node_id to;
   boot_id boot;
   /// The number of the dialer's try. Both sides count batches from 1 again.
   std::uint64_t epoch = 0;
+  cluster_format format{}; // as far as the sender has heard
 };
 
 struct link_welcome {
   boot_id boot;
+  program_format program;
 };
 
 /// Items in the order in which they were given (actors/link/link_items.hpp).
@@ -345,6 +350,7 @@ struct node_report {
   std::vector<service_key> used_keys{};
   std::vector<job_brief> jobs{}; // of its replicas
   std::uint16_t purging = 0;     // shards that it has yet to purge
+  program_format program{};
 };
 
 /// Any controller takes this; the leading one answers. errc::node_not_found,
@@ -371,6 +377,7 @@ struct admin_node {
   /// Committed entries that its replicas have not applied yet, in total.
   std::uint64_t lag = 0;
   std::uint16_t purging = 0; // shards that it has yet to purge
+  program_format program{};  // 0: it has not reported
 };
 
 struct admin_answer {
@@ -381,6 +388,7 @@ struct admin_answer {
   std::uint16_t unsettled = 0; // groups whose replicas do not match the map yet
   std::vector<service_key> keys{};
   std::vector<job_brief> jobs{}; // by shard, as their leaders see them
+  cluster_format format{};
 };
 
 /// To a backup actor: copies its node's store into the new folder `dir`/node-N.

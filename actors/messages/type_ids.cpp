@@ -1,23 +1,24 @@
 // Registers our message types and error codes with CAF.
 #include "actors/messages/type_ids.hpp"
 
+#include "support/bytes.hpp"
 #include "support/codec.hpp"
 
 #include <caf/io/middleman.hpp>
 
+#include <array>
 #include <string_view>
 #include <type_traits>
+#include <utility>
 
-// CAF writes our messages to a link with the bytes of support/codec.hpp. A new
-// message that crosses links needs a type id (type_ids.hpp), a line in
-// link_actor and a case in link_target.cpp. Its fields may change only as
-// support/codec.hpp allows.
+// Our messages cross links with the bytes of support/codec.hpp. A new one needs
+// a line in wire_ids.hpp, one in link_actor, and a case in link_target.cpp.
 
 namespace caucus {
 
 /// A message of ours. CAF itself writes actor handles and error codes.
 template <class T>
-concept own_message = caf::type_id<T>::value >= caf::id_block::caucus::begin
+concept own_message = caf::type_id<T>::value >= wire_ids_begin
                       && !caf::is_actor_handle<T>::value && !std::is_enum_v<T>;
 
 [[gnu::noinline]] static bool refuse(caf::load_inspector& f) {
@@ -36,37 +37,31 @@ template <class T, class... Handlers>
 constexpr bool
   handles<T, caf::typed_actor<Handlers...>> = (handles<T, Handlers> || ...);
 
-/// Only these messages can be written and read. So no peer can make this node
-/// decode any other.
+/// CAF itself writes and reads only these. They also pass between nodes that
+/// have not compared their versions yet, so unknown fields are skipped.
 template <class T>
-constexpr bool crosses_links
-  = (handles<T, link_actor>) || (handles<T, link_peer_actor>)
-    || (handles<T, gate_actor>) || (std::is_same_v<T, link_forward>);
+constexpr bool is_carried_by_caf
+  = (handles<T, link_peer_actor>) || (handles<T, gate_actor>);
 
 /// Encodes a message with support/codec.hpp, and passes it to CAF as one
 /// string.
 template <class T>
 struct message_access {
   static bool apply(caf::binary_serializer& sink,
-                    T& message) requires crosses_links<T> {
+                    T& message) requires is_carried_by_caf<T> {
     std::string bytes;
-    bytes.reserve(256); // enough for most messages
     encoder{bytes}.put_last(message);
-    if constexpr (std::is_same_v<T, frame::reply>) // not part of the variant
-      encoder{bytes}.put(message.units);
     return sink.value(bytes);
   }
 
   static bool apply(caf::binary_deserializer& source,
-                    T& message) requires crosses_links<T> {
+                    T& message) requires is_carried_by_caf<T> {
     std::size_t size = 0;
     if (!source.begin_sequence(size) || size > source.remaining())
       return refuse(source);
     decoder fields{{reinterpret_cast<const char*>(source.current()), size}};
     source.skip(size);
     fields.get_last(message);
-    if constexpr (std::is_same_v<T, frame::reply>)
-      fields.get(message.units);
     return fields.done() || refuse(source);
   }
 
@@ -86,6 +81,112 @@ struct caf::inspector_access<T> : caucus::message_access<T> {};
 
 namespace caucus {
 
+namespace {
+
+/// Converts the messages of one wire id. Null: no message has this id.
+struct wire_codec {
+  version_number (*encode)(const caf::message&, std::string&) = nullptr;
+  std::optional<caf::message> (*decode)(std::string_view) = nullptr;
+};
+
+template <class T>
+version_number encode_as(const caf::message& message, std::string& out) {
+  const auto& content = message.get_as<T>(0);
+  encoder to{out};
+  to.put_last(content);
+  if constexpr (std::is_same_v<T, frame::reply>) // not part of the variant
+    to.put(content.units);
+  return is_carried_by_caf<T> ? first_version : to.version();
+}
+
+template <class T>
+std::optional<caf::message> decode_as(std::string_view bytes) {
+  T content{};
+  decoder from{bytes, !is_carried_by_caf<T>};
+  from.get_last(content);
+  if constexpr (std::is_same_v<T, frame::reply>)
+    from.get(content.units);
+  if (!from.done())
+    return std::nullopt;
+  return caf::make_message(std::move(content));
+}
+
+template <caf::type_id_t Id>
+concept used_wire_id = requires {
+  typename caf::type_by_id<Id>::type;
+};
+
+template <caf::type_id_t Id>
+constexpr wire_codec make_wire_codec() {
+  if constexpr (used_wire_id<Id>) {
+    using type = caf::type_by_id_t<Id>;
+    if constexpr (own_message<type>)
+      return {encode_as<type>, decode_as<type>};
+  }
+  return {};
+}
+
+using wire_id_offsets
+  = std::make_integer_sequence<caf::type_id_t, wire_ids_end - wire_ids_begin>;
+
+template <caf::type_id_t... Offsets>
+constexpr auto
+make_wire_codecs(std::integer_sequence<caf::type_id_t, Offsets...>) {
+  return std::array{make_wire_codec<wire_ids_begin + Offsets>()...};
+}
+
+wire_codec find_wire_codec(std::uint64_t id) {
+  static constexpr auto codecs = make_wire_codecs(wire_id_offsets{});
+  return id >= wire_ids_begin && id < wire_ids_end ? codecs[id - wire_ids_begin]
+                                                   : wire_codec{};
+}
+
+/// CAF registers only blocks of ids without a gap.
+template <caf::type_id_t Id>
+struct single_id_block {
+  static constexpr caf::type_id_t begin = Id;
+  static constexpr caf::type_id_t end = Id + 1;
+};
+
+template <caf::type_id_t Id>
+void register_wire_id() {
+  if constexpr (used_wire_id<Id>)
+    caf::init_global_meta_objects<single_id_block<Id>>();
+}
+
+template <caf::type_id_t... Offsets>
+void register_wire_ids(std::integer_sequence<caf::type_id_t, Offsets...>) {
+  (register_wire_id<wire_ids_begin + Offsets>(), ...);
+}
+
+constexpr std::size_t wire_id_bytes = sizeof(caf::type_id_t);
+
+} // namespace
+
+// An answer without a value has no bytes.
+std::optional<version_number> encode_link_message(const caf::message& message,
+                                                  std::string& out) {
+  if (message.empty())
+    return first_version;
+  const auto codec = find_wire_codec(message.type_at(0));
+  if (message.size() != 1 || codec.encode == nullptr)
+    return std::nullopt;
+  append_big_endian(out, message.type_at(0), wire_id_bytes);
+  return codec.encode(message, out);
+}
+
+std::optional<caf::message> decode_link_message(std::string_view bytes) {
+  if (bytes.empty())
+    return caf::message{};
+  if (bytes.size() < wire_id_bytes)
+    return std::nullopt;
+  const auto codec
+    = find_wire_codec(read_big_endian(bytes.substr(0, wire_id_bytes)));
+  if (codec.decode == nullptr)
+    return std::nullopt;
+  return codec.decode(bytes.substr(wire_id_bytes));
+}
+
 bool from_string(caf::string_view text, errc& code) {
   return from_string(std::string_view{text.data(), text.size()}, code);
 }
@@ -100,8 +201,9 @@ bool from_integer(std::uint8_t value, errc& code) {
 errc to_errc(const caf::error& why) noexcept {
   if (!why)
     return errc::none;
-  if (why.category() == caf::type_id_v<errc>)
-    return static_cast<errc>(why.code());
+  if (why.category() == caf::type_id_v<errc>) // a newer node knows more codes
+    return why.code() <= errc_max ? static_cast<errc>(why.code())
+                                  : errc::internal;
   // An actor that died with a promise may have done the work: outcome unknown.
   if (why == caf::sec::request_timeout || why == caf::sec::broken_promise)
     return errc::timeout;
@@ -122,6 +224,7 @@ std::string text_of(const caf::error& why) {
 void init_meta_objects() {
   caf::core::init_global_meta_objects();
   caf::io::middleman::init_global_meta_objects();
+  register_wire_ids(wire_id_offsets{});
   caf::init_global_meta_objects<caf::id_block::caucus>();
 }
 

@@ -45,6 +45,8 @@ caf::result<apply_result> live_replica::accept(const propose& proposal) {
   const bool is_stale = proposal.term != log_term{} && proposal.term != term_;
   if (!leads_ || is_stale || batch_.full())
     return caf::make_error(errc::unavailable);
+  if (proposal.needs > services_->cluster_version())
+    return caf::make_error(errc::upgrade_pending);
   if (auto why = full_disk_.accept(room_of_group(), *proposal.command, alone(),
                                    mono_now(self_)))
     return why;
@@ -83,7 +85,7 @@ caf::result<apply_result> live_replica::barrier() {
 }
 
 void live_replica::flush_batch() {
-  while (auto payload = batch_.take()) {
+  while (auto payload = batch_.take(services_->cluster_version())) {
     auto out = raft_.submit(entry_kind::command, *payload, mono_now(self_));
     if (out.refused)
       answer(batch_.refused(), errc::unavailable);

@@ -50,8 +50,8 @@ public:
   static constexpr auto no_command = static_cast<std::size_t>(-1);
 
   /// The payload of the next entry, if one can be sent now. Call `submitted` or
-  /// `refused` afterwards.
-  [[nodiscard]] std::optional<shared_bytes> take() {
+  /// `refused` afterwards. `version`: the cluster version.
+  [[nodiscard]] std::optional<shared_bytes> take(version_number version) {
     replication::require(taken_.empty(), "one entry is submitted at a time");
     if ((waiting_.empty() && barriers_.empty()) || !may_leave())
       return std::nullopt;
@@ -70,7 +70,7 @@ public:
     taken_commands_ = taken_.size();
     std::ranges::move(barriers_, std::back_inserter(taken_));
     barriers_.clear();
-    return std::make_shared<const std::string>(encode_batch(commands));
+    return std::make_shared<const std::string>(encode_batch(commands, version));
   }
 
   /// The payload from `take` is now entry `index` of the log.

@@ -66,8 +66,10 @@ auto pass_error_to(caf::typed_response_promise<T> to) {
 
 [[nodiscard]] inline propose
 make_proposal(shard_id shard, const command& command, log_term term = {}) {
-  return {shard, std::make_shared<const std::string>(encode_command(command)),
-          term};
+  version_number needs = 0;
+  auto bytes
+    = std::make_shared<const std::string>(encode_command(command, needs));
+  return {shard, std::move(bytes), term, needs};
 }
 
 /// Sends a proposal to the router or to a replica, and calls `f` as

@@ -66,14 +66,19 @@ public:
     return map_;
   }
 
+  /// The map's format, without a lock.
+  [[nodiscard]] cluster_format format() const noexcept { return format_; }
+
   void put(cluster_map map) {
     std::lock_guard lock{mutex_};
+    format_ = map.format;
     map_ = std::make_shared<const cluster_map>(std::move(map));
   }
 
 private:
   mutable std::mutex mutex_;
   std::shared_ptr<const cluster_map> map_; // guarded by mutex_
+  std::atomic<cluster_format> format_{};
 };
 
 /// What this node did for webhooks, while it led the control group.
@@ -122,6 +127,7 @@ struct node_actors {
 /// otherwise.
 struct node_services : node_actors {
   node_id node;
+  program_format program = this_program();
   wall_clock now;
   /// Push services without an operator account: their devices are refused.
   std::vector<push_kind> unreachable;
@@ -163,6 +169,13 @@ struct node_services : node_actors {
   /// The node is stopping. Links no longer dial, because a try blocks for
   /// seconds if the other node is gone, and a purge ends its compaction.
   std::atomic<bool> stopping{false};
+
+  /// Nothing of a higher version may be stored or sent. A cluster that has no
+  /// version yet is only this node. Thread safe.
+  [[nodiscard]] version_number cluster_version() const noexcept {
+    const auto known = map.format().version;
+    return known != 0 ? known : program.highest;
+  }
 
   /// The next reader, round robin. Thread safe.
   [[nodiscard]] const reader_actor& reader() const noexcept {

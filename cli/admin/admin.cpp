@@ -128,6 +128,14 @@ int change(const admin_options& options, const char* verb, const char* done) {
   return 0;
 }
 
+int finish_upgrade(const admin_options& options) {
+  const auto cluster
+    = json::parse(ask(options, "POST", "/api/v1/admin/upgrade/finish"));
+  std::cout << "the cluster is at version " << cluster.at("cluster_version")
+            << '\n';
+  return 0;
+}
+
 // -- service keys -------------------------------------------------------------
 
 constexpr const char* keys_path = "/api/v1/admin/keys";
@@ -397,6 +405,14 @@ void add_node_verbs(CLI::App& admin, admin_options& into) {
     "Removes a node that will never return. Other nodes get new replicas");
 }
 
+void add_upgrade(CLI::App& admin, admin_options& into) {
+  auto& upgrade = *admin.add_subcommand("upgrade", "Upgrades the cluster");
+  upgrade.require_subcommand(1);
+  add_request(upgrade, into, "finish", finish_upgrade,
+              "Raises the cluster version once all nodes run the new program. "
+              "After that, no node can go back");
+}
+
 void add_keys(CLI::App& admin, admin_options& into) {
   auto& keys = *admin.add_subcommand(
     "key", "Manages the keys with which programs use the cluster");
@@ -521,6 +537,7 @@ runner add_admin(CLI::App& app) {
   add_query(admin, into, "status", status,
             "Shows the nodes of the cluster, and its long jobs");
   add_node_verbs(admin, into);
+  add_upgrade(admin, into);
   add_keys(admin, into);
   add_copies(admin, into);
   add_query(admin, into, "purge", purge,

@@ -69,6 +69,27 @@ std::string lines_of_jobs(const json& cluster) {
   return out;
 }
 
+/// `1-2`, or `?` if the node has not told them.
+std::string versions_text(const json& node) {
+  const auto found = node.find("versions");
+  return found == node.end()
+           ? "?"
+           : field_text(*found, "lowest") + '-' + field_text(*found, "highest");
+}
+
+/// Empty unless a node knows a higher version than the cluster uses.
+std::string line_of_upgrade(const json& cluster) {
+  const auto is_newer = [&cluster](const json& node) {
+    return node.contains("versions")
+           && node.at("versions").at("highest") > cluster.at("cluster_version");
+  };
+  const auto& nodes = cluster.at("nodes");
+  return std::any_of(nodes.begin(), nodes.end(), is_newer)
+           ? "when all nodes run the new program: `caucus admin upgrade "
+             "finish`\n"
+           : "";
+}
+
 std::string purge_text(const json& node) {
   const auto state = field_text(node, "state");
   if (state == "away")
@@ -84,7 +105,7 @@ std::string purge_text(const json& node) {
 
 std::string table_of_nodes(const json& cluster) {
   std::vector<row> rows{{"NODE", "STATE", "LINK", "LEADS", "REPLICAS", "LAG",
-                         "CLIENTS", "URL", "CLUSTER ADDRESS"}};
+                         "CLIENTS", "VERSIONS", "URL", "CLUSTER ADDRESS"}};
   for (const auto& node : cluster.at("nodes"))
     rows.push_back(
       {field_text(node, "node"), field_text(node, "state"),
@@ -92,15 +113,17 @@ std::string table_of_nodes(const json& cluster) {
        // How many the node has, and how many it should have.
        field_text(node, "replicas") + '/' + field_text(node, "placed"),
        field_text(node, "lag"), field_text(node, "connections"),
-       field_text(node, "client_url"), field_text(node, "cluster_address")});
+       versions_text(node), field_text(node, "client_url"),
+       field_text(node, "cluster_address")});
   const auto moving = field_text(cluster, "unsettled");
   return "cluster " + field_text(cluster, "cluster") + ", version "
-         + field_text(cluster, "version") + ", controller on node "
+         + field_text(cluster, "cluster_version") + ", controller on node "
          + field_text(cluster, "controller") + ", "
          + (moving == "0"   ? "all groups settled"
             : moving == "1" ? "1 group on the move"
                             : moving + " groups on the move")
-         + '\n' + aligned(rows) + lines_of_jobs(cluster);
+         + '\n' + aligned(rows) + line_of_upgrade(cluster)
+         + lines_of_jobs(cluster);
 }
 
 std::string table_of_keys(const json& answer) {

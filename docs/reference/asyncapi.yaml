@@ -1272,7 +1272,7 @@ components:
              token_expired, user_not_found, conv_not_found, not_member,
              message_not_found, conflict, too_large, too_many_members, forbidden,
              rate_limited, quota_exceeded, too_many_in_flight, timeout, unavailable,
-             shutting_down, internal, cursor_expired]
+             shutting_down, internal, cursor_expired, upgrade_pending]
       x-enum-descriptions:
         bad_request: "The frame, a field or its type is wrong."
         unknown_op: This version has no such op.
@@ -1296,6 +1296,7 @@ components:
         shutting_down: "Nothing was done. Connect again."
         internal: "An error in the node. The outcome is unknown."
         cursor_expired: "The cursor is older than the event feed. Begin again without it."
+        upgrade_pending: "The command or a field needs a higher cluster version. Nothing was done."
     RetryMatches:
       description: "`retry` follows from the code."
       if:

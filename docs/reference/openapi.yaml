@@ -897,6 +897,24 @@ paths:
         "500": { $ref: "#/components/responses/Problem" }
         "503": { $ref: "#/components/responses/TryAgain" }
         "504": { $ref: "#/components/responses/Problem" }
+  /api/v1/admin/upgrade/finish:
+    post:
+      operationId: finishUpgrade
+      tags: [operators]
+      summary: "Raises the cluster version to the one that all nodes know. After that, no node can go back"
+      security: [{ operator: [] }]
+      responses:
+        "200":
+          description: The state of the cluster.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Cluster" }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "409": { $ref: "#/components/responses/Problem" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
   /api/v1/admin/purge:
     post:
       operationId: purge
@@ -1144,7 +1162,7 @@ components:
              user_not_found, conv_not_found, not_member, conflict, too_large,
              rate_limited, quota_exceeded, too_many_in_flight, timeout, unavailable, internal,
              shutting_down, forbidden, node_not_found, unknown_op,
-             message_not_found, too_many_members, cursor_expired]
+             message_not_found, too_many_members, cursor_expired, upgrade_pending]
     Command:
       description: "A command of the WebSocket. Those that change only the session are missing."
       oneOf:
@@ -1310,10 +1328,12 @@ components:
               secret: { description: "Signs the requests. Only a new webhook has it.", type: string, pattern: "^whsec_" }
     Cluster:
       type: object
-      required: [cluster, version, controller, unsettled, nodes, jobs]
+      required: [cluster, cluster_version, shards, map_version, controller, unsettled, nodes, jobs]
       properties:
         cluster: { type: string, pattern: "^[0-9a-f]{1,16}$" }
-        version: { $ref: "#/components/schemas/Number", description: Rises with each change of the map. }
+        cluster_version: { $ref: "#/components/schemas/Number", description: Says which commands and fields the nodes may use. }
+        shards: { $ref: "#/components/schemas/Number" }
+        map_version: { $ref: "#/components/schemas/Number", description: Rises with each change of the map. }
         controller: { $ref: "#/components/schemas/Number", description: The node that answered. }
         unsettled:
           description: Groups with replicas that are not where they should be.
@@ -1351,6 +1371,13 @@ components:
         placed: { $ref: "#/components/schemas/Number", description: Replicas that the node should have. }
         lag: { $ref: "#/components/schemas/Number", description: "Committed entries that the node's replicas lack or have not applied, without the newest ones." }
         purging: { $ref: "#/components/schemas/Number", description: Shards that the node has yet to purge. }
+        versions:
+          description: The cluster versions that the node's program knows. Missing while the node is down.
+          type: object
+          required: [lowest, highest]
+          properties:
+            lowest: { $ref: "#/components/schemas/Number" }
+            highest: { $ref: "#/components/schemas/Number" }
     ServiceKey:
       type: object
       required: [name, role, created]

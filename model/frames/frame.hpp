@@ -11,9 +11,13 @@ namespace caucus::frame {
 // -- replies: server to client, `{"re":rid,"ok":{...}}` -----------------------
 
 /// `{}`.
-struct done {};
+struct done {
+  static constexpr unsigned wire_id = 0;
+};
 
 struct hello_ok {
+  static constexpr unsigned wire_id = 1;
+
   user_id user;
   session_id session;
   node_id node;
@@ -28,15 +32,21 @@ struct hello_ok {
 
 /// The answer to `token.renew`.
 struct token_renewed {
+  static constexpr unsigned wire_id = 13;
+
   std::uint32_t token_s = 0;
 };
 
 struct conv_created {
+  static constexpr unsigned wire_id = 2;
+
   conv_id conv;
   bool created = false;
 };
 
 struct msg_sent {
+  static constexpr unsigned wire_id = 3;
+
   conv_id conv;
   message_seq seq;
   message_id id;
@@ -46,6 +56,8 @@ struct msg_sent {
 /// The answer to a command that adds an entry other than a message. `seq` 0:
 /// there was nothing to change.
 struct entry_made {
+  static constexpr unsigned wire_id = 8;
+
   conv_id conv;
   message_seq seq;
   message_id id;
@@ -53,6 +65,8 @@ struct entry_made {
 };
 
 struct history_page {
+  static constexpr unsigned wire_id = 4;
+
   conv_id conv;
   std::vector<stored_message> messages; // rising seq; pins: the newest first
   bool more = false; // further messages in the asked direction
@@ -60,6 +74,8 @@ struct history_page {
 
 /// A row of `conv.list`.
 struct conv_summary {
+  static constexpr unsigned wire_id = 9;
+
   conversation_row conv;
   user_id peer; // direct: the other user
   message_seq delivered;
@@ -70,11 +86,15 @@ struct conv_summary {
 };
 
 struct conv_page {
+  static constexpr unsigned wire_id = 5;
+
   std::vector<conv_summary> conversations;
   std::string next; // empty: the end
 };
 
 struct presence_row {
+  static constexpr unsigned wire_id = 10;
+
   user_id user;
   presence_status status = presence_status::offline;
   unix_ms last_seen_ms = 0; // 0: never
@@ -82,10 +102,14 @@ struct presence_row {
 
 /// Of `presence.watch`.
 struct presence_list {
+  static constexpr unsigned wire_id = 11;
+
   std::vector<presence_row> rows;
 };
 
 struct contact_page {
+  static constexpr unsigned wire_id = 12;
+
   std::vector<presence_row> contacts;
   std::string next;
 };
@@ -97,6 +121,8 @@ struct member_info {
 };
 
 struct member_page {
+  static constexpr unsigned wire_id = 6;
+
   conv_id conv;
   std::vector<member_info> members;
   std::string next;
@@ -110,6 +136,8 @@ struct sync_row {
 };
 
 struct sync_page {
+  static constexpr unsigned wire_id = 7;
+
   std::vector<sync_row> conversations;
   /// The page is full; conversations after `next` were not looked at.
   bool more = false;
@@ -120,16 +148,22 @@ struct sync_page {
 
 /// The answer to `user.put` and `user.info`.
 struct user_reply {
+  static constexpr unsigned wire_id = 14;
+
   user_row row;
   bool created = false; // by this `user.put`
 };
 
 struct user_page {
+  static constexpr unsigned wire_id = 15;
+
   std::vector<user_row> users;
   std::string next;
 };
 
 struct token_made {
+  static constexpr unsigned wire_id = 16;
+
   user_id user;
   std::string token;
   unix_ms expires_ms = 0;
@@ -144,6 +178,8 @@ struct feed_event {
 };
 
 struct event_page {
+  static constexpr unsigned wire_id = 17;
+
   std::vector<feed_event> events;
   std::string next;  // the cursor for the next page
   bool more = false; // for webhooks: the page may lack events that exist
@@ -151,6 +187,8 @@ struct event_page {
 
 /// The answer to `msg.import`.
 struct import_done {
+  static constexpr unsigned wire_id = 18;
+
   conv_id conv;
   std::uint32_t added = 0; // messages that were new
 };

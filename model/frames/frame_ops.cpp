@@ -1,6 +1,8 @@
 // Finds the declaration and the price of any command.
 #include "model/frames/frame_ops.hpp"
 
+#include "support/codec.hpp"
+
 #include <algorithm>
 
 namespace caucus::frame {
@@ -28,6 +30,10 @@ const declaration& declaration_of(const op& command) {
 
 quota_cost cost_of(const op& command) {
   return std::visit([](const auto& one) { return one.cost(); }, command);
+}
+
+version_number version_of(const op& command) {
+  return version_needed(command);
 }
 
 std::span<const declaration> all_declarations() noexcept {

@@ -23,6 +23,8 @@ namespace caucus::frame {
 using since_list = std::vector<std::pair<conv_id, message_seq>>;
 
 struct hello {
+  static constexpr unsigned wire_id = 0;
+
   std::string token;
   std::string device;
   std::string agent;
@@ -45,6 +47,8 @@ struct hello {
 
 /// Replaces the session's token by a newer one of the same user.
 struct token_renew {
+  static constexpr unsigned wire_id = 19;
+
   std::string token;
 
   static constexpr declaration declarations[] = {
@@ -57,6 +61,8 @@ struct token_renew {
 };
 
 struct msg_send {
+  static constexpr unsigned wire_id = 1;
+
   conv_id conv;
   std::string cid;
   std::string body; // a JSON object, as the client's own bytes
@@ -83,6 +89,8 @@ struct msg_send {
 
 /// `msg.edit`, or `msg.delete` if `body` is empty.
 struct msg_edit {
+  static constexpr unsigned wire_id = 10;
+
   conv_id conv;
   message_seq seq;
   std::string body;
@@ -104,6 +112,8 @@ struct msg_edit {
 };
 
 struct msg_react {
+  static constexpr unsigned wire_id = 11;
+
   conv_id conv;
   message_seq seq;
   std::string text;
@@ -124,6 +134,9 @@ struct msg_react {
 
 /// Pins a message in its conversation, or takes the pin off.
 struct msg_pin {
+  static constexpr unsigned wire_id = 21;
+  static constexpr version_number added_in = 2;
+
   conv_id conv;
   message_seq seq;
   bool on = true;
@@ -141,6 +154,8 @@ struct msg_pin {
 
 /// `msg.history`, or `conv.pins` if `pinned` is true.
 struct msg_history {
+  static constexpr unsigned wire_id = 2;
+
   conv_id conv;
   std::optional<message_seq> before; // at most one of the two;
   std::optional<message_seq> after;  // none: the newest page
@@ -168,6 +183,8 @@ struct msg_history {
 
 /// `mark.delivered` and `mark.read`.
 struct mark_set {
+  static constexpr unsigned wire_id = 3;
+
   conv_id conv;
   message_seq seq;
   bool read = false;
@@ -186,6 +203,8 @@ struct mark_set {
 };
 
 struct typing_set {
+  static constexpr unsigned wire_id = 4;
+
   conv_id conv;
   bool on = false;
 
@@ -199,6 +218,8 @@ struct typing_set {
 };
 
 struct conv_create {
+  static constexpr unsigned wire_id = 5;
+
   conv_kind kind = conv_kind::group;
   std::vector<user_id> members; // the caller may be left out
   std::string title;
@@ -220,6 +241,8 @@ struct conv_create {
 
 /// `conv.add`, `conv.remove`; without `members`: `conv.join`, `conv.leave`.
 struct conv_people {
+  static constexpr unsigned wire_id = 12;
+
   conv_id conv;
   std::vector<user_id> members;
   bool add = true;
@@ -247,10 +270,14 @@ struct conv_people {
 
 /// `conv.update` becomes one of two structs: this one, or `conv_roles`.
 struct conv_update {
+  static constexpr unsigned wire_id = 13;
+
   conv_id conv;
   std::optional<std::string> title;
   std::optional<bool> open;
   std::optional<std::string> data{};
+
+  static constexpr std::tuple added_fields{added_field{&conv_update::data, 2}};
 
   static constexpr declaration declarations[] = {
     {"conv.update", runs_at::conversation, user_role::member, needs::admin,
@@ -268,6 +295,8 @@ struct conv_update {
   }
 };
 struct conv_roles {
+  static constexpr unsigned wire_id = 14;
+
   conv_id conv;
   std::vector<user_id> members;
   member_role role = member_role::member;
@@ -286,6 +315,8 @@ struct conv_roles {
 };
 
 struct conv_info {
+  static constexpr unsigned wire_id = 15;
+
   conv_id conv;
 
   static constexpr declaration declarations[] = {
@@ -298,6 +329,8 @@ struct conv_info {
 };
 
 struct conv_list {
+  static constexpr unsigned wire_id = 6;
+
   std::string after; // the `next` of the page before; empty: from the start
   std::uint32_t limit = 0;
 
@@ -311,6 +344,8 @@ struct conv_list {
 };
 
 struct conv_members {
+  static constexpr unsigned wire_id = 7;
+
   conv_id conv;
   std::string after;
   std::uint32_t limit = 0;
@@ -325,6 +360,8 @@ struct conv_members {
 };
 
 struct presence_set {
+  static constexpr unsigned wire_id = 8;
+
   presence_status status = presence_status::online;
 
   static constexpr declaration declarations[] = {
@@ -339,6 +376,8 @@ struct presence_set {
 /// `presence.watch` and `presence.unwatch`, for users or for a group's members.
 /// `presence.unwatch` without either ends all watches.
 struct presence_watch {
+  static constexpr unsigned wire_id = 16;
+
   std::vector<user_id> users;
   bool on = true;
   conv_id conv = {};
@@ -358,6 +397,8 @@ struct presence_watch {
 
 /// `contact.add` and `contact.remove`.
 struct contact_set {
+  static constexpr unsigned wire_id = 17;
+
   user_id user;
   bool on = true;
 
@@ -373,6 +414,8 @@ struct contact_set {
 };
 
 struct contact_list {
+  static constexpr unsigned wire_id = 18;
+
   std::string after; // the `next` of the page before; empty: from the start
   std::uint32_t limit = 0;
 
@@ -386,6 +429,8 @@ struct contact_list {
 };
 
 struct sync {
+  static constexpr unsigned wire_id = 9;
+
   since_list since;
   std::string after; // the `next` of the page before; empty: from the start
 
@@ -402,6 +447,8 @@ struct sync {
 
 /// `push.register`, or `push.unregister`, which only sets `device.device`.
 struct push_set {
+  static constexpr unsigned wire_id = 20;
+
   push_device device;
   bool on = true;
 
@@ -422,6 +469,8 @@ struct push_set {
 
 /// Creates a user, or changes the fields that are set.
 struct user_put {
+  static constexpr unsigned wire_id = 22;
+
   user_id user;
   std::optional<std::string> name{};
   std::optional<std::string> data{};
@@ -456,6 +505,8 @@ struct user_put {
 };
 
 struct user_info {
+  static constexpr unsigned wire_id = 23;
+
   user_id user;
 
   static constexpr declaration declarations[] = {
@@ -468,6 +519,8 @@ struct user_info {
 };
 
 struct user_list {
+  static constexpr unsigned wire_id = 24;
+
   std::string after; // the `next` of the page before; empty: from the start
   std::uint32_t limit = 0;
 
@@ -483,6 +536,8 @@ struct user_list {
 
 /// Makes a token with which this user's front end logs in.
 struct user_token {
+  static constexpr unsigned wire_id = 25;
+
   user_id user;
   std::uint32_t ttl_s = 0; // 0: limits::token_lifetime
 
@@ -497,11 +552,15 @@ struct user_token {
 /// Creates the group with this id, or changes what is set. Everybody in
 /// `members` becomes a member; nobody is removed.
 struct conv_put {
+  static constexpr unsigned wire_id = 26;
+
   conv_id conv;
   std::optional<std::string> title{};
   std::vector<user_id> members{};
   std::optional<bool> open{};
   std::optional<std::string> data{};
+
+  static constexpr std::tuple added_fields{added_field{&conv_put::data, 2}};
 
   static constexpr declaration declarations[] = {
     {"conv.put", runs_at::conversation, user_role::admin, needs::nothing,
@@ -517,6 +576,8 @@ struct conv_put {
 };
 
 struct conv_delete {
+  static constexpr unsigned wire_id = 27;
+
   conv_id conv;
 
   static constexpr declaration declarations[] = {
@@ -529,6 +590,8 @@ struct conv_delete {
 
 /// A page of the event feed.
 struct event_list {
+  static constexpr unsigned wire_id = 28;
+
   std::string after{}; // a cursor; empty: only what happens from now on
   std::uint32_t limit = 0;
   std::vector<std::string> types{}; // names of events; empty: all
@@ -550,6 +613,8 @@ struct event_list {
 
 /// Adds messages of the past, with their authors and times.
 struct msg_import {
+  static constexpr unsigned wire_id = 29;
+
   conv_id conv;
   /// Only `from`, `ts`, `cid`, `body` and `mentions` are set.
   std::vector<stored_message> messages{};
@@ -577,6 +642,8 @@ using op = large_variant<std::variant<
 
 [[nodiscard]] const declaration& declaration_of(const op& command);
 [[nodiscard]] quota_cost cost_of(const op& command);
+/// The lowest cluster version that has the command and the fields that are set.
+[[nodiscard]] version_number version_of(const op& command);
 
 /// The declarations of all commands. `conv.update` has two.
 [[nodiscard]] std::span<const declaration> all_declarations() noexcept;

@@ -7,8 +7,6 @@ namespace caucus {
 
 namespace {
 
-constexpr char batch_version = 2;
-
 /// Refuses fields that only a newer program knows. A replica that ignored them
 /// would end up with different tables than the others.
 template <class T>
@@ -27,15 +25,25 @@ std::string encode_command(const command& command) {
   return to_bytes(command);
 }
 
+std::string encode_command(const command& command, version_number& needed) {
+  std::string bytes;
+  bytes.reserve(256); // enough for the command of a short message
+  encoder to{bytes};
+  to.put(command);
+  needed = to.version();
+  return bytes;
+}
+
 std::optional<command> decode_command(std::string_view bytes) {
   return read<command>(bytes);
 }
 
-std::string encode_batch(std::span<const std::string> commands) {
+std::string encode_batch(std::span<const std::string> commands,
+                         version_number version) {
   std::size_t size = 0;
   for (const auto& one : commands)
     size += one.size();
-  std::string out(1, batch_version);
+  std::string out(1, static_cast<char>(version));
   out.reserve(out.size() + encoder::number_bytes_max + size);
   encoder{out}.put_number(commands.size());
   for (const auto& one : commands)
@@ -43,8 +51,13 @@ std::string encode_batch(std::span<const std::string> commands) {
   return out;
 }
 
+version_number version_of_batch(std::string_view payload) {
+  return payload.empty() ? 0 : static_cast<version_number>(payload.front());
+}
+
 std::optional<std::vector<command>> decode_batch(std::string_view payload) {
-  if (payload.empty() || payload.front() != batch_version)
+  const auto version = version_of_batch(payload);
+  if (version < first_version || version > this_program().highest)
     return std::nullopt;
   return read<std::vector<command>>(payload.substr(1));
 }

@@ -22,6 +22,8 @@ namespace caucus {
 /// Creates an account in the user's shard. `user_exists`: there is one, and the
 /// command cannot claim it.
 struct create_user {
+  static constexpr unsigned wire_id = 0;
+
   user_id user{};
   std::string name{};
   std::string password_hash{}; // argon2id, libsodium's string form
@@ -41,6 +43,8 @@ struct create_user {
 /// `origin`. `forbidden`: the user belongs to a key, or has a token issuer and
 /// so no password.
 struct put_user {
+  static constexpr unsigned wire_id = 28;
+
   user_id user{};
   std::optional<std::string> name{};
   std::optional<std::string> data{};
@@ -56,6 +60,8 @@ struct put_user {
 /// Moves `last_seen_ms` forward, in the user's shard, or back by more than a
 /// minute if a clock was wrong. `status` only says `offline` or not.
 struct set_last_seen {
+  static constexpr unsigned wire_id = 1;
+
   user_id user{};
   unix_ms last_seen_ms = 0;
   presence_status status = presence_status::offline;
@@ -64,6 +70,8 @@ struct set_last_seen {
 /// Changes the user's own list, in the user's shard. Comes from the outbox.
 /// `fresh` is false if the row there is at least as new.
 struct put_membership {
+  static constexpr unsigned wire_id = 2;
+
   user_id user{};
   membership_row membership{};
 };
@@ -73,6 +81,8 @@ struct put_membership {
 /// conversation starts with its creator only. The other user joins with the
 /// first message, or by creating it too (then `fresh` is true again).
 struct create_conversation {
+  static constexpr unsigned wire_id = 3;
+
   conv_id conv{};
   conv_kind kind = conv_kind::group;
   user_id creator{};
@@ -100,6 +110,8 @@ struct message_key {
 /// marks move to `seq`. The first direct message makes both users members:
 /// `users` are the new ones. `conv_not_found`: also if the sender is not in it.
 struct append_message {
+  static constexpr unsigned wire_id = 4;
+
   conv_id conv{};
   user_id from{};
   std::string cid{};
@@ -116,6 +128,8 @@ struct append_message {
 /// Moves a member's marks forward, at most to the head. `fresh`: something
 /// changed. A read mark moves the `delivered` mark too.
 struct advance_mark {
+  static constexpr unsigned wire_id = 5;
+
   conv_id conv{};
   user_id user{};
   message_seq delivered{};
@@ -126,6 +140,8 @@ struct advance_mark {
 
 /// Deletes outbox rows of any shard, because their work is done.
 struct finish_outbox {
+  static constexpr unsigned wire_id = 6;
+
   std::vector<std::uint64_t> rows{};
 };
 
@@ -141,6 +157,8 @@ struct finish_outbox {
 /// `message_not_found`. A known `cid`, here and in reactions, changes nothing
 /// and gives the first answer, or `conflict` if it was for something else.
 struct edit_message {
+  static constexpr unsigned wire_id = 12;
+
   conv_id conv{};
   user_id from{};
   message_seq target{};
@@ -153,6 +171,8 @@ struct edit_message {
 
 /// Adds or removes a reaction. `too_large`: the message has too many.
 struct react_message {
+  static constexpr unsigned wire_id = 13;
+
   conv_id conv{};
   user_id from{};
   message_seq target{};
@@ -167,6 +187,9 @@ struct react_message {
 /// Pins a message or takes the pin off. In a group that is not open, only
 /// admins may. `too_large`: the conversation has too many pins.
 struct pin_message {
+  static constexpr unsigned wire_id = 27;
+  static constexpr version_number added_in = 2;
+
   conv_id conv{};
   user_id from{};
   message_seq target{};
@@ -181,6 +204,8 @@ struct pin_message {
 /// add others, in an open group every member may. Admins may remove members,
 /// only owners may remove admins. `conflict`: no owner would be left.
 struct change_people {
+  static constexpr unsigned wire_id = 14;
+
   conv_id conv{};
   user_id from{};
   std::vector<user_id> users{};
@@ -198,6 +223,8 @@ struct change_people {
 /// An owner gives members a role. `not_member`: one of `users` is not in the
 /// group. `conflict`: no owner would be left.
 struct set_roles {
+  static constexpr unsigned wire_id = 15;
+
   conv_id conv{};
   user_id from{};
   std::vector<user_id> users{};
@@ -209,6 +236,8 @@ struct set_roles {
 
 /// An admin changes the title or who may join. Absent fields stay as they are.
 struct update_conversation {
+  static constexpr unsigned wire_id = 16;
+
   conv_id conv{};
   user_id from{};
   std::optional<std::string> title{};
@@ -217,6 +246,9 @@ struct update_conversation {
   unix_ms ts = 0;
   bool privileged = false;
   std::optional<std::string> data{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&update_conversation::data, 2}};
 };
 
 /// Deletes a conversation with all its messages, and takes it off its members'
@@ -225,6 +257,8 @@ struct update_conversation {
 /// its entries continue after it. `conv_not_found`: there is none. `forbidden`:
 /// not privileged.
 struct delete_conversation {
+  static constexpr unsigned wire_id = 29;
+
   conv_id conv{};
   user_id from{};
   bool privileged = false;
@@ -236,6 +270,8 @@ struct delete_conversation {
 /// counts the new ones, `seq` is that of the last one, and `users` is as in
 /// `append_message`. `forbidden`: not privileged.
 struct import_messages {
+  static constexpr unsigned wire_id = 31;
+
   conv_id conv{};
   std::vector<stored_message> messages{};
   bool privileged = false;
@@ -249,6 +285,8 @@ struct import_messages {
 /// must check that `contact` exists. `too_large`: the user has too many
 /// contacts.
 struct set_contact {
+  static constexpr unsigned wire_id = 17;
+
   user_id user{};
   user_id contact{};
   bool on = true;
@@ -257,6 +295,8 @@ struct set_contact {
 /// Records who watches `user`, in that user's shard. Comes from the outbox.
 /// `fresh` is false if the row there is at least as new.
 struct note_watcher {
+  static constexpr unsigned wire_id = 18;
+
   user_id user{};
   watcher_row row{};
 };
@@ -267,6 +307,8 @@ struct note_watcher {
 /// With `hash` 0, or if too many are kept, revokes all tokens made so far and
 /// removes the user's devices. `user_not_found`: there is no such user.
 struct end_tokens {
+  static constexpr unsigned wire_id = 19;
+
   user_id user{};
   std::uint64_t hash = 0;
   unix_ms expires_ms = 0;
@@ -277,6 +319,8 @@ struct end_tokens {
 /// far. `epoch`: the token epoch in which this was allowed; `conflict` if it is
 /// over. `forbidden`: the user belongs to a token issuer.
 struct set_password {
+  static constexpr unsigned wire_id = 20;
+
   user_id user{};
   std::string password_hash{};
   std::uint64_t epoch = 0;
@@ -287,6 +331,8 @@ struct set_password {
 /// the account. The result has their `epoch`. `forbidden`: the user logs in in
 /// another way, or is disabled.
 struct grant_tokens {
+  static constexpr unsigned wire_id = 32;
+
   user_id user{};
   key_list makers{};
   unix_ms now_ms = 0;
@@ -297,6 +343,8 @@ struct grant_tokens {
 /// From now on, the shard refuses a command (`forbidden`) if its `makers` have
 /// a key with this name that was created up to `until_ms`.
 struct fence_key {
+  static constexpr unsigned wire_id = 33;
+
   std::string key{};
   unix_ms until_ms = 0;
 };
@@ -304,6 +352,8 @@ struct fence_key {
 /// Takes back what keys with this name have made in the account, in the user's
 /// shard. `fresh` is false if there is nothing.
 struct revoke_grants {
+  static constexpr unsigned wire_id = 34;
+
   user_id user{};
   std::string key{};
   unix_ms now_ms = 0;
@@ -317,6 +367,8 @@ struct revoke_grants {
 /// devices. `fresh` is false if nothing changes. The first and the last device
 /// write an outbox row. `user_not_found`; `too_large`: too many devices.
 struct set_device {
+  static constexpr unsigned wire_id = 21;
+
   user_id user{};
   push_device device{};
   bool on = true;
@@ -327,6 +379,8 @@ struct set_device {
 /// Records in the conversation's shard whether a member has a device. From the
 /// outbox. `fresh` is false if this is out of date or the user is not a member.
 struct note_reach {
+  static constexpr unsigned wire_id = 22;
+
   conv_id conv{};
   user_id user{};
   std::uint64_t version = 0;
@@ -336,6 +390,8 @@ struct note_reach {
 /// Records in the user's shard that the user lacks messages up to `seq`.
 /// `fresh` is false if that is known, or if the user has no device.
 struct queue_push {
+  static constexpr unsigned wire_id = 23;
+
   user_id user{};
   conv_id conv{};
   message_seq seq{};
@@ -346,6 +402,8 @@ struct queue_push {
 /// `user`: the conversation has told its members' shards. With `user`: the push
 /// is done.
 struct finish_push {
+  static constexpr unsigned wire_id = 24;
+
   user_id user{};
   conv_id conv{};
   message_seq seq{};
@@ -357,6 +415,8 @@ struct finish_push {
 /// in the user's shard. A new day starts at 0. The bytes always count.
 /// `quota_exceeded`: the sum has reached `limit`.
 struct count_bytes {
+  static constexpr unsigned wire_id = 25;
+
   user_id user{};
   std::uint32_t day = 0;
   std::uint64_t bytes = 0;
@@ -366,6 +426,8 @@ struct count_bytes {
 /// Deletes the rows of the shard's event feed before `begin`. `off`: deletes
 /// all rows, and the shard writes no more until the next such command.
 struct trim_feed {
+  static constexpr unsigned wire_id = 30;
+
   feed_position begin = 0;
   bool off = false;
 };
@@ -373,6 +435,8 @@ struct trim_feed {
 /// Sets the status that the user wants to show, in the user's shard. `fresh` is
 /// false if nothing changes. `user_not_found`: there is no such user.
 struct choose_status {
+  static constexpr unsigned wire_id = 26;
+
   user_id user{};
   presence_status status = presence_status::online;
   unix_ms now_ms = 0;
@@ -382,11 +446,15 @@ struct choose_status {
 // ------------------------------------------------
 
 /// Takes one step of the shard's oldest job. `fresh` is false if there is none.
-struct advance_job {};
+struct advance_job {
+  static constexpr unsigned wire_id = 35;
+};
 
 /// Starts a purge of the text that was removed so far, and of the text that the
 /// shard's jobs will remove. `fresh` is false if no new purge is needed.
 struct start_purge {
+  static constexpr unsigned wire_id = 36;
+
   unix_ms now_ms = 0;
 };
 
@@ -396,6 +464,8 @@ struct start_purge {
 /// Gives a new node its number: `wanted`, or else the lowest free one. A number
 /// is never reused. `node_taken`: it was used before, or none is left.
 struct admit_node {
+  static constexpr unsigned wire_id = 7;
+
   std::string cluster_address{};
   std::string client_url{};
   std::optional<node_id> wanted{};
@@ -407,12 +477,16 @@ struct admit_node {
 
 /// `node_not_found`: there is no such node, or it was removed for good.
 struct set_node_state {
+  static constexpr unsigned wire_id = 8;
+
   node_id node{};
   node_state state = node_state::active;
 };
 
 /// Changes a node's addresses. `node_not_found` as above.
 struct set_node_address {
+  static constexpr unsigned wire_id = 9;
+
   node_id node{};
   std::string cluster_address{};
   std::string client_url{};
@@ -421,6 +495,8 @@ struct set_node_address {
 /// Sets which nodes should have these shards, for all rows or none.
 /// `bad_request`: no nodes, a node twice, or no such shard. `node_not_found`.
 struct place_shards {
+  static constexpr unsigned wire_id = 10;
+
   std::vector<placement_row> rows{};
 };
 
@@ -428,13 +504,25 @@ struct place_shards {
 /// another id, or the setting does not have the value `before`. `too_large`:
 /// there are too many keys.
 struct set_setting {
+  static constexpr unsigned wire_id = 11;
+
   std::string name{};
   std::string value{};
   /// Only if the setting has this value now. Empty: only if it does not exist.
   std::optional<std::string> before{};
 };
 
-/// The index in this variant is on disk: append new kinds at the end only.
+/// Raises the cluster version. The first one also records the number of shards.
+/// `fresh` is false if the version is that high already. `conflict`: another
+/// number of shards. `unavailable`: the map has changed since `map_version`, so
+/// it may have a node that nobody has checked.
+struct raise_version {
+  static constexpr unsigned wire_id = 37;
+
+  cluster_format format{};
+  std::uint64_t map_version = 0;
+};
+
 using command = large_variant<std::variant<
   create_user, set_last_seen, put_membership, create_conversation,
   append_message, advance_mark, finish_outbox, admit_node, set_node_state,
@@ -443,7 +531,7 @@ using command = large_variant<std::variant<
   end_tokens, set_password, set_device, note_reach, queue_push, finish_push,
   count_bytes, choose_status, pin_message, put_user, delete_conversation,
   trim_feed, import_messages, grant_tokens, fence_key, revoke_grants,
-  advance_job, start_purge>>;
+  advance_job, start_purge, raise_version>>;
 
 /// The result of applying one command. It is the same on every replica.
 struct apply_result {
@@ -479,19 +567,29 @@ struct apply_result {
 /// take access or data away, or replace a small row.
 [[nodiscard]] bool works_on_full_disk(const command& command);
 
-// -- the bytes of commands. The payload of a log entry is one batch: a version
-// byte, and then a list of commands as support/codec.hpp writes it.
+// -- the bytes of commands. The payload of a log entry is one batch: the
+// cluster version in which every replica applies it (one byte), and then a list
+// of commands as support/codec.hpp writes it.
 
 /// One command's bytes, without the batch around it.
 [[nodiscard]] std::string encode_command(const command& command);
+/// Also tells the lowest cluster version that has the command and its fields.
+[[nodiscard]] std::string encode_command(const command& command,
+                                         version_number& needed);
 
 /// Reads one command; empty if the bytes are not exactly one command.
 [[nodiscard]] std::optional<command> decode_command(std::string_view bytes);
 
 /// Puts encoded commands into one entry's payload.
-[[nodiscard]] std::string encode_batch(std::span<const std::string> commands);
+[[nodiscard]] std::string encode_batch(std::span<const std::string> commands,
+                                       version_number version
+                                       = this_program().highest);
 
-/// Reads an entry's payload; empty if malformed (disk fault or version skew).
+/// The cluster version of an entry's payload. 0: it is empty.
+[[nodiscard]] version_number version_of_batch(std::string_view payload);
+
+/// Reads an entry's payload; empty if it is malformed, or of a version that
+/// this program does not know.
 [[nodiscard]] std::optional<std::vector<command>>
 decode_batch(std::string_view payload);
 

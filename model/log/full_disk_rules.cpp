@@ -29,8 +29,9 @@ struct full_disk_rules {
 
   // The control group is tiny, and operators need it to revoke keys and to add
   // nodes with more room.
-  bool operator()(const one_of<admit_node, set_node_state, set_node_address,
-                               place_shards, set_setting> auto&) const {
+  bool operator()(
+    const one_of<admit_node, set_node_state, set_node_address, place_shards,
+                 set_setting, raise_version> auto&) const {
     return true;
   }
 

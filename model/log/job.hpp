@@ -22,6 +22,7 @@ namespace caucus {
 /// Deletes the entries of a deleted conversation. They begin after `start`, and
 /// the job's `total` says how many there are.
 struct delete_entries_job {
+  static constexpr unsigned wire_id = 0;
   static constexpr std::string_view name = "conv.delete";
 
   conv_id conv{};
@@ -33,13 +34,13 @@ struct delete_entries_job {
 /// Waits for the jobs before it. Then it tells every replica to take the text
 /// that was removed so far out of its files.
 struct purge_job {
+  static constexpr unsigned wire_id = 1;
   static constexpr std::string_view name = "purge";
 
   bool operator==(const purge_job&) const = default;
 };
 
 struct job_row {
-  /// The index in this variant is on disk: append new kinds at the end only.
   std::variant<delete_entries_job, purge_job> work{};
   unix_ms started_ms = 0;
   /// The job ends when `done` reaches `total`. Its kind chooses the unit.

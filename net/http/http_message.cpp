@@ -210,6 +210,8 @@ unsigned http_status_of(errc code) noexcept {
     case errc::node_not_found: return 404;
     case errc::user_exists:
     case errc::conflict:
+    case errc::upgrade_pending:
+    case errc::incompatible:
     case errc::node_taken:
     case errc::node_removed: return 409;
     case errc::cursor_expired: return 410;

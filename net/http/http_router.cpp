@@ -115,6 +115,8 @@ constexpr operation operations[] = {
   {http_method::post, "backup", admin_action::backup, also_for::nobody,
    "backup"},
   {http_method::post, "purge", admin_action::purge, also_for::nobody, "purge"},
+  {http_method::post, "upgrade/finish", admin_action::finish_upgrade,
+   also_for::nobody, "upgrade.finish"},
   {http_method::get, "keys", admin_action::keys, also_for::nobody, "key.list"},
   {http_method::post, "keys", admin_action::add_key, also_for::nobody,
    "key.add"},

@@ -101,6 +101,8 @@ enum class admin_action : std::uint8_t {
   undrain,
   remove,
   replace,
+  /// Raise the cluster version to the one that all nodes know.
+  finish_upgrade,
   /// Back up all nodes that can be reached.
   backup,
   /// List the push notifications that this node gave up.

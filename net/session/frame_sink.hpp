@@ -16,13 +16,13 @@ namespace caucus::net {
 /// What happens to a frame when the socket is slow.
 enum class traffic : std::uint8_t {
   /// Replies and `goaway`: always queued. The client's own commands limit them.
-  control,
+  control = 0,
   /// Messages and other log entries. Beyond the byte credit, one `heads` event
   /// with the newest seq of each conversation replaces them.
-  message,
+  message = 1,
   /// Marks, typing and presence. Beyond the byte credit, only the newest frame
   /// of each topic is kept. A frame without a topic is dropped.
-  ephemeral,
+  ephemeral = 2,
   last = ephemeral,
 };
 

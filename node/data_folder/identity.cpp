@@ -49,6 +49,12 @@ std::string load_identity(storage::node_store& facts, identity& out) {
 
 std::string save_identity(storage::node_store& facts,
                           const identity& identity) {
+  // A new cluster has no map yet, and begins at this program's highest version.
+  if (const auto program = this_program(); identity.map.format.version == 0)
+    if (auto status
+        = storage::save_format(facts, {program.highest, program.shards});
+        !status.ok())
+      return status.error;
   if (identity.map.version != 0)
     if (auto error = save_map(facts, identity.map); !error.empty())
       return error;
@@ -60,6 +66,9 @@ std::string save_identity(storage::node_store& facts,
 }
 
 std::string save_map(storage::node_store& facts, const cluster_map& map) {
+  if (map.format.version != 0)
+    if (auto status = storage::save_format(facts, map.format); !status.ok())
+      return status.error;
   return facts.put(map_key, to_bytes(map)).error;
 }
 

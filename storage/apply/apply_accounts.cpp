@@ -373,8 +373,9 @@ struct account_commands : state_machine {
 
   apply_result add_device(const set_device& command, account_rows& account,
                           devices_row& devices) {
-    if (devices.all.size() >= limits::push_devices_max)
-      return too_many(limits::push_devices_max, "push devices of a user");
+    const auto limit = limits::push_devices_max.in(version_);
+    if (devices.all.size() >= limit)
+      return too_many(limit, "push devices of a user");
     // The user's own session may belong to whoever made the user's login.
     const auto makers
       = command.makers.empty()

@@ -2,6 +2,7 @@
 // the placement of shards, and the settings of the cluster.
 #include "model/limits.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 
@@ -120,7 +121,8 @@ struct control_commands : state_machine {
   }
 
   apply_result on(const set_setting& command) {
-    if (command.name.empty()
+    if (command.name.empty() || command.name == setting_cluster_version
+        || command.name == setting_shards
         || command.name.size() > limits::setting_name_bytes_max
         || command.value.size() > limits::setting_value_bytes_max)
       return {.error = errc::bad_request};
@@ -143,6 +145,32 @@ struct control_commands : state_machine {
     if (command.name == setting_cluster_id)
       map_changed(); // the cluster map contains the id
     return {.fresh = true};
+  }
+
+  apply_result on(const raise_version& command) {
+    const auto& wanted = command.format;
+    if (const auto shards = read_number(setting_shards);
+        shards != 0 && shards != wanted.shards)
+      return refused(errc::conflict, "the number of shards never changes");
+    if (wanted.version <= read_number(setting_cluster_version))
+      return {};
+    if (command.map_version != control().version)
+      return refused(errc::unavailable, "the cluster has just changed");
+    put_number(setting_cluster_version, wanted.version);
+    put_number(setting_shards, wanted.shards);
+    map_changed();
+    return {.fresh = true};
+  }
+
+  /// 0: there is no such setting.
+  std::uint64_t read_number(std::string_view name) {
+    setting_record row;
+    view_.read(keys_.setting(name), row);
+    return leading_number(row.value);
+  }
+
+  void put_number(std::string_view name, std::uint64_t value) {
+    view_.put(keys_.setting(name), setting_record{std::to_string(value)});
   }
 
   /// The cluster map contains the service keys, too. An empty value removes

@@ -9,9 +9,11 @@
 
 namespace caucus::storage {
 
-apply_result state_machine::apply(const command& command, log_index index) {
+apply_result state_machine::apply(const command& command, log_index index,
+                                  version_number version) {
   number_ = index == index_ ? number_ + 1 : 0;
   index_ = index;
+  version_ = version;
   const apply_result unknown{.error = errc::internal};
   if (shard_ == control_shard)
     return apply_to_control(command).value_or(unknown);

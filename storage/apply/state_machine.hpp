@@ -37,8 +37,9 @@ public:
   state_machine(apply_view& view, shard_id shard, data_generation generation)
     : view_(view), shard_(shard), keys_(shard, generation) {}
 
-  /// `index` is that of the log entry that contains the command.
-  apply_result apply(const command& command, log_index index);
+  /// `index` and `version` are those of the log entry that has the command.
+  apply_result apply(const command& command, log_index index,
+                     version_number version = newest_version);
 
 protected:
   /// The conversation and user that a command names. Valid until the batch
@@ -102,6 +103,9 @@ protected:
   shard_id shard_;
   data_keys keys_;
   log_index index_;
+  /// The cluster version of the log entry. A changed rule or limit must ask
+  /// this, because other replicas may run an older program.
+  version_number version_ = 0;
   std::uint64_t number_ = 0; // of the command in its log entry
 
 private:

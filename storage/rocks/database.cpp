@@ -89,9 +89,51 @@ void check_files(const std::string& rocks_dir, rocksdb::Env& env) {
     throw refusal{"was written by a newer Caucus (unknown tables)"};
 }
 
+/// Reads a fact as every version writes it. Empty: there is none.
+std::optional<std::string> read_fact(const rocks_handles& handles,
+                                     const std::string& key,
+                                     const std::string& name) {
+  std::string value;
+  const auto status = handles.db->Get({}, handles.node, key, &value);
+  if (status.IsNotFound())
+    return std::nullopt;
+  refuse_if(status);
+  std::string fact;
+  if (!decode_fact(value, fact))
+    throw refusal{"is damaged: its " + name + " cannot be read"};
+  return fact;
+}
+
+/// Refuses a folder that this program must not use. False: it has no schema
+/// version yet.
+bool check_versions(const rocks_handles& handles) {
+  const auto schema = read_fact(handles, schema_key(), "schema version");
+  if (!schema)
+    return false;
+  if (leading_number(*schema) > leading_number(schema_version))
+    throw refusal{"was written by a newer Caucus (schema " + *schema
+                  + ", this program knows " + std::string{schema_version}
+                  + ")"};
+  if (*schema != schema_version)
+    throw refusal{"was written by an older Caucus (schema " + *schema
+                  + ", this program needs " + std::string{schema_version}
+                  + "): start with a new folder"};
+  const auto number = [&handles](std::string_view name) {
+    return leading_number(
+      read_fact(handles, fact_key(name), std::string{name}).value_or(""));
+  };
+  const cluster_format format{
+    static_cast<version_number>(number(setting_cluster_version)),
+    static_cast<std::uint16_t>(number(setting_shards))};
+  if (auto why = find_incompatibility(this_program(), format); !why.empty())
+    throw refusal{"this program " + why};
+  return true;
+}
+
 /// Refuses the folder if recovery would miss synced changes. Recovery deletes
 /// the logs after reading them, even the intact part after a damaged record. So
-/// this check runs before it, and opens the database read-only.
+/// this check runs before it, and opens the database read-only. That way a
+/// program of the wrong version leaves the files as they are, too.
 void check_synced(const rocksdb::DBOptions& options,
                   const family_options& families,
                   const std::string& rocks_dir) {
@@ -100,6 +142,7 @@ void check_synced(const rocksdb::DBOptions& options,
   if (synced == 0
       || !open_rocks(options, rocks_dir, families, found, true).ok())
     return; // the real attempt to open it reports why
+  (void)check_versions(found);
   if (const auto last = found.db->GetLatestSequenceNumber(); last < synced)
     refuse_damaged("the disk has lost the last " + std::to_string(synced - last)
                    + " changes that it had kept");
@@ -121,26 +164,10 @@ void open_stores(const database_options& options, rocksdb::Env* env,
   refuse_if(open_rocks(how, rocks_dir, families, handles));
 }
 
-/// Refuses an unsupported schema version. Marks a new database with ours.
+/// Marks a new database with our schema version.
 void check_schema(const rocks_handles& handles) {
-  std::string value;
-  const auto status = handles.db->Get({}, handles.node, schema_key(), &value);
-  if (status.ok()) {
-    std::string version;
-    if (!decode_fact(value, version))
-      throw refusal{"is damaged: its schema version cannot be read"};
-    if (leading_number(version) > leading_number(schema_version))
-      throw refusal{"was written by a newer Caucus (schema " + version
-                    + ", this program knows " + std::string{schema_version}
-                    + ")"};
-    if (version != schema_version)
-      throw refusal{"was written by an older Caucus (schema " + version
-                    + ", this program needs " + std::string{schema_version}
-                    + "): start with a new folder"};
+  if (check_versions(handles))
     return;
-  }
-  if (!status.IsNotFound())
-    refuse_if(status);
   // A new database gets its version before any other row.
   if (!empty(handles, handles.raft) || !empty(handles, handles.data))
     throw refusal{"is damaged: it has data but no schema version"};
@@ -205,6 +232,15 @@ private:
 };
 
 } // namespace
+
+io_status save_format(node_store& facts, const cluster_format& format) {
+  const auto save = [&facts](std::string_view name, unsigned number) {
+    const auto text = std::to_string(number);
+    return facts.get(name) == text ? io_status{} : facts.put(name, text);
+  };
+  auto status = save(setting_shards, format.shards);
+  return status.ok() ? save(setting_cluster_version, format.version) : status;
+}
 
 // -- opening and closing ------------------------------------------------------
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "model/time.hpp"
+#include "model/version.hpp"
 #include "storage/rocks/log_store.hpp"
 #include "storage/rocks/purge_store.hpp"
 #include "storage/rocks/snapshot_store.hpp"
@@ -22,7 +23,7 @@ namespace caucus::storage {
 
 /// The version of this program's tables and keys
 /// (docs/reference/storage_format.md). It refuses a folder of another version.
-inline constexpr std::string_view schema_version = "7";
+inline constexpr std::string_view schema_version = "8";
 
 struct database_options {
   std::filesystem::path dir; // created if missing
@@ -42,6 +43,11 @@ public:
   virtual io_status put(std::string_view key, std::string_view value) = 0;
 };
 
+/// Stores the format of the node's cluster. From then on, only a program that
+/// fits it opens the folder.
+[[nodiscard]] io_status save_format(node_store& facts,
+                                    const cluster_format& format);
+
 class database {
 public:
   struct result {
@@ -51,7 +57,7 @@ public:
     std::string text{};
   };
 
-  /// Opens or creates the node's database and checks its schema version. After
+  /// Opens or creates the node's database and checks its versions. After
   /// a crash RocksDB replays its own log. Tests pass an `env` that loses writes
   /// or makes them fail. It must outlive the database, and the folder is not
   /// locked then.

@@ -146,12 +146,13 @@ private:
       if (entry.index.value() != state.applied.value() + 1)
         return broken(request, entry.index, "entries before it are missing");
       if (entry.kind == entry_kind::command) {
+        const auto version = version_of_batch(*entry.payload);
         auto commands = decode_batch(*entry.payload);
         if (!commands)
-          return broken(request, entry.index, "its payload cannot be read");
+          return unreadable(request, entry.index, version);
         done.results.reserve(commands->size());
         for (const auto& one : *commands)
-          done.results.push_back(machine.apply(one, entry.index));
+          done.results.push_back(machine.apply(one, entry.index, version));
         if (!view_.error().empty())
           return broken(request, entry.index, view_.error());
       }
@@ -165,6 +166,14 @@ private:
     table_.set_log_seconds(
       shard, view_.clock(shard, data_keys{shard, state.generation}).seconds);
     return {};
+  }
+
+  /// An entry of a newer version is no damage, and needs no repair.
+  static io_status unreadable(const apply_request& request, log_index index,
+                              version_number version) {
+    if (version <= this_program().highest)
+      return broken(request, index, "its payload cannot be read");
+    return {"this program " + find_incompatibility(this_program(), {version})};
   }
 
   io_status write(const std::map<shard_id, shard_state>& states) {
@@ -504,12 +513,17 @@ cluster_map state_store::cluster() {
       .value_or(control_row{})
       .version;
   };
+  const auto number = [this](std::string_view name) {
+    return leading_number(setting(name).value_or(""));
+  };
   cluster_map map;
   do {
     table_.stable(control_shard, [&](const data_keys& keys) {
       map.version = version(keys);
-      map.cluster
-        = cluster_id{leading_number(setting(setting_cluster_id).value_or(""))};
+      map.cluster = cluster_id{number(setting_cluster_id)};
+      map.format
+        = {static_cast<version_number>(number(setting_cluster_version)),
+           static_cast<std::uint16_t>(number(setting_shards))};
       map.nodes = read_page<node_record>(
         handles_, keys.begin_of(data_table::node), {}, limits::node_count_max,
         [](const std::string&, node_record& found) {

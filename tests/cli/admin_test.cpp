@@ -64,7 +64,7 @@ net::api_answer state(const char* state, int leaders, int replicas) {
                   {"leaders", leaders}, {"replicas", replicas},
                   {"placed", replicas}, {"lag", 0}};
   const json all{{"cluster", "c0ffee"},
-                 {"version", 3},
+                 {"cluster_version", 3},
                  {"controller", 0},
                  {"unsettled", 0},
                  {"nodes", {node}}};

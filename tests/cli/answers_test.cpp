@@ -12,11 +12,12 @@ using nlohmann::json;
 
 namespace {
 
-constexpr auto two_nodes = R"({"cluster":"c0ffee","version":12,"controller":1,
-"unsettled":3,"new":[],"nodes":[
+constexpr auto two_nodes = R"({"cluster":"c0ffee","cluster_version":2,
+"controller":1,"unsettled":3,"new":[],"nodes":[
 {"node":1,"state":"active","cluster_address":"10.0.0.1:9000",
  "client_url":"http://a:8080","since":5,"up":true,"connections":7,
- "leaders":33,"replicas":65,"placed":64,"lag":2},
+ "leaders":33,"replicas":65,"placed":64,"lag":2,
+ "versions":{"lowest":1,"highest":2}},
 {"node":12,"state":"draining","cluster_address":"10.0.0.2:9000",
  "client_url":"http://b:8080","since":5,"up":false,"connections":0,
  "leaders":0,"replicas":3,"placed":1,"lag":0}]})";
@@ -24,16 +25,15 @@ constexpr auto two_nodes = R"({"cluster":"c0ffee","version":12,"controller":1,
 } // namespace
 
 TEST_CASE("the table has headings and a line for each node") {
-  CHECK(
-    table_of_nodes(json::parse(two_nodes))
-    == "cluster c0ffee, version 12, controller on node 1, "
-       "3 groups on the move\n"
-       "NODE  STATE     LINK  LEADS  REPLICAS  LAG  CLIENTS  URL            "
-       "CLUSTER ADDRESS\n"
-       "1     active    up    33     65/64     2    7        http://a:8080  "
-       "10.0.0.1:9000\n"
-       "12    draining  down  0      3/1       0    0        http://b:8080  "
-       "10.0.0.2:9000\n");
+  CHECK(table_of_nodes(json::parse(two_nodes))
+        == "cluster c0ffee, version 2, controller on node 1, "
+           "3 groups on the move\n"
+           "NODE  STATE     LINK  LEADS  REPLICAS  LAG  CLIENTS  VERSIONS  "
+           "URL            CLUSTER ADDRESS\n"
+           "1     active    up    33     65/64     2    7        1-2       "
+           "http://a:8080  10.0.0.1:9000\n"
+           "12    draining  down  0      3/1       0    0        ?         "
+           "http://b:8080  10.0.0.2:9000\n");
 }
 
 TEST_CASE("a cluster where nothing moves is reported as settled") {
@@ -89,8 +89,8 @@ TEST_CASE("a node is drained when it has, leads and is assigned no group") {
 TEST_CASE("an invalid status is reported in one sentence") {
   for (const auto* text :
        {"", "[]", "null", "{}", "<html>", R"({"cluster":7})",
-        R"({"cluster":"a","version":1,"controller":0,"unsettled":0})",
-        R"({"cluster":"a","version":1,"controller":0,"unsettled":0,
+        R"({"cluster":"a","cluster_version":1,"controller":0,"unsettled":0})",
+        R"({"cluster":"a","cluster_version":1,"controller":0,"unsettled":0,
             "nodes":[{}]})"})
     CHECK_THROWS_AS((void)table_of_nodes(json::parse(text)), json::exception);
 }

@@ -1,6 +1,7 @@
 // Tests which command the leading controller proposes next.
 #include "cluster/control_duty.hpp"
 #include "cluster/operator_rules.hpp"
+#include "model/limits.hpp"
 
 #include <doctest/doctest.h>
 
@@ -23,6 +24,7 @@ duty_facts facts_of(node_id self) {
 cluster_map two_nodes() {
   cluster_map map;
   map.version = 3;
+  map.format = {1, limits::shard_count};
   map.nodes = {{node_id{0}, node_state::active, "a:1", "http://a", 1},
                {node_id{1}, node_state::active, "b:1", "http://b", 1}};
   return map;
@@ -36,8 +38,15 @@ cluster_map placed_on_both() {
 
 } // namespace
 
-TEST_CASE("the leading controller first adds its own node to the map") {
-  const auto next = next_duty({}, facts_of(node_id{4}));
+TEST_CASE("a new cluster first gets the highest version of its first node") {
+  auto known = facts_of(node_id{4});
+  known.program = {3, 5, 32};
+  const auto first = std::get<raise_version>(next_duty({}, known).value());
+  CHECK(first.format == cluster_format{5, 32});
+}
+
+TEST_CASE("then the leading controller adds its own node to the map") {
+  const auto next = next_duty({.format = {1, 64}}, facts_of(node_id{4}));
   REQUIRE(next);
   const auto& admit = std::get<admit_node>(*next);
   CHECK(admit.wanted == node_id{4});

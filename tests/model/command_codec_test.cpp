@@ -64,6 +64,7 @@ std::vector<command> one_of_each() {
     revoke_grants{ann, "shop", 5},
     advance_job{},
     start_purge{5},
+    raise_version{{2, 64}, 9},
   };
 }
 
@@ -98,7 +99,7 @@ TEST_CASE("the encoding of a command never changes") {
                             11});
   // Fails too if a struct's fields change their order. After adding a field at
   // the end, put the new number here.
-  CHECK(stable_hash(batch_of(one_of_each())) == 0xf03f86e97c9373f7);
+  CHECK(stable_hash(batch_of(one_of_each())) == 0x847cc21af353130d);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {
@@ -130,8 +131,19 @@ TEST_CASE("a newer kind or version is refused") {
   std::string kind(1, static_cast<char>(std::variant_size_v<command::base>));
   CHECK_FALSE(decode_command(kind));
   auto batch = encode_batch({});
-  batch[0] = 1;
+  batch[0] = newest_version + 1;
   CHECK_FALSE(decode_batch(batch));
+}
+
+TEST_CASE("a command tells the version that it needs") {
+  const auto needs = [](const command& one) {
+    version_number needed = 0;
+    CHECK(encode_command(one, needed) == encode_command(one));
+    return needed;
+  };
+  CHECK(needs(update_conversation{.title = "title"}) == 1);
+  CHECK(needs(update_conversation{.data = "{}"}) == 2);
+  CHECK(needs(pin_message{}) == 2);
 }
 
 TEST_CASE("random changes never crash the decoder") {

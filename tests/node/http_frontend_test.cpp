@@ -134,6 +134,7 @@ admin_answer two_nodes() {
   admin_answer answer;
   answer.cluster = cluster_id{0xfedcba9876543210};
   answer.version = 12;
+  answer.format = {1, 64};
   answer.controller = node_id{1};
   answer.unsettled = 3;
   admin_node one;
@@ -144,6 +145,7 @@ admin_answer two_nodes() {
   one.replicas = 65;
   one.placed = 64;
   one.lag = 2;
+  one.program = {1, 2, 64};
   answer.nodes.push_back(one);
   admin_node two;
   two.row = {node_id{2}, node_state::draining, "bad \xff", "http://b", 6};
@@ -160,7 +162,9 @@ TEST_CASE_FIXTURE(frontend_node, "an operator gets a list of all nodes") {
   CHECK(answer->error == errc::none);
   const auto found = json::parse(answer->json);
   CHECK(found["cluster"] == "fedcba9876543210");
-  CHECK(found["version"] == 12);
+  CHECK(found["cluster_version"] == 1);
+  CHECK(found["shards"] == 64);
+  CHECK(found["map_version"] == 12);
   CHECK(found["controller"] == 1);
   CHECK(found["unsettled"] == 3);
   CHECK(found["nodes"][0]
@@ -175,7 +179,8 @@ TEST_CASE_FIXTURE(frontend_node, "an operator gets a list of all nodes") {
                 {"replicas", 65},
                 {"placed", 64},
                 {"lag", 2},
-                {"purging", 0}});
+                {"purging", 0},
+                {"versions", {{"lowest", 1}, {"highest", 2}}}});
   CHECK(found["nodes"][1]["state"] == "draining");
   CHECK(found["nodes"][1]["up"] == false);
 }

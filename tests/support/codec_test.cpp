@@ -33,7 +33,14 @@ struct skipped {
   bool operator==(const skipped&) const = default;
 };
 
+struct one_number {
+  static constexpr unsigned wire_id = 7;
+  std::uint32_t value = 0;
+  bool operator==(const one_number&) const = default;
+};
+
 struct pair_of_words {
+  static constexpr unsigned wire_id = 3;
   std::string a{};
   std::string b{};
   bool operator==(const pair_of_words&) const = default;
@@ -51,7 +58,7 @@ struct everything {
   std::vector<pair_of_words> items{};
   std::optional<std::string> maybe{};
   std::optional<bool> unsure{};
-  std::variant<std::uint32_t, pair_of_words> either{};
+  std::variant<one_number, pair_of_words> either{};
   std::vector<std::pair<std::string, std::uint64_t>> pairs{};
   skipped here{};
   pair_of_words inner{};
@@ -102,6 +109,22 @@ struct page_2 {
   std::vector<row_2> rows{};
   std::uint32_t more = 0;
   std::optional<std::string> next = "none";
+};
+
+constexpr auto added_values(colour) {
+  return std::array{added_value{colour::green, 2}};
+}
+struct of_version_3 {
+  static constexpr version_number added_in = 3;
+};
+struct grown {
+  colour paint = colour::red;
+  std::optional<of_version_3> part{};
+  std::string text{};
+  std::uint32_t count = 0;
+
+  static constexpr std::tuple added_fields{added_field{&grown::text, 4},
+                                           added_field{&grown::count, 5}};
 };
 
 } // namespace
@@ -183,7 +206,7 @@ TEST_CASE("values outside their range are refused") {
   CHECK_FALSE(read<std::uint16_t>("\x80\x80\x04"));
   CHECK_FALSE(read<std::int32_t>("\x80\x80\x80\x80\x10"));
   CHECK_FALSE(read<std::uint64_t>(std::string(10, '\xff')));
-  CHECK_FALSE(read<std::variant<bool, size>>(std::string_view{"\x02\0", 2}));
+  CHECK_FALSE(read<std::variant<one_number>>(std::string_view{"\x02\0", 2}));
 }
 
 TEST_CASE("a false count is refused and reserves no memory") {
@@ -193,6 +216,24 @@ TEST_CASE("a false count is refused and reserves no memory") {
   std::vector<everything> items;
   CHECK_FALSE(from_bytes("\x7f" + std::string(127, '\x7f'), items));
   CHECK(items.capacity() <= 1);
+}
+
+TEST_CASE("an alternative is written with its id, whatever its position") {
+  using one_order = std::variant<one_number, pair_of_words>;
+  using other_order = std::variant<pair_of_words, one_number>;
+  const auto bytes = to_bytes(one_order{one_number{5}});
+  CHECK(bytes == "\x07\x01\x05");
+  CHECK(read<other_order>(bytes) == other_order{one_number{5}});
+  static_assert(
+    !has_distinct_wire_ids<one_number, pair_of_words, one_number>());
+}
+
+TEST_CASE("a value needs the version of the newest thing that it uses") {
+  CHECK(version_needed(grown{}) == 1);
+  CHECK(version_needed(grown{.paint = colour::green}) == 2);
+  CHECK(version_needed(grown{.part = of_version_3{}}) == 3);
+  CHECK(version_needed(grown{.text = "a"}) == 4);
+  CHECK(version_needed(std::vector<grown>{{}, {.count = 1}, {}}) == 5);
 }
 
 } // namespace codec_test

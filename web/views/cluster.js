@@ -55,8 +55,8 @@ export function clusterView() {
     const groups = Math.max(...cluster.nodes.map(
       node => Math.max(node.leaders, node.replicas, node.placed)), 1);
     problem.textContent = "";
-    summary.textContent = `${cluster.cluster}, version ${cluster.version}, `
-      + settledWords(cluster);
+    summary.textContent = `${cluster.cluster}, `
+      + `version ${cluster.cluster_version}, ${settledWords(cluster)}`;
     reconcile(nodes, cluster.nodes.map(node => ({
       key: node.node,
       version: JSON.stringify([node, cluster.controller, groups]),

@@ -272,8 +272,8 @@ TEST_CASE_FIXTURE(two_nodes, "an older map is ignored") {
 TEST_CASE_FIXTURE(two_nodes, "a refused hello gives the reason") {
   connect();
   const auto peer = as_actor<link_peer_actor>(spawn<recorder>("peer", a.got));
-  const link_hello good{link_version, a.cluster,   node_id{1},
-                        node_id{0},   boot_id{55}, 1};
+  const link_hello good{this_program(), a.cluster,   node_id{1},
+                        node_id{0},     boot_id{55}, 1};
   const auto refused = [&](link_hello hello) {
     const auto gate = caf::actor_cast<caf::actor>((*all)["a"]);
     auto answer = ask<link_welcome>(gate, hello, peer);
@@ -284,9 +284,8 @@ TEST_CASE_FIXTURE(two_nodes, "a refused hello gives the reason") {
   bad.cluster = cluster_id{1};
   CHECK(refused(bad) == "this node belongs to another cluster");
   bad = good;
-  bad.version = 99;
-  CHECK(refused(bad)
-        == "this node speaks version " + std::to_string(link_version));
+  bad.program.shards = 7;
+  CHECK(refused(bad) == "node 0 has 64 shards, but node 1 has 7");
   bad = good;
   bad.to = node_id{5};
   CHECK(refused(bad) == "this is node 0");

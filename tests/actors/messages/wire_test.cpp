@@ -1,8 +1,8 @@
 // Tests the encoding of messages between nodes, with correct and wrong bytes.
+#include "actors/link/link_items.hpp"
 #include "tests/fixtures/cluster/wire_samples.hpp"
 
 #include <caf/all.hpp>
-#include <caf/binary_deserializer.hpp>
 #include <caf/binary_serializer.hpp>
 #include <doctest/doctest.h>
 
@@ -17,19 +17,14 @@ using namespace caucus::test;
 
 namespace {
 
-caf::byte_buffer bytes_of(const caf::message& message) {
-  caf::byte_buffer out;
-  caf::binary_serializer sink{nullptr, out};
-  REQUIRE(message.save(sink));
+std::string bytes_of(const caf::message& message) {
+  std::string out;
+  REQUIRE(encode_link_message(message, out));
   return out;
 }
 
-std::optional<caf::message> read(const caf::byte_buffer& bytes) {
-  caf::binary_deserializer source{nullptr, bytes.data(), bytes.size()};
-  caf::message result;
-  if (!result.load(source) || source.remaining() != 0)
-    return {};
-  return result;
+std::optional<caf::message> read(const std::string& bytes) {
+  return decode_link_message(bytes);
 }
 
 template <class T>
@@ -91,23 +86,33 @@ TEST_CASE("fields of all kinds survive the link") {
   CHECK(cross(users) == users);
 }
 
-TEST_CASE("a message that stays on its node can be neither written nor read") {
-  caf::byte_buffer out;
-  caf::binary_serializer sink{nullptr, out};
-  CHECK_FALSE(caf::make_message(find_users{{user_id{"ann"}}}).save(sink));
+TEST_CASE("a message begins with its fixed id") {
+  CHECK(bytes_of(caf::make_message(link_ack{1, 2}))
+        == std::string{"\0\xcf\1\2", 4});
+}
 
-  // The fields of read_users fit presence_query and find_users.
-  auto bytes = bytes_of(caf::make_message(read_users{{user_id{"ann"}}}));
-  REQUIRE(read(bytes));
-  constexpr std::size_t type_at = 1; // after the number of values; big-endian
+TEST_CASE("a message that stays on its node can be neither written nor read") {
+  std::string out;
+  CHECK_FALSE(
+    encode_link_message(caf::make_message(find_users{{user_id{"ann"}}}), out));
+
+  // The fields of presence_query fit read_users and find_users.
+  auto bytes = bytes_of(caf::make_message(presence_query{{user_id{"ann"}}}));
   const auto set_type = [&bytes](caf::type_id_t type) {
-    bytes[type_at] = static_cast<caf::byte>(type >> 8);
-    bytes[type_at + 1] = static_cast<caf::byte>(type);
+    bytes[0] = static_cast<char>(type >> 8);
+    bytes[1] = static_cast<char>(type);
   };
-  set_type(caf::type_id_v<presence_query>);
+  set_type(caf::type_id_v<read_users>);
   REQUIRE(read(bytes));
   set_type(caf::type_id_v<find_users>);
   CHECK_FALSE(read(bytes));
+}
+
+TEST_CASE("CAF itself writes only what opens and keeps a link") {
+  caf::byte_buffer out;
+  caf::binary_serializer sink{nullptr, out};
+  CHECK(caf::make_message(link_ping{1}).save(sink));
+  CHECK_FALSE(caf::make_message(some_fan_out()).save(sink));
 }
 
 TEST_CASE("a missing frame arrives as an empty one, not as null") {
@@ -118,12 +123,14 @@ TEST_CASE("a missing frame arrives as an empty one, not as null") {
   CHECK(out.content.outgoing.frame->empty());
 }
 
-TEST_CASE("a message that is cut at any byte is refused") {
+TEST_CASE("an item that is cut at any byte is refused") {
   for (const auto& message : everything()) {
-    auto bytes = bytes_of(message);
-    while (!bytes.empty()) {
-      bytes.pop_back();
-      CHECK_FALSE(read(bytes));
+    link_items_writer writer;
+    writer.add(link_item_kind::post, 0, message);
+    auto bytes = writer.take();
+    for (bytes.pop_back(); !bytes.empty(); bytes.pop_back()) {
+      link_item item;
+      CHECK_FALSE(link_items_reader{bytes}.next(item));
     }
   }
 }
@@ -132,10 +139,10 @@ TEST_CASE("no flipped bit causes a huge allocation or a crash") {
   std::mt19937 rng{20};
   for (const auto& message : everything()) {
     const auto good = bytes_of(message);
-    for (int round = 0; round < 300; ++round) {
+    for (int round = 0; round < 300 && !good.empty(); ++round) {
       auto bad = good;
       for (int n = 0; n < 3; ++n)
-        bad[rng() % bad.size()] = static_cast<caf::byte>(rng());
+        bad[rng() % bad.size()] = static_cast<char>(rng());
       if (auto result = read(bad)) // a valid message, though another one
         CHECK(bytes_of(*result).size() <= 8 * bad.size() + 64);
     }
@@ -143,23 +150,18 @@ TEST_CASE("no flipped bit causes a huge allocation or a crash") {
 }
 
 TEST_CASE("a list that claims four billion users is refused immediately") {
-  auto bytes = bytes_of(caf::make_message(read_users{{}}));
+  auto bytes = bytes_of(caf::make_message(presence_query{}));
   bytes.pop_back(); // its size: zero
   for (auto part : {0xff, 0xff, 0xff, 0xff, 0x0f})
-    bytes.push_back(static_cast<caf::byte>(part));
+    bytes.push_back(static_cast<char>(part));
   CHECK_FALSE(read(bytes));
 }
 
 TEST_CASE("an unknown kind is refused") {
   auto bytes = bytes_of(caf::make_message(some_fan_out()));
-  const auto frame = bytes_of(caf::make_message(std::string{"frame"}));
-  // The kind of traffic comes after the frame's five letters.
-  for (std::size_t i = 0; i + 6 < bytes.size(); ++i)
-    if (bytes[i] == caf::byte{'f'} && bytes[i + 4] == caf::byte{'e'}) {
-      CHECK(bytes[i + 5] == caf::byte{1});
-      bytes[i + 5] = caf::byte{9};
-      break;
-    }
+  auto& kind = bytes.at(bytes.find("frame") + 5); // of traffic
+  REQUIRE(kind == 1);
+  kind = 9;
   CHECK_FALSE(read(bytes));
 }
 

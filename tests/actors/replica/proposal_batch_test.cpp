@@ -33,13 +33,13 @@ std::vector<int> answers(batch& batch, log_index index) {
 TEST_CASE("a command is sent immediately while few entries are in flight") {
   batch b;
   b.add(mark(1), 1);
-  REQUIRE(b.take());
+  REQUIRE(b.take(newest_version));
   b.submitted(log_index{1});
   b.add(mark(2), 2);
-  REQUIRE(b.take());
+  REQUIRE(b.take(newest_version));
   b.submitted(log_index{2});
   b.add(mark(3), 3);
-  CHECK_FALSE(b.take());
+  CHECK_FALSE(b.take(newest_version));
 }
 
 TEST_CASE("waiting commands share one entry, in order") {
@@ -47,12 +47,12 @@ TEST_CASE("waiting commands share one entry, in order") {
   for (int i = 1; i <= 12; ++i) {
     b.add(mark(i), i);
     if (i <= 2) {
-      REQUIRE(b.take());
+      REQUIRE(b.take(newest_version));
       b.submitted(log_index(std::uint64_t(i)));
     }
   }
   b.committed(log_index{1});
-  const auto payload = b.take();
+  const auto payload = b.take(newest_version);
   REQUIRE(payload);
   const auto commands = decode_batch(**payload);
   REQUIRE(commands);
@@ -66,7 +66,7 @@ TEST_CASE("a full entry is sent even if others are in flight") {
   std::uint64_t entries = 0;
   for (std::size_t i = 0; i < limits::batch_commands_max + 2; ++i) {
     b.add(mark(1), int(i));
-    while (const auto payload = b.take()) {
+    while (const auto payload = b.take(newest_version)) {
       b.submitted(log_index{++entries});
       if (entries == 3)
         CHECK(commands_in(*payload) == limits::batch_commands_max);
@@ -82,15 +82,15 @@ TEST_CASE("an entry stays below the byte limit, but has at least one command") {
   batch b;
   b.add(large, 1);
   b.add(large, 2);
-  CHECK(commands_in(*b.take()) == 1);
+  CHECK(commands_in(*b.take(newest_version)) == 1);
   b.submitted(log_index{1});
-  CHECK(commands_in(*b.take()) == 1);
+  CHECK(commands_in(*b.take(newest_version)) == 1);
 }
 
 TEST_CASE("answers go to the proposers of their entry, in order") {
   batch b;
   b.add(mark(1), 1);
-  REQUIRE(b.take());
+  REQUIRE(b.take(newest_version));
   b.submitted(log_index{4});
   CHECK(answers(b, log_index{3}).empty());
   CHECK(answers(b, log_index{4}) == std::vector{1});
@@ -104,7 +104,7 @@ TEST_CASE("a batch is full until answers free some space") {
   std::size_t added = 0;
   while (!b.full()) {
     b.add(mark(1), int(added++));
-    if (b.take())
+    if (b.take(newest_version))
       b.submitted(log_index{++index});
   }
   CHECK(added == limits::shard_pending_max);
@@ -117,7 +117,7 @@ TEST_CASE("uncommitted entries are limited even under load") {
   std::uint64_t index = 0;
   while (!b.full()) {
     b.add(mark(1), 0);
-    if (b.take())
+    if (b.take(newest_version))
       b.submitted(log_index{++index});
   }
   CHECK(index < limits::raft_uncommitted_max);
@@ -129,7 +129,7 @@ TEST_CASE("losing leadership names every proposer once") {
   std::vector<int> in_log;
   for (int i = 0; i < sent + 2; ++i) {
     b.add(mark(i), i);
-    if (b.take()) {
+    if (b.take(newest_version)) {
       b.submitted(log_index(std::uint64_t(i + 1)));
       in_log.push_back(i);
     }
@@ -145,7 +145,7 @@ TEST_CASE("losing leadership names every proposer once") {
 TEST_CASE("a refused entry names only its own proposers") {
   batch b;
   b.add(mark(1), 1);
-  REQUIRE(b.take());
+  REQUIRE(b.take(newest_version));
   CHECK(b.refused() == std::vector{1});
   CHECK(b.size() == 0);
 }
@@ -154,12 +154,12 @@ TEST_CASE("barriers share an entry with each other and with waiting commands") {
   batch b;
   b.add_barrier(1);
   b.add_barrier(2);
-  CHECK(commands_in(*b.take()) == 0);
+  CHECK(commands_in(*b.take(newest_version)) == 0);
   b.submitted(log_index{1});
-  CHECK_FALSE(b.take());
+  CHECK_FALSE(b.take(newest_version));
   b.add_barrier(3); // the barrier on its way is too old
   b.add(mark(1), 4);
-  CHECK(commands_in(*b.take()) == 1);
+  CHECK(commands_in(*b.take(newest_version)) == 1);
   b.submitted(log_index{2});
   CHECK(answers(b, log_index{1}) == std::vector{1, 2});
   std::vector<std::pair<int, std::size_t>> positions;
@@ -178,7 +178,7 @@ TEST_CASE(
   std::uint64_t index = 0;
   for (int i = 0; !b.full(); ++i) {
     b.add_barrier(i);
-    if (b.take())
+    if (b.take(newest_version))
       b.submitted(log_index{++index});
   }
   CHECK(b.size() == limits::shard_pending_max);
@@ -187,7 +187,7 @@ TEST_CASE(
   CHECK(left.submitted.size() + left.waiting.size()
         == limits::shard_pending_max);
   b.add_barrier(1);
-  REQUIRE(b.take());
+  REQUIRE(b.take(newest_version));
   CHECK(b.refused() == std::vector{1});
   CHECK(b.size() == 0);
 }

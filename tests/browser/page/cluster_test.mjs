@@ -37,7 +37,8 @@ function row(number, fields = {}) {
 }
 
 function cluster(nodes, unsettled = 0) {
-  return { cluster: "c0ffee", version: 4, controller: 0, unsettled, nodes };
+  return { cluster: "c0ffee", cluster_version: 4, controller: 0, unsettled,
+           nodes };
 }
 
 /** Opens the status page. It asks for a token first. */

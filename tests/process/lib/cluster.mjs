@@ -19,11 +19,11 @@ export class Cluster {
 
   /// Starts `count` nodes; the first one creates the cluster. Waits until all
   /// are ready, hold their share of the replicas and lead some groups.
-  static async start(count, { args } = {}) {
+  static async start(count, { args, program } = {}) {
     const cluster = new Cluster();
     try {
       for (let i = 0; i < count; ++i)
-        await cluster.launch({ begins: i === 0, args });
+        await cluster.launch({ begins: i === 0, args, program });
       await cluster.ready();
       await cluster.balanced();
     } catch (error) {
@@ -34,14 +34,15 @@ export class Cluster {
   }
 
   /// Starts one more node without waiting for it. `links` is the HOST:PORT for
-  /// connections between nodes; `wrap`: see Node.
+  /// connections between nodes; `wrap` and `program`: see Node.
   async launch({ begins = false, args = [], data = tempDir(),
-    host = "127.0.0.1", links, wrap } = {}) {
+    host = "127.0.0.1", links, wrap, program } = {}) {
     const node = new Node({
       data,
       port: await freePort(),
       host,
       wrap,
+      program,
       args: ["--cluster-listen", links ?? `${host}:${await freePort()}`,
         "--cluster-name", this.name, ...(begins ? ["--bootstrap"] : []),
         ...args],

@@ -55,8 +55,8 @@ export function tempDir() {
 
 /// Runs caucusd and collects its output, for nodes that should refuse to start.
 /// Returns { code, signal, stdout, stderr } when it has ended.
-export async function run(args, options = {}) {
-  const child = spawn(binary, args, { env: environment(), ...options });
+export async function run(args, { program = binary, ...options } = {}) {
+  const child = spawn(program, args, { env: environment(), ...options });
   let stdout = "";
   let stderr = "";
   child.stdout.on("data", (bytes) => (stdout += bytes));
@@ -118,10 +118,12 @@ export class Node {
 
   /// `ulimit` has arguments for the shell's command, such as `-n 700`. `wrap`
   /// is a command line that runs caucusd by `exec`. With `realHashes`, passwords
-  /// cost what they cost in production. All three are optional.
+  /// cost what they cost in production. `program` runs instead of caucusd. All
+  /// four are optional.
   constructor({ data, port, host = "127.0.0.1", args = [], ulimit, wrap = [],
-    realHashes = false }) {
-    Object.assign(this, { data, port, host, args, ulimit, wrap, realHashes });
+    realHashes = false, program = binary }) {
+    Object.assign(this,
+      { data, port, host, args, ulimit, wrap, realHashes, program });
   }
 
   get http() { return `http://${this.host}:${this.port}`; }
@@ -151,7 +153,7 @@ export class Node {
 
   /// Starts the node on its port and folder, without waiting.
   launch() {
-    const line = [...this.wrap, ...limited(this.ulimit, [binary, "--data",
+    const line = [...this.wrap, ...limited(this.ulimit, [this.program, "--data",
       this.data, "--listen", `${this.host}:${this.port}`, ...this.args])];
     const env = environment();
     if (!this.realHashes) env.LD_PRELOAD = preload("cheap_hashes");

@@ -238,4 +238,23 @@ TEST_CASE("other shards refuse the commands of the control group") {
   CHECK(other.rows.committed.empty());
 }
 
+TEST_CASE_FIXTURE(of_control,
+                  "the cluster version only rises, and the shards stay") {
+  CHECK(run(raise_version{{2, 64}, version()}).fresh);
+  CHECK(version() == index);
+  CHECK(run(raise_version{{1, 64}, version()}) == apply_result{});
+  CHECK(run(raise_version{{3, 32}, version()}).error == errc::conflict);
+  for (const auto name : {setting_cluster_version, setting_shards})
+    CHECK(run(set_setting{std::string{name}, "1"}).error == errc::bad_request);
+  CHECK(row<setting_record>(keys.setting(setting_cluster_version))->value
+        == "2");
+}
+
+TEST_CASE_FIXTURE(of_control,
+                  "the version does not rise if a node has just joined") {
+  const auto checked = version();
+  admit("a:1");
+  CHECK(run(raise_version{{2, 64}, checked}).error == errc::unavailable);
+}
+
 } // namespace apply_control_test

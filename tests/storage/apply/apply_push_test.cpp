@@ -92,11 +92,16 @@ TEST_CASE_FIXTURE(person,
 
 TEST_CASE_FIXTURE(person,
                   "the number of devices is limited, and the user must exist") {
-  for (std::size_t i = 0; i < limits::push_devices_max; ++i)
+  SUBCASE("now") {}
+  SUBCASE("in an entry of the first version") {
+    cluster_version = first_version;
+  }
+  const auto limit = limits::push_devices_max.in(cluster_version);
+  for (std::size_t i = 0; i < limit; ++i)
     CHECK(set(device("d" + std::to_string(i))).fresh);
   CHECK(set(device("more")).error == errc::too_large);
   CHECK(set(device("d0", "https://new/")).fresh);
-  CHECK(devices() == limits::push_devices_max);
+  CHECK(devices() == limit);
   const user_id cat{"cat"};
   if (shard_of(cat) == shard)
     CHECK(run(set_device{cat, device("a"), true}).error

@@ -61,7 +61,7 @@ struct machine_fixture {
 
   apply_result apply(const command& command) {
     return storage::state_machine{view, shard, storage::first_generation}.apply(
-      command, log_index{++index});
+      command, log_index{++index}, cluster_version);
   }
 
   /// Ends the batch of the commands so far.
@@ -90,6 +90,7 @@ struct machine_fixture {
   }
 
   shard_id shard;
+  version_number cluster_version = newest_version;
   std::uint64_t index = 0; // each command has its own entry
   storage::data_keys keys{shard};
   map_rows rows;

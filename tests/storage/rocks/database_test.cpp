@@ -103,6 +103,30 @@ TEST_CASE_FIXTURE(folder, "a folder of a newer schema is refused") {
   refuses("written by a newer Caucus");
 }
 
+TEST_CASE_FIXTURE(folder,
+                  "the folder of a cluster that does not fit is refused") {
+  SUBCASE("a newer version") {
+    REQUIRE(save_format(open_good()->node(), {99, limits::shard_count}).ok());
+    refuses("but the cluster is at version 99");
+  }
+  SUBCASE("other shards") {
+    REQUIRE(save_format(open_good()->node(), {first_version, 7}).ok());
+    refuses("shards, but the cluster has 7");
+  }
+}
+
+TEST_CASE_FIXTURE(folder, "an entry of a newer version is not applied") {
+  const auto db = open_good();
+  const auto payload
+    = std::make_shared<const std::string>(encode_batch({}, newest_version + 1));
+  const apply_request request{
+    shard_id{0}, {{log_index{1}, log_term{1}, entry_kind::command, payload}}};
+  std::vector<std::vector<applied_entry>> out;
+  const auto status = db->state().apply({&request, 1}, out);
+  CHECK(status.error.ends_with("run a newer Caucus"));
+  CHECK_FALSE(status.damaged);
+}
+
 TEST_CASE_FIXTURE(folder, "tables of a newer version count as a newer schema") {
   {
     auto db = open_good();

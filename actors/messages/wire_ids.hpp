@@ -1,0 +1,100 @@
+// The ids of the types that cross links. Other nodes may run another version,
+// so an id never changes, and is never used again for another type.
+#pragma once
+
+#include "actors/link/interface.hpp"
+
+#include <caf/type_id.hpp>
+
+namespace caucus {
+
+inline constexpr caf::type_id_t wire_ids_begin = 200;
+inline constexpr caf::type_id_t wire_ids_end = 400;
+static_assert(wire_ids_begin >= caf::first_custom_type_id);
+
+} // namespace caucus
+
+/// Like CAF_ADD_TYPE_ID, but the id is not the position in a list. An id or a
+/// type that is there twice does not compile.
+#define CAUCUS_WIRE_ID(id, ...)                                                \
+  static_assert(caucus::wire_ids_begin <= id && id < caucus::wire_ids_end);    \
+  template <>                                                                  \
+  struct caf::type_id<__VA_ARGS__> {                                           \
+    static constexpr type_id_t value = id;                                     \
+  };                                                                           \
+  template <>                                                                  \
+  struct caf::type_by_id<id> {                                                 \
+    using type = __VA_ARGS__;                                                  \
+  };                                                                           \
+  template <>                                                                  \
+  struct caf::type_name<__VA_ARGS__> {                                         \
+    static constexpr string_view value = #__VA_ARGS__;                         \
+  };                                                                           \
+  template <>                                                                  \
+  struct caf::type_name_by_id<id> : type_name<__VA_ARGS__> {};
+
+// Between two links, and to the gate.
+CAUCUS_WIRE_ID(200, caucus::errc)
+CAUCUS_WIRE_ID(201, caucus::link_peer_actor)
+CAUCUS_WIRE_ID(202, caucus::link_hello)
+CAUCUS_WIRE_ID(203, caucus::link_welcome)
+CAUCUS_WIRE_ID(204, caucus::join_request)
+CAUCUS_WIRE_ID(205, caucus::join_answer)
+CAUCUS_WIRE_ID(206, caucus::link_batch)
+CAUCUS_WIRE_ID(207, caucus::link_ack)
+CAUCUS_WIRE_ID(208, caucus::link_ping)
+CAUCUS_WIRE_ID(209, caucus::link_bye)
+CAUCUS_WIRE_ID(210, caucus::link_forward)
+
+// What links carry: see link_actor.
+CAUCUS_WIRE_ID(211, caucus::conv_call)
+CAUCUS_WIRE_ID(212, caucus::frame::reply)
+CAUCUS_WIRE_ID(213, caucus::user_call)
+CAUCUS_WIRE_ID(214, caucus::session_up)
+CAUCUS_WIRE_ID(215, caucus::session_down)
+CAUCUS_WIRE_ID(216, caucus::sessions_told)
+CAUCUS_WIRE_ID(217, caucus::presence_query)
+CAUCUS_WIRE_ID(218, std::vector<caucus::frame::presence_row>)
+CAUCUS_WIRE_ID(219, caucus::propose)
+CAUCUS_WIRE_ID(220, caucus::apply_result)
+CAUCUS_WIRE_ID(221, caucus::raft_mail)
+CAUCUS_WIRE_ID(222, caucus::read_status)
+CAUCUS_WIRE_ID(223, caucus::replica_status)
+CAUCUS_WIRE_ID(224, caucus::open_replica)
+CAUCUS_WIRE_ID(225, caucus::replica_id)
+CAUCUS_WIRE_ID(226, caucus::close_replica)
+CAUCUS_WIRE_ID(227, caucus::change_members)
+CAUCUS_WIRE_ID(228, caucus::transfer_leader)
+CAUCUS_WIRE_ID(229, caucus::read_summaries)
+CAUCUS_WIRE_ID(230, std::vector<caucus::frame::conv_summary>)
+CAUCUS_WIRE_ID(231, caucus::read_sync)
+CAUCUS_WIRE_ID(232, caucus::sync_rows)
+CAUCUS_WIRE_ID(233, caucus::read_users)
+CAUCUS_WIRE_ID(234, std::vector<caucus::user_row>)
+CAUCUS_WIRE_ID(235, caucus::read_user_page)
+CAUCUS_WIRE_ID(236, caucus::read_members)
+CAUCUS_WIRE_ID(237, std::vector<caucus::user_id>)
+CAUCUS_WIRE_ID(238, caucus::read_feed)
+CAUCUS_WIRE_ID(239, caucus::feed_part)
+CAUCUS_WIRE_ID(240, caucus::read_credentials)
+CAUCUS_WIRE_ID(241, caucus::storage::credentials_row)
+CAUCUS_WIRE_ID(242, caucus::check_token)
+CAUCUS_WIRE_ID(243, caucus::snapshot_chunk_request)
+CAUCUS_WIRE_ID(244, caucus::snapshot_chunk)
+CAUCUS_WIRE_ID(245, caucus::copy_store)
+CAUCUS_WIRE_ID(246, caucus::store_copy)
+CAUCUS_WIRE_ID(247, caucus::read_jobs)
+CAUCUS_WIRE_ID(248, caucus::node_jobs)
+CAUCUS_WIRE_ID(249, caucus::fan_out)
+CAUCUS_WIRE_ID(250, caucus::session_greeting)
+CAUCUS_WIRE_ID(251, caucus::resync_clients)
+CAUCUS_WIRE_ID(252, caucus::revoke_sessions)
+CAUCUS_WIRE_ID(253, caucus::leader_change)
+CAUCUS_WIRE_ID(254, caucus::leader_report)
+CAUCUS_WIRE_ID(255, caucus::webhook_call)
+CAUCUS_WIRE_ID(256, caucus::webhook_answer)
+CAUCUS_WIRE_ID(257, caucus::node_fitness)
+CAUCUS_WIRE_ID(258, caucus::cluster_map)
+CAUCUS_WIRE_ID(259, caucus::node_report)
+CAUCUS_WIRE_ID(260, caucus::admin_call)
+CAUCUS_WIRE_ID(261, caucus::admin_answer)

@@ -1,0 +1,64 @@
+// Decides which nodes may have a link, and when the cluster version may rise.
+#include "cluster/version_rules.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace caucus::cluster {
+
+namespace {
+
+std::string node_label(node_id node) {
+  return "node " + std::to_string(node.value());
+}
+
+} // namespace
+
+std::string find_link_refusal(link_end one, link_end other) {
+  if (other.node < one.node)
+    std::swap(one, other);
+  const auto& cluster
+    = one.cluster.version < other.cluster.version ? other.cluster : one.cluster;
+  for (const auto& end : {one, other})
+    if (auto why = find_incompatibility(end.program, cluster); !why.empty())
+      return node_label(end.node) + ' ' + why;
+  if (one.program.shards != other.program.shards)
+    return node_label(one.node) + " has " + std::to_string(one.program.shards)
+           + " shards, but " + node_label(other.node) + " has "
+           + std::to_string(other.program.shards);
+  if (std::max(one.program.lowest, other.program.lowest)
+      > std::min(one.program.highest, other.program.highest))
+    return node_label(one.node) + " knows " + describe_versions(one.program)
+           + ", but " + node_label(other.node) + " knows "
+           + describe_versions(other.program) + ": they have none in common";
+  return {};
+}
+
+version_number highest_version(const node_programs& programs) {
+  version_number highest = 0;
+  for (const auto& [node, program] : programs)
+    highest = std::max(highest, program.highest);
+  return highest;
+}
+
+refusal judge_upgrade(const cluster_map& map, const node_programs& programs,
+                      const std::function<bool(node_id)>& is_up) {
+  const auto wanted = highest_version(programs);
+  for (const auto& row : map.nodes) {
+    if (row.state == node_state::removed)
+      continue;
+    const auto name = node_label(row.node);
+    if (!is_up(row.node))
+      return {errc::conflict, name + " is down: start it, or replace it"};
+    const auto found = programs.find(row.node);
+    if (found == programs.end())
+      return {errc::unavailable, name + " has not told its versions yet"};
+    if (found->second.highest < wanted)
+      return {errc::conflict, name + " does not know version "
+                                + std::to_string(wanted)
+                                + ": upgrade it first"};
+  }
+  return {};
+}
+
+} // namespace caucus::cluster

@@ -1,0 +1,65 @@
+// Marks that say which cluster version has added something to a format. The
+// encoder of support/codec.hpp collects them, so it knows the version that any
+// value needs. Everything without a mark belongs to version 1.
+//
+// - A struct: `static constexpr version_number added_in = 2;`
+// - Fields: `static constexpr std::tuple added_fields{added_field{&s::x, 2}};`
+// - Values of an enum: a function `added_values(my_enum)` beside it, which
+//   returns `std::array{added_value{my_enum::x, 2}}`.
+// - A limit that apply reads: `changed_limit`.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <tuple>
+
+namespace caucus {
+
+using version_number = std::uint8_t;
+
+inline constexpr version_number first_version = 1;
+
+/// The field's default must be 0, false or empty. Only another value needs the
+/// version.
+template <class Struct, class Field>
+struct added_field {
+  constexpr added_field(Field Struct::*member, version_number added_in)
+    : member(member), added_in(added_in) {}
+
+  [[nodiscard]] bool is_set(const Struct& owner) const {
+    const auto& field = owner.*member;
+    if constexpr (requires { field.has_value(); })
+      return field.has_value();
+    else if constexpr (requires { field.empty(); })
+      return !field.empty();
+    else
+      return field != Field{};
+  }
+
+  Field Struct::*member;
+  version_number added_in;
+};
+
+template <class Enum>
+struct added_value {
+  constexpr added_value(Enum value, version_number added_in)
+    : value(value), added_in(added_in) {}
+
+  Enum value;
+  version_number added_in;
+};
+
+/// Replicas must apply an entry with the same limit, whichever program they
+/// run. So this one has a value only together with a version.
+struct changed_limit {
+  std::size_t before = 0;
+  version_number changed_in = 0;
+  std::size_t after = 0;
+
+  [[nodiscard]] constexpr std::size_t in(version_number version) const {
+    return version < changed_in ? before : after;
+  }
+};
+
+} // namespace caucus

@@ -1,0 +1,86 @@
+// Tests which nodes may have a link, and when the cluster version may rise.
+#include "cluster/version_rules.hpp"
+
+#include <doctest/doctest.h>
+
+#include <set>
+
+namespace version_rules_test {
+
+using namespace caucus;
+using namespace caucus::cluster;
+
+namespace {
+
+/// Also checks that both ends come to the same result.
+std::string refusal_between(program_format one, program_format other,
+                            cluster_format heard_by_other = {}) {
+  const link_end a{node_id{0}, one, {}};
+  const link_end b{node_id{1}, other, heard_by_other};
+  CHECK(find_link_refusal(a, b) == find_link_refusal(b, a));
+  return find_link_refusal(a, b);
+}
+
+struct three_nodes {
+  three_nodes() {
+    for (std::uint16_t i = 0; i < 3; ++i) {
+      map.nodes.push_back({node_id{i}});
+      programs[node_id{i}] = {1, 2, 64};
+    }
+  }
+
+  [[nodiscard]] refusal verdict() const {
+    return judge_upgrade(map, programs,
+                         [this](node_id node) { return !down.contains(node); });
+  }
+
+  cluster_map map;
+  node_programs programs;
+  std::set<node_id> down;
+};
+
+} // namespace
+
+TEST_CASE("two nodes need one version in common") {
+  CHECK(refusal_between({1, 2, 64}, {2, 3, 64}).empty());
+  CHECK(refusal_between({1, 1, 64}, {2, 3, 64})
+        == "node 0 knows version 1, but node 1 knows versions 2 to 3: they "
+           "have none in common");
+}
+
+TEST_CASE("both nodes must know the cluster version, whoever has heard of it") {
+  CHECK(refusal_between({1, 1, 64}, {1, 2, 64}, {1, 64}).empty());
+  CHECK(refusal_between({1, 1, 64}, {1, 2, 64}, {2, 64})
+        == "node 0 knows version 1, but the cluster is at version 2: run a "
+           "newer Caucus");
+  CHECK(refusal_between({2, 3, 64}, {1, 2, 64}, {1, 64})
+        == "node 0 knows versions 2 to 3, but the cluster is at version 1: "
+           "upgrade the cluster with an earlier Caucus first");
+}
+
+TEST_CASE("a node with another number of shards gets no link") {
+  CHECK(refusal_between({1, 1, 32}, {1, 1, 64})
+        == "node 0 has 32 shards, but node 1 has 64");
+  CHECK(refusal_between({1, 1, 32}, {1, 1, 64}, {1, 64})
+        == "node 0 has 32 shards, but the cluster has 64");
+}
+
+TEST_CASE_FIXTURE(three_nodes, "the version rises only if all nodes know it") {
+  CHECK(verdict().code == errc::none);
+  programs[node_id{1}].highest = 1;
+  CHECK(highest_version(programs) == 2);
+  CHECK(verdict().code == errc::conflict);
+  CHECK(verdict().text == "node 1 does not know version 2: upgrade it first");
+}
+
+TEST_CASE_FIXTURE(three_nodes,
+                  "a silent node holds the upgrade up until it is removed") {
+  programs.erase(node_id{2});
+  CHECK(verdict().code == errc::unavailable); // its report is on the way
+  down.insert(node_id{2});
+  CHECK(verdict().code == errc::conflict);
+  map.nodes[2].state = node_state::removed;
+  CHECK(verdict().code == errc::none);
+}
+
+} // namespace version_rules_test
