@@ -28,7 +28,7 @@ namespace caucus::auth {
 
 /// Whether `password` matches `hash`. An empty hash matches no password, but
 /// takes as long, so that the time does not reveal which users exist. Accepts
-/// hashes from older versions, too, which did not normalise passwords.
+/// imported hashes, too, whose makers did not normalise passwords.
 [[nodiscard]] bool verify_password(std::string_view hash,
                                    std::string_view password);
 

@@ -256,9 +256,8 @@ errc token_authority::open(std::string_view token, unix_ms now,
   if (!found || jwt_get_alg(found.get()) != JWT_ALG_HS256
       || text_in(found, "iss") != own_issuer || !find_mistyped(found).empty())
     return errc::bad_token;
-  // libjwt returns -1 for an absent claim, which becomes 0: old tokens without
-  // an epoch belong to epoch 0. The upper bound (the year 33658) keeps times
-  // from overflowing as milliseconds.
+  // libjwt returns -1 for an absent claim, which becomes 0. The upper bound
+  // (the year 33658) keeps times from overflowing as milliseconds.
   const auto number = [&found](const char* name) {
     return std::clamp(jwt_get_grant_int(found.get(), name), 0L,
                       1'000'000'000'000L);

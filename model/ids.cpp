@@ -70,9 +70,7 @@ user_id peer_in(const conv_id& conv, const user_id& user) {
 }
 
 bool is_secret(const conv_id& conv) noexcept {
-  const std::string_view id = conv.value();
-  return id.starts_with("g:")
-         && id.find_first_not_of("0123456789", 2) != std::string_view::npos;
+  return conv.value().starts_with("g:");
 }
 
 bool is_named(const conv_id& conv) noexcept {

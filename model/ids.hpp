@@ -95,8 +95,7 @@ inline constexpr shard_id control_shard{limits::shard_count};
 }
 
 /// Whether a group's id cannot be guessed. Anybody who knows the id of an open
-/// group may join it. Older versions made ids from the time (`g:` and digits),
-/// which can be guessed: only members can add people to those groups.
+/// group may join it.
 [[nodiscard]] bool is_secret(const conv_id& conv) noexcept;
 
 /// Whether a back end chose this id, such as `a:order-1`. Such a group has no

@@ -22,7 +22,7 @@ async function readCluster(token) {
   const answer = await response.json().catch(() => ({}));
   if (response.ok)
     return answer;
-  const error = new Error(answer.error?.text
+  const error = new Error(answer.detail
                           ?? `The node answered ${response.status}.`);
   error.denied = response.status === 401 || response.status === 403;
   throw error;

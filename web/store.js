@@ -1,7 +1,7 @@
 // The state of the page beyond that of the client: the open
 // conversation, where the new messages begin, and what the user does.
 
-import { findReaction } from "./client/entries.js";
+import { usersOf } from "./client/entries.js";
 import { lookBack } from "./look_back.js";
 import { People } from "./people.js";
 import { Pins } from "./pins.js";
@@ -168,7 +168,7 @@ export class Store extends People {
     const key = `${conv} ${seq} ${reaction}`;
     if (this.#reacting.has(key))
       return;
-    const [, users] = findReaction(reactions, reaction);
+    const users = usersOf(reactions, reaction);
     this.#reacting.add(key);
     await this.attempt(() => this.client.react(
       conv, seq, reaction, !users.includes(this.me)));

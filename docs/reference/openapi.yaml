@@ -1139,9 +1139,9 @@ components:
       type: integer
       minimum: 0
     Problem:
-      description: A problem document (RFC 9457). `error` repeats it in an older form.
+      description: A problem document (RFC 9457).
       type: object
-      required: [type, title, status, detail, code, error]
+      required: [type, title, status, detail, code]
       properties:
         type: { const: "about:blank" }
         title: { type: string, minLength: 1, description: The meaning of the status. }
@@ -1150,12 +1150,6 @@ components:
         re: { $ref: "asyncapi.yaml#/components/schemas/Rid", description: Only from `/api/v1/commands`. }
         err: { $ref: "asyncapi.yaml#/components/schemas/Failure", description: Only from `/api/v1/commands`. }
         code: { $ref: "#/components/schemas/Code" }
-        error:
-          type: object
-          required: [code, text]
-          properties:
-            code: { $ref: "#/components/schemas/Code" }
-            text: { type: string, minLength: 1 }
     Code:
       type: string
       enum: [bad_request, bad_token, token_expired, bad_credentials, user_exists,

@@ -28,7 +28,7 @@ std::string_view phrase_of(unsigned status) {
   return http::obsolete_reason(http::int_to_status(status));
 }
 
-/// A problem document (RFC 9457). Older clients read its member `error`.
+/// A problem document (RFC 9457).
 http_response problem(unsigned status, errc code, std::string_view text) {
   http_response result{.status = status,
                        .content_type = "application/problem+json",
@@ -43,10 +43,6 @@ http_response problem(unsigned status, errc code, std::string_view text) {
   put("status", status);
   put("detail", text);
   put("code", to_string(code));
-  put.object("error", [&] {
-    put("code", to_string(code));
-    put("text", text);
-  });
   result.body.push_back('}');
   return result;
 }

@@ -36,13 +36,6 @@ frame::op read_watch(field_reader& in, bool on) {
   return result;
 }
 
-/// Older nodes accepted invisible reactions, so removing one must still work.
-std::string read_reaction(field_reader& in, bool on) {
-  auto text = on ? in.label("reaction", limits::reaction_bytes_max)
-                 : in.prose("reaction", limits::reaction_bytes_max);
-  return shows_something(text) ? reaction_form(text) : text;
-}
-
 /// The fields that reach a device depend on its service.
 push_device read_device(field_reader& in) {
   push_device device{
@@ -277,7 +270,7 @@ constexpr command_entry commands[] = {
      return frame::msg_react{
        .conv = in.conv("conv"),
        .seq = in.seq("seq", 1),
-       .text = read_reaction(in, on),
+       .text = reaction_form(in.label("reaction", limits::reaction_bytes_max)),
        .on = on,
        .cid = in.text("cid", limits::cid_bytes_max, optional),
      };

@@ -72,7 +72,7 @@ TEST_CASE("accented letters match in both Unicode forms") {
   CHECK(normalise("").empty());
 }
 
-TEST_CASE("a hash from before passwords were normalised still works") {
+TEST_CASE("an imported hash of a password that was not normalised works") {
   REQUIRE(initialise());
   const std::string typed = "cafe\u0301 noir";
   char old[crypto_pwhash_STRBYTES];

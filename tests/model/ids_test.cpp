@@ -69,8 +69,6 @@ TEST_CASE("a direct conversation's id contains its users") {
 
 TEST_CASE("only a random group id is a secret") {
   CHECK(is_secret(conv_id{"g:qwertyuiopasdfghjklzxc"}));
-  CHECK_FALSE(is_secret(conv_id{"g:392000609206665216"})); // of older versions
-  CHECK_FALSE(is_secret(conv_id{"g:"}));
   CHECK_FALSE(is_secret(conv_id{"d:ann:bob"}));
   CHECK_FALSE(is_secret(conv_id{"a:qwertyuiopasdfghjklzxc"}));
   CHECK(is_named(conv_id{"a:order-1234"}));

@@ -8,11 +8,10 @@ import { nameOf } from "../ui/format.js";
 import { linkOf, NAME_RULES, namesIn, withNames } from "../ui/names.js";
 import { groupMembers } from "./group_members.js";
 
-/** Whether a link can open the group. Groups of older versions, and those that
- * a product has named, have ids that can be guessed, so the node lets nobody
- * join by them. */
+/** Whether a link can open the group. The id of a group that a product has named
+ * can be guessed, so the node lets nobody join by it. */
 function hasLink({ conv }) {
-  return !/^(?:g:\d+$|a:)/.test(conv);
+  return !conv.startsWith("a:");
 }
 
 export class GroupDialog {

@@ -2,7 +2,7 @@
 // the reactions to choose from. The whole list shares one of each, so that
 // messages stay light.
 
-import { findReaction } from "../client/entries.js";
+import { usersOf } from "../client/entries.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
 import { ask } from "../ui/ask.js";
 import { h, iconButton } from "../ui/dom.js";
@@ -101,14 +101,13 @@ export class MessageActions {
 
   openPalette() {
     const { reactions = {}, seq } = this.#message;
-    const names = new Map(PALETTE.map(
-      ([name, label]) => [findReaction(reactions, name)[0], label]));
+    const names = new Map(PALETTE);
     const all = new Set([...names.keys(), ...Object.keys(reactions)]);
     this.palette.replaceChildren(...[...all].map(reaction => h("button", {
       type: "button", "aria-label": names.get(reaction) ?? reaction,
       "data-reaction": reaction,
       "aria-pressed": String(
-        findReaction(reactions, reaction)[1].includes(this.#store.me)),
+        usersOf(reactions, reaction).includes(this.#store.me)),
       onClick: () => {
         this.palette.hidePopover();
         this.#node?.focus();

@@ -27,19 +27,15 @@ export function isLine(entry) {
   return isMessage(entry) || isNotice(entry);
 }
 
-/** Returns [name, users] of a reaction. Messages from older nodes may have its
- * name without U+FE0F, the mark that makes an emoji colourful. */
-export function findReaction(reactions, reaction) {
-  const plain = name => name.replaceAll("\ufe0f", "");
-  return Object.entries(reactions).find(
-    ([name]) => plain(name) === plain(reaction)) ?? [reaction, []];
+/** Who has put this reaction on a message. It may be named "constructor". */
+export function usersOf(reactions, reaction) {
+  return Object.hasOwn(reactions, reaction) ? reactions[reaction] : [];
 }
 
 function withReaction({ reactions = {}, ...message }, change) {
-  const { from, on } = change;
-  const [reaction, before] = findReaction(reactions, change.reaction);
+  const { from, on, reaction } = change;
   const { [reaction]: _, ...others } = reactions;
-  const users = before.filter(user => user !== from);
+  const users = usersOf(reactions, reaction).filter(user => user !== from);
   if (on)
     users.push(from);
   // A reaction that exists keeps its position among the others.

@@ -12,7 +12,7 @@ using namespace caucus::test;
 namespace {
 
 const conv_id tea{"g:tea"};
-const conv_id old{"g:392000609206665216"}; // older versions made such ids
+const conv_id named{"a:order-1"}; // anybody can guess this id
 const conv_id nowhere{"g:nowhere"};
 const conv_id pair{"d:ann:bob"};
 
@@ -22,7 +22,7 @@ struct with_joining : fake_node {
   with_joining() {
     for (const auto* name : {"ann", "bob", "eve"})
       disk->add_user(name);
-    for (const auto& conv : {tea, old})
+    for (const auto& conv : {tea, named})
       disk->add_group(conv.value(), {"ann", "bob"});
     ask_conv(
       "ann", pair,
@@ -93,7 +93,7 @@ TEST_CASE_FIXTURE(
     const auto none = refusal("eve", nowhere, everything(nowhere)[i]);
     CHECK(none == "conv_not_found");
     CHECK(refusal("eve", tea, everything(tea)[i]) == none);
-    CHECK(refusal("eve", old, everything(old)[i]) == none);
+    CHECK(refusal("eve", named, everything(named)[i]) == none);
     CHECK(refusal("eve", pair, everything(pair)[i]) == none);
   }
   CHECK(disk->log.size() == commands); // no answer waited for the log
@@ -111,16 +111,16 @@ TEST_CASE_FIXTURE(with_joining, "a former member is treated like a stranger") {
 TEST_CASE_FIXTURE(
   with_joining, "an open group can be joined by its id if the id is a secret") {
   open(tea);
-  open(old);
+  open(named);
   CHECK(refusal("eve", tea, frame::conv_info{tea}) == "conv_not_found");
   CHECK(refusal("eve", tea, frame::conv_people{tea, {}, true}) == "done");
   CHECK(refusal("eve", tea, frame::conv_info{tea}) == "done");
-  CHECK(refusal("eve", old, frame::conv_people{old, {}, true})
+  CHECK(refusal("eve", named, frame::conv_people{named, {}, true})
         == "conv_not_found");
   // Its members can still add people.
-  CHECK(refusal("bob", old, frame::conv_people{old, {user_id{"eve"}}, true})
+  CHECK(refusal("bob", named, frame::conv_people{named, {user_id{"eve"}}, true})
         == "done");
-  CHECK(refusal("eve", old, message(old, "c1")) == "done");
+  CHECK(refusal("eve", named, message(named, "c1")) == "done");
 }
 
 TEST_CASE_FIXTURE(

@@ -97,18 +97,6 @@ describe("changes of messages", () => {
     assert.equal(client.conversations.get("c").last.body.text, "other words");
   });
 
-  it("add the same reaction with and without U+FE0F", async () => {
-    const { node, group } = oneGroup(1);
-    const { client } = await connected(node);
-    await client.loadOlder("c");
-    node.tellEntry(group.react("ben", 1, "❤"));
-    node.tellEntry(group.react("anna", 1, "❤\ufe0f"));
-    assert.deepEqual(linesOf(client)[0].reactions, { "❤": ["anna", "ben"] });
-    node.tellEntry(group.react("ben", 1, "❤\ufe0f", false));
-    node.tellEntry(group.react("anna", 1, "❤\ufe0f", false));
-    assert.equal(linesOf(client)[0].reactions, undefined);
-  });
-
   it("can use names of JavaScript's own properties as reactions", async () => {
     const node = oneConversation(1);
     const group = node.conversations.get("c");

@@ -98,7 +98,7 @@ describe("the status page", {
     await card(1).getByText("draining").waitFor();
     await card(1).getByText("3 clients, lag 7").waitFor();
     await sees("12 groups on the move");
-    answer = { status: 503, json: { error: { text: "nobody leads" } } };
+    answer = { status: 503, json: { detail: "nobody leads" } };
     await sees("nobody leads");
     assert.equal(await page.locator(".cluster.stale .node").count(), 3);
     await person.leave();
@@ -110,7 +110,7 @@ describe("the status page", {
     await page.route(PATH, route => route.fulfill(answer));
     await enter("any");
     await sees("all groups settled");
-    answer = { status: 401, json: { error: { text: "the token is old" } } };
+    answer = { status: 401, json: { detail: "the token is old" } };
     await sees("the token is old");
     await page.reload();
     await page.getByLabel("Token").waitFor();

@@ -47,8 +47,7 @@ json error_of(const http_response& response) {
   CHECK(found.at("type") == "about:blank");
   CHECK(found.at("status") == response.status);
   CHECK(found.at("title").is_string());
-  CHECK(found.at("error")
-        == json({{"code", found.at("code")}, {"text", found.at("detail")}}));
+  CHECK(found.at("detail").is_string());
   return found;
 }
 

@@ -189,8 +189,7 @@ describe("docs/reference/openapi.yaml", () => {
       { body: "{}" }), /'user'/);
     assert.match(fault("POST", "/api/v1/register", 418, {}), /418/);
     const problem = { type: "about:blank", title: "Service Unavailable",
-      status: 503, detail: "x", code: "unavailable",
-      error: { code: "unavailable", text: "x" } };
+      status: 503, detail: "x", code: "unavailable" };
     assert.equal(fault("GET", "/api/v1/route", 503, problem,
       { "retry-after": "1" }), null);
     assert.match(fault("GET", "/api/v1/route", 503, problem), /Retry-After/);

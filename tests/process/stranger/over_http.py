@@ -9,7 +9,7 @@ from plain_http import Http, PASSWORD, user
 async def fails(status, code, asked):
     found, problem = await asked
     assert (found, problem["status"], problem["code"]) == (status, status, code), (found, problem)
-    assert problem["error"]["code"] == code and problem["detail"], problem
+    assert problem["code"] == code and problem["detail"], problem
 
 
 async def over_http(url):
