@@ -1,5 +1,5 @@
 # Caucus. Each folder is one library, linked only to the libraries that it may
-# use, so a forbidden use fails to link. scripts/check_layers.py checks the
+# use, so a forbidden use fails to link. scripts/check/layers.py checks the
 # includes. A folder without sources is allowed: a partial tree configures.
 cmake_minimum_required(VERSION 3.25)
 project(caucus VERSION 0.1.0 LANGUAGES C CXX)

@@ -198,7 +198,7 @@ def measure(server):
 
 def rooms(build, peer, folder):
     """Returns the cells that caucus_rooms measures."""
-    subprocess.run([ROOT / "scripts/bench_peers.sh", build, peer], check=True,
+    subprocess.run([ROOT / "scripts/bench/peers.sh", build, peer], check=True,
                    stdout=sys.stderr,
                    env={**os.environ, "CAUCUS_BENCH_RESULTS": str(folder)})
     small, full = (json.loads((folder / f"room-{peer}-{size}.json").read_text())

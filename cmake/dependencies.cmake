@@ -1,4 +1,4 @@
-# Finds what scripts/deps.sh installed. CAF and C-Raft are in the cache of
+# Finds what scripts/deps/install.sh installed. CAF and C-Raft are in the cache of
 # Caucus unless CAF_ROOT or CRAFT_ROOT say otherwise.
 
 if(NOT "$ENV{XDG_CACHE_HOME}" STREQUAL "")

@@ -123,11 +123,11 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/tests/main.cpp")
 endif()
 
 add_test(NAME layers COMMAND Python3::Interpreter
-  "${PROJECT_SOURCE_DIR}/scripts/check_layers.py" "${PROJECT_SOURCE_DIR}")
+  "${PROJECT_SOURCE_DIR}/scripts/check/layers.py" "${PROJECT_SOURCE_DIR}")
 set_tests_properties(layers PROPERTIES LABELS unit)
 
 add_test(NAME formats COMMAND Python3::Interpreter
-  "${PROJECT_SOURCE_DIR}/scripts/check_formats.py")
+  "${PROJECT_SOURCE_DIR}/scripts/check/formats.py")
 set_tests_properties(formats PROPERTIES LABELS unit)
 
 # caucusd with one function replaced, for the tests of upgrades.

@@ -2,7 +2,7 @@
 # Builds a preset of CMakePresets.json. Source lib.sh first.
 
 # Installs missing dependencies, runs CMake if needed, and builds.
-# Usage: build_preset quick|dev|release|tsan [words for deps.sh]...
+# Usage: build_preset quick|dev|release|tsan [words for install.sh]...
 # If the array `targets` is set, builds only these targets.
 build_preset() {
   local preset="$1" words=("${@:2}")
@@ -11,7 +11,7 @@ build_preset() {
     tsan) words+=(tsan) ;;
     *) fail "unknown preset '$preset'; use quick, dev, release or tsan" ;;
   esac
-  "$root/scripts/deps.sh" "${words[@]}"
+  "$root/scripts/deps/install.sh" "${words[@]}"
   note_edited_files "$preset"
   configure_preset "$preset"
   say "building $preset"

@@ -13,7 +13,7 @@
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 . "$root/scripts/lib.sh"
-. "$root/scripts/apt_private.sh"
+. "$root/scripts/deps/apt_private.sh"
 
 suite=bookworm
 cache=

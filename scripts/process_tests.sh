@@ -8,7 +8,7 @@
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 . "$root/scripts/lib.sh"
-. "$root/scripts/deps_node.sh"
+. "$root/scripts/deps/node.sh"
 
 # These take longest, so they start first and no core is idle at the end.
 first=(browser/page/{chat,groups,changes} process/'*'/{partition,replace,grow,copy}

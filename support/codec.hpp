@@ -8,7 +8,7 @@
 //
 // Then a newer program reads older bytes: missing fields have their defaults.
 // And an older program reads newer bytes that use nothing new. Both also hold
-// inside lists. scripts/check_formats.py checks the rule.
+// inside lists. scripts/check/formats.py checks the rule.
 //
 // Only source files include this file, because Boost.PFR takes long to compile.
 // docs/reference/storage_format.md describes the bytes.

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Starts and stops the other chat servers. Source lib.sh and bench_common.sh
+# Starts and stops the other chat servers. Source lib.sh and scripts/bench/common.sh
 # first. start_NAME FOLDER starts a server that keeps its files in FOLDER, adds
 # its processes to `pids`, and sets `port` and `dialect`. It fails if the server
 # is not installed. bench/peers/README.md says what each server does not do.

@@ -37,10 +37,10 @@ if [ "${1:-}" = --full ]; then
   python3 "$root/bench/report" begin "$CAUCUS_BENCH_RESULTS"
   part "actors" "$bench" --benchmark_min_time=0.2 --benchmark_out_format=json \
     --benchmark_out="$CAUCUS_BENCH_RESULTS/actors.json"
-  part "one node" "$root/scripts/bench_load.sh" "$root/build/release" full
-  part "clusters" "$root/scripts/bench_cluster.sh" "$root/build/release" full
-  part "peers" "$root/scripts/bench_peers.sh"
-  part "a node that is full" "$root/scripts/bench_growth.sh"
+  part "one node" "$root/scripts/bench/load.sh" "$root/build/release" full
+  part "clusters" "$root/scripts/bench/cluster.sh" "$root/build/release" full
+  part "peers" "$root/scripts/bench/peers.sh"
+  part "a node that is full" "$root/scripts/bench/growth.sh"
   python3 "$root/bench/report" write "$CAUCUS_BENCH_RESULTS" \
     "$root/bench/report.html" "$root/bench/report.json" \
     || parts_failed+=("the report (it lists problems above)")
@@ -53,6 +53,6 @@ fi
 # These two start nodes of their own, load them through WebSockets and print a
 # table: first one node, then a cluster of three.
 result=0
-"$root/scripts/bench_load.sh" || result=1
-"$root/scripts/bench_cluster.sh" || result=1
+"$root/scripts/bench/load.sh" || result=1
+"$root/scripts/bench/cluster.sh" || result=1
 exit "$result"

@@ -21,7 +21,7 @@ install_caf() {
     -DCMAKE_INSTALL_LIBDIR=lib -DCAF_LOG_LEVEL=QUIET -DCAF_ENABLE_TESTING=OFF
     -DCAF_ENABLE_EXAMPLES=OFF -DCAF_ENABLE_TOOLS=OFF)
   stamp="$name $ID-$VERSION_ID $(dpkg --print-architecture) ${flags[*]}"
-  stamp+=" $(grep -v '^#' "${here%/*}/cmake/caf_unity.cmake" | cksum)"
+  stamp+=" $(grep -v '^#' "$root/cmake/caf_unity.cmake" | cksum)"
   [ "$(cat "$caucus_cache/$name/.stamp" 2>/dev/null)" != "$stamp" ] || return 0
   fetch_caf
   say "building CAF $caf_version${1:+ ($1)}, once: about a minute on 2 cores"
@@ -83,7 +83,7 @@ build_caf() {
   # new stamp makes every machine build CAF again.
   CXXFLAGS=-w cmake -G Ninja -S "$work/source" -B "$work/build" \
     "-DCMAKE_INSTALL_PREFIX=$caucus_cache/$name" \
-    "-DCMAKE_PROJECT_INCLUDE=${here%/*}/cmake/caf_unity.cmake" \
+    "-DCMAKE_PROJECT_INCLUDE=$root/cmake/caf_unity.cmake" \
     -DCAF_ENABLE_OPENSSL_MODULE=OFF "$@" >"$log" 2>&1 \
     || { tail -n 40 "$log" >&2; fail "CMake cannot configure CAF; the errors are above and in $log"; }
   with_progress "$log" ninja -j "$(nproc)" -C "$work/build" || fail "CAF does not compile; the errors are above"

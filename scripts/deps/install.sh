@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
 # Installs the dependencies that this machine lacks; a second run is instant.
-# Usage: deps.sh [format|node|browser|redis|tsan]...
+# Usage: install.sh [format|node|browser|redis|tsan]...
 # Always installs the compiler and the libraries. The words add tools: for ./dev
 # check, for process tests, for browser tests, for ./dev simple, and a CAF for
 # the thread sanitizer.
 set -euo pipefail
-here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
-. "$here/lib.sh"
-. "$here/apt_private.sh"
-. "$here/deps_node.sh"
-. "$here/deps_packages.sh"
-. "$here/deps_caf.sh"
-. "$here/deps_craft.sh"
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
+. "$root/scripts/lib.sh"
+. "$root/scripts/deps/apt_private.sh"
+. "$root/scripts/deps/node.sh"
+. "$root/scripts/deps/packages.sh"
+. "$root/scripts/deps/caf.sh"
+. "$root/scripts/deps/craft.sh"
 
 check_system() {
   [ -r /etc/os-release ] || fail "Caucus can only be built on Debian 12 or 13; this system has no /etc/os-release. Use a Debian container"
@@ -28,7 +28,7 @@ main() {
     case "$word" in
       format | node | browser | redis) groups+=("$word") ;;
       tsan) variants+=(tsan) ;;
-      *) fail "deps.sh: unknown word '$word'; use format, node, browser, redis or tsan" ;;
+      *) fail "install.sh: unknown word '$word'; use format, node, browser, redis or tsan" ;;
     esac
   done
   check_system

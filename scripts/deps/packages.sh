@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Lists the Debian packages that Caucus needs, and installs them. Source lib.sh
-# and deps_node.sh first.
+# and node.sh first.
 
 # Prints the packages of GROUP; leaves out tools that are already there.
 packages_of() {
@@ -41,7 +41,7 @@ packages_of() {
       echo chromium-headless-shell fonts-dejavu-core
       ;;
     redis)
-      # It has the server too (scripts/cmd_simple.sh), but no service.
+      # It has the server too (scripts/commands/simple.sh), but no service.
       echo redis-tools
       ;;
     *) fail "unknown package group '$1'; use compiler, build, format, node, browser or redis" ;;

@@ -5,11 +5,11 @@
 # possible; 1000 people send 20 messages a second. The first run installs the
 # other servers outside the tree. Takes about 3 minutes after that.
 #
-# Usage: bench_peers.sh [BUILD_DIR [PEER]...]    (default: build/release, all)
+# Usage: peers.sh [BUILD_DIR [PEER]...]    (default: build/release, all)
 set -euo pipefail
-root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
-. "$root/scripts/bench_common.sh"
+. "$root/scripts/bench/common.sh"
 . "$root/bench/peers/servers.sh"
 
 finish() {

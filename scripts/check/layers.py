@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Fails when a file includes something that its folder may not know about.
 
-Usage: check_layers.py ROOT. Prints one line per forbidden include.
+Usage: layers.py ROOT. Prints one line per forbidden include.
 """
 import pathlib
 import re

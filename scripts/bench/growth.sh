@@ -4,14 +4,14 @@
 # measures how long a node takes to start on this folder and what it can do
 # then. Takes some minutes and 6 GB of disk.
 #
-# Usage: bench_growth.sh [BUILD_DIR [MESSAGES]...]     (default: 100 k, 1 M, 10
+# Usage: growth.sh [BUILD_DIR [MESSAGES]...]     (default: 100 k, 1 M, 10
 # M)
 # There is one conversation for ten messages; one conversation has a tenth of
 # all messages.
 set -euo pipefail
-root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
-. "$root/scripts/bench_common.sh"
+. "$root/scripts/bench/common.sh"
 sizes=("${@:2}")
 [ "${#sizes[@]}" != 0 ] || sizes=(100000 1000000 10000000)
 
@@ -28,7 +28,7 @@ fill() {
     --messages "$1" --long-one "$(($1 / 10))" --users 10000 "${@:2}" >/dev/null
 }
 
-# Loads the node as bench_load.sh loads an empty one, to show the difference.
+# Loads the node as load.sh loads an empty one, to show the difference.
 load() {
   "$caucus" load --url "ws://127.0.0.1:$port" --server-pid "$server" \
     --user-prefix fill --json "$results/$1.json" "${@:2}" || echo "    $1: caucus load reported errors"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # ./dev check: checks the sources; needs no build.
-# ./dev check sim, fuzz, tsan: longer checks, see scripts/check_*.sh.
+# ./dev check sim, fuzz, tsan: longer checks, see scripts/check/*.sh.
 
 long="${1:-}"
 long="${long#--}"
@@ -8,7 +8,7 @@ case "$long" in
   sim | fuzz | tsan)
     shift
     # shellcheck source=/dev/null
-    . "$root/scripts/check_$long.sh"
+    . "$root/scripts/check/$long.sh"
     exit 0
     ;;
 esac
@@ -64,10 +64,10 @@ check_shell() {
     | xargs -0 -r shellcheck --severity=warning --exclude=SC2154)
 }
 
-"$root/scripts/deps.sh" format
-check layers python3 "$root/scripts/check_layers.py" "$root"
-check "stored and sent formats" python3 "$root/scripts/check_formats.py"
-check sizes python3 "$root/scripts/check_sizes.py" "$root"
+"$root/scripts/deps/install.sh" format
+check layers python3 "$root/scripts/check/layers.py" "$root"
+check "stored and sent formats" python3 "$root/scripts/check/formats.py"
+check sizes python3 "$root/scripts/check/sizes.py" "$root"
 check format check_format
 check "names of this machine" check_machine_names
 check "shell scripts" check_shell

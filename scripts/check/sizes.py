@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Fails if a file or a C++ function is too long to read at once.
 
-Usage: check_sizes.py ROOT. A file may have 600 lines. A longer one must give
+Usage: sizes.py ROOT. A file may have 600 lines. A longer one must give
 the reason in the comment at its top, after the word "long:". A C++ function
 of more than 40 lines is a warning, of more than 70 an error.
 """

@@ -14,7 +14,7 @@ fixed=(setarch "$(uname -m)" -R)
   --output-on-failure --no-tests=error || fail "a test failed or the thread sanitizer found a race; see above"
 
 say "three nodes with the thread sanitizer"
-. "$root/scripts/deps_node.sh"
+. "$root/scripts/deps/node.sh"
 use_node
 install_test_packages "$root/tests/process"
 TSAN_OPTIONS="ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_error=1"

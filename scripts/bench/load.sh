@@ -4,14 +4,14 @@
 # loops that send), runs `caucus load`, and prints each figure with its ratio to
 # the limit. Takes about 2 minutes.
 #
-# Usage: bench_load.sh [BUILD_DIR [full]]       (default: build/release)
+# Usage: load.sh [BUILD_DIR [full]]       (default: build/release)
 # full: also runs the other scenarios and the curves of the report, 3 minutes
 # more.
 # CAUCUS_BENCH_DIR is the parent of the node's folder: it chooses the disk.
 set -euo pipefail
-root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
-. "$root/scripts/bench_common.sh"
+. "$root/scripts/bench/common.sh"
 
 finish() {
   stop_node
@@ -53,7 +53,7 @@ scenarios() {
   done
   # Each size gets a new node: memory that an old one had freed would hide the
   # cost of a session. Few machines allow more than 20000 descriptors for a
-  # process; bench_cluster.sh measures more sessions.
+  # process; cluster.sh measures more sessions.
   for n in 1000 3000 10000 19000; do
     stop_node
     start_node

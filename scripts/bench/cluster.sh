@@ -4,14 +4,14 @@
 # replica is in its place. Then runs `caucus load` against one node, and kills
 # another node while people talk. Takes about a minute.
 #
-# Usage: bench_cluster.sh [BUILD_DIR [full]]       (default: build/release)
+# Usage: cluster.sh [BUILD_DIR [full]]       (default: build/release)
 # full: also measures one, two and five nodes, and as many sessions as three
 # nodes can hold; takes 4 minutes more.
 # CAUCUS_BENCH_DIR is the parent of the nodes' folders: it chooses the disk.
 set -euo pipefail
-root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
-. "$root/scripts/bench_common.sh"
+. "$root/scripts/bench/common.sh"
 
 nodes=()
 ports=() # client ports first, then the ports for links between nodes

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Fails when something that nodes store or send differs from tests/formats.txt.
 
-Usage: check_formats.py [--update | --rewrite]
+Usage: formats.py [--update | --rewrite]
 
 --update   writes the file, if only the newest cluster version has changed
 --rewrite  writes it in any case. Never use it after the first release
@@ -14,7 +14,7 @@ import pathlib
 import re
 import sys
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 PINNED = ROOT / "tests/formats.txt"
 FOLDERS = ["model", "cluster", "replication", "storage", "net/session",
            "actors/messages", "actors/link"]
@@ -27,7 +27,7 @@ APPLY = ["storage/apply/*.?pp", "storage/format/*.?pp", "model/key_grant.cpp"]
 ADVICE = """
 Nodes of two versions must understand each other. So what is new needs a mark
 with the newest version, and the rest must stay as it is: see "How to change a
-format" in CONTRIBUTING.md. Then run scripts/check_formats.py --update."""
+format" in CONTRIBUTING.md. Then run scripts/check/formats.py --update."""
 
 
 def read(*patterns):
@@ -164,7 +164,7 @@ class Formats:
         oldest = {}
         for version, line in sorted(self.lines):
             oldest.setdefault(line, version)
-        return "# Written by scripts/check_formats.py.\n" + "".join(
+        return "# Written by scripts/check/formats.py.\n" + "".join(
             f"\n[version {version}]\n"
             + "".join(f"{line}\n" for line in oldest if oldest[line] == version)
             for version in sorted(set(oldest.values())))

@@ -34,7 +34,7 @@ CAUCUSD="$(realpath "$CAUCUSD")"
 CAUCUS_TEST_LOGS="$(mktemp -d "${TMPDIR:-/tmp}/caucus-soak-XXXXXX")"
 export CAUCUSD CAUCUS_TEST_LOGS
 
-. "$root/scripts/deps_node.sh"
+. "$root/scripts/deps/node.sh"
 use_node
 install_test_packages "$root/tests/process"
 code=0
