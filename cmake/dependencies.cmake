@@ -1,5 +1,6 @@
-# Finds what scripts/deps/install.sh installed. CAF and C-Raft are in the cache of
-# Caucus unless CAF_ROOT or CRAFT_ROOT say otherwise.
+# Finds what scripts/deps/install.sh installed. CAF and C-Raft are in the cache
+# of Caucus unless the variables CAF_ROOT or CRAFT_ROOT say otherwise. ./dev sets
+# CAF_ROOT from the environment.
 
 if(NOT "$ENV{XDG_CACHE_HOME}" STREQUAL "")
   set(caucus_cache "$ENV{XDG_CACHE_HOME}/caucus")
@@ -19,9 +20,14 @@ endif()
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
 find_package(OpenSSL REQUIRED)
-find_package(CAF 0.18.7 COMPONENTS core io)
+# Looks only in CAF_ROOT, and again each time, because CAF_ROOT may have changed.
+# The version is exact, because actors/runtime/ uses CAF's internals.
+unset(CAF_DIR CACHE)
+find_package(CAF 0.18.7 EXACT COMPONENTS core io
+             PATHS "${CAF_ROOT}" NO_DEFAULT_PATH)
 if(NOT CAF_FOUND)
-  message(FATAL_ERROR "CAF 0.18.7 is not in ${CAF_ROOT}; run: ./dev build")
+  message(FATAL_ERROR "CAF 0.18.7 is not in ${CAF_ROOT}; "
+                      "correct CAF_ROOT, or unset it and run: ./dev build")
 endif()
 find_package(CRaft 0.22.1 REQUIRED)
 find_package(Boost 1.81 REQUIRED)

@@ -1,17 +1,28 @@
 #!/usr/bin/env python3
-"""Fails if a file or a C++ function is too long to read at once.
+"""Checks the sizes of folders, files and C++ functions.
 
-Usage: sizes.py ROOT. A file may have 600 lines. A longer one must give
-the reason in the comment at its top, after the word "long:". A C++ function
-of more than 40 lines is a warning, of more than 70 an error.
+Usage: sizes.py ROOT. A hint only informs, an error fails the check.
+
+               hint above   error above
+    folder     25 files     30 files
+    file       600 lines
+    function   40 lines     70 lines
+
+An .ipp file without a template is an error, too.
 """
+import collections
 import pathlib
 import re
 import subprocess
 import sys
 
-FILE_LINES_MAX = 600
-FUNCTION_LINES_WARN = 40
+FOLDER_FILES_HINT = 25
+FOLDER_FILES_MAX = 30
+# Test data, and a numbered series.
+UNLIMITED_FOLDERS = ("tests/exports/", "tests/fuzz/seeds/", "tests/vectors/",
+                     "docs/internals/decisions/")
+FILE_LINES_HINT = 600
+FUNCTION_LINES_HINT = 40
 FUNCTION_LINES_MAX = 70
 CXX = {".cpp", ".hpp", ".ipp", ".c", ".h"}
 SOURCES = CXX | {".js", ".mjs", ".css", ".html", ".py", ".sh", ".cmake"}
@@ -74,41 +85,53 @@ def inside_initialiser(code, at):
     return follows.startswith((",", "{"))
 
 
-def long_is_explained(text):
-    head = "\n".join(text.splitlines()[:15])
-    return re.search(r"\blong:", head) is not None
-
-
 def tracked(root):
     names = subprocess.run(
         ["git", "-c", f"safe.directory={root}", "-C", str(root), "ls-files",
          "-z", "--cached", "--others", "--exclude-standard"],
         check=True, capture_output=True, text=True).stdout.split("\0")
-    for name in names:
-        path = root / name
-        if name and path.is_file() and path.suffix in SOURCES:
-            yield name, path.read_text(errors="replace")
+    return [name for name in names if name and (root / name).is_file()]
+
+
+def folder_findings(names):
+    """Yields (place, is an error, text) for each crowded folder."""
+    counts = collections.Counter(str(pathlib.PurePath(name).parent)
+                                 for name in names
+                                 if not name.startswith(UNLIMITED_FOLDERS))
+    for folder, count in sorted(counts.items()):
+        if count > FOLDER_FILES_HINT:
+            yield (f"{folder}/", count > FOLDER_FILES_MAX,
+                   f"{count} files; give each subject a folder of its own")
+
+
+def file_findings(root, name):
+    """Yields (place, is an error, text) for one file."""
+    path = root / name
+    if path.suffix not in SOURCES:
+        return
+    text = path.read_text(errors="replace")
+    lines = text.count("\n")
+    if lines > FILE_LINES_HINT:
+        yield name, False, f"{lines} lines; split the file if it has two subjects"
+    if path.suffix == ".ipp" and not re.search(r"^template\s*<", text, re.MULTILINE):
+        yield name, True, "an .ipp file is for templates; use .hpp and .cpp"
+    if path.suffix in CXX:
+        for line, length, head in functions(text):
+            if length > FUNCTION_LINES_HINT:
+                yield (f"{name}:{line}", length > FUNCTION_LINES_MAX,
+                       f"{length} lines in {head}")
 
 
 def main():
     root = pathlib.Path(sys.argv[1]).resolve()
-    errors = warnings = 0
-    for name, text in tracked(root):
-        lines = text.count("\n")
-        if lines > FILE_LINES_MAX and not long_is_explained(text):
-            print(f"{name}: error: {lines} lines; split the file into parts of at most {FILE_LINES_MAX}")
-            errors += 1
-        if pathlib.Path(name).suffix not in CXX:
-            continue
-        for line, length, head in functions(text):
-            if length <= FUNCTION_LINES_WARN:
-                continue
-            bad = length > FUNCTION_LINES_MAX
-            word = "error" if bad else "warning"
-            errors += bad
-            warnings += not bad
-            print(f"{name}:{line}: {word}: {length} lines in {head}")
-    print(f"sizes: {errors} errors, {warnings} warnings")
+    names = tracked(root)
+    findings = list(folder_findings(names))
+    for name in names:
+        findings += file_findings(root, name)
+    for place, is_error, text in findings:
+        print(f"{place}: {'error' if is_error else 'hint'}: {text}")
+    errors = sum(is_error for _, is_error, _ in findings)
+    print(f"sizes: {errors} errors, {len(findings) - errors} hints")
     return 1 if errors else 0
 
 

@@ -38,7 +38,10 @@ run_node_tests() {
 }
 
 preset=quick
-[ "${1:-}" != --sanitize ] || { preset=dev && shift; }
+case "${1:-}" in
+  --sanitize) preset=dev && shift ;;
+  --plain) preset=plain && shift ;;
+esac
 [ $# -gt 0 ] || set -- unit process browser
 with_unit=
 node_tests=()
@@ -55,11 +58,12 @@ for choice in "$@"; do
     unit) with_unit=1 ;;
     process) node_tests+=("$choice") words+=(node redis) ;;
     browser) node_tests+=("$choice") words+=(node browser redis) ;;
-    *) fail "unknown kind of test '$choice'; use unit, process, browser or a file, and put --sanitize first" ;;
+    *) fail "unknown kind of test '$choice'; use unit, process, browser or a file, and put --sanitize or --plain first" ;;
   esac
 done
-# shellcheck disable=SC2034 # build_preset reads it
-[ -n "$with_unit" ] || targets=(caucusd caucusd-older caucus caucus-redis)
+targets=()
+[ -z "$with_unit" ] || targets+=(unit_tests)
+[ ${#node_tests[@]} = 0 ] || targets+=(caucusd caucusd-older caucus caucus-redis)
 build_preset "$preset" "${words[@]}"
 [ -z "$with_unit" ] || run_unit
 [ ${#node_tests[@]} = 0 ] || run_node_tests "${node_tests[@]}"

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# Runs apt-get with a configuration of our own, for two archives that the
-# machine's own sources do not list: Debian experimental (source of CAF) and
-# backports (C-Raft). The mirror, keyring and proxy settings are read from the
-# machine's configuration, which is never changed. Needs no root rights. Source
-# lib.sh first.
+# Runs apt-get with a configuration of our own, for suites that the machine's own
+# sources do not list: experimental for CAF, backports or Debian 13 for C-Raft.
+# The mirror, keyring and proxy settings are read from the machine's
+# configuration, which is never changed. Needs no root rights. Source lib.sh
+# first.
 
 # Prints "URI|FILE": the Debian mirror for suite $1, and the file that names it.
 # apt parses its sources itself, so both formats work (one-line .list and deb822

@@ -3,12 +3,14 @@
 # enough. Source lib.sh and apt_private.sh first.
 
 caf_version=0.18.7
-caf_archive_sha256=d5c3abe8fd67a729aab1baeece10367637d903ba335f4c79378bcadfbcd34552
+# Of the unpacked files (see hash_files), because an archive may be packed anew.
+caf_files_sha256=1496ac09ff37772d8289db76ccd08c40ffd2720aaf9d97ce4c75907a07f2bc73
 caf_upstream=https://github.com/actor-framework/actor-framework/archive/refs/tags/$caf_version.tar.gz
 
-# Builds CAF, or its variant for the thread sanitizer, if it is missing. Usage:
-# install_caf [tsan]
+# Builds CAF, or its variant for the thread sanitizer, if it is missing and
+# CAF_ROOT does not name an installed CAF. Usage: install_caf [tsan]
 install_caf() {
+  [ -z "${CAF_ROOT:-}" ] || return 0
   local name="caf-$caf_version${1:+-$1}" stamp
   # cmake/caf_unity.cmake raises the files that matter to -O2.
   local flags=(-DCMAKE_BUILD_TYPE=Release "-DCMAKE_CXX_FLAGS_RELEASE=-Og -DNDEBUG")
@@ -23,50 +25,67 @@ install_caf() {
   stamp="$name $ID-$VERSION_ID $(dpkg --print-architecture) ${flags[*]}"
   stamp+=" $(grep -v '^#' "$root/cmake/caf_unity.cmake" | cksum)"
   [ "$(cat "$caucus_cache/$name/.stamp" 2>/dev/null)" != "$stamp" ] || return 0
-  fetch_caf
+  fetch_caf "$caucus_cache/tmp/$name/source"
   say "building CAF $caf_version${1:+ ($1)}, once: about a minute on 2 cores"
   build_caf "$name" "${flags[@]}"
   printf '%s\n' "$stamp" >"$caucus_cache/$name/.stamp"
   say "CAF is in $caucus_cache/$name"
 }
 
-# Downloads the source to $caucus_cache/archives and checks its SHA-256.
+# Unpacks CAF's source into FOLDER, from the first archive that has the right
+# files. That archive stays in the cache. Usage: fetch_caf FOLDER
 fetch_caf() {
-  local archive="$caucus_cache/archives/caf-$caf_version.tar.gz"
-  ! caf_archive_is_good "$archive" || return 0
-  mkdir -p "${archive%/*}"
-  say "fetching the source of CAF $caf_version (Debian experimental)"
-  if fetch_caf_from_debian "$archive.new"; then
-    caf_archive_is_good "$archive.new" \
-      || fail "the CAF archive from Debian has the wrong SHA-256 and was not used; run this again"
-  else
-    say "Debian's mirror does not provide it; trying the upstream release"
-    fetch_caf_from_upstream "$archive.new"
+  local archive="$caucus_cache/archives/caf-$caf_version.tar.gz" origin
+  if [ -f "$archive" ] && unpack_caf "$archive" "$1"; then
+    return 0
   fi
-  mv "$archive.new" "$archive"
+  mkdir -p "${archive%/*}"
+  for origin in debian upstream; do
+    say "fetching the source of CAF $caf_version from $origin"
+    if "fetch_caf_from_$origin" "$archive.new" && unpack_caf "$archive.new" "$1"; then
+      mv "$archive.new" "$archive"
+      return 0
+    fi
+  done
+  rm -f "$archive.new"
+  fail "cannot get the source of CAF $caf_version; check the network and run this again. Or save any archive of that release as $archive, or set CAF_ROOT to an installed CAF $caf_version"
 }
 
-caf_archive_is_good() {
-  echo "$caf_archive_sha256  $1" | sha256sum --check --status 2>/dev/null
+# Fails unless ARCHIVE has one folder with exactly the files of the release.
+# Usage: unpack_caf ARCHIVE FOLDER
+unpack_caf() {
+  rm -rf "$2"
+  mkdir -p "$2"
+  tar -xf "$1" -C "$2" --strip-components=1 --no-same-owner --exclude=.git \
+    && [ "$(hash_files "$2")" = "$caf_files_sha256" ] && return 0
+  say "this archive does not have the files of CAF $caf_version and is not used: $1"
+  rm -rf "$2"
+  return 1
 }
 
+# Prints one SHA-256 of the names and contents of all files in FOLDER. Times,
+# owners and modes do not count. A link or a device changes the hash.
+hash_files() (
+  cd "$1" || exit
+  {
+    find . ! -type d ! -type f
+    find . -type f -print0 | LC_ALL=C sort -z | xargs -0 -r sha256sum
+  } | sha256sum | cut -d' ' -f1
+)
+
+# Debian has CAF only in experimental, and only until a newer version arrives.
 fetch_caf_from_debian() {
-  local work="$caucus_cache/tmp/caf-source"
+  local work="$caucus_cache/tmp/caf-download"
   apt_private_setup experimental deb-src experimental || return 1
   rm -rf "$work"
   mkdir -p "$work"
   (cd "$work" && apt_private experimental source -q --download-only --tar-only \
     "actor-framework=$caf_version-1~exp1") || return 1
-  mv "$work"/*.orig.tar.gz "$1" && rm -rf "$work"
+  mv "$work"/*.orig.tar.* "$1" && rm -rf "$work"
 }
 
-# Only the second choice: GitHub packs its archives anew now and then. The files
-# are the same, but the SHA-256, which is that of Debian's archive, then fails.
 fetch_caf_from_upstream() {
-  curl -fL --retry 3 -o "$1" "$caf_upstream" \
-    || fail "cannot download CAF $caf_version from Debian or from $caf_upstream; check the network and run this again"
-  caf_archive_is_good "$1" \
-    || fail "the CAF archive from $caf_upstream has the wrong SHA-256 and was not used; make Debian experimental reachable and run this again"
+  curl -fL --retry 3 -o "$1" "$caf_upstream"
 }
 
 # Builds below tmp/ and moves the result at the end, so that an interrupted
@@ -74,10 +93,7 @@ fetch_caf_from_upstream() {
 build_caf() {
   local name="$1" work="$caucus_cache/tmp/$1" log="$caucus_cache/tmp/$1.log"
   shift
-  rm -rf "$work"
-  mkdir -p "$work/source"
-  tar -xzf "$caucus_cache/archives/caf-$caf_version.tar.gz" -C "$work/source" \
-    --strip-components=1
+  rm -rf "$work/build" "$work/stage"
   # -w: new compilers print hundreds of harmless warnings about CAF.
   # Options that do not change what we link belong here, not into the stamp: a
   # new stamp makes every machine build CAF again.

@@ -1,0 +1,25 @@
+# shellcheck shell=bash
+# ./dev check all: runs everything that .ci/run leaves out. Goes on after a step
+# that fails, and ends with one line for each step. Source lib.sh first.
+
+[ $# = 0 ] || fail "usage: ./dev check all"
+summary=()
+failures=0
+
+# Usage: step ARGUMENTS_OF_DEV...
+step() {
+  local start=$SECONDS result=ok
+  say "./dev $*"
+  "$root/dev" "$@" || { result=FAILED && failures=$((failures + 1)); }
+  summary+=("$(printf '%-6s %5d s  ./dev %s' "$result" $((SECONDS - start)) "$*")")
+}
+
+step build release # with the benchmarks
+step build plain   # finds forgotten includes
+step test --sanitize process browser
+step check sim
+step check fuzz
+step check tsan
+printf '%s\n' "${summary[@]}"
+[ "$failures" = 0 ] || fail "$failures of ${#summary[@]} steps failed; their errors are above"
+say "all steps passed"
