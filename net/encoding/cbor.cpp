@@ -372,7 +372,8 @@ private:
       = json_uint({json_kind::number, raw.substr(minus ? 1 : 0)});
     if (whole && !minus)
       return append_head(out_, positive, *whole);
-    if (whole && *whole > 0)
+    // CBOR has integers down to -2^64, but few readers do, not even ours.
+    if (whole && *whole > 0 && *whole <= std::uint64_t{1} << 63)
       return append_head(out_, negative, *whole - 1);
     // Out of range, strtod returns infinity or 0, as JSON.parse does. Its
     // decimal point depends on the locale, so the node keeps the locale "C".

@@ -31,7 +31,8 @@ namespace caucus::net {
                                             json_flaws& flaws);
 
 /// Converts JSON to CBOR. `json` must come from the node or have passed
-/// `json_fault`. Sizes are definite. Integers beyond 64 bits become doubles.
+/// `json_fault`. Sizes are definite. Integers that fit neither int64 nor uint64
+/// become doubles.
 [[nodiscard]] std::string json_to_cbor(std::string_view json);
 
 /// Appends the head of a CBOR array. Its `count` values must follow.

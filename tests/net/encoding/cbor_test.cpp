@@ -195,6 +195,7 @@ TEST_CASE("JSON numbers keep their value") {
   CHECK(json_to_cbor("-0") == from_hex("fb8000000000000000"));
   CHECK(json_to_cbor("1.50") == from_hex("fb3ff8000000000000"));
   CHECK(json_to_cbor("18446744073709551616") == from_hex("fb43f0000000000000"));
+  CHECK(json_to_cbor("-9223372036854775809") == from_hex("fbc3e0000000000000"));
   CHECK(json_to_cbor("1e400") == from_hex("fb7ff0000000000000"));
   CHECK(json_to_cbor("1e-400") == from_hex("fb0000000000000000"));
 }
