@@ -1,6 +1,8 @@
 // Keeps a text that is slow to make, such as the store's part of /metrics.
 #pragma once
 
+#include "support/thread_name.hpp"
+
 #include <chrono>
 #include <condition_variable>
 #include <functional>
@@ -21,6 +23,7 @@ public:
                  std::chrono::milliseconds interval)
     : make_(std::move(make)), text_(make_()),
       thread_([this, interval](const std::stop_token& stop) {
+        name_this_thread("metrics");
         refresh(stop, interval);
       }) {}
 

@@ -3,6 +3,7 @@
 #include "model/limits.hpp"
 #include "model/time.hpp"
 #include "push/sender.hpp"
+#include "support/thread_name.hpp"
 
 #include <curl/curl.h>
 #include <sys/socket.h>
@@ -142,7 +143,10 @@ public:
     multi_ = curl_multi_init();
     if (multi_ == nullptr)
       throw std::bad_alloc{};
-    thread_ = std::thread{[this] { run(); }};
+    thread_ = std::thread{[this] {
+      name_this_thread("http-sender");
+      run();
+    }};
   }
 
   ~curl_sender() override {

@@ -4,6 +4,7 @@
 #include "actors/runtime/fair_queue.hpp"
 #include "model/limits.hpp"
 #include "net/admission/client_address.hpp"
+#include "support/thread_name.hpp"
 
 #include <condition_variable>
 #include <functional>
@@ -22,7 +23,10 @@ public:
 
   explicit password_workers(std::size_t threads) {
     for (std::size_t i = 0; i < threads; ++i)
-      threads_.emplace_back([this](std::stop_token stop) { serve(stop); });
+      threads_.emplace_back([this](std::stop_token stop) {
+        name_this_thread("hasher");
+        serve(stop);
+      });
   }
 
   void push(const net::caller& from, work run) {

@@ -1,6 +1,7 @@
 // Talks to Redis through hiredis.
 #include "redis/redis_connection.hpp"
 
+#include "actors/runtime/blocking.hpp"
 #include "auth/key_registry.hpp"
 #include "redis/query_queue.hpp"
 #include "redis/schema.hpp"
@@ -247,8 +248,8 @@ std::string shared_secret(const address& where) {
 data_actor spawn_redis_connection(caf::actor_system& sys, const address& where,
                                   const std::string& secret,
                                   std::uint32_t units_per_second) {
-  return sys.spawn<data_actor::stateful_impl<data_state>, caf::detached>(
-    where, secret, units_per_second);
+  using impl = with_named_thread<data_actor::stateful_impl<data_state>>;
+  return sys.spawn<impl, caf::detached>(where, secret, units_per_second);
 }
 
 // -- step 4: the connections that listen --------------------------------------

@@ -10,6 +10,7 @@
 #include "actors/link/middleman.hpp"
 
 #include "actors/link/pending_handshakes.hpp"
+#include "actors/runtime/blocking.hpp"
 #include "model/limits.hpp"
 
 #include <caf/all.hpp>
@@ -283,7 +284,7 @@ public:
                  connection_maker make)
     : middleman_actor_impl(cfg, std::move(broker)), make_(std::move(make)) {}
 
-  const char* name() const override { return "own_middleman"; }
+  const char* name() const override { return "middleman"; }
 
 protected:
   caf::expected<caf::io::scribe_ptr> connect(const std::string& host,
@@ -322,7 +323,8 @@ public:
 
   void start() override {
     // Detached, because it connects with a blocking call.
-    actor_ = system_.spawn<middleman_impl, caf::detached + caf::hidden>(
+    actor_ = system_.spawn<with_named_thread<middleman_impl>,
+                           caf::detached + caf::hidden>(
       system_.middleman().named_broker<caf::io::basp_broker>("BASP"), make_);
     system_.registry().put(registry_name(make_.context != nullptr), actor_);
   }

@@ -14,6 +14,7 @@
 
 #include "actors/link/middleman.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/runtime/blocking.hpp"
 #include "net/admission/client_address.hpp"
 #include "net/discovery/probe.hpp"
 #include "support/host_port.hpp"
@@ -217,8 +218,8 @@ ask_to_join(caf::actor_system& system, const std::string& address,
 }
 
 dialer_actor spawn_dialer(caf::actor_system& system) {
-  return system
-    .spawn<dialer_actor::stateful_impl<dialer_state>, caf::detached>();
+  using impl = with_named_thread<dialer_actor::stateful_impl<dialer_state>>;
+  return system.spawn<impl, caf::detached>();
 }
 
 } // namespace caucus

@@ -3,6 +3,7 @@
 
 #include "model/limits.hpp"
 #include "net/discovery/discovery_text.hpp"
+#include "support/thread_name.hpp"
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
@@ -200,7 +201,10 @@ std::string discovery::start() {
     impl_->receive();
   }
   impl_->look();
-  impl_->thread = std::thread{[impl = impl_.get()] { impl->context.run(); }};
+  impl_->thread = std::thread{[impl = impl_.get()] {
+    name_this_thread("discovery");
+    impl->context.run();
+  }};
   return {};
 }
 

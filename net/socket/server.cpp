@@ -4,13 +4,13 @@
 #include "net/socket/http_context.hpp"
 #include "net/socket/io_thread.hpp"
 #include "net/socket/tls_acceptor.hpp"
+#include "support/thread_name.hpp"
 
 #include <boost/asio/basic_socket_acceptor.hpp>
 #include <boost/asio/executor_work_guard.hpp>
 
 #include <future>
 #include <optional>
-#include <pthread.h>
 #include <random>
 #include <thread>
 #include <utility>
@@ -237,8 +237,7 @@ struct server::impl {
     serving.io.wheel().advance(io_thread::monotonic_ms());
     serving.io.start_ticker();
     serving.thread = std::thread([&io = serving.io, index] {
-      auto name = "net-io-" + std::to_string(index);
-      pthread_setname_np(pthread_self(), name.c_str());
+      name_this_thread("io-" + std::to_string(index));
       io.context().run();
     });
   }

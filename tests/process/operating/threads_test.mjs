@@ -1,0 +1,33 @@
+// Tests the names of a node's threads, which `top -H` shows.
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { test } from "node:test";
+import { Node } from "../lib/node.mjs";
+import { until } from "../lib/wait.mjs";
+
+/// The names of all threads except the main one.
+function threadNames(pid) {
+  const others = readdirSync(`/proc/${pid}/task`).filter((id) => id !== `${pid}`);
+  return others.flatMap((id) => {
+    try {
+      return readFileSync(`/proc/${pid}/task/${id}/comm`, "utf8").trim();
+    } catch {
+      return []; // the thread has just ended
+    }
+  });
+}
+
+test("each thread is named after its work", async (t) => {
+  const node = await Node.start();
+  t.after(() => node.remove());
+  const wanted = ["io-0", "log-writer", "applier", "reader", "hasher",
+    "controller", "job-runner", "metrics", "http-sender"];
+  // A new thread needs a moment to name itself.
+  await until("all threads have their names", () => {
+    const names = threadNames(node.pid);
+    // One is CAF's own, for an actor that prints and that we never use.
+    const unnamed = names.filter((name) => name === "caf.thread");
+    return wanted.every((name) => names.includes(name)) && unnamed.length <= 1;
+  });
+  assert.equal(readFileSync(`/proc/${node.pid}/comm`, "utf8"), "caucusd\n");
+});
