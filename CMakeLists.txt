@@ -21,7 +21,7 @@ include(dependencies)
 include(layers)
 
 # In the order of the layers: each folder may use only folders above it.
-caucus_library(support)
+caucus_library(support PRIVATE PkgConfig::sodium)
 caucus_library(model PUBLIC caucus_support)
 caucus_library(cluster PUBLIC caucus_model)
 caucus_library(replication PUBLIC caucus_model PRIVATE CRaft::raft)
@@ -40,11 +40,6 @@ caucus_library(actors PUBLIC caucus_model caucus_cluster caucus_replication
                              caucus_storage caucus_net caucus_auth caucus_push
                              CAF::core CAF::io
                PRIVATE OpenSSL::SSL)
-# Once somebody edits the actors, each compiles alone, so that a change takes
-# seconds (docs/internals/decisions/0022).
-if(caucus_edited MATCHES "(^|;)actors/")
-  set_target_properties(caucus_actors PROPERTIES UNITY_BUILD OFF)
-endif()
 target_precompile_headers(caucus_actors PRIVATE <actors/services/services.hpp>
                           <actors/messages/type_ids.hpp>)
 caucus_web_library()
@@ -55,7 +50,7 @@ target_precompile_headers(caucus_node REUSE_FROM caucus_actors)
 caucus_library(cli PUBLIC caucus_model caucus_net caucus_auth
                PRIVATE caucus_node Boost::headers OpenSSL::SSL CLI11::CLI11
                        nlohmann_json::nlohmann_json PkgConfig::ncursesw
-                       PkgConfig::libzip PkgConfig::hiredis)
+                       PkgConfig::libcurl PkgConfig::libzip PkgConfig::hiredis)
 if(uring_INCLUDE_DIR AND uring_LIBRARY)
   target_compile_definitions(caucus_cli PRIVATE CAUCUS_WITH_URING=1)
   target_link_libraries(caucus_cli PRIVATE "${uring_LIBRARY}")
@@ -74,7 +69,7 @@ if(CAUCUS_SANITIZE)
   endforeach()
 endif()
 
-# The presets compile several files as one (docs/internals/decisions/0022).
+# Most presets compile several files as one (docs/internals/decisions/0022).
 # These compile alone. The first two include headers whose names clash with
 # others. The last two are so slow that each needs a core.
 set_source_files_properties(

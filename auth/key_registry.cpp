@@ -1,7 +1,7 @@
 // The cluster's service keys on this node: finds a key by its text.
 #include "auth/key_registry.hpp"
 
-#include "support/base64url.hpp"
+#include "support/encoding.hpp"
 
 #include <algorithm>
 #include <sodium.h>

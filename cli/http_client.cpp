@@ -1,103 +1,168 @@
-// Sends HTTP requests to a node.
+// Sends HTTP requests to a node, with libcurl.
 #include "cli/http_client.hpp"
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ssl/host_name_verification.hpp>
-#include <boost/asio/use_future.hpp>
-#include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/core/tcp_stream.hpp>
-#include <boost/beast/http.hpp>
-#include <boost/beast/ssl/ssl_stream.hpp>
+#include <curl/curl.h>
 #include <nlohmann/json.hpp>
 
-#include <optional>
+#include <algorithm>
+#include <array>
+#include <cstdlib>
 #include <stdexcept>
+#include <system_error>
 #include <utility>
 
 namespace caucus::cli {
 
 namespace {
 
-namespace asio = boost::asio;
-namespace http = boost::beast::http;
-using boost::asio::ip::tcp;
-using boost::system::system_error;
+/// A longer answer is an error. A node's answers are far shorter.
+constexpr std::size_t answer_bytes_max = 8 << 20;
+
+/// Returning 0 ends the transfer.
+std::size_t keep_answer(char* bytes, std::size_t, std::size_t count,
+                        void* data) {
+  auto& answer = *static_cast<std::string*>(data);
+  if (answer.size() + count > answer_bytes_max)
+    return 0;
+  answer.append(bytes, count);
+  return count;
+}
+
+using header_list = std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)>;
+
+void add_header(header_list& headers, const std::string& line) {
+  auto* longer = curl_slist_append(headers.get(), line.c_str());
+  if (longer == nullptr)
+    throw std::bad_alloc{};
+  (void)headers.release();
+  headers.reset(longer);
+}
+
+CURL* make_curl_handle() {
+  static const auto started = curl_global_init(CURL_GLOBAL_DEFAULT);
+  auto* handle = started == CURLE_OK ? curl_easy_init() : nullptr;
+  if (handle == nullptr)
+    throw std::runtime_error{"cannot start libcurl"};
+  return handle;
+}
 
 } // namespace
 
-// Asynchronous calls because only they respect the stream's deadline.
+/// The handle keeps its connection open between requests.
 struct http_client::impl {
   impl(const target& where, clock::time_point until, std::string bearer,
-       const std::string& ca_file)
+       std::string trusted)
     : host(authority(where)), base(where.base), token(std::move(bearer)),
-      deadline(until) {
-    try {
-      connect(where, ca_file);
-    } catch (const system_error& e) {
-      throw std::runtime_error{"cannot connect to " + host + ": "
-                               + e.code().message()};
+      ca_file(std::move(trusted)), deadline(until) {
+    set(CURLOPT_URL, ((where.tls ? "https://" : "http://") + host).c_str());
+    set(CURLOPT_DISALLOW_USERNAME_IN_URL, 1L);
+    set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
+    // Ignores `http_proxy` and the like, as our WebSocket does. A proxy would
+    // see the token of a request to this machine.
+    set(CURLOPT_PROXY, "");
+    set(CURLOPT_NOSIGNAL, 1L);
+    set(CURLOPT_QUICK_EXIT, 1L); // do not wait for DNS after the deadline
+    set(CURLOPT_ERRORBUFFER, error_text.data());
+    set(CURLOPT_WRITEFUNCTION, keep_answer);
+    set(CURLOPT_WRITEDATA, &answer);
+    if (where.tls)
+      set_trust(where);
+  }
+
+  template <class Value>
+  void set(CURLoption option, Value value) {
+    const auto code = curl_easy_setopt(handle.get(), option, value);
+    if (code != CURLE_OK)
+      throw std::runtime_error{"HTTP with " + host + ": "
+                               + curl_easy_strerror(code)};
+  }
+
+  /// Trusts the same certificates as `make_client_tls`.
+  void set_trust(const target& where) {
+    set(CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_2));
+    if (where.own) {
+      set(CURLOPT_SSL_VERIFYPEER, 0L);
+      set(CURLOPT_SSL_VERIFYHOST, 0L);
+    } else if (!ca_file.empty()) {
+      set(CURLOPT_CAINFO, ca_file.c_str());
+      set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+    } else { // OpenSSL reads these variables, but libcurl does not
+      if (const char* file = std::getenv("SSL_CERT_FILE"))
+        set(CURLOPT_CAINFO, file);
+      if (const char* folder = std::getenv("SSL_CERT_DIR"))
+        set(CURLOPT_CAPATH, folder);
     }
   }
 
-  void connect(const target& where, const std::string& ca_file) {
-    const auto places = tcp::resolver{io}.resolve(where.host, where.port);
-    stream.expires_at(deadline);
-    finish(stream.async_connect(places, asio::use_future));
-    stream.socket().set_option(tcp::no_delay{true});
-    if (!where.tls)
-      return;
-    tls.emplace(stream, *make_client_tls(ca_file));
-    name_tls_peer(tls->native_handle(), where.host);
-    if (where.own)
-      tls->set_verify_mode(asio::ssl::verify_none);
-    else
-      tls->set_verify_callback(asio::ssl::host_name_verification{where.host});
-    finish(
-      tls->async_handshake(asio::ssl::stream_base::client, asio::use_future));
+  void set_body(std::string_view method, const std::string& body) {
+    if (body.empty() && (method == "GET" || method == "DELETE"))
+      return set(CURLOPT_HTTPGET, 1L); // also forgets the previous body
+    set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
+    set(CURLOPT_POSTFIELDS, body.data());
   }
 
-  http_reply exchange(http::verb method, const std::string& path,
-                      std::string body) {
-    http::request<http::string_body> request{method, base + path, 11};
-    request.set(http::field::host, host);
+  http_reply exchange(std::string_view method, const std::string& path,
+                      const std::string& body) {
+    header_list headers{nullptr, curl_slist_free_all};
+    // A header without a value removes the one that libcurl would send.
+    add_header(headers, "Expect:");
+    add_header(headers, body.empty() ? "Content-Type:"
+                                     : "Content-Type: application/json");
     if (!token.empty())
-      request.set(http::field::authorization, "Bearer " + token);
-    if (!body.empty())
-      request.set(http::field::content_type, "application/json");
-    request.body() = std::move(body);
-    request.prepare_payload();
-    stream.expires_at(deadline);
-    try {
-      return tls ? exchange_on(*tls, request) : exchange_on(stream, request);
-    } catch (const system_error& e) {
-      throw std::runtime_error{"HTTP with " + host + ": " + e.code().message()};
-    }
+      add_header(headers, "Authorization: Bearer " + token);
+    set(CURLOPT_HTTPHEADER, headers.get());
+    // Not as part of the URL, where libcurl would take `..` for a folder.
+    set(CURLOPT_REQUEST_TARGET, (base + path).c_str());
+    set(CURLOPT_CUSTOMREQUEST, std::string{method}.c_str());
+    set_body(method, body);
+    const auto left
+      = std::chrono::ceil<std::chrono::milliseconds>(deadline - clock::now());
+    set(CURLOPT_TIMEOUT_MS, std::max<long>(left.count(), 1)); // 0: no limit
+    answer.clear();
+    if (const auto code = curl_easy_perform(handle.get()); code != CURLE_OK)
+      throw std::runtime_error{describe(code)};
+    return {static_cast<unsigned>(info(CURLINFO_RESPONSE_CODE)),
+            std::move(answer)};
   }
 
-  template <class Stream, class Request>
-  http_reply exchange_on(Stream& on, const Request& request) {
-    http::response<http::string_body> response;
-    finish(http::async_write(on, request, asio::use_future));
-    finish(http::async_read(on, buffer, response, asio::use_future));
-    return {response.result_int(), std::move(response.body())};
+  [[nodiscard]] long info(CURLINFO name) const {
+    long value = 0;
+    curl_easy_getinfo(handle.get(), name, &value);
+    return value;
   }
 
-  /// Waits for the result. Throws system_error if the operation failed.
-  template <class Future>
-  void finish(Future result) {
-    io.restart();
-    io.run();
-    result.get();
+  [[nodiscard]] std::string describe(CURLcode code) const {
+    if (code == CURLE_SSL_CACERT_BADFILE && !ca_file.empty())
+      return "certificates of " + ca_file + ": cannot read any";
+    const bool is_sent = info(CURLINFO_REQUEST_SIZE) > 0;
+    return (is_sent ? "HTTP with " : "cannot connect to ") + host + ": "
+           + find_reason(code);
+  }
+
+  [[nodiscard]] std::string find_reason(CURLcode code) const {
+    const auto number = static_cast<int>(info(CURLINFO_OS_ERRNO));
+    if (code == CURLE_COULDNT_CONNECT && number != 0)
+      return std::generic_category().message(number);
+    if (code == CURLE_WRITE_ERROR)
+      return "the answer is too long";
+    const std::string text = error_text.front() != '\0'
+                               ? error_text.data()
+                               : curl_easy_strerror(code);
+    return code == CURLE_PEER_FAILED_VERIFICATION
+             ? "certificate verify failed (" + text + ')'
+             : text;
   }
 
   std::string host;
   std::string base;
   std::string token;
+  std::string ca_file;
   clock::time_point deadline;
-  boost::asio::io_context io{1};
-  boost::beast::tcp_stream stream{io};
-  std::optional<boost::beast::ssl_stream<boost::beast::tcp_stream&>> tls;
-  boost::beast::flat_buffer buffer;
+  std::string answer;
+  std::array<char, CURL_ERROR_SIZE> error_text{};
+  // Last, because it points to the members above.
+  std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> handle{make_curl_handle(),
+                                                             curl_easy_cleanup};
 };
 
 std::string http_reply::problem() const {
@@ -118,7 +183,7 @@ http_client::~http_client() = default;
 
 http_reply http_client::send(std::string_view method, const std::string& path,
                              std::string body) {
-  return impl_->exchange(http::string_to_verb(method), path, std::move(body));
+  return impl_->exchange(method, path, body);
 }
 
 } // namespace caucus::cli

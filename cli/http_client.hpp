@@ -1,4 +1,4 @@
-// Sends HTTP requests to a node. Needs no Boost header.
+// Sends HTTP requests to a node.
 #pragma once
 
 #include "cli/target.hpp"
@@ -25,8 +25,9 @@ class http_client {
 public:
   using clock = std::chrono::steady_clock;
 
-  /// Connects. The DNS lookup may exceed the deadline. Each request carries
-  /// `token` as `Bearer`, unless it is empty. `ca_file`: see make_client_tls.
+  /// Connects with the first request, and never through a proxy. Each request
+  /// carries `token` as `Bearer`, unless it is empty. `ca_file`: see
+  /// make_client_tls.
   http_client(const target& where, clock::time_point deadline,
               std::string token = {}, const std::string& ca_file = {});
   ~http_client();

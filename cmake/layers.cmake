@@ -10,34 +10,6 @@ function(caucus_sources out folder)
   set(${out} "${found}" PARENT_SCOPE)
 endfunction()
 
-# Files that somebody has edited since this build folder was new.
-# scripts/build.sh writes the list.
-set(edited_files "${PROJECT_BINARY_DIR}/edited_files")
-if(NOT EXISTS "${edited_files}")
-  file(WRITE "${edited_files}" "")
-endif()
-file(STRINGS "${edited_files}" caucus_edited)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${edited_files}")
-
-# The presets compile several files of a target as one. Edited and new files
-# compile alone, so that the next change to them takes seconds. The groups of the
-# other files never change (docs/internals/decisions/0022).
-function(caucus_group_sources target)
-  if(NOT DEFINED ${target}_grouped)
-    set(${target}_grouped "${ARGN}" CACHE INTERNAL "files in groups")
-  endif()
-  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
-  set(place 0)
-  foreach(source ${${target}_grouped})
-    file(RELATIVE_PATH name "${PROJECT_SOURCE_DIR}" "${source}")
-    if(CMAKE_UNITY_BUILD AND NOT name IN_LIST caucus_edited)
-      math(EXPR group "${place} / ${CMAKE_UNITY_BUILD_BATCH_SIZE}")
-      set_source_files_properties("${source}" PROPERTIES UNITY_GROUP ${group})
-    endif()
-    math(EXPR place "${place} + 1")
-  endforeach()
-endfunction()
-
 # Makes the library caucus_FOLDER. Without sources it is a header-only library.
 # Usage: caucus_library(FOLDER [PUBLIC libs...] [PRIVATE libs...])
 function(caucus_library folder)
@@ -45,7 +17,6 @@ function(caucus_library folder)
   caucus_sources(sources ${folder})
   if(sources)
     add_library(caucus_${folder} STATIC ${sources})
-    caucus_group_sources(caucus_${folder} ${sources})
     target_include_directories(caucus_${folder} PUBLIC "${PROJECT_SOURCE_DIR}")
     target_link_libraries(caucus_${folder}
                           PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})

@@ -4,6 +4,7 @@
 # Folders whose library links CAF get CAUCUS_TEST_WITH_CAF=1 in the shared
 # tests/main.cpp, which then registers our message types.
 enable_testing()
+add_custom_target(unit_tests) # builds all programs FOLDER_test
 
 # Each sanitizer reads its own variable and ignores the others.
 # The thread sanitizer cannot see the atomics of librocksdb, libstdc++ and
@@ -37,7 +38,7 @@ function(caucus_tests folder main)
     return()
   endif()
   add_executable(${folder}_test ${sources})
-  caucus_group_sources(${folder}_test ${sources})
+  add_dependencies(unit_tests ${folder}_test)
   target_link_libraries(${folder}_test PRIVATE ${main} caucus_${folder} ${ARGN})
   # Tests are long and run once, so compiling them costs more than running them.
   target_compile_options(${folder}_test PRIVATE -Og)
@@ -75,6 +76,9 @@ function(caucus_fuzz_programs)
     target_link_libraries(${name} PRIVATE caucus_net caucus_storage caucus_auth
                                           caucus_cluster caucus_replication)
     add_dependencies(fuzz_programs ${name})
+  endforeach()
+  foreach(name json_compare_fuzz cbor_compare_fuzz)
+    target_link_libraries(${name} PRIVATE nlohmann_json::nlohmann_json)
   endforeach()
   target_link_libraries(import_fuzz PRIVATE caucus_cli)
   target_link_libraries(zip_fuzz PRIVATE caucus_cli)

@@ -1,7 +1,7 @@
 // Keys that sign and encrypt, by OpenSSL.
 #include "push/keys.hpp"
 
-#include "support/base64url.hpp"
+#include "support/encoding.hpp"
 #include "support/freed_by.hpp"
 
 #include <openssl/bn.h>

@@ -2,7 +2,7 @@
 #include "push/request_maker.hpp"
 
 #include "push/web_push.hpp"
-#include "support/base64url.hpp"
+#include "support/encoding.hpp"
 #include "support/text.hpp"
 
 #include <nlohmann/json.hpp>

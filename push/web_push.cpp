@@ -1,7 +1,7 @@
 // Encrypts notifications for browsers, and signs the requests.
 #include "push/web_push.hpp"
 
-#include "support/base64url.hpp"
+#include "support/encoding.hpp"
 
 #include <nlohmann/json.hpp>
 

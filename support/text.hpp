@@ -1,4 +1,4 @@
-// Reads numbers and parts of a text, and writes bytes as hexadecimal digits.
+// Reads numbers and parts of a text.
 #pragma once
 
 #include <algorithm>
@@ -50,16 +50,6 @@ inline std::string_view take_part(std::string_view& text,
   return std::ranges::all_of(text, [](char c) {
     return is_letter_or_digit(c) || c == '.' || c == '_' || c == '-';
   });
-}
-
-[[nodiscard]] inline std::string to_hex(std::string_view bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string out;
-  for (const unsigned char byte : bytes) {
-    out += digits[byte >> 4];
-    out += digits[byte & 15];
-  }
-  return out;
 }
 
 /// Removes the blanks around an element of a header's list.

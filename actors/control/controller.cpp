@@ -1,5 +1,4 @@
 // Manages the cluster's nodes, its service keys and the placement of shards.
-// long: one actor, whose duties all read and change the cluster map.
 #include "actors/control/controller.hpp"
 
 #include "actors/control/node_reports.hpp"

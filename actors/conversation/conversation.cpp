@@ -1,6 +1,5 @@
 // The actor of one conversation: loads it from disk, puts what its members do
 // in order, tells them, and ends when it is idle.
-// long: one class, with a part for each kind of command.
 #include "actors/conversation/conversation.hpp"
 
 #include "actors/conversation/call_deadlines.hpp"

@@ -3,8 +3,8 @@
 
 #include "actors/feed/feed_merge.hpp"
 #include "model/limits/feed.hpp"
-#include "support/base64url.hpp"
 #include "support/codec.hpp"
+#include "support/encoding.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -54,10 +54,10 @@ errc read_cursor(std::string_view text, cluster_id cluster,
     return errc::none;
   if (text.front() == '@')
     return read_time(text.substr(1), into);
-  std::string bytes;
-  if (!from_base64url(text, bytes))
+  const auto bytes = from_base64url(text);
+  if (!bytes)
     return errc::bad_request;
-  decoder from{bytes};
+  decoder from{*bytes};
   std::uint8_t version = 0;
   cluster_id made_by;
   from.get(version);

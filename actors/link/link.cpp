@@ -1,5 +1,4 @@
 // The link, which carries messages to another node.
-// long: one actor, whose parts all work on the state of the current epoch.
 #include "actors/link/link.hpp"
 
 #include "actors/link/link_heads.hpp"

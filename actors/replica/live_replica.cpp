@@ -1,5 +1,4 @@
 // One shard's replica on this node.
-// long: one class, whose parts all drive the same Raft server.
 #include "actors/replica/live_replica.hpp"
 
 #include "actors/messages/type_ids.hpp"

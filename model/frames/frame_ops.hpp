@@ -1,5 +1,4 @@
 // The commands that clients send (protocol.md), as structs.
-// long: one list, in which each command has its fields, rules and price.
 //
 // Each struct says what its commands are (model/frames/declaration.hpp) and
 // what they cost (model/frames/cost.hpp). Without both it does not compile.

@@ -3,7 +3,7 @@
 
 #include "net/encoding/utf8.hpp"
 #include "net/protocol/frame_codec.hpp"
-#include "support/base64url.hpp"
+#include "support/encoding.hpp"
 
 #include <algorithm>
 #include <map>
@@ -332,11 +332,10 @@ std::string field_reader::hex(std::string_view name, std::size_t bytes_max) {
 }
 
 std::string field_reader::base64url(std::string_view name, std::size_t count) {
-  std::string result;
-  if (!from_base64url(text(name, limits::frame_bytes_max), result)
-      || result.size() != count)
+  auto bytes = from_base64url(text(name, limits::frame_bytes_max));
+  if (!bytes || bytes->size() != count)
     wrong(name, "is not " + std::to_string(count) + " bytes in base64url");
-  return result;
+  return std::move(bytes).value_or("");
 }
 
 } // namespace caucus::net

@@ -72,10 +72,10 @@ LIBRARIES = {
     "nlohmann/json_fwd.hpp": ({"cli"}, ANYWHERE),  # declares only names
     "rocksdb": ({"storage"}, {".cpp"}),
     "sodium": ({"auth"}, NOT_IN_HEADERS),
-    "sodium.h": ({"auth"}, NOT_IN_HEADERS),
+    "sodium.h": ({"support", "auth"}, NOT_IN_HEADERS),
     "jwt.h": ({"auth"}, NOT_IN_HEADERS),
     "curses.h": ({"cli"}, {".cpp"}),
-    "curl": ({"push"}, {".cpp"}),
+    "curl": ({"push", "cli"}, {".cpp"}),
     "hiredis": ({"redis", "cli"}, {".cpp"}),
     "openssl": ({"auth", "net", "push", "actors"}, NOT_IN_HEADERS),
     "raft.h": ({"replication"}, {".c", ".h"}),

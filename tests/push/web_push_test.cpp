@@ -1,7 +1,7 @@
 // Tests the encryption of messages to browsers.
 #include "push/keys.hpp"
 #include "push/web_push.hpp"
-#include "support/base64url.hpp"
+#include "support/encoding.hpp"
 
 #include <doctest/doctest.h>
 
