@@ -168,7 +168,7 @@ struct feed_progress {
   shard_id shard;
   feed_position begin = 0; // where the reader began
   feed_position next = 0;  // every event before it is in `events`, or has no
-                          // type that was asked for
+                           // type that was asked for
   feed_bounds bounds{};
 };
 
