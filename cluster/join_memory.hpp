@@ -21,7 +21,7 @@ public:
   [[nodiscard]] std::optional<apply_result>
   find(std::uint64_t attempt, std::optional<node_id> wanted) const {
     if (const auto i = admitted_.find(attempt); i != admitted_.end())
-      return apply_result{.node = i->second};
+      return apply_result{.content = admission_result{i->second}};
     if (refused_.contains({attempt, wanted}))
       return apply_result{.error = errc::node_taken};
     return std::nullopt;
@@ -29,8 +29,9 @@ public:
 
   void keep(std::uint64_t attempt, std::optional<node_id> wanted,
             const apply_result& said) {
-    if (said.error == errc::none && attempt != 0) {
-      admitted_[attempt] = said.node; // at most one for each node number
+    if (const auto* admitted = said.as<admission_result>();
+        admitted != nullptr && attempt != 0) {
+      admitted_[attempt] = admitted->node; // at most one for each node number
     } else if (said.error == errc::node_taken) {
       if (refused_.size() >= limits::node_count_max)
         refused_.clear(); // the control group decides about each once more

@@ -21,6 +21,8 @@ template <class V>
 large_variant<V>::~large_variant() = default;
 
 template struct large_variant<command::base>;
+template struct large_variant<entry_content::base>;
+template struct large_variant<result_content::base>;
 template struct large_variant<frame::event::base>;
 template struct large_variant<frame::op::base>;
 template struct large_variant<frame::reply::base>;

@@ -1,4 +1,4 @@
-// Messages, conversations, members and users, as they are stored. New fields go
+// Conversations, members and users, as they are stored. New fields go
 // at the end and have a default, and no field is ever removed, reordered or
 // given another meaning (support/codec.hpp).
 #pragma once
@@ -6,7 +6,6 @@
 #include "model/ids.hpp"
 #include "model/key_grant.hpp"
 #include "model/time.hpp"
-#include "support/version_marks.hpp"
 
 #include <memory>
 #include <optional>
@@ -32,34 +31,6 @@ name_in(const std::string_view (&names)[Count], Enum value) noexcept {
 /// Immutable bytes that several owners share without a copy.
 using shared_bytes = std::shared_ptr<const std::string>;
 
-/// The kind of an entry in a conversation's log. Numbers are on disk: never
-/// renumber.
-enum class message_kind : std::uint8_t {
-  message = 1,
-  edited = 2,          // `target` has another body
-  deleted = 3,         // `target` has lost its body
-  reaction = 4,        // `from` put `text` on `target`, or took it off
-  members_added = 5,   // `users` were added, or `from` joined
-  members_removed = 6, // `users` were removed, or `from` left
-  roles = 7,           // `users` now have `role`
-  updated = 8,         // the title changed, or who may join
-  pinned = 9,          // `from` pinned `target`, or took the pin off
-  first = message,
-  last = pinned,
-};
-
-constexpr auto added_values(message_kind) {
-  return std::array{added_value{message_kind::pinned, 2}};
-}
-
-/// Who put the same reaction on a message, in name order.
-struct reaction_row {
-  std::string text{};
-  std::vector<user_id> users{};
-
-  bool operator==(const reaction_row&) const = default;
-};
-
 /// What a member may do. Numbers are on disk: never renumber.
 enum class member_role : std::uint8_t {
   owner = 1,
@@ -67,49 +38,6 @@ enum class member_role : std::uint8_t {
   member = 3,
   first = owner,
   last = member,
-};
-
-/// An entry of a conversation's log. `kind` decides which of the fields have a
-/// meaning.
-struct stored_message {
-  message_seq seq{};
-  message_id id{};
-  user_id from{};
-  /// `message`: the client's own id.
-  std::string cid{};
-  /// `message`: the client's JSON object, byte for byte; empty: deleted.
-  /// `edited`: empty on disk; readers get the target's current body here.
-  /// `updated`: the conversation's `data`; empty: none.
-  std::string body{};
-  std::vector<user_id> mentions{};
-  message_kind kind = message_kind::message;
-  /// The number of entries of kind `message` so far, including this one.
-  std::uint64_t ordinal = 0;
-
-  // -- `message` only: what happened to it later
-  /// The id of the newest edit or of the deletion; 0: neither.
-  message_id changed{};
-  std::vector<reaction_row> reactions{};
-
-  // -- the other kinds
-  message_seq target{};
-  /// `reaction`: the reaction. `updated`: the title.
-  std::string text{};
-  /// `reaction`, `pinned`: added, not removed. `updated`: anybody may join.
-  /// `message`: imported, so it never counts as unread and has no `ordinal` of
-  /// its own.
-  bool on = false;
-  std::vector<user_id> users{};
-  member_role role = member_role::member;
-
-  // -- wall clock, if the id's time is too far from it (`snowflake::told_time`)
-  unix_ms ts = 0;         // belongs to `id`
-  unix_ms changed_ts = 0; // belongs to `changed`
-
-  [[nodiscard]] bool is_message() const noexcept {
-    return kind == message_kind::message;
-  }
-  bool operator==(const stored_message&) const = default;
 };
 
 /// The kind of a conversation.
@@ -173,7 +101,7 @@ struct member_row {
   member_role role = member_role::member;
   message_seq delivered{};
   message_seq read{};
-  /// The number of entries of kind `message` up to `read`. The rest is unread.
+  /// The `ordinal` of the entry at `read`. Later messages are unread.
   std::uint64_t read_ordinal = 0;
   /// The marks that others see, if the member was invisible when they moved.
   std::optional<mark_pair> shown{};
@@ -198,7 +126,7 @@ struct conversation_row {
   std::uint32_t owner_count = 0;
   /// Anybody may join, and every member may add others.
   bool open = false;
-  /// The number of entries of kind `message`, and the seq of the newest one.
+  /// The newest entry's `ordinal`, and the seq of the newest message.
   std::uint64_t ordinal = 0;
   message_seq last_message{};
   /// Members who can be reached by push.

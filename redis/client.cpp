@@ -266,8 +266,6 @@ private:
   }
 
   void on(rid_type rid, const frame::msg_history& wanted) {
-    if (wanted.pinned)
-      return fail(rid, errc::unknown_op);
     ask(rid, load::page, script_page,
         {room_of(wanted.conv), text_of(wanted.after), text_of(wanted.before),
          text_of(wanted.limit, limits::history_page_default)},
@@ -293,11 +291,12 @@ private:
 
   // -- rooms and people -------------------------------------------------------
 
-  void on(rid_type rid, const frame::mark_set& mark) {
-    if (!mark.read && !rid)
-      return; // clients report each message, and expect no answer
-    if (!mark.read)
-      return fail(rid, errc::unknown_op);
+  void on(rid_type rid, const frame::mark_delivered&) {
+    if (rid) // clients report each message, and expect no answer
+      fail(rid, errc::unknown_op);
+  }
+
+  void on(rid_type rid, const frame::mark_read& mark) {
     change(rid, script_mark, {room_of(mark.conv), text_of(mark.seq)});
   }
 

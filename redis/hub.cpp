@@ -130,7 +130,7 @@ void hub::on_message(field_reader& in, const std::string& text) {
     return;
   const auto conv = conv_of(room);
   auto message = read_message(text, seq, ms_of(score));
-  tell(room, frame_of(frame::message_event{conv, std::move(message)},
+  tell(room, frame_of(frame::entry_event{conv, std::move(message)},
                       net::traffic::message, conv, seq));
 }
 

@@ -78,25 +78,26 @@ std::string write_message(const user_id& from, const frame::msg_send& message) {
   });
 }
 
-stored_message read_message(std::string_view json, message_seq seq,
-                            unix_ms ts) {
+conv_entry read_message(std::string_view json, message_seq seq, unix_ms ts) {
   auto in = field_reader::of_body(json);
-  stored_message out;
+  conv_entry out;
   out.seq = seq;
   out.id = message_id{seq.value()};
   out.ts = ts;
   out.ordinal = seq.value();
   out.from = user_id{in.opaque("user", limits::user_bytes_max, optional)};
-  out.cid = in.opaque("cid", limits::cid_bytes_max, optional);
-  out.body = in.has("body")
-               ? in.object("body", limits::body_bytes_max)
-               : text_body(in.opaque("msg", limits::body_bytes_max, optional));
+  auto& message = *out.as<message_entry>();
+  message.cid = in.opaque("cid", limits::cid_bytes_max, optional);
+  message.body
+    = in.has("body")
+        ? in.object("body", limits::body_bytes_max)
+        : text_body(in.opaque("msg", limits::body_bytes_max, optional));
   if (out.from.value().empty()) // not a message of a chat
     out.from = user_id{"unknown"};
-  if (out.cid.empty()) // other programs store none
-    out.cid = std::to_string(seq.value());
-  if (out.body.empty())
-    out.body = "{}";
+  if (message.cid.empty()) // other programs store none
+    message.cid = std::to_string(seq.value());
+  if (message.body.empty())
+    message.body = "{}";
   return out;
 }
 

@@ -45,8 +45,8 @@ using net::json_of;
                                         const frame::msg_send& message);
 
 /// Reads such a text, also one that another program has stored.
-[[nodiscard]] stored_message read_message(std::string_view json,
-                                          message_seq seq, unix_ms ts);
+[[nodiscard]] conv_entry read_message(std::string_view json, message_seq seq,
+                                      unix_ms ts);
 
 /// Reads the answer of `script_page`.
 [[nodiscard]] frame::history_page

@@ -342,9 +342,12 @@ private:
                  const auth::claims& who, const storage::credentials_row&) {
                  // An external issuer's clock may be ahead of ours. `max` makes
                  // sure that the token of this request is revoked, too.
-                 const end_tokens end{
-                   who.user, everywhere ? 0 : who.token.hash, who.expires_ms,
-                   std::max(services_->now(), who.token.issued_ms)};
+                 const auto now_ms
+                   = std::max(services_->now(), who.token.issued_ms);
+                 const auto end
+                   = everywhere ? command{end_all_tokens{who.user, now_ms}}
+                                : command{end_token{who.user, who.token.hash,
+                                                    who.expires_ms, now_ms}};
                  revoke(who.user, end, retry_kind::idempotent, done,
                         [done](const storage::credentials_row& row) {
                           done(account_success(row.user));

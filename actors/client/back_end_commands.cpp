@@ -55,7 +55,7 @@ void add_members(client_calls& client, command_ref ref, const person& by,
   const auto first = rest.end()
                      - static_cast<std::ptrdiff_t>(
                        std::min(rest.size(), limits::people_change_max));
-  frame::conv_people people{request.conv, {first, rest.end()}, true};
+  frame::conv_add people{request.conv, {first, rest.end()}};
   rest.erase(first, rest.end());
   change_group(client, ref, by, std::move(request), std::move(people));
 }

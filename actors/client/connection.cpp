@@ -229,6 +229,11 @@ private:
     return request.conv.value().empty() ? user.value() : request.conv.value();
   }
 
+  static std::string subject_of(const frame::presence_unwatch& request,
+                                const user_id& user) {
+    return request.conv.value().empty() ? user.value() : request.conv.value();
+  }
+
   /// Without a `cid`, no other command can know the new group's id.
   std::string subject_of(const frame::conv_create& request,
                          const user_id& user) const {
@@ -417,45 +422,46 @@ private:
   void on(command_ref ref, const person& by, frame::presence_watch& request) {
     if (!request.conv.value().empty())
       return watch_group(ref, by, std::move(request));
-    if (!request.on && request.users.empty())
-      watch_relay({}, false);
-    watch_users(ref, std::move(request));
-  }
-
-  /// Adds users to the watched ones, or removes them. The relay of this thread
-  /// sees all presence events anyway, so no shard needs to know who watches.
-  void watch_users(command_ref ref, frame::presence_watch request) {
     request.users = sorted_unique(std::move(request.users));
-    const auto& asked = request.users;
-    const auto before = watched_ ? *watched_ : std::vector<user_id>{};
-    std::vector<user_id> users;
-    if (request.on)
-      std::ranges::set_union(before, asked, std::back_inserter(users));
-    else if (!asked.empty()) // without names, `presence.unwatch` removes all
-      std::ranges::set_difference(before, asked, std::back_inserter(users));
+    auto users = request.users;
+    if (watched_)
+      users.insert(users.end(), watched_->begin(), watched_->end());
+    users = sorted_unique(std::move(users));
     if (users.size() > limits::watches_max)
       return fail(ref,
                   {errc::too_large, "more users than a session may watch"});
+    watch_users(std::move(users));
+    call_user(ref, user_, std::move(request)); // answers their presence
+  }
+
+  void on(command_ref ref, const person&, frame::presence_unwatch& request) {
+    if (request.users.empty())
+      watch_relay(request.conv, false);
+    if (request.conv.value().empty()) {
+      std::vector<user_id> rest;
+      if (watched_ && !request.users.empty())
+        std::ranges::set_difference(*watched_, sorted_unique(request.users),
+                                    std::back_inserter(rest));
+      watch_users(std::move(rest));
+    }
+    answer(ref, frame::done{});
+  }
+
+  /// Replaces the watched users. The relay of this thread sees all presence
+  /// events anyway, so no shard needs to know who watches.
+  void watch_users(std::vector<user_id> users) {
     watched_
       = users.empty()
           ? nullptr
           : std::make_shared<const std::vector<user_id>>(std::move(users));
     self_->send(services_->relay, watch_list{watched_},
                 connection_actor{self_});
-    if (request.on)
-      call_user(ref, user_, std::move(request)); // answers their presence
-    else
-      answer(ref, frame::done{});
   }
 
   /// Asks the relay first. If the user is removed from the group while the
   /// conversation answers, the relay already knows which watch to end.
   void watch_group(command_ref ref, const person& by,
                    frame::presence_watch request) {
-    if (!request.on) {
-      watch_relay(request.conv, false);
-      return answer(ref, frame::done{});
-    }
     auto then = [this, ref, conv = request.conv](const frame::reply* reply,
                                                  const caf::error& why) {
       watch_relay(conv, reply != nullptr);

@@ -89,7 +89,8 @@ void write_details(const audit_fields& put, const frame::user_put& command) {
 }
 
 /// A device gets the user's messages. The rest of its URL may be a secret.
-void write_details(const audit_fields& put, const frame::push_set& command) {
+void write_details(const audit_fields& put,
+                   const frame::push_register& command) {
   if (const auto& target = command.device.target;
       target.find("://") != std::string::npos)
     put("host", host_in(target));

@@ -492,21 +492,22 @@ private:
       return answer_join(caller, result);
     // The node has joined before: `attempt` has shown that.
     auto known = result;
-    const auto* row = cluster::find_node(map_, known.node);
+    const auto node = result.as<admission_result>()->node;
+    const auto* row = cluster::find_node(map_, node);
     if (row != nullptr && row->state == node_state::removed)
       known.error = errc::node_removed;
     if (known.error != errc::none
         || (row != nullptr && row->cluster_address == request.cluster_address
             && row->client_url == request.client_url))
       return answer_join(caller, known);
-    write(
-      set_node_address{known.node, request.cluster_address, request.client_url},
-      [this, caller, known](const apply_result& moved) mutable {
-        known.fresh = moved.fresh;
-        known.error = moved.error == errc::node_not_found ? errc::node_removed
-                                                          : moved.error;
-        answer_join(caller, known);
-      });
+    write(set_node_address{node, request.cluster_address, request.client_url},
+          [this, caller, known](const apply_result& moved) mutable {
+            known.fresh = moved.fresh;
+            known.error = moved.error == errc::node_not_found
+                            ? errc::node_removed
+                            : moved.error;
+            answer_join(caller, known);
+          });
   }
 
   void answer_join(join_promise caller, const apply_result& result) {
@@ -515,8 +516,8 @@ private:
     if (result.error != errc::none)
       caller.deliver(described_error(result.error));
     else
-      caller.deliver(
-        join_answer{result.node, deps_.cluster, deps_.token_secret, map_});
+      caller.deliver(join_answer{result.as<admission_result>()->node,
+                                 deps_.cluster, deps_.token_secret, map_});
   }
 
   // -- addresses that nodes claim ---------------------------------------------

@@ -9,6 +9,7 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
+#include "model/conv_rules.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
@@ -43,7 +44,7 @@ frame::member_page page_of(const conv_id& conv, std::vector<member_row> members,
 /// Gives the id to the first message without one. True if all have one now.
 bool number_next(import_messages& command, message_id id) {
   auto& all = command.messages;
-  const auto next = std::ranges::find(all, message_id{}, &stored_message::id);
+  const auto next = std::ranges::find(all, message_id{}, &imported_message::id);
   if (next != all.end())
     next->id = id;
   return all.empty() || all.back().id != message_id{};
@@ -83,7 +84,6 @@ private:
   /// An entry on its way to the log. The id and the time come last.
   struct draft {
     caucus::command command{};
-    stored_message entry{}; // what members are told
     reply_promise promise{};
   };
 
@@ -171,9 +171,8 @@ private:
     if (call.privileged || cached_->member(call.user) != nullptr)
       return true;
     const auto& about = cached_->row();
-    if (const auto* people = std::get_if<frame::conv_people>(&call.op))
-      return people->add && people->members.empty() && about.open
-             && is_secret(conv_);
+    if (std::holds_alternative<frame::conv_join>(call.op))
+      return about.open && is_secret(conv_);
     return about.unannounced && std::holds_alternative<frame::msg_send>(call.op)
            && !peer_in(conv_, call.user).value().empty();
   }
@@ -194,11 +193,11 @@ private:
   void on(const conv_call& call, const Request& request,
           reply_promise promise) {
     if constexpr (adds_entry<Request>) {
-      add_entry(make_entry(call, request), std::move(promise));
+      add_entry(make_command(call, request), call.user, std::move(promise));
     } else {
       static_assert(
         site_of<Request> != runs_at::conversation || compound_command<Request>,
-        "this command needs a `make_entry`, or an overload of `on`");
+        "this command needs a `make_command`, or an overload of `on`");
       refuse(promise, errc::bad_request);
     }
   }
@@ -254,7 +253,13 @@ private:
 
   void send_event(const audience& receivers, const frame::event& event,
                   net::outgoing how, user_id except = {}) {
-    how.frame = std::make_shared<const std::string>(net::encode_event(event));
+    send_frame(receivers, net::encode_event(event), std::move(how),
+               std::move(except));
+  }
+
+  void send_frame(const audience& receivers, std::string json,
+                  net::outgoing how, user_id except = {}) {
+    how.frame = std::make_shared<const std::string>(std::move(json));
     fan_out frame{
       .content = {std::move(how)}, .except = std::move(except), .by = origin_};
     for (const auto& list : receivers) {
@@ -345,23 +350,30 @@ private:
 
   // -- history, members, marks, typing ----------------------------------------
 
+  /// The reader answers.
+  void pass_to_reader(read_history query, reply_promise promise) {
+    --pending_;
+    promise.delegate(services_->reader(), std::move(query));
+  }
+
+  void on(const conv_call& call, const frame::conv_pins& request,
+          reply_promise promise) {
+    pass_to_reader({call.user, request, call.by, call.privileged}, promise);
+  }
+
   void on(const conv_call& call, const frame::msg_history& request,
           reply_promise promise) {
-    auto read = [this, promise,
-                 query = read_history{call.user, request, call.by,
-                                      call.privileged}]() mutable {
-      --pending_; // the reader answers
-      promise.delegate(services_->reader(), std::move(query));
-    };
+    read_history query{call.user, request, call.by, call.privileged};
     if (!request.linearizable)
-      return read();
+      return pass_to_reader(std::move(query), promise);
     // Only the real leader can commit. A leader that was cut off waits here.
     start_deadline(promise);
     const auto shard = shard_of(conv_);
     self_
       ->request(services_->replicas.at(shard.value()), caf::infinite,
                 read_barrier{shard})
-      .then([read](const apply_result&) mutable { read(); },
+      .then([this, query,
+             promise](const apply_result&) { pass_to_reader(query, promise); },
             [this, promise](const caf::error& why) {
               refuse(promise, outcome_of(why));
             });
@@ -392,39 +404,54 @@ private:
         });
   }
 
-  void on(const conv_call& call, const frame::mark_set& request,
+  void on(const conv_call& call, const frame::mark_delivered& request,
           reply_promise promise) {
-    const auto marks = cached_->wanted(request);
-    if (!cached_->moves(call.user, marks, call.hidden)) {
-      finish(promise, frame::done{});
-      return;
-    }
+    propose_marks(call, {.delivered = request.seq}, std::move(promise));
+  }
+
+  void on(const conv_call& call, const frame::mark_read& request,
+          reply_promise promise) {
+    propose_marks(call, {.read = request.seq}, std::move(promise));
+  }
+
+  /// Tries the marks on a copy of the member's row. So a mark that changes
+  /// nothing stays out of the log, and none passes a message that the member
+  /// cannot have seen yet.
+  void propose_marks(const conv_call& call, mark_pair wanted,
+                     reply_promise promise) {
+    const auto* member = cached_->member(call.user);
+    auto tried = member != nullptr ? *member : member_row{};
+    if (member == nullptr
+        || !advance_marks(tried, wanted, cached_->head(), call.hidden))
+      return finish(promise, frame::done{});
     start_deadline(promise);
     commit(
-      advance_mark{conv_, call.user, marks.delivered, marks.read, call.hidden},
-      [this, user = call.user, hidden = call.hidden,
-       promise](const apply_result& result) {
-        finish_mark(user, hidden, result, promise);
+      advance_mark{conv_, call.user, tried.delivered, tried.read, call.hidden},
+      [this, hidden = call.hidden, promise](const apply_result& result) {
+        finish_mark(hidden, result, promise);
       });
   }
 
-  void finish_mark(const user_id& user, bool hidden, const apply_result& result,
+  void finish_mark(bool hidden, const apply_result& result,
                    reply_promise promise) {
     if (!is_committed(result, promise))
       return;
-    cached_->advanced(user, {result.delivered, result.read}, hidden);
     finish(promise, frame::done{});
-    if (!result.fresh)
+    const auto* changes = result.as<conv_changes>();
+    if (changes == nullptr)
       return;
+    cached_->update(*changes);
+    const auto& member = changes->members.front();
     // Large groups have no read receipts. Marks of an invisible user stay
     // hidden, because they would reveal that the user is online.
     const auto receivers
       = cached_->is_small() && !hidden
           ? cached_->everyone()
-          : std::make_shared<const std::vector<user_id>>(1, user);
-    send_event({receivers},
-               frame::mark_event{conv_, user, result.delivered, result.read},
-               ephemeral("mark", user));
+          : std::make_shared<const std::vector<user_id>>(1, member.user);
+    send_event(
+      {receivers},
+      frame::mark_event{conv_, member.user, member.delivered, member.read},
+      ephemeral("mark", member.user));
   }
 
   void on(const conv_call& call, const frame::typing_set& request,
@@ -454,19 +481,17 @@ private:
   // -- entries of the log -----------------------------------------------------
   // Adds what members write or change, and tells all members after the commit.
 
-  void add_entry(new_entry entry, reply_promise promise) {
+  void add_entry(caucus::command command, const user_id& caller,
+                 reply_promise promise) {
     start_deadline(promise);
     find_users newcomers;
-    if (const auto* people = std::get_if<change_people>(&entry.command);
-        people != nullptr && people->add) {
+    if (const auto* people = std::get_if<add_people>(&command)) {
       newcomers = {people->users, adder_of(*people)};
       std::erase_if(newcomers.users, [this](const user_id& user) {
         return cached_->member(user) != nullptr;
       });
     }
-    auto made = std::make_shared<draft>(std::move(entry.command),
-                                        std::move(entry.entry), promise);
-    const auto& caller = made->entry.from;
+    auto made = std::make_shared<draft>(std::move(command), promise);
     check_users(std::move(newcomers), caller, promise, [this, made] {
       drafts_.push_back(made);
       propose_drafts();
@@ -494,7 +519,6 @@ private:
 
   void propose(const std::shared_ptr<draft>& made, message_id id) {
     const auto ts = snowflake::ts_beside(id, services_->now());
-    made->entry.id = id;
     std::visit(
       [id, ts](auto& command) {
         if constexpr (requires { command.id, command.ts; }) {
@@ -534,100 +558,73 @@ private:
   }
 
   /// Answers the caller and tells the members, after the commit.
-  void finish_draft(draft& made, const apply_result& result) {
+  void finish_draft(const draft& made, const apply_result& result) {
     if (!is_committed(result, made.promise))
       return;
-    if (std::holds_alternative<import_messages>(made.command))
-      return finish_import(made, result);
-    auto& entry = made.entry;
-    entry.seq = result.seq;
-    entry.ts = result.ts;
-    if (!result.fresh) { // a retry, or nothing to change: nobody is told
-      entry.id = result.id;
-      finish(made.promise, reply_of(entry, result));
-      return;
-    }
-    if (entry.is_message()) {
-      finish(made.promise, reply_of(entry, result));
-      if (!result.users.empty())
-        admit_peer(result);
-      cached_->entered(entry);
-    } else {
-      if (const auto* change
-          = std::get_if<update_conversation>(&made.command)) {
-        entry.text = change->title.value_or(cached_->row().title);
-        entry.on = change->open.value_or(cached_->row().open);
-        entry.body = change->data.value_or(cached_->row().data);
-      }
-      if (!result.users.empty())
-        entry.users = result.users;
-      cached_->entered(entry);
-      answer_change(made, reply_of(entry, result));
-    }
-    tell_entry(std::move(entry));
+    if (const auto* written = result.as<entry_result>())
+      return finish_entry(made, *written, result.units);
+    if (const auto* imported = result.as<import_result>())
+      return finish_import(made, *imported);
+    // A retry, or there was nothing to change: nobody is told.
+    const auto* first = result.as<duplicate_result>();
+    finish(made.promise,
+           frame::with_units(
+             reply_of(made, first != nullptr ? *first : duplicate_result{}),
+             result.units));
+  }
+
+  /// `entry` is a conv_entry, or says which one the first try has made.
+  [[nodiscard]] frame::reply reply_of(const draft& made,
+                                      const auto& entry) const {
+    if (std::holds_alternative<append_message>(made.command))
+      return frame::msg_sent{conv_, entry.seq, entry.id, entry.ts};
+    return frame::entry_made{conv_, entry.seq, entry.id, entry.ts};
+  }
+
+  /// Removed members are told, too. A caller who joins or leaves gets the
+  /// answer after the caller's own list has changed.
+  void finish_entry(const draft& made, const entry_result& written,
+                    std::uint32_t units) {
+    const auto& [entry, changes] = written;
+    auto newcomers = cached_->update(written);
+    auto reply = frame::with_units(
+      reply_of(made, entry),
+      units + cached_->row().member_count / people_per_unit);
+    const auto is_caller = [&written](const std::vector<user_id>& users) {
+      return users.size() == 1 && users.front() == written.entry.from;
+    };
+    const auto* adds = std::get_if<add_people>(&made.command);
+    if (adds != nullptr ? is_caller(newcomers) : is_caller(changes.removed))
+      link_caller(
+        entry.from,
+        membership_after(conv_, entry,
+                         adds != nullptr ? adder_of(*adds) : user_id{}),
+        made.promise, std::move(reply));
+    else
+      finish(made.promise, std::move(reply));
+    welcome(std::move(newcomers));
+    auto receivers = cached_->audience();
+    if (!changes.removed.empty())
+      receivers.push_back(
+        std::make_shared<const std::vector<user_id>>(changes.removed));
+    send_frame(receivers, net::encode_event(conv_, entry), ordered(entry.seq));
   }
 
   /// Members hear only the new head. Their clients load what they need.
-  void finish_import(draft& made, const apply_result& result) {
-    finish(made.promise, frame::import_done{conv_, result.added});
-    if (!result.users.empty())
-      admit_peer(result);
-    if (!result.fresh)
-      return;
-    // Without an author, because nobody's marks move.
-    cached_->entered({.seq = result.seq, .id = made.entry.id});
-    send_event(cached_->audience(), frame::heads_event{{{conv_, result.seq}}},
-               ordered(result.seq));
+  void finish_import(const draft& made, const import_result& imported) {
+    finish(made.promise, frame::import_done{conv_, imported.added});
+    welcome(cached_->update(imported.changes));
+    if (const auto head = cached_->head(); imported.added > 0)
+      send_event(cached_->audience(), frame::heads_event{{{conv_, head}}},
+                 ordered(head));
   }
 
-  [[nodiscard]] frame::reply reply_of(const stored_message& entry,
-                                      const apply_result& result) const {
-    const auto told = result.fresh ? cached_->row().member_count : 0;
-    const auto units = result.units + told / people_per_unit;
-    if (entry.is_message())
-      return frame::with_units(
-        frame::msg_sent{conv_, entry.seq, entry.id, entry.ts}, units);
-    return frame::with_units(
-      frame::entry_made{conv_, entry.seq, entry.id, entry.ts}, units);
-  }
-
-  /// If the caller joins or leaves, updates the caller's list first.
-  void answer_change(const draft& made, frame::reply reply) {
-    const auto& entry = made.entry;
-    const auto* people = std::get_if<change_people>(&made.command);
-    if (people != nullptr && entry.users == std::vector{entry.from})
-      link_caller(entry.from,
-                  {.conv = conv_,
-                   .kind = conv_kind::group,
-                   .since_ms = services_->now(),
-                   .version = entry.seq,
-                   .gone = !people->add,
-                   .adder = adder_of(*people)},
-                  made.promise, std::move(reply));
-    else
-      finish(made.promise, std::move(reply));
-  }
-
-  /// The first message of a direct conversation adds the other person, who is
-  /// told of the conversation before the message.
-  void admit_peer(const apply_result& first) {
-    cached_->admit(first.users);
-    send_event({std::make_shared<const std::vector<user_id>>(first.users)},
-               added_event(), ordered(first.seq));
-  }
-
-  /// Removed members are told, too. New ones first hear what they have joined.
-  void tell_entry(stored_message entry) {
-    const auto how = ordered(entry.seq);
-    const auto changed = [&entry] {
-      return std::make_shared<const std::vector<user_id>>(entry.users);
-    };
-    auto receivers = cached_->audience();
-    if (entry.kind == message_kind::members_added)
-      send_event({changed()}, added_event(), how);
-    else if (entry.kind == message_kind::members_removed)
-      receivers.push_back(changed());
-    send_event(receivers, frame::message_event{conv_, std::move(entry)}, how);
+  /// New members hear of the conversation before the entry that has added them.
+  void welcome(std::vector<user_id> newcomers) {
+    if (!newcomers.empty())
+      send_event(
+        {std::make_shared<const std::vector<user_id>>(std::move(newcomers))},
+        added_event(), ordered(cached_->head()));
   }
 
   // -- conv.create ------------------------------------------------------------
@@ -670,7 +667,7 @@ private:
                   commit(command,
                          [this, command, promise](const apply_result& made) {
                            if (is_committed(made, promise))
-                             load_created(command, made.fresh, promise);
+                             cache_created(command, made, promise);
                          });
                 });
   }
@@ -684,19 +681,20 @@ private:
     return is_for_others ? people.front() : call.user;
   }
 
-  /// Reads members and roles from disk, whoever created the conversation.
-  void load_created(const create_conversation& command, bool fresh,
-                    reply_promise promise) {
-    if (cached_) // another call created it at the same time
-      return finish_create(command, fresh, promise);
-    ask(services_->reader(), read_conversation{conv_}, promise,
-        [this, command, fresh, promise](const conv_snapshot& found) {
-          if (!cached_ && !found.row) // committed, but not on disk
-            return refuse(promise, errc::internal);
-          if (!cached_)
-            cached_.emplace(*found.row, found.members);
-          finish_create(command, fresh, promise);
-        });
+  /// Only a new conversation comes with its row. If one exists that this actor
+  /// has not found on disk, the next try starts an actor that does.
+  void cache_created(const create_conversation& command,
+                     const apply_result& result, reply_promise promise) {
+    const auto* changes = result.as<conv_changes>();
+    if (changes != nullptr && changes->row)
+      cached_.emplace(*changes->row, changes->members);
+    if (!cached_) {
+      refuse(promise, errc::unavailable);
+      return abandon_state();
+    }
+    if (changes != nullptr && !changes->row)
+      cached_->update(*changes);
+    finish_create(command, result.fresh, promise);
   }
 
   /// Tells the members of a new conversation before any of its messages, but
@@ -705,8 +703,6 @@ private:
                      reply_promise promise) {
     const auto& caller = command.creator;
     const bool direct = cached_->is_direct();
-    if (direct)
-      cached_->admit({caller});
     if (fresh) {
       auto event = added_event();
       event.conv.creator = caller; // even if the other one created it first
@@ -718,19 +714,10 @@ private:
     }
     if (cached_->member(caller) == nullptr)
       return finish(promise, frame::conv_created{conv_, fresh});
-    // The same membership as the store makes. `peer` is the other person. It is
-    // the caller in notes to oneself, and until somebody has written.
     const auto& row = cached_->row();
-    membership_row membership{.conv = conv_,
-                              .kind = row.kind,
-                              .since_ms
-                              = fresh ? command.now_ms : row.created_ms,
-                              .version = row.start,
-                              .adder = command.adder};
-    if (direct)
-      membership.peer = row.unannounced ? caller : peer_in(conv_, caller);
-    link_caller(caller, std::move(membership), promise,
-                frame::conv_created{conv_, fresh});
+    const auto since_ms = fresh ? command.now_ms : row.created_ms;
+    link_caller(caller, first_membership(row, caller, since_ms, command.adder),
+                promise, frame::conv_created{conv_, fresh});
   }
 
   conversation_actor::pointer self_;

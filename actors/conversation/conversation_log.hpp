@@ -2,18 +2,17 @@
 // how far each member has read.
 #pragma once
 
-#include "model/frames/frame.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "model/log/apply_result.hpp"
 #include "model/message.hpp"
 
 #include <algorithm>
 
 namespace caucus {
 
-/// A conversation as of the last commit that its actor has seen. The actor
-/// reports what was committed, and asks who may do what. The store makes the
-/// final checks, and gives a message its `seq`. Plain class.
+/// A conversation as of the last commit that its actor has seen. It copies the
+/// rows that apply returns, and knows no rule of its own. Plain class.
 class conversation_log {
 public:
   using people = std::shared_ptr<const std::vector<user_id>>;
@@ -21,11 +20,10 @@ public:
   /// `members` must be sorted by name.
   conversation_log(conversation_row row, std::vector<member_row> members)
     : row_(std::move(row)), members_(std::move(members)), floor_(row_.last_id) {
-    row_.member_count = static_cast<std::uint32_t>(members_.size());
-    count_owners();
     list_people();
   }
 
+  /// Ordinary messages keep only its `head` and `last_id` up to date.
   [[nodiscard]] const conversation_row& row() const noexcept { return row_; }
 
   [[nodiscard]] message_seq head() const noexcept { return row_.head; }
@@ -98,73 +96,37 @@ public:
   /// Call this when a message gets an id, even if it is never committed.
   void issued(message_id id) noexcept { floor_ = std::max(floor_, id); }
 
-  // -- marks ------------------------------------------------------------------
-  // A mark is how far a member has received or read the conversation.
+  // -- what was committed -----------------------------------------------------
+  // Call these in the order of the log. They return who is a new member.
 
-  using marks = mark_pair;
-
-  /// The marks that the command asks for, but never beyond the head.
-  [[nodiscard]] marks wanted(const frame::mark_set& request) const noexcept {
-    const auto seq = std::min(request.seq, row_.head);
-    return {seq, request.read ? seq : message_seq{}};
-  }
-
-  /// Whether `target` changes the marks of `user`. Only members have marks.
-  /// Others see `hidden` marks only together with the next one that is not
-  /// hidden.
-  [[nodiscard]] bool moves(const user_id& user, const marks& target,
-                           bool hidden = false) const {
-    const auto* row = member(user);
-    return row != nullptr
-           && (target.delivered > row->delivered || target.read > row->read
-               || (row->shown && !hidden));
-  }
-
-  /// Stores committed marks. They only move forward.
-  void advanced(const user_id& user, const marks& target, bool hidden = false) {
-    auto* row = find(user);
-    if (row == nullptr)
-      return;
-    if (!hidden)
-      row->shown.reset();
-    else if (!row->shown)
-      row->shown = mark_pair{row->delivered, row->read};
-    row->read = std::max(row->read, target.read);
-    row->delivered = std::max({row->delivered, target.delivered, row->read});
-  }
-
-  // -- entries that were committed --------------------------------------------
-  // Call these in the order of `seq`.
-
-  /// Moves the head. A message also moves its sender's marks, other entries
-  /// change members, roles or the group's title.
-  void entered(const stored_message& entry) {
-    row_.head = std::max(row_.head, entry.seq);
-    row_.last_id = std::max(row_.last_id, entry.id);
-    issued(entry.id);
-    switch (entry.kind) {
-      case message_kind::message:
-        row_.unannounced = false;
-        advanced(entry.from, {entry.seq, entry.seq});
-        break;
-      case message_kind::members_added: add(entry); break;
-      case message_kind::members_removed: remove(entry); break;
-      case message_kind::roles: set_roles(entry); break;
-      case message_kind::updated:
-        row_.title = entry.text;
-        row_.open = entry.on;
-        row_.data = entry.body;
-        break;
-      default: break; // about messages, which are not kept here
+  std::vector<user_id> update(const conv_changes& changes) {
+    if (changes.row)
+      row_ = *changes.row;
+    std::vector<user_id> newcomers;
+    for (const auto& changed : changes.members) {
+      if (auto* known = find(changed.user)) {
+        *known = changed;
+      } else {
+        insert(members_, changed);
+        newcomers.push_back(changed.user);
+      }
     }
+    if (!newcomers.empty())
+      list_newcomers(newcomers);
+    if (!changes.removed.empty()) {
+      std::erase_if(members_, [&changes](const member_row& row) {
+        return std::ranges::binary_search(changes.removed, row.user);
+      });
+      list_people();
+    }
+    return newcomers;
   }
 
-  /// Adds members to a direct conversation.
-  void admit(const std::vector<user_id>& users) {
-    for (const auto& user : users)
-      if (member(user) == nullptr)
-        insert(members_, {.user = user});
-    list_people();
+  std::vector<user_id> update(const entry_result& written) {
+    auto newcomers = update(written.changes);
+    row_.head = written.entry.seq;
+    row_.last_id = std::max(row_.last_id, written.entry.id);
+    return newcomers;
   }
 
 private:
@@ -179,23 +141,10 @@ private:
     return const_cast<member_row*>(member(user));
   }
 
-  /// As in the store, the first user to join an empty group becomes its owner.
-  void add(const stored_message& entry) {
+  void list_newcomers(const std::vector<user_id>& users) {
     auto late = latecomers_ ? *latecomers_ : std::vector<user_id>{};
-    for (const auto& user : entry.users) {
-      if (member(user) != nullptr)
-        continue;
-      member_row fresh{.user = user, .delivered = entry.seq, .read = entry.seq};
-      if (row_.member_count == 0 && !is_named(row_.conv)) {
-        fresh.role = member_role::owner;
-        ++row_.owner_count;
-      }
-      insert(members_, std::move(fresh));
-      ++row_.member_count;
+    for (const auto& user : users)
       late.insert(std::ranges::lower_bound(late, user), user);
-    }
-    if (late.empty())
-      return;
     if (everyone_->size() <= limits::small_group_members_max
         || late.size() > limits::latecomers_max) {
       list_people();
@@ -205,22 +154,6 @@ private:
     told_apart_ = 0;
   }
 
-  void remove(const stored_message& entry) {
-    std::erase_if(members_, [&](const member_row& row) {
-      return std::ranges::binary_search(entry.users, row.user);
-    });
-    count_owners();
-    row_.member_count = static_cast<std::uint32_t>(members_.size());
-    list_people();
-  }
-
-  void set_roles(const stored_message& entry) {
-    for (const auto& user : entry.users)
-      if (auto* row = find(user))
-        row->role = entry.role;
-    count_owners();
-  }
-
   void list_people() {
     std::vector<user_id> names;
     names.reserve(members_.size());
@@ -228,11 +161,6 @@ private:
       names.push_back(member.user);
     everyone_ = std::make_shared<const std::vector<user_id>>(std::move(names));
     latecomers_ = nullptr;
-  }
-
-  void count_owners() {
-    row_.owner_count = static_cast<std::uint32_t>(
-      std::ranges::count(members_, member_role::owner, &member_row::role));
   }
 
   conversation_row row_;

@@ -1,105 +1,95 @@
-// What each command of a member adds to the log, and what members are told.
+// Turns the commands of members that add an entry into commands of the log.
 // Permissions are checked when the entry is applied (storage/): only then are
 // the rows exactly as the earlier entries left them.
 #include "actors/conversation/entries.hpp"
 
 namespace caucus {
 
-new_entry make_entry(const conv_call& call, const frame::msg_send& request) {
-  return {append_message{.conv = call.conv,
-                         .from = call.user,
-                         .cid = request.cid,
-                         .body = request.body,
-                         .mentions = request.mentions,
-                         .privileged = call.privileged,
-                         .follows = call.follows},
-          {.from = call.user,
-           .cid = request.cid,
-           .body = request.body,
-           .mentions = request.mentions}};
-}
-
-new_entry make_entry(const conv_call& call, const frame::msg_edit& request) {
-  return {edit_message{.conv = call.conv,
-                       .from = call.user,
-                       .target = request.seq,
-                       .body = request.body,
-                       .cid = request.cid,
-                       .privileged = call.privileged},
-          {.from = call.user,
-           .body = request.body,
-           .kind = request.body.empty() ? message_kind::deleted
-                                        : message_kind::edited,
-           .target = request.seq}};
-}
-
-new_entry make_entry(const conv_call& call, const frame::msg_react& request) {
-  return {react_message{.conv = call.conv,
+command make_command(const conv_call& call, const frame::msg_send& request) {
+  return append_message{.conv = call.conv,
                         .from = call.user,
-                        .target = request.seq,
-                        .text = request.text,
-                        .on = request.on,
                         .cid = request.cid,
-                        .privileged = call.privileged},
-          {.from = call.user,
-           .kind = message_kind::reaction,
-           .target = request.seq,
-           .text = request.text,
-           .on = request.on}};
+                        .body = request.body,
+                        .mentions = request.mentions,
+                        .privileged = call.privileged,
+                        .follows = call.follows};
 }
 
-new_entry make_entry(const conv_call& call, const frame::msg_pin& request) {
-  return {pin_message{.conv = call.conv,
+command make_command(const conv_call& call, const frame::msg_edit& request) {
+  return edit_message{.conv = call.conv,
                       .from = call.user,
                       .target = request.seq,
-                      .on = request.on,
-                      .privileged = call.privileged},
-          {.from = call.user,
-           .kind = message_kind::pinned,
-           .target = request.seq,
-           .on = request.on}};
+                      .body = request.body,
+                      .cid = request.cid,
+                      .privileged = call.privileged};
 }
 
-new_entry make_entry(const conv_call& call, const frame::conv_people& request) {
-  auto users = request.members.empty() ? std::vector{call.user}
-                                       // joins or leaves
-                                       : sorted_unique(request.members);
-  return {change_people{.conv = call.conv,
+command make_command(const conv_call& call, const frame::msg_delete& request) {
+  return delete_message{.conv = call.conv,
                         .from = call.user,
-                        .users = std::move(users),
-                        .add = request.add,
-                        .privileged = call.privileged},
-          {.from = call.user,
-           .kind = request.add ? message_kind::members_added
-                               : message_kind::members_removed}};
+                        .target = request.seq,
+                        .privileged = call.privileged};
 }
 
-new_entry make_entry(const conv_call& call, const frame::conv_roles& request) {
-  const auto users = sorted_unique(request.members);
-  return {set_roles{.conv = call.conv,
+command make_command(const conv_call& call, const frame::msg_react& request) {
+  return react_message{.conv = call.conv,
+                       .from = call.user,
+                       .target = request.seq,
+                       .text = request.text,
+                       .on = request.on,
+                       .cid = request.cid,
+                       .privileged = call.privileged};
+}
+
+command make_command(const conv_call& call, const frame::msg_pin& request) {
+  return pin_message{.conv = call.conv,
+                     .from = call.user,
+                     .target = request.seq,
+                     .on = request.on,
+                     .privileged = call.privileged};
+}
+
+command make_command(const conv_call& call, const frame::conv_add& request) {
+  return add_people{.conv = call.conv,
                     .from = call.user,
-                    .users = users,
-                    .role = request.role,
-                    .privileged = call.privileged},
-          {.from = call.user,
-           .kind = message_kind::roles,
-           .users = users,
-           .role = request.role}};
+                    .users = sorted_unique(request.members),
+                    .privileged = call.privileged};
 }
 
-new_entry make_entry(const conv_call& call, const frame::conv_update& request) {
-  return {update_conversation{.conv = call.conv,
-                              .from = call.user,
-                              .title = request.title,
-                              .open = request.open,
-                              .privileged = call.privileged,
-                              .data = request.data},
-          {.from = call.user, .kind = message_kind::updated}};
+command make_command(const conv_call& call, const frame::conv_remove& request) {
+  return remove_people{.conv = call.conv,
+                       .from = call.user,
+                       .users = sorted_unique(request.members),
+                       .privileged = call.privileged};
 }
 
-new_entry make_entry(const conv_call& call, const frame::msg_import& request) {
-  return {import_messages{call.conv, request.messages, call.privileged},
-          {.from = call.user}};
+command make_command(const conv_call& call, const frame::conv_join&) {
+  return make_command(call, frame::conv_add{call.conv, {call.user}});
+}
+
+command make_command(const conv_call& call, const frame::conv_leave&) {
+  return make_command(call, frame::conv_remove{call.conv, {call.user}});
+}
+
+command make_command(const conv_call& call, const frame::conv_roles& request) {
+  return set_roles{.conv = call.conv,
+                   .from = call.user,
+                   .users = sorted_unique(request.members),
+                   .role = request.role,
+                   .privileged = call.privileged};
+}
+
+command make_command(const conv_call& call, const frame::conv_update& request) {
+  return update_conversation{.conv = call.conv,
+                             .from = call.user,
+                             .title = request.title,
+                             .open = request.open,
+                             .privileged = call.privileged,
+                             .data = request.data};
+}
+
+command make_command(const conv_call& call, const frame::msg_import& request) {
+  return import_messages{call.conv, request.messages, call.privileged};
 }
 
 } // namespace caucus

@@ -89,7 +89,7 @@ private:
         [&call, shard](const apply_result& result) {
           --call.open_requests;
           if (result.error == errc::none)
-            call.progress.started(shard, result.index);
+            call.progress.started(shard, result.as<purge_result>()->index);
         },
         // The next tick tries again.
         [&call](const caf::error&) { --call.open_requests; });

@@ -23,7 +23,7 @@ namespace caucus {
 // -- commands of clients, on their way to the owner ---------------------------
 
 /// A client's command about one conversation. Routed by `conv`. Ops: all msg_*,
-/// all conv_* except conv_list, mark_set, typing_set, and presence_watch for a
+/// all conv_* except conv_list, mark_*, typing_set, and presence_watch for a
 /// group (asks for permission).
 struct conv_call {
   conv_id conv;
@@ -40,8 +40,8 @@ struct conv_call {
 };
 
 /// A client's command about its own user. Routed by `user`. Ops: presence_set,
-/// presence_watch for users (answers their presence), contact_set,
-/// contact_list, push_set, conv_list, sync. From a back end, about the user who
+/// presence_watch for users (answers their presence), contact_*,
+/// push_*, conv_list, sync. From a back end, about the user who
 /// is meant: user_put, user_info (both answer user_reply), user_token.
 struct user_call {
   user_id user;

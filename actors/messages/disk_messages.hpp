@@ -36,7 +36,7 @@ struct read_conversation {
 /// `seen` more than these tables have.
 struct read_history {
   user_id user;
-  frame::msg_history request;
+  std::variant<frame::msg_history, frame::conv_pins> request;
   cancel_token by{};
   bool privileged = false; // as in conv_call
 };

@@ -128,7 +128,7 @@ private:
           if (feed.bounds.off != off
               || (!off && feed.begin > feed.bounds.begin))
             propose_command(self_, *services_, at.shard,
-                            trim_feed{feed.begin, off},
+                            off ? command{stop_feed{}} : trim_feed{feed.begin},
                             [](const apply_result&) {});
         },
         [](const caf::error&) {});
@@ -277,7 +277,9 @@ private:
     }
     // An earlier try may have updated the list, and told nobody. Then a session
     // whose `sync` came before that does not know the conversation.
-    if (linked && (result.fresh || result.seq == row.membership.version))
+    const auto* kept = result.as<kept_result>();
+    if (result.fresh
+        || (kept != nullptr && kept->version == row.membership.version))
       shard->fresh[row.membership.conv].push_back(row.user);
     // A refusal by apply is final: another try would be refused as well.
     row_done(at, row.row, true);

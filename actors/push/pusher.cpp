@@ -185,7 +185,7 @@ private:
   void finish_fan_out_job(const std::shared_ptr<fan_out_job>& job) {
     propose_command(
       self_, *deps_.services, shard_of(job->conv),
-      finish_push{{}, job->conv, job->seq}, [this, job](const apply_result&) {
+      finish_unpushed{job->conv, job->seq}, [this, job](const apply_result&) {
         self_->run_delayed(job->told * limits::push_member_rest, [this, job] {
           drop_unpushed(job->conv, limits::push_delay);
         });
@@ -354,7 +354,7 @@ private:
       ++deps_.stats->gone;
       // Removes it only if it was not registered with a new target since.
       propose_command(self_, *deps_.services, key.shard,
-                      set_device{key.user, device, false},
+                      unregister_device{key.user, device.device, device.target},
                       [](const apply_result&) {
                         // If this fails, the next push gets the same answer.
                       });

@@ -25,7 +25,7 @@ std::optional<frame::event> load_event(storage::state_store& store,
     case feed_kind::entry: {
       const conv_id conv{row.name};
       if (auto entry = load_entry(store, conv, row.seq))
-        return frame::message_event{conv, std::move(*entry)};
+        return frame::entry_event{conv, std::move(*entry)};
       break;
     }
     case feed_kind::conv_added:

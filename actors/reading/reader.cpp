@@ -17,15 +17,24 @@ namespace caucus {
 
 namespace {
 
+conv_id conv_of(const read_history& query) {
+  return std::visit([](const auto& x) { return x.conv; }, query.request);
+}
+
 caf::expected<frame::reply> answer_history(storage::state_store& store,
                                            const read_history& query) {
-  const auto row = store.conversation(query.request.conv);
+  const auto row = store.conversation(conv_of(query));
   // Others must not learn that the conversation exists.
   if (!row || (!query.privileged && !store.member(row->conv, query.user)))
     return caf::make_error(errc::conv_not_found);
-  if (query.request.seen > row->head)
+  if (std::visit([](const auto& x) { return x.seen; }, query.request)
+      > row->head)
     return caf::make_error(errc::unavailable);
-  auto page = load_history(store, query.request);
+  const auto* pins = std::get_if<frame::conv_pins>(&query.request);
+  auto page
+    = pins != nullptr
+        ? load_pins(store, *pins)
+        : load_history(store, std::get<frame::msg_history>(query.request));
   const auto units = reading_of(page.messages).units();
   return frame::with_units(std::move(page), units);
 }
@@ -190,8 +199,8 @@ private:
       return std::ranges::any_of(query.from, [this](const feed_start& start) {
         return floor_->lacks(start.shard);
       });
-    else if constexpr (requires { query.request.conv; })
-      return floor_->lacks(shard_of(query.request.conv));
+    else if constexpr (std::is_same_v<Query, read_history>)
+      return floor_->lacks(shard_of(conv_of(query)));
     else
       return floor_->lacks(shard_of(query.user));
   }

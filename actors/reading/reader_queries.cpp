@@ -19,9 +19,8 @@ namespace {
 constexpr message_seq seq_end{std::numeric_limits<std::uint64_t>::max()};
 
 /// The message at `seq`. Empty: it was deleted.
-std::optional<stored_message> load_message(storage::state_store& store,
-                                           const conv_id& conv,
-                                           message_seq seq) {
+std::optional<conv_entry> load_message(storage::state_store& store,
+                                       const conv_id& conv, message_seq seq) {
   auto found = store.messages(conv, message_seq{seq.value() - 1},
                               message_seq{seq.value() + 1}, 1, false);
   if (found.empty())
@@ -29,13 +28,15 @@ std::optional<stored_message> load_message(storage::state_store& store,
   return std::move(found.front());
 }
 
-/// Gives an entry of kind `edited` the current body of the edited message.
+/// Gives an `edit_entry` the current body of the edited message.
 void fill_body(storage::state_store& store, const conv_id& conv,
-               stored_message& entry) {
-  if (entry.kind != message_kind::edited)
+               conv_entry& entry) {
+  auto* edit = entry.as<edit_entry>();
+  if (edit == nullptr)
     return;
-  if (auto target = load_message(store, conv, entry.target))
-    entry.body = std::move(target->body);
+  if (auto target = load_message(store, conv, edit->target))
+    if (auto* message = target->as<message_entry>())
+      edit->body = std::move(message->body);
 }
 
 struct entry_range {
@@ -49,7 +50,7 @@ struct entry_range {
 /// whether the range has more.
 bool load_entries(storage::state_store& store, const conv_id& conv,
                   const entry_range& range, page_budget& budget,
-                  std::vector<stored_message>& out) {
+                  std::vector<conv_entry>& out) {
   // A row has fewer bytes than its JSON. So if the store stops at the bytes,
   // its last row does not fit, and shows that there is more.
   auto found = store.messages(conv, range.after, range.before, range.limit + 1,
@@ -69,8 +70,10 @@ bool load_entries(storage::state_store& store, const conv_id& conv,
   return out.size() < found.size();
 }
 
+} // namespace
+
 frame::history_page load_pins(storage::state_store& store,
-                              const frame::msg_history& request) {
+                              const frame::conv_pins& request) {
   frame::history_page page{.conv = request.conv, .messages = {}};
   const auto row = store.conversation(request.conv);
   auto pins = row ? row->pins : std::vector<message_seq>{};
@@ -90,10 +93,8 @@ frame::history_page load_pins(storage::state_store& store,
   return page;
 }
 
-} // namespace
-
-std::optional<stored_message> load_entry(storage::state_store& store,
-                                         const conv_id& conv, message_seq seq) {
+std::optional<conv_entry> load_entry(storage::state_store& store,
+                                     const conv_id& conv, message_seq seq) {
   auto entry = load_message(store, conv, seq);
   if (entry)
     fill_body(store, conv, *entry);
@@ -108,9 +109,11 @@ frame::conv_added_event added_event(const conv_snapshot& conv) {
   return event;
 }
 
-reading reading_of(const std::vector<stored_message>& entries) {
+reading reading_of(const std::vector<conv_entry>& entries) {
   const auto edits
-    = std::ranges::count(entries, message_kind::edited, &stored_message::kind);
+    = std::ranges::count_if(entries, [](const conv_entry& entry) {
+        return entry.as<edit_entry>() != nullptr;
+      });
   return {.rows = static_cast<std::size_t>(edits), .messages = entries.size()};
 }
 
@@ -127,8 +130,6 @@ conv_snapshot load_conversation(storage::state_store& store,
 
 frame::history_page load_history(storage::state_store& store,
                                  const frame::msg_history& request) {
-  if (request.pinned)
-    return load_pins(store, request);
   auto limit = request.limit == 0 ? limits::history_page_default
                                   : std::size_t{request.limit};
   limit = std::min(limit, limits::history_page_max);

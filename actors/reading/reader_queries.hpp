@@ -17,15 +17,17 @@ namespace caucus {
 /// limits::page_bytes_max. `more`: there are further ones in that direction.
 [[nodiscard]] frame::history_page
 load_history(storage::state_store& store, const frame::msg_history& request);
+[[nodiscard]] frame::history_page load_pins(storage::state_store& store,
+                                            const frame::conv_pins& request);
 
 /// What was read for the entries of a page: an edit needs its target too.
-[[nodiscard]] reading reading_of(const std::vector<stored_message>& entries);
+[[nodiscard]] reading reading_of(const std::vector<conv_entry>& entries);
 
 /// Rows that are read for one conversation of `conv.list` or `sync`.
 inline constexpr std::size_t summary_rows = 3;
 
 /// The entry at `seq`, as a history gives it. Empty: there is none.
-[[nodiscard]] std::optional<stored_message>
+[[nodiscard]] std::optional<conv_entry>
 load_entry(storage::state_store& store, const conv_id& conv, message_seq seq);
 
 /// The event for new members, and for back ends. `conv.row` must not be empty.

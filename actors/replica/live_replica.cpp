@@ -387,9 +387,9 @@ void live_replica::replay(const std::vector<log_entry>& entries) {
   apply(entries);
 }
 
-void live_replica::applied(const entries_applied& done) {
+void live_replica::applied(entries_applied& done) {
   outbox_ready work{shard_};
-  for (const auto& entry : done.entries) {
+  for (auto& entry : done.entries) {
     for (const auto& result : entry.results)
       work.add(result);
     finish(entry);
@@ -414,14 +414,15 @@ void live_replica::open_reads() {
     services_->reads.applied(shard_, tables_.applied());
 }
 
-void live_replica::finish(const storage::applied_entry& entry) {
+/// Moves the results to their proposers, because they contain whole messages.
+void live_replica::finish(storage::applied_entry& entry) {
   const auto flight = tables_.finish(entry.index);
   open_reads();
   batch_.applied(entry.index, [&entry](promise& whom, std::size_t at) {
     if (at == proposal_batch<promise>::no_command)
       whom.deliver(apply_result{});
     else if (at < entry.results.size())
-      whom.deliver(entry.results[at]);
+      whom.deliver(std::move(entry.results[at]));
     else
       whom.deliver(caf::make_error(errc::internal));
   });

@@ -49,7 +49,7 @@ public:
   caf::result<void> transfer(const transfer_leader& request);
   void cut(const cut_log& request);
   void written(const log_written& result);
-  void applied(const entries_applied& done);
+  void applied(entries_applied& done);
   void tick();
 
   [[nodiscard]] replica_id id() const noexcept { return id_; }
@@ -110,7 +110,7 @@ private:
   void apply(std::vector<log_entry> entries);
   void read_from_disk(log_index from);
   void replay(const std::vector<log_entry>& entries);
-  void finish(const storage::applied_entry& entry);
+  void finish(storage::applied_entry& entry);
   void open_reads(); // allows reads of the applied entries
 
   // who is in the group, who leads it

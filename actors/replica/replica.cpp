@@ -57,7 +57,7 @@ public:
           live_->cut(request);
       },
       [this](const log_written& result) { written(result); },
-      [this](const entries_applied& result) { applied(result); },
+      [this](entries_applied& result) { applied(result); },
       [this](caf::tick_atom) { tick(); },
     };
   }
@@ -160,7 +160,7 @@ private:
       one.deliver(live_->id());
   }
 
-  void applied(const entries_applied& result) {
+  void applied(entries_applied& result) {
     if (!live_)
       return;
     live_->applied(result);

@@ -120,10 +120,12 @@ private:
   caf::result<frame::reply> on_conversation(const conv_call& call) {
     const auto shard = shard_of(call.conv);
     const auto* page = std::get_if<frame::msg_history>(&call.op);
-    if (page == nullptr)
+    const auto* pins = std::get_if<frame::conv_pins>(&call.op);
+    if (page == nullptr && pins == nullptr)
       return forward_to_leader<frame::reply>(call, shard, shard_here(shard));
+    const bool needs_leader = page != nullptr && page->linearizable;
     const auto admitted
-      = page->linearizable ? std::nullopt : services_->reads.admit(shard);
+      = needs_leader ? std::nullopt : services_->reads.admit(shard);
     if (!admitted) {
       ++services_->histories.passed;
       return forward_to_leader<frame::reply>(call, shard, shard_here(shard));
@@ -131,7 +133,9 @@ private:
     auto to = self_->make_response_promise<frame::reply>();
     self_
       ->request(services_->reader(), caf::infinite,
-                read_history{call.user, *page, call.by, call.privileged})
+                page != nullptr
+                  ? read_history{call.user, *page, call.by, call.privileged}
+                  : read_history{call.user, *pins, call.by, call.privileged})
       .then(
         [this, to, call, shard, life = *admitted](frame::reply& found) mutable {
           if (!services_->reads.intact(shard, life))

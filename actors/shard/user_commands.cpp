@@ -57,21 +57,22 @@ void user_commands::with_presence(
       pass_error_to(to));
 }
 
-caf::result<frame::reply> user_commands::on(const user_call& call,
-                                            const frame::contact_set& request) {
-  const auto& user = call.user;
-  if (request.user == user)
+/// Calls `then` if `contact` is another user. Otherwise refuses the call.
+caf::result<frame::reply>
+user_commands::check_contact(const user_id& user, const user_id& contact,
+                             std::function<void(answer)> then) {
+  if (contact == user)
     return caf::make_error(errc::bad_request,
                            std::string{"nobody is their own contact"});
   auto to = self_->make_response_promise<frame::reply>();
-  self_->request(services_->router, caf::infinite, find_users{{request.user}})
+  self_->request(services_->router, caf::infinite, find_users{{contact}})
     .then(
-      [this, user, request, to](const std::vector<user_id>& missing) mutable {
+      [contact, then, to](const std::vector<user_id>& missing) mutable {
         if (missing.empty())
-          propose_contact(user, request, to);
+          then(to);
         else
           to.deliver(caf::make_error(errc::user_not_found,
-                                     "no such user: " + request.user.value()));
+                                     "no such user: " + contact.value()));
       },
       pass_error_to(to));
   return to;
@@ -91,39 +92,63 @@ void user_commands::commit(const user_id& user, const command& command,
                   });
 }
 
-void user_commands::propose_contact(const user_id& user,
-                                    const frame::contact_set& request,
-                                    answer to) {
-  commit(user, caucus::set_contact{user, request.user, request.on}, to,
-         [this, request, to](const apply_result&) mutable {
-           if (!request.on)
-             return to.deliver(frame::reply{frame::done{}});
-           with_presence({request.user}, to, [user = request.user](auto rows) {
-             return rows.empty() ? frame::presence_row{.user = user}
-                                 : rows.front();
+/// Answers `{}` after the commit.
+void user_commands::commit_and_confirm(const user_id& user,
+                                       const command& command, answer to) {
+  commit(user, command, to, [to](const apply_result& result) mutable {
+    to.deliver(frame::with_units(frame::done{}, result.units));
+  });
+}
+
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::contact_add& request) {
+  const add_contact add{call.user, request.user};
+  return check_contact(add.user, add.contact, [this, add](answer to) {
+    commit(add.user, add, to,
+           [this, user = add.contact, to](const apply_result&) {
+             with_presence({user}, to, [user](auto rows) {
+               return rows.empty() ? frame::presence_row{.user = user}
+                                   : rows.front();
+             });
            });
-         });
+  });
+}
+
+caf::result<frame::reply>
+user_commands::on(const user_call& call, const frame::contact_remove& request) {
+  const remove_contact remove{call.user, request.user};
+  return check_contact(remove.user, remove.contact, [this, remove](answer to) {
+    commit_and_confirm(remove.user, remove, to);
+  });
 }
 
 /// The user's conversations learn of the first device through the outbox.
-caf::result<frame::reply> user_commands::on(const user_call& call,
-                                            const frame::push_set& request) {
+caf::result<frame::reply>
+user_commands::on(const user_call& call, const frame::push_register& request) {
   const auto kind = request.device.kind;
-  if (request.on && std::ranges::count(services_->unreachable, kind) > 0)
+  if (std::ranges::count(services_->unreachable, kind) > 0)
     return caf::make_error(
       errc::forbidden,
       std::string{"this server has no account for such devices"});
-  if (request.on && (kind == push_kind::webhook || kind == push_kind::webpush))
+  if (kind == push_kind::webhook || kind == push_kind::webpush)
     if (const auto fault
         = push::url_fault(request.device.target, services_->push_private);
         !fault.empty())
       return caf::make_error(errc::bad_request, "`url` " + fault);
   auto to = self_->make_response_promise<frame::reply>();
-  const caucus::set_device change{call.user, request.device, request.on,
-                                  call.makers, services_->now()};
-  commit(call.user, change, to, [to](const apply_result& result) mutable {
-    to.deliver(frame::with_units(frame::done{}, result.units));
-  });
+  commit_and_confirm(
+    call.user,
+    register_device{call.user, request.device, call.makers, services_->now()},
+    to);
+  return to;
+}
+
+caf::result<frame::reply>
+user_commands::on(const user_call& call,
+                  const frame::push_unregister& request) {
+  auto to = self_->make_response_promise<frame::reply>();
+  commit_and_confirm(call.user, unregister_device{call.user, request.device},
+                     to);
   return to;
 }
 
@@ -200,7 +225,8 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
                     // sessions too. New users have none.
                     const bool done = result.error == errc::none
                                       || result.error == errc::timeout;
-                    if (rights && done && !result.created)
+                    if (rights && done
+                        && result.as<new_user_result>() == nullptr)
                       tell_sessions(user, result, to);
                     else
                       answer_change(user, result, to);
@@ -242,14 +268,14 @@ void user_commands::check_grant(const grant_tokens& grant, std::uint64_t epoch,
 
 void user_commands::propose_grant(const grant_tokens& grant, answer to) {
   deadlines_.add(to, mono_now(self_));
-  propose_command(
-    self_, *services_, shard_of(grant.user), grant,
-    [to, user = grant.user](const apply_result& result) mutable {
-      if (result.error != errc::none)
-        to.deliver(caf::make_error(result.error, result.reason));
-      else
-        to.deliver(frame::reply{frame::token_made{user, {}, 0, result.epoch}});
-    });
+  propose_command(self_, *services_, shard_of(grant.user), grant,
+                  [to, user = grant.user](const apply_result& result) mutable {
+                    if (const auto* granted = result.as<grant_result>())
+                      to.deliver(frame::reply{
+                        frame::token_made{user, {}, 0, granted->epoch}});
+                    else
+                      to.deliver(caf::make_error(result.error, result.reason));
+                  });
 }
 
 /// Tells the user's sessions what has changed, then answers.
@@ -276,7 +302,7 @@ void user_commands::answer_row(const user_id& user, const apply_result& change,
                                answer to) {
   self_->request(services_->reader(), caf::infinite, read_users{{user}})
     .then(
-      [to, created = change.created,
+      [to, created = change.as<new_user_result>() != nullptr,
        units = change.units](const std::vector<user_row>& found) mutable {
         if (found.empty())
           to.deliver(caf::make_error(errc::user_not_found));

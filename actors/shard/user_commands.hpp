@@ -28,9 +28,11 @@ private:
   outcome on(const user_call& call, const frame::conv_list& request);
   outcome on(const user_call& call, const frame::sync& request);
   outcome on(const user_call& call, const frame::presence_watch& request);
-  outcome on(const user_call& call, const frame::contact_set& request);
+  outcome on(const user_call& call, const frame::contact_add& request);
+  outcome on(const user_call& call, const frame::contact_remove& request);
   outcome on(const user_call& call, const frame::contact_list& request);
-  outcome on(const user_call& call, const frame::push_set& request);
+  outcome on(const user_call& call, const frame::push_register& request);
+  outcome on(const user_call& call, const frame::push_unregister& request);
   outcome on(const user_call& call, const frame::user_info& request);
   outcome on(const user_call& call, const frame::user_put& request);
   outcome on(const user_call& call, const frame::user_token& request);
@@ -39,8 +41,10 @@ private:
                      std::function<frame::reply(presence_rows)> make);
   void commit(const user_id& user, const command& command, answer to,
               std::function<void(const apply_result&)> then);
-  void propose_contact(const user_id& user, const frame::contact_set& request,
-                       answer to);
+  void commit_and_confirm(const user_id& user, const command& command,
+                          answer to);
+  outcome check_contact(const user_id& user, const user_id& contact,
+                        std::function<void(answer)> then);
   void check_grant(const grant_tokens& grant, std::uint64_t epoch, answer to);
   void propose_grant(const grant_tokens& grant, answer to);
   void tell_sessions(const user_id& user, const apply_result& result,

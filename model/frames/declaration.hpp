@@ -89,28 +89,15 @@ struct declaration {
   audited audit;
 };
 
-/// A command's struct has `declarations` and `cost()`. If several commands
-/// share the struct, `form()` returns the index of the one that a value is.
+/// Each command has a struct of its own, with `declared` and `cost()`.
 template <class Command>
 concept declared_command = requires(const Command& command) {
-  Command::declarations[0].site;
+  Command::declared.site;
   command.cost().units;
-}
-&&(std::size(Command::declarations) == 1
-   || requires(const Command& command) { command.form(); });
+};
 
 template <declared_command Command>
-[[nodiscard]] constexpr const declaration&
-declaration_of(const Command& command) noexcept {
-  if constexpr (std::size(Command::declarations) == 1)
-    return Command::declarations[0];
-  else
-    return Command::declarations[static_cast<std::size_t>(command.form())];
-}
-
-/// Commands that share a struct run at the same place.
-template <declared_command Command>
-inline constexpr runs_at site_of = Command::declarations[0].site;
+inline constexpr runs_at site_of = Command::declared.site;
 
 /// The connection runs the command as a chain of others, so no other actor gets
 /// its struct.

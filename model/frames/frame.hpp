@@ -68,8 +68,8 @@ struct history_page {
   static constexpr unsigned wire_id = 4;
 
   conv_id conv;
-  std::vector<stored_message> messages; // rising seq; pins: the newest first
-  bool more = false; // further messages in the asked direction
+  std::vector<conv_entry> messages; // rising seq; pins: the newest first
+  bool more = false;                // further messages in the asked direction
 };
 
 /// A row of `conv.list`.
@@ -82,7 +82,7 @@ struct conv_summary {
   message_seq read;
   std::uint64_t unread = 0;               // messages above `read`
   member_role role = member_role::member; // the caller's
-  std::optional<stored_message> last;
+  std::optional<conv_entry> last;
 };
 
 struct conv_page {
@@ -131,7 +131,7 @@ struct member_page {
 /// A row of `sync`. `complete`: `messages` has everything in (since, head].
 struct sync_row {
   conv_summary summary; // `last` unused
-  std::vector<stored_message> messages;
+  std::vector<conv_entry> messages;
   bool complete = false;
 };
 
@@ -222,9 +222,9 @@ struct failure {
 // -- events: server to client, `{"ev":...}` -----------------------------------
 
 /// An entry of the log, of any kind: `message`, `message.edited`, ...
-struct message_event {
+struct entry_event {
   conv_id conv;
-  stored_message message;
+  conv_entry entry;
 };
 
 struct mark_event {
@@ -294,7 +294,7 @@ struct error_event {
 };
 
 using event = large_variant<std::variant<
-  message_event, mark_event, presence_event, typing_event, conv_added_event,
+  entry_event, mark_event, presence_event, typing_event, conv_added_event,
   heads_event, resync_event, goaway_event, error_event, conv_removed_event,
   sync_event, presence_batch_event, user_changed_event>>;
 

@@ -11,20 +11,14 @@ namespace {
 
 template <declared_command... Commands>
 std::vector<declaration> collect(const std::variant<Commands...>*) {
-  std::vector<declaration> all;
-  (all.insert(all.end(), std::begin(Commands::declarations),
-              std::end(Commands::declarations)),
-   ...);
-  return all;
+  return {Commands::declared...};
 }
 
 } // namespace
 
 const declaration& declaration_of(const op& command) {
   return std::visit(
-    [](const auto& one) -> const declaration& {
-      return caucus::declaration_of(one);
-    },
+    [](const auto& one) -> const declaration& { return one.declared; },
     command);
 }
 

@@ -1,9 +1,10 @@
 // The commands that clients send (protocol.md), as structs.
 //
-// Each struct says what its commands are (model/frames/declaration.hpp) and
-// what they cost (model/frames/cost.hpp). Without both it does not compile.
+// Each struct says what its command is (model/frames/declaration.hpp) and what
+// it costs (model/frames/cost.hpp). Without both it does not compile.
 #pragma once
 
+#include "model/entry.hpp"
 #include "model/error.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
@@ -34,11 +35,14 @@ struct hello {
   /// Sets the status, as `presence_set` does, before others see the session.
   std::optional<presence_status> status{};
 
-  static constexpr declaration declarations[] = {
-    {"hello", runs_at::session, user_role::member, needs::nothing,
-     effect::signals, answers::once, overlaps::with_reads,
-     audited::unless_service},
-  };
+  static constexpr declaration declared{"hello",
+                                        runs_at::session,
+                                        user_role::member,
+                                        needs::nothing,
+                                        effect::signals,
+                                        answers::once,
+                                        overlaps::with_reads,
+                                        audited::unless_service};
 
   /// The session adds `presence_units`, which depend on the user.
   [[nodiscard]] static quota_cost cost() { return {}; }
@@ -50,11 +54,10 @@ struct token_renew {
 
   std::string token;
 
-  static constexpr declaration declarations[] = {
-    {"token.renew", runs_at::session, user_role::member, needs::nothing,
-     effect::signals, answers::once, overlaps::with_reads,
-     audited::unless_service},
-  };
+  static constexpr declaration declared{
+    "token.renew",        runs_at::session,       user_role::member,
+    needs::nothing,       effect::signals,        answers::once,
+    overlaps::with_reads, audited::unless_service};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
@@ -69,11 +72,10 @@ struct msg_send {
   /// A service writes in this user's name, member or not. Empty: the sender's.
   user_id from{};
 
-  static constexpr declaration declarations[] = {
-    {"msg.send", runs_at::conversation, user_role::member, needs::member,
-     effect::stores, answers::once, overlaps::with_sends,
-     audited::unless_service},
-  };
+  static constexpr declaration declared{
+    "msg.send",           runs_at::conversation,  user_role::member,
+    needs::member,        effect::stores,         answers::once,
+    overlaps::with_sends, audited::unless_service};
 
   [[nodiscard]] quota_cost cost() const {
     return {1 + body.size() / bytes_per_unit + mentions.size() / rows_per_unit,
@@ -86,7 +88,6 @@ struct msg_send {
   }
 };
 
-/// `msg.edit`, or `msg.delete` if `body` is empty.
 struct msg_edit {
   static constexpr unsigned wire_id = 10;
 
@@ -95,19 +96,29 @@ struct msg_edit {
   std::string body;
   std::string cid{}; // empty: none
 
-  static constexpr declaration declarations[] = {
-    {"msg.edit", runs_at::conversation, user_role::member, needs::author,
-     effect::stores, answers::once, overlaps::never, audited::unless_service},
-    {"msg.delete", runs_at::conversation, user_role::member,
-     needs::author_or_admin, effect::takes_away, answers::once, overlaps::never,
-     audited::always},
-  };
-  [[nodiscard]] int form() const noexcept { return body.empty() ? 1 : 0; }
+  static constexpr declaration declared{
+    "msg.edit",      runs_at::conversation,  user_role::member,
+    needs::author,   effect::stores,         answers::once,
+    overlaps::never, audited::unless_service};
 
   [[nodiscard]] quota_cost cost() const {
     return {1 + body.size() / bytes_per_unit,
-            body.empty() ? 0 : entry_bytes(conv) + cid.size() + body.size()};
+            entry_bytes(conv) + cid.size() + body.size()};
   }
+};
+
+struct msg_delete {
+  static constexpr unsigned wire_id = 30;
+
+  conv_id conv;
+  message_seq seq;
+
+  static constexpr declaration declared{
+    "msg.delete",           runs_at::conversation, user_role::member,
+    needs::author_or_admin, effect::takes_away,    answers::once,
+    overlaps::never,        audited::always};
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
 };
 
 struct msg_react {
@@ -119,10 +130,10 @@ struct msg_react {
   bool on = true;
   std::string cid{}; // empty: none
 
-  static constexpr declaration declarations[] = {
-    {"msg.react", runs_at::conversation, user_role::member, needs::member,
-     effect::stores, answers::once, overlaps::never, audited::unless_service},
-  };
+  static constexpr declaration declared{
+    "msg.react",     runs_at::conversation,  user_role::member,
+    needs::member,   effect::stores,         answers::once,
+    overlaps::never, audited::unless_service};
 
   /// A `cid` is stored even if there is no reaction to take off.
   [[nodiscard]] quota_cost cost() const {
@@ -140,18 +151,17 @@ struct msg_pin {
   message_seq seq;
   bool on = true;
 
-  static constexpr declaration declarations[] = {
-    {"msg.pin", runs_at::conversation, user_role::member,
-     needs::admin_unless_open, effect::stores, answers::once, overlaps::never,
-     audited::always},
-  };
+  static constexpr declaration declared{
+    "msg.pin",         runs_at::conversation,
+    user_role::member, needs::admin_unless_open,
+    effect::stores,    answers::once,
+    overlaps::never,   audited::always};
 
   [[nodiscard]] quota_cost cost() const {
     return {1, on ? entry_bytes(conv) : 0};
   }
 };
 
-/// `msg.history`, or `conv.pins` if `pinned` is true.
 struct msg_history {
   static constexpr unsigned wire_id = 2;
 
@@ -163,40 +173,56 @@ struct msg_history {
   std::optional<message_seq> seen{};
   /// The page must have everything that was acknowledged before this command.
   bool linearizable = false;
-  /// Only the pinned messages, the newest pin first. `before`: only messages
-  /// that were pinned before that one.
-  bool pinned = false;
 
-  static constexpr declaration declarations[] = {
-    {"msg.history", runs_at::conversation, user_role::member, needs::member,
-     effect::reads, answers::in_pages, overlaps::with_reads,
-     audited::unless_service},
-    {"conv.pins", runs_at::conversation, user_role::member, needs::member,
-     effect::reads, answers::in_pages, overlaps::with_reads,
-     audited::unless_service},
-  };
-  [[nodiscard]] int form() const noexcept { return pinned ? 1 : 0; }
+  static constexpr declaration declared{
+    "msg.history",        runs_at::conversation,  user_role::member,
+    needs::member,        effect::reads,          answers::in_pages,
+    overlaps::with_reads, audited::unless_service};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
 
-/// `mark.delivered` and `mark.read`.
-struct mark_set {
+/// The pinned messages, the newest pin first.
+struct conv_pins {
+  static constexpr unsigned wire_id = 31;
+
+  conv_id conv;
+  /// Only messages that were pinned before this one.
+  std::optional<message_seq> before{};
+  std::optional<message_seq> seen{}; // as in msg_history
+
+  static constexpr declaration declared{
+    "conv.pins",          runs_at::conversation,  user_role::member,
+    needs::member,        effect::reads,          answers::in_pages,
+    overlaps::with_reads, audited::unless_service};
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct mark_delivered {
+  static constexpr unsigned wire_id = 32;
+
+  conv_id conv;
+  message_seq seq;
+
+  static constexpr declaration declared{
+    "mark.delivered",     runs_at::conversation,  user_role::member,
+    needs::member,        effect::signals,        answers::once,
+    overlaps::with_sends, audited::unless_service};
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct mark_read {
   static constexpr unsigned wire_id = 3;
 
   conv_id conv;
   message_seq seq;
-  bool read = false;
 
-  static constexpr declaration declarations[] = {
-    {"mark.delivered", runs_at::conversation, user_role::member, needs::member,
-     effect::signals, answers::once, overlaps::with_sends,
-     audited::unless_service},
-    {"mark.read", runs_at::conversation, user_role::member, needs::member,
-     effect::signals, answers::once, overlaps::with_sends,
-     audited::unless_service},
-  };
-  [[nodiscard]] int form() const noexcept { return read ? 1 : 0; }
+  static constexpr declaration declared{
+    "mark.read",          runs_at::conversation,  user_role::member,
+    needs::member,        effect::signals,        answers::once,
+    overlaps::with_sends, audited::unless_service};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
@@ -207,11 +233,14 @@ struct typing_set {
   conv_id conv;
   bool on = false;
 
-  static constexpr declaration declarations[] = {
-    {"typing", runs_at::conversation, user_role::member, needs::member,
-     effect::signals, answers::once, overlaps::with_sends,
-     audited::unless_service},
-  };
+  static constexpr declaration declared{"typing",
+                                        runs_at::conversation,
+                                        user_role::member,
+                                        needs::member,
+                                        effect::signals,
+                                        answers::once,
+                                        overlaps::with_sends,
+                                        audited::unless_service};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
@@ -227,10 +256,9 @@ struct conv_create {
   std::string cid{};
   std::string data{}; // a JSON object of the product's own; empty: none
 
-  static constexpr declaration declarations[] = {
-    {"conv.create", runs_at::conversation, user_role::member, needs::nothing,
-     effect::stores, answers::once, overlaps::never, audited::always},
-  };
+  static constexpr declaration declared{
+    "conv.create",  runs_at::conversation, user_role::member, needs::nothing,
+    effect::stores, answers::once,         overlaps::never,   audited::always};
 
   [[nodiscard]] quota_cost cost() const {
     return {1 + members.size(), row_bytes + title.size() + data.size()
@@ -238,33 +266,63 @@ struct conv_create {
   }
 };
 
-/// `conv.add`, `conv.remove`; without `members`: `conv.join`, `conv.leave`.
-struct conv_people {
+struct conv_add {
   static constexpr unsigned wire_id = 12;
 
   conv_id conv;
   std::vector<user_id> members;
-  bool add = true;
 
-  static constexpr declaration declarations[] = {
-    {"conv.add", runs_at::conversation, user_role::member,
-     needs::admin_unless_open, effect::stores, answers::once, overlaps::never,
-     audited::always},
-    {"conv.remove", runs_at::conversation, user_role::member, needs::admin,
-     effect::takes_away, answers::once, overlaps::never, audited::always},
-    {"conv.join", runs_at::conversation, user_role::member, needs::open_group,
-     effect::stores, answers::once, overlaps::never, audited::always},
-    {"conv.leave", runs_at::conversation, user_role::member, needs::member,
-     effect::takes_away, answers::once, overlaps::never, audited::always},
-  };
-  [[nodiscard]] int form() const noexcept {
-    return (members.empty() ? 2 : 0) + (add ? 0 : 1);
-  }
+  static constexpr declaration declared{
+    "conv.add",        runs_at::conversation,
+    user_role::member, needs::admin_unless_open,
+    effect::stores,    answers::once,
+    overlaps::never,   audited::always};
 
   [[nodiscard]] quota_cost cost() const {
     return {2 + members.size(),
-            add ? row_bytes + member_bytes * (1 + members.size()) : 0};
+            row_bytes + member_bytes * (1 + members.size())};
   }
+};
+
+struct conv_remove {
+  static constexpr unsigned wire_id = 33;
+
+  conv_id conv;
+  std::vector<user_id> members;
+
+  static constexpr declaration declared{
+    "conv.remove",   runs_at::conversation, user_role::member,
+    needs::admin,    effect::takes_away,    answers::once,
+    overlaps::never, audited::always};
+
+  [[nodiscard]] quota_cost cost() const { return {2 + members.size(), 0}; }
+};
+
+struct conv_join {
+  static constexpr unsigned wire_id = 34;
+
+  conv_id conv;
+
+  static constexpr declaration declared{
+    "conv.join",    runs_at::conversation, user_role::member, needs::open_group,
+    effect::stores, answers::once,         overlaps::never,   audited::always};
+
+  [[nodiscard]] static quota_cost cost() {
+    return {2, row_bytes + member_bytes};
+  }
+};
+
+struct conv_leave {
+  static constexpr unsigned wire_id = 35;
+
+  conv_id conv;
+
+  static constexpr declaration declared{
+    "conv.leave",    runs_at::conversation, user_role::member,
+    needs::member,   effect::takes_away,    answers::once,
+    overlaps::never, audited::always};
+
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
 /// `conv.update` becomes one of two structs: this one, or `conv_roles`.
@@ -278,10 +336,9 @@ struct conv_update {
 
   static constexpr std::tuple added_fields{added_field{&conv_update::data, 2}};
 
-  static constexpr declaration declarations[] = {
-    {"conv.update", runs_at::conversation, user_role::member, needs::admin,
-     effect::stores, answers::once, overlaps::never, audited::always},
-  };
+  static constexpr declaration declared{
+    "conv.update",  runs_at::conversation, user_role::member, needs::admin,
+    effect::stores, answers::once,         overlaps::never,   audited::always};
 
   /// The entry repeats the group's title and data, even if the command does
   /// not. Closing a group was paid for when it was opened.
@@ -300,10 +357,9 @@ struct conv_roles {
   std::vector<user_id> members;
   member_role role = member_role::member;
 
-  static constexpr declaration declarations[] = {
-    {"conv.update", runs_at::conversation, user_role::member, needs::owner,
-     effect::stores, answers::once, overlaps::never, audited::always},
-  };
+  static constexpr declaration declared{
+    "conv.update",  runs_at::conversation, user_role::member, needs::owner,
+    effect::stores, answers::once,         overlaps::never,   audited::always};
 
   [[nodiscard]] quota_cost cost() const {
     return {1 + members.size() / rows_per_unit,
@@ -318,11 +374,10 @@ struct conv_info {
 
   conv_id conv;
 
-  static constexpr declaration declarations[] = {
-    {"conv.info", runs_at::conversation, user_role::member, needs::member,
-     effect::reads, answers::once, overlaps::with_reads,
-     audited::unless_service},
-  };
+  static constexpr declaration declared{
+    "conv.info",          runs_at::conversation,  user_role::member,
+    needs::member,        effect::reads,          answers::once,
+    overlaps::with_reads, audited::unless_service};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
@@ -333,11 +388,10 @@ struct conv_list {
   std::string after; // the `next` of the page before; empty: from the start
   std::uint32_t limit = 0;
 
-  static constexpr declaration declarations[] = {
-    {"conv.list", runs_at::own_user, user_role::member, needs::nothing,
-     effect::reads, answers::in_pages, overlaps::with_reads,
-     audited::unless_service},
-  };
+  static constexpr declaration declared{
+    "conv.list",          runs_at::own_user,      user_role::member,
+    needs::nothing,       effect::reads,          answers::in_pages,
+    overlaps::with_reads, audited::unless_service};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
@@ -349,11 +403,10 @@ struct conv_members {
   std::string after;
   std::uint32_t limit = 0;
 
-  static constexpr declaration declarations[] = {
-    {"conv.members", runs_at::conversation, user_role::member, needs::member,
-     effect::reads, answers::in_pages, overlaps::with_reads,
-     audited::unless_service},
-  };
+  static constexpr declaration declared{
+    "conv.members",       runs_at::conversation,  user_role::member,
+    needs::member,        effect::reads,          answers::in_pages,
+    overlaps::with_reads, audited::unless_service};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
@@ -363,53 +416,70 @@ struct presence_set {
 
   presence_status status = presence_status::online;
 
-  static constexpr declaration declarations[] = {
-    {"presence.set", runs_at::own_user, user_role::member, needs::nothing,
-     effect::signals, answers::once, overlaps::never, audited::always},
-  };
+  static constexpr declaration declared{
+    "presence.set",  runs_at::own_user, user_role::member, needs::nothing,
+    effect::signals, answers::once,     overlaps::never,   audited::always};
 
   /// The answer adds `presence_units`, which depend on the user.
   [[nodiscard]] static quota_cost cost() { return {10, 0}; }
 };
 
-/// `presence.watch` and `presence.unwatch`, for users or for a group's members.
-/// `presence.unwatch` without either ends all watches.
+/// Watches either `users`, or the members of the group `conv`.
 struct presence_watch {
   static constexpr unsigned wire_id = 16;
 
   std::vector<user_id> users;
-  bool on = true;
-  conv_id conv = {};
+  conv_id conv{};
 
-  static constexpr declaration declarations[] = {
-    {"presence.watch", runs_at::session, user_role::member, needs::member,
-     effect::reads, answers::once, overlaps::never, audited::unless_service},
-    {"presence.unwatch", runs_at::session, user_role::member, needs::nothing,
-     effect::signals, answers::once, overlaps::never, audited::unless_service},
-  };
-  [[nodiscard]] int form() const noexcept { return on ? 0 : 1; }
+  static constexpr declaration declared{
+    "presence.watch", runs_at::session,       user_role::member,
+    needs::member,    effect::reads,          answers::once,
+    overlaps::never,  audited::unless_service};
 
   [[nodiscard]] quota_cost cost() const {
     return {1 + users.size() / rows_per_unit, 0};
   }
 };
 
-/// `contact.add` and `contact.remove`.
-struct contact_set {
+/// Without `users` and `conv`, ends all watches.
+struct presence_unwatch {
+  static constexpr unsigned wire_id = 36;
+
+  std::vector<user_id> users;
+  conv_id conv{};
+
+  static constexpr declaration declared{
+    "presence.unwatch", runs_at::session,       user_role::member,
+    needs::nothing,     effect::signals,        answers::once,
+    overlaps::never,    audited::unless_service};
+
+  [[nodiscard]] quota_cost cost() const {
+    return {1 + users.size() / rows_per_unit, 0};
+  }
+};
+
+struct contact_add {
   static constexpr unsigned wire_id = 17;
 
   user_id user;
-  bool on = true;
 
-  static constexpr declaration declarations[] = {
-    {"contact.add", runs_at::own_user, user_role::member, needs::nothing,
-     effect::stores, answers::once, overlaps::never, audited::always},
-    {"contact.remove", runs_at::own_user, user_role::member, needs::nothing,
-     effect::takes_away, answers::once, overlaps::never, audited::always},
-  };
-  [[nodiscard]] int form() const noexcept { return on ? 0 : 1; }
+  static constexpr declaration declared{
+    "contact.add",  runs_at::own_user, user_role::member, needs::nothing,
+    effect::stores, answers::once,     overlaps::never,   audited::always};
 
-  [[nodiscard]] quota_cost cost() const { return {2, on ? row_bytes : 0}; }
+  [[nodiscard]] static quota_cost cost() { return {2, row_bytes}; }
+};
+
+struct contact_remove {
+  static constexpr unsigned wire_id = 37;
+
+  user_id user;
+
+  static constexpr declaration declared{
+    "contact.remove",   runs_at::own_user, user_role::member, needs::nothing,
+    effect::takes_away, answers::once,     overlaps::never,   audited::always};
+
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
 struct contact_list {
@@ -418,11 +488,10 @@ struct contact_list {
   std::string after; // the `next` of the page before; empty: from the start
   std::uint32_t limit = 0;
 
-  static constexpr declaration declarations[] = {
-    {"contact.list", runs_at::own_user, user_role::member, needs::nothing,
-     effect::reads, answers::in_pages, overlaps::with_reads,
-     audited::unless_service},
-  };
+  static constexpr declaration declared{
+    "contact.list",       runs_at::own_user,      user_role::member,
+    needs::nothing,       effect::reads,          answers::in_pages,
+    overlaps::with_reads, audited::unless_service};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
@@ -433,34 +502,43 @@ struct sync {
   since_list since;
   std::string after; // the `next` of the page before; empty: from the start
 
-  static constexpr declaration declarations[] = {
-    {"sync", runs_at::own_user, user_role::member, needs::nothing,
-     effect::reads, answers::in_pages, overlaps::with_reads,
-     audited::unless_service},
-  };
+  static constexpr declaration declared{"sync",
+                                        runs_at::own_user,
+                                        user_role::member,
+                                        needs::nothing,
+                                        effect::reads,
+                                        answers::in_pages,
+                                        overlaps::with_reads,
+                                        audited::unless_service};
 
   [[nodiscard]] quota_cost cost() const {
     return {1 + since.size() / rows_per_unit, 0};
   }
 };
 
-/// `push.register`, or `push.unregister`, which only sets `device.device`.
-struct push_set {
+struct push_register {
   static constexpr unsigned wire_id = 20;
 
   push_device device;
-  bool on = true;
 
-  static constexpr declaration declarations[] = {
-    {"push.register", runs_at::own_user, user_role::member, needs::nothing,
-     effect::stores, answers::once, overlaps::never, audited::always},
-    {"push.unregister", runs_at::own_user, user_role::member, needs::nothing,
-     effect::takes_away, answers::once, overlaps::never, audited::always},
-  };
-  [[nodiscard]] int form() const noexcept { return on ? 0 : 1; }
+  static constexpr declaration declared{
+    "push.register", runs_at::own_user, user_role::member, needs::nothing,
+    effect::stores,  answers::once,     overlaps::never,   audited::always};
 
   /// All devices of a user share a row. The answer adds a unit for each of the
   /// user's conversations that must be told.
+  [[nodiscard]] static quota_cost cost() { return {10, 0}; }
+};
+
+struct push_unregister {
+  static constexpr unsigned wire_id = 38;
+
+  std::string device;
+
+  static constexpr declaration declared{
+    "push.unregister",  runs_at::own_user, user_role::member, needs::nothing,
+    effect::takes_away, answers::once,     overlaps::never,   audited::always};
+
   [[nodiscard]] static quota_cost cost() { return {10, 0}; }
 };
 
@@ -480,10 +558,9 @@ struct user_put {
   /// Only creates the user, or changes one that has this origin. Empty: any.
   std::string origin{};
 
-  static constexpr declaration declarations[] = {
-    {"user.put", runs_at::named_user, user_role::admin, needs::nothing,
-     effect::stores, answers::once, overlaps::never, audited::always},
-  };
+  static constexpr declaration declared{
+    "user.put",     runs_at::named_user, user_role::admin, needs::nothing,
+    effect::stores, answers::once,       overlaps::never,  audited::always};
 
   [[nodiscard]] quota_cost cost() const {
     // An admin beyond the daily limit can still lock somebody out.
@@ -508,11 +585,10 @@ struct user_info {
 
   user_id user;
 
-  static constexpr declaration declarations[] = {
-    {"user.info", runs_at::named_user, user_role::admin, needs::nothing,
-     effect::reads, answers::once, overlaps::with_reads,
-     audited::unless_service},
-  };
+  static constexpr declaration declared{
+    "user.info",          runs_at::named_user,    user_role::admin,
+    needs::nothing,       effect::reads,          answers::once,
+    overlaps::with_reads, audited::unless_service};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
@@ -523,11 +599,10 @@ struct user_list {
   std::string after; // the `next` of the page before; empty: from the start
   std::uint32_t limit = 0;
 
-  static constexpr declaration declarations[] = {
-    {"user.list", runs_at::all_shards, user_role::admin, needs::nothing,
-     effect::reads, answers::in_pages, overlaps::with_reads,
-     audited::unless_service},
-  };
+  static constexpr declaration declared{
+    "user.list",          runs_at::all_shards,    user_role::admin,
+    needs::nothing,       effect::reads,          answers::in_pages,
+    overlaps::with_reads, audited::unless_service};
 
   /// Every shard reads a few users.
   [[nodiscard]] static quota_cost cost() { return {limits::shard_count}; }
@@ -540,10 +615,9 @@ struct user_token {
   user_id user;
   std::uint32_t ttl_s = 0; // 0: limits::token_lifetime
 
-  static constexpr declaration declarations[] = {
-    {"user.token", runs_at::named_user, user_role::service, needs::nothing,
-     effect::signals, answers::once, overlaps::never, audited::always},
-  };
+  static constexpr declaration declared{
+    "user.token",    runs_at::named_user, user_role::service, needs::nothing,
+    effect::signals, answers::once,       overlaps::never,    audited::always};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
@@ -561,10 +635,9 @@ struct conv_put {
 
   static constexpr std::tuple added_fields{added_field{&conv_put::data, 2}};
 
-  static constexpr declaration declarations[] = {
-    {"conv.put", runs_at::conversation, user_role::admin, needs::nothing,
-     effect::stores, answers::once, overlaps::never, audited::always},
-  };
+  static constexpr declaration declared{
+    "conv.put",     runs_at::conversation, user_role::admin, needs::nothing,
+    effect::stores, answers::once,         overlaps::never,  audited::always};
   static constexpr bool is_compound = true;
 
   [[nodiscard]] quota_cost cost() const {
@@ -579,10 +652,10 @@ struct conv_delete {
 
   conv_id conv;
 
-  static constexpr declaration declarations[] = {
-    {"conv.delete", runs_at::conversation, user_role::admin, needs::nothing,
-     effect::takes_away, answers::once, overlaps::never, audited::always},
-  };
+  static constexpr declaration declared{
+    "conv.delete",   runs_at::conversation, user_role::admin,
+    needs::nothing,  effect::takes_away,    answers::once,
+    overlaps::never, audited::always};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
@@ -596,11 +669,10 @@ struct event_list {
   std::vector<std::string> types{}; // names of events; empty: all
   std::uint32_t wait_s = 0;         // how long to wait for an event
 
-  static constexpr declaration declarations[] = {
-    {"event.list", runs_at::all_shards, user_role::service, needs::nothing,
-     effect::reads, answers::in_pages, overlaps::with_reads,
-     audited::unless_service},
-  };
+  static constexpr declaration declared{
+    "event.list",         runs_at::all_shards,    user_role::service,
+    needs::nothing,       effect::reads,          answers::in_pages,
+    overlaps::with_reads, audited::unless_service};
 
   /// Every shard reads a page of its feed, whose rows lie side by side.
   [[nodiscard]] quota_cost cost() const {
@@ -615,13 +687,11 @@ struct msg_import {
   static constexpr unsigned wire_id = 29;
 
   conv_id conv;
-  /// Only `from`, `ts`, `cid`, `body` and `mentions` are set.
-  std::vector<stored_message> messages{};
+  std::vector<imported_message> messages{};
 
-  static constexpr declaration declarations[] = {
-    {"msg.import", runs_at::conversation, user_role::service, needs::nothing,
-     effect::stores, answers::once, overlaps::never, audited::always},
-  };
+  static constexpr declaration declared{
+    "msg.import",   runs_at::conversation, user_role::service, needs::nothing,
+    effect::stores, answers::once,         overlaps::never,    audited::always};
 
   [[nodiscard]] quota_cost cost() const {
     std::size_t bytes = 0;
@@ -633,10 +703,12 @@ struct msg_import {
 };
 
 using op = large_variant<std::variant<
-  hello, msg_send, msg_history, mark_set, typing_set, conv_create, conv_list,
-  conv_members, presence_set, sync, msg_edit, msg_react, conv_people,
-  conv_update, conv_roles, conv_info, presence_watch, contact_set, contact_list,
-  token_renew, push_set, msg_pin, user_put, user_info, user_list, user_token,
+  hello, msg_send, msg_history, conv_pins, mark_delivered, mark_read,
+  typing_set, conv_create, conv_list, conv_members, presence_set, sync,
+  msg_edit, msg_delete, msg_react, conv_add, conv_remove, conv_join, conv_leave,
+  conv_update, conv_roles, conv_info, presence_watch, presence_unwatch,
+  contact_add, contact_remove, contact_list, token_renew, push_register,
+  push_unregister, msg_pin, user_put, user_info, user_list, user_token,
   conv_put, conv_delete, event_list, msg_import>>;
 
 [[nodiscard]] const declaration& declaration_of(const op& command);

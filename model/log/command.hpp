@@ -11,6 +11,7 @@
 #include "model/error.hpp"
 #include "model/feed.hpp"
 #include "model/ids.hpp"
+#include "model/log/apply_result.hpp"
 #include "model/message.hpp"
 #include "support/large_variant.hpp"
 
@@ -37,11 +38,12 @@ struct create_user {
 };
 
 /// Creates a user, or changes the fields that are set, in the user's shard.
-/// `fresh` is false if nothing changes. A user who becomes `disabled`, or gets
-/// another password or none, loses all tokens and devices. `conflict`: a person
-/// cannot become a `service`, nor a service a person; or the user has another
-/// `origin`. `forbidden`: the user belongs to a key, or has a token issuer and
-/// so no password.
+/// `fresh` is false if nothing changes. A
+/// user who becomes `disabled`, or gets another password or none, loses all
+/// tokens and devices. `conflict`: a person cannot become a `service`, nor a
+/// service a person; or the user has another `origin`. `forbidden`: the user
+/// belongs to a key, or has a token issuer and so no password.
+/// Result: `new_user_result`, if the user is new.
 struct put_user {
   static constexpr unsigned wire_id = 28;
 
@@ -68,7 +70,7 @@ struct set_last_seen {
 };
 
 /// Changes the user's own list, in the user's shard. Comes from the outbox.
-/// `fresh` is false if the row there is at least as new.
+/// Result: `kept_result`, if the row there is at least as new.
 struct put_membership {
   static constexpr unsigned wire_id = 2;
 
@@ -80,6 +82,7 @@ struct put_membership {
 /// it exists, `fresh` is false and the other fields are ignored. A direct
 /// conversation starts with its creator only. The other user joins with the
 /// first message, or by creating it too (then `fresh` is true again).
+/// Result: `conv_changes`, which have the row only if it is new.
 struct create_conversation {
   static constexpr unsigned wire_id = 3;
 
@@ -105,10 +108,10 @@ struct message_key {
   std::string cid{};
 };
 
-/// Stores a message in the conversation's shard and gives it a `seq`. A known
-/// `cid` gives the first answer (`fresh` false) or `conflict`. The sender's
-/// marks move to `seq`. The first direct message makes both users members:
-/// `users` are the new ones. `conv_not_found`: also if the sender is not in it.
+/// Stores a message in the conversation's shard and gives it a `seq`. Result:
+/// `entry_result`. A known `cid` gives `duplicate_result` or `conflict`. The
+/// sender's marks move to `seq`. The first direct message makes both users
+/// members. `conv_not_found`: also if the sender is not in it.
 struct append_message {
   static constexpr unsigned wire_id = 4;
 
@@ -125,8 +128,8 @@ struct append_message {
   std::optional<message_key> follows{};
 };
 
-/// Moves a member's marks forward, at most to the head. `fresh`: something
-/// changed. A read mark moves the `delivered` mark too.
+/// Moves a member's marks, as `advance_marks` says. Result: `conv_changes` with
+/// this member, if anything has changed.
 struct advance_mark {
   static constexpr unsigned wire_id = 5;
 
@@ -146,16 +149,15 @@ struct finish_outbox {
 };
 
 // -- more entries of a conversation's log. Each gets a `seq`, and has an `id`
-// as a message does. If nothing changes, `fresh` is false and there is no
-// `seq`. `conv_not_found`: also if `from` is not in it. `forbidden`: the
+// as a message does. Result: `entry_result`, unless nothing changes.
+// `conv_not_found`: also if `from` is not in it. `forbidden`: the
 // member's role does not allow it. `message_not_found`: there is no `target`.
 // `privileged`, here and in `append_message`: a service or an admin does it,
 // who may do what an owner may do, and need not be a member.
 
-/// Gives a message another body (its author may) or deletes it: then `body` is
-/// empty (its author and admins may). A deleted message cannot be edited:
-/// `message_not_found`. A known `cid`, here and in reactions, changes nothing
-/// and gives the first answer, or `conflict` if it was for something else.
+/// The author gives a message another body. `message_not_found`: also if it is
+/// deleted. A known `cid`, here and in reactions, changes nothing and gives
+/// `duplicate_result`, or `conflict` if it was for something else.
 struct edit_message {
   static constexpr unsigned wire_id = 12;
 
@@ -165,6 +167,18 @@ struct edit_message {
   std::string body{};
   message_id id{};
   std::string cid{}; // empty: none
+  unix_ms ts = 0;
+  bool privileged = false;
+};
+
+/// The author or an admin turns a message into a tombstone.
+struct delete_message {
+  static constexpr unsigned wire_id = 44;
+
+  conv_id conv{};
+  user_id from{};
+  message_seq target{};
+  message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
 };
@@ -199,26 +213,38 @@ struct pin_message {
   bool privileged = false;
 };
 
-/// Adds users to a group or removes them. `users` is sorted, without
-/// duplicates. Anybody may join an open group, and leave any group. Admins may
-/// add others, in an open group every member may. Admins may remove members,
-/// only owners may remove admins. `conflict`: no owner would be left.
-struct change_people {
+/// Adds users to a group. `users` is sorted, without duplicates. Anybody may
+/// join an open group. Admins may add others, in an open group every member
+/// may.
+struct add_people {
   static constexpr unsigned wire_id = 14;
 
   conv_id conv{};
   user_id from{};
   std::vector<user_id> users{};
-  bool add = true;
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
 };
 
 /// Whose share of the new members' lists the command takes.
-[[nodiscard]] inline user_id adder_of(const change_people& command) {
-  return command.add && !command.privileged ? command.from : user_id{};
+[[nodiscard]] inline user_id adder_of(const add_people& command) {
+  return command.privileged ? user_id{} : command.from;
 }
+
+/// Removes users from a group. `users` is sorted, without duplicates. Anybody
+/// may leave. Admins may remove members, only owners may remove admins.
+/// `conflict`: no owner would be left.
+struct remove_people {
+  static constexpr unsigned wire_id = 38;
+
+  conv_id conv{};
+  user_id from{};
+  std::vector<user_id> users{};
+  message_id id{};
+  unix_ms ts = 0;
+  bool privileged = false;
+};
 
 /// An owner gives members a role. `not_member`: one of `users` is not in the
 /// group. `conflict`: no owner would be left.
@@ -253,7 +279,7 @@ struct update_conversation {
 
 /// Deletes a conversation with all its messages, and takes it off its members'
 /// lists. A job deletes the entries of a large one, but nobody can read them
-/// any more. `seq`: the place of the deletion. If the same id is created again,
+/// any more. The deletion takes a `seq`. If the same id is created again,
 /// its entries continue after it. `conv_not_found`: there is none. `forbidden`:
 /// not privileged.
 struct delete_conversation {
@@ -266,30 +292,35 @@ struct delete_conversation {
 };
 
 /// Stores imported messages, in this order. Each one has a new `id` and its
-/// original `ts`. Skips messages whose `cid` is known. In the result, `added`
-/// counts the new ones, `seq` is that of the last one, and `users` is as in
-/// `append_message`. `forbidden`: not privileged.
+/// original `ts`. Skips messages whose `cid` is known. Result:
+/// `import_result`. `forbidden`: not privileged.
 struct import_messages {
   static constexpr unsigned wire_id = 31;
 
   conv_id conv{};
-  std::vector<stored_message> messages{};
+  std::vector<imported_message> messages{};
   bool privileged = false;
 };
 
 // -- contacts
 
-/// Adds a contact to the user's list or removes one, in the user's shard.
-/// `fresh` is false if nothing changes. Writes one outbox row for the
-/// contact's shard. `user_not_found`: there is no such `user`. The proposer
-/// must check that `contact` exists. `too_large`: the user has too many
-/// contacts.
-struct set_contact {
+/// Adds a contact to the user's list, in the user's shard. `fresh` is false if
+/// nothing changes. Writes one outbox row for the contact's shard.
+/// `user_not_found`: there is no such `user`. The proposer must check that
+/// `contact` exists. `too_large`: the user has too many contacts.
+struct add_contact {
   static constexpr unsigned wire_id = 17;
 
   user_id user{};
   user_id contact{};
-  bool on = true;
+};
+
+/// The opposite of `add_contact`.
+struct remove_contact {
+  static constexpr unsigned wire_id = 39;
+
+  user_id user{};
+  user_id contact{};
 };
 
 /// Records who watches `user`, in that user's shard. Comes from the outbox.
@@ -304,14 +335,23 @@ struct note_watcher {
 // -- tokens and passwords -----------------------------------------------------
 
 /// Revokes a token in the user's shard. Its `hash` is kept until `expires_ms`.
-/// With `hash` 0, or if too many are kept, revokes all tokens made so far and
-/// removes the user's devices. `user_not_found`: there is no such user.
-struct end_tokens {
+/// If too many are kept, this acts as `end_all_tokens`. `user_not_found`: there
+/// is no such user.
+struct end_token {
   static constexpr unsigned wire_id = 19;
 
   user_id user{};
   std::uint64_t hash = 0;
   unix_ms expires_ms = 0;
+  unix_ms now_ms = 0;
+};
+
+/// Revokes all tokens made so far and removes the user's devices, in the user's
+/// shard. `user_not_found`: there is no such user.
+struct end_all_tokens {
+  static constexpr unsigned wire_id = 40;
+
+  user_id user{};
   unix_ms now_ms = 0;
 };
 
@@ -328,7 +368,7 @@ struct set_password {
 };
 
 /// Lets a back end make tokens for the user, in the user's shard, and claims
-/// the account. The result has their `epoch`. `forbidden`: the user logs in in
+/// the account. Result: `grant_result`. `forbidden`: the user logs in in
 /// another way, or is disabled.
 struct grant_tokens {
   static constexpr unsigned wire_id = 32;
@@ -362,18 +402,26 @@ struct revoke_grants {
 // -- push notifications: which users have devices, and which messages they have
 // not received yet
 
-/// Registers a device under its name, or removes it, in the user's shard. To
-/// remove: with a `target`, only if the device has it; without a name, all
-/// devices. `fresh` is false if nothing changes. The first and the last device
-/// write an outbox row. `user_not_found`; `too_large`: too many devices.
-struct set_device {
+/// Registers a device under its name, in the user's shard. `fresh` is false if
+/// nothing changes. The first device writes an outbox row. `user_not_found`;
+/// `too_large`: too many devices.
+struct register_device {
   static constexpr unsigned wire_id = 21;
 
   user_id user{};
   push_device device{};
-  bool on = true;
   key_list makers{};
   unix_ms now_ms = 0;
+};
+
+/// The opposite of `register_device`. The last device writes an outbox row.
+struct unregister_device {
+  static constexpr unsigned wire_id = 41;
+
+  user_id user{};
+  std::string device{};
+  /// Only if the device still has this target.
+  std::optional<std::string> target{};
 };
 
 /// Records in the conversation's shard whether a member has a device. From the
@@ -398,9 +446,17 @@ struct queue_push {
   unix_ms now_ms = 0;
 };
 
-/// Marks the messages up to `seq` as pushed, but not newer ones. Without
-/// `user`: the conversation has told its members' shards. With `user`: the push
-/// is done.
+/// The conversation has told its members' shards of the messages up to `seq`.
+/// Deletes its row, unless that names a newer message.
+struct finish_unpushed {
+  static constexpr unsigned wire_id = 42;
+
+  conv_id conv{};
+  message_seq seq{};
+};
+
+/// The user's push for the messages up to `seq` is done. Deletes its row,
+/// unless that names a newer message.
 struct finish_push {
   static constexpr unsigned wire_id = 24;
 
@@ -423,13 +479,18 @@ struct count_bytes {
   std::uint64_t limit = 0;
 };
 
-/// Deletes the rows of the shard's event feed before `begin`. `off`: deletes
-/// all rows, and the shard writes no more until the next such command.
+/// Deletes the rows of the shard's event feed before `begin`. Starts the feed
+/// again if it was stopped.
 struct trim_feed {
   static constexpr unsigned wire_id = 30;
 
   feed_position begin = 0;
-  bool off = false;
+};
+
+/// Deletes all rows of the shard's event feed. The shard writes no more until
+/// the next `trim_feed`.
+struct stop_feed {
+  static constexpr unsigned wire_id = 43;
 };
 
 /// Sets the status that the user wants to show, in the user's shard. `fresh` is
@@ -452,6 +513,7 @@ struct advance_job {
 
 /// Starts a purge of the text that was removed so far, and of the text that the
 /// shard's jobs will remove. `fresh` is false if no new purge is needed.
+/// Result: `purge_result`.
 struct start_purge {
   static constexpr unsigned wire_id = 36;
 
@@ -463,6 +525,7 @@ struct start_purge {
 
 /// Gives a new node its number: `wanted`, or else the lowest free one. A number
 /// is never reused. `node_taken`: it was used before, or none is left.
+/// Result: `admission_result`.
 struct admit_node {
   static constexpr unsigned wire_id = 7;
 
@@ -527,41 +590,13 @@ using command = large_variant<std::variant<
   create_user, set_last_seen, put_membership, create_conversation,
   append_message, advance_mark, finish_outbox, admit_node, set_node_state,
   set_node_address, place_shards, set_setting, edit_message, react_message,
-  change_people, set_roles, update_conversation, set_contact, note_watcher,
-  end_tokens, set_password, set_device, note_reach, queue_push, finish_push,
+  add_people, set_roles, update_conversation, add_contact, note_watcher,
+  end_token, set_password, register_device, note_reach, queue_push, finish_push,
   count_bytes, choose_status, pin_message, put_user, delete_conversation,
   trim_feed, import_messages, grant_tokens, fence_key, revoke_grants,
-  advance_job, start_purge, raise_version>>;
-
-/// The result of applying one command. It is the same on every replica.
-struct apply_result {
-  errc error = errc::none;
-  /// Whether this command changed something (false: a duplicate).
-  bool fresh = false;
-  message_seq seq{};       // append_message and later entries of the log
-  message_id id{};         // append_message: the first one's id for a duplicate
-  message_seq delivered{}; // advance_mark: where the marks stand now
-  message_seq read{};
-  /// New rows with work for the outbox worker or the pusher.
-  std::uint32_t outbox_rows = 0;
-  node_id node{};               // admit_node
-  std::vector<user_id> users{}; // whom the command added, removed or changed
-  unix_ms ts = 0;               // belongs to `id`
-  bool created = false;         // put_user: the user is new
-  std::uint32_t added = 0;      // import_messages: how many were new
-  bool untold = false; // the event feed has an event that no client hears of
-  /// Explains `error` to the client. If empty, the client gets the standard
-  /// text of `error`.
-  std::string reason{};
-  std::uint64_t epoch = 0; // grant_tokens
-  log_index index{};       // start_purge: its log entry
-  /// Work that the command's own price cannot know, in the units of
-  /// `quota_cost`: large rows, and what the outbox worker and the pusher do
-  /// later.
-  std::uint32_t units = 0;
-
-  bool operator==(const apply_result&) const = default;
-};
+  advance_job, start_purge, raise_version, delete_message, remove_people,
+  remove_contact, end_all_tokens, unregister_device, finish_unpushed,
+  stop_feed>>;
 
 /// Whether a replica takes the command although its disk is nearly full. These
 /// take access or data away, or replace a small row.

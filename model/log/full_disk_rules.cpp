@@ -13,16 +13,20 @@ concept one_of = (std::is_same_v<T, Commands> || ...);
 /// row passes only if it undoes something, which it can do only once.
 struct full_disk_rules {
   // These add data.
-  bool operator()(const one_of<create_conversation, append_message,
-                               import_messages, queue_push> auto&) const {
+  bool
+  operator()(const one_of<create_conversation, append_message, import_messages,
+                          edit_message, add_people, add_contact,
+                          register_device, queue_push> auto&) const {
     return false;
   }
 
   // These delete rows, or replace a small one.
   bool operator()(
-    const one_of<delete_conversation, end_tokens, set_password, choose_status,
-                 set_last_seen, count_bytes, finish_outbox, finish_push,
-                 trim_feed, grant_tokens, fence_key, revoke_grants, advance_job,
+    const one_of<delete_conversation, delete_message, remove_people,
+                 remove_contact, unregister_device, end_token, end_all_tokens,
+                 set_password, choose_status, set_last_seen, count_bytes,
+                 finish_outbox, finish_push, finish_unpushed, trim_feed,
+                 stop_feed, grant_tokens, fence_key, revoke_grants, advance_job,
                  start_purge> auto&) const {
     return true;
   }
@@ -43,17 +47,12 @@ struct full_disk_rules {
   // Marks would fill the Raft log while a client only reads.
   bool operator()(const advance_mark&) const { return false; }
 
-  bool operator()(const one_of<pin_message, set_contact, set_device,
-                               note_reach> auto& command) const {
+  bool operator()(const one_of<pin_message, note_reach> auto& command) const {
     return !command.on;
   }
   bool operator()(const react_message& command) const {
     return !command.on && command.cid.empty(); // each `cid` is a row
   }
-  bool operator()(const edit_message& command) const {
-    return command.body.empty();
-  }
-  bool operator()(const change_people& command) const { return !command.add; }
   bool operator()(const put_membership& command) const {
     return command.membership.gone;
   }

@@ -22,10 +22,10 @@ constexpr auto own_statuses
   = {presence_status::online, presence_status::away, presence_status::busy,
      presence_status::invisible};
 
-/// Reads `presence.watch` and `presence.unwatch`. Without `users` and `conv`,
-/// the command means everybody.
-frame::op read_watch(field_reader& in, bool on) {
-  frame::presence_watch result{.users = {}, .on = on};
+/// Reads `presence.watch` or `presence.unwatch`.
+template <class Command>
+frame::op read_watch(field_reader& in) {
+  Command result;
   if (in.has("users") && in.has("conv"))
     in.fail(errc::bad_request, "`users` and `conv` exclude each other");
   if (in.has("users"))
@@ -169,13 +169,12 @@ constexpr command_entry commands[] = {
    }},
   {"mark.delivered",
    [](field_reader& in) -> frame::op {
-     return frame::mark_set{
-       .conv = in.conv("conv"), .seq = in.seq("seq"), .read = false};
+     return frame::mark_delivered{.conv = in.conv("conv"),
+                                  .seq = in.seq("seq")};
    }},
   {"mark.read",
    [](field_reader& in) -> frame::op {
-     return frame::mark_set{
-       .conv = in.conv("conv"), .seq = in.seq("seq"), .read = true};
+     return frame::mark_read{.conv = in.conv("conv"), .seq = in.seq("seq")};
    }},
   {"typing",
    [](field_reader& in) -> frame::op {
@@ -261,8 +260,7 @@ constexpr command_entry commands[] = {
    }},
   {"msg.delete",
    [](field_reader& in) -> frame::op {
-     return frame::msg_edit{
-       .conv = in.conv("conv"), .seq = in.seq("seq", 1), .body = {}};
+     return frame::msg_delete{.conv = in.conv("conv"), .seq = in.seq("seq", 1)};
    }},
   {"msg.react",
    [](field_reader& in) -> frame::op {
@@ -285,38 +283,32 @@ constexpr command_entry commands[] = {
    }},
   {"conv.pins",
    [](field_reader& in) -> frame::op {
-     return frame::msg_history{
+     return frame::conv_pins{
        .conv = in.conv("conv"),
        .before = in.optional_seq("before"),
-       .after = {},
        .seen = in.optional_seq("seen"),
-       .pinned = true,
      };
    }},
   {"conv.join",
    [](field_reader& in) -> frame::op {
-     return frame::conv_people{
-       .conv = in.conv("conv"), .members = {}, .add = true};
+     return frame::conv_join{in.conv("conv")};
    }},
   {"conv.leave",
    [](field_reader& in) -> frame::op {
-     return frame::conv_people{
-       .conv = in.conv("conv"), .members = {}, .add = false};
+     return frame::conv_leave{in.conv("conv")};
    }},
   {"conv.add",
    [](field_reader& in) -> frame::op {
-     return frame::conv_people{
+     return frame::conv_add{
        .conv = in.conv("conv"),
        .members = in.users("members", limits::people_change_max, required),
-       .add = true,
      };
    }},
   {"conv.remove",
    [](field_reader& in) -> frame::op {
-     return frame::conv_people{
+     return frame::conv_remove{
        .conv = in.conv("conv"),
        .members = in.users("members", limits::people_change_max, required),
-       .add = false,
      };
    }},
   {"conv.update", read_update},
@@ -328,17 +320,16 @@ constexpr command_entry commands[] = {
    [](field_reader& in) -> frame::op {
      if (!in.has("users") && !in.has("conv"))
        in.fail(errc::bad_request, "`users` or `conv` is missing");
-     return read_watch(in, true);
+     return read_watch<frame::presence_watch>(in);
    }},
-  {"presence.unwatch",
-   [](field_reader& in) -> frame::op { return read_watch(in, false); }},
+  {"presence.unwatch", read_watch<frame::presence_unwatch>},
   {"contact.add",
    [](field_reader& in) -> frame::op {
-     return frame::contact_set{.user = in.user("user"), .on = true};
+     return frame::contact_add{in.user("user")};
    }},
   {"contact.remove",
    [](field_reader& in) -> frame::op {
-     return frame::contact_set{.user = in.user("user"), .on = false};
+     return frame::contact_remove{in.user("user")};
    }},
   {"contact.list",
    [](field_reader& in) -> frame::op {
@@ -353,13 +344,11 @@ constexpr command_entry commands[] = {
    }},
   {"push.register",
    [](field_reader& in) -> frame::op {
-     return frame::push_set{.device = read_device(in), .on = true};
+     return frame::push_register{read_device(in)};
    }},
   {"push.unregister",
    [](field_reader& in) -> frame::op {
-     frame::push_set result{.device = {}, .on = false};
-     result.device.device = in.text("device", limits::device_bytes_max);
-     return result;
+     return frame::push_unregister{in.text("device", limits::device_bytes_max)};
    }},
   {"user.put", read_user},
   {"user.info",
@@ -403,7 +392,7 @@ constexpr bool decodes_all(const std::variant<Commands...>*) {
     return std::ranges::count(commands, declared.name, &command_entry::name)
            == 1;
   };
-  return (std::ranges::all_of(Commands::declarations, has_entry) && ...);
+  return (has_entry(Commands::declared) && ...);
 }
 static_assert(decodes_all(static_cast<const frame::op::base*>(nullptr)),
               "each declared command needs an entry in the table");

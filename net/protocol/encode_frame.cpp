@@ -12,20 +12,115 @@ namespace caucus::net {
 namespace {
 
 // -- entries of a conversation ------------------------------------------------
+// Each kind has an `event_name` and a `write`.
 
-std::string_view event_name(message_kind kind) {
-  switch (kind) {
-    case message_kind::message: return "message";
-    case message_kind::edited: return "message.edited";
-    case message_kind::deleted: return "message.deleted";
-    case message_kind::reaction: return "message.reaction";
-    case message_kind::pinned: return "message.pinned";
-    case message_kind::members_added: return "conv.member_added";
-    case message_kind::members_removed: return "conv.member_removed";
-    case message_kind::roles:
-    case message_kind::updated: return "conv.updated";
-  }
+std::string_view event_name(const message_entry&) {
   return "message";
+}
+std::string_view event_name(const tombstone_entry&) {
+  return "message";
+}
+std::string_view event_name(const edit_entry&) {
+  return "message.edited";
+}
+std::string_view event_name(const deletion_entry&) {
+  return "message.deleted";
+}
+std::string_view event_name(const reaction_entry&) {
+  return "message.reaction";
+}
+std::string_view event_name(const members_added_entry&) {
+  return "conv.member_added";
+}
+std::string_view event_name(const members_removed_entry&) {
+  return "conv.member_removed";
+}
+std::string_view event_name(const roles_entry&) {
+  return "conv.updated";
+}
+std::string_view event_name(const settings_entry&) {
+  return "conv.updated";
+}
+std::string_view event_name(const pin_entry&) {
+  return "message.pinned";
+}
+
+template <class... Kinds>
+std::vector<std::string_view> event_names(const std::variant<Kinds...>&) {
+  std::vector<std::string_view> names;
+  for (const auto name : {event_name(Kinds{})...})
+    if (std::ranges::find(names, name) == names.end()) // kinds may share one
+      names.push_back(name);
+  return names;
+}
+
+/// The product's own object, if there is one.
+void write_data(json_fields& put, std::string_view data) {
+  if (!data.empty())
+    put("data", raw_json{data});
+}
+
+void write(json_fields& put, const message_entry& message) {
+  put("cid", message.cid);
+  put("body", raw_json{message.body});
+  if (!message.mentions.empty())
+    put("mentions", message.mentions);
+  if (message.imported)
+    put("imported", true);
+  if (message.edited_ms)
+    put("edited", *message.edited_ms);
+  if (!message.reactions.empty())
+    put.object("reactions", [&] {
+      for (const auto& reaction : message.reactions)
+        put.entry(reaction.text, reaction.users);
+    });
+}
+
+void write(json_fields& put, const tombstone_entry& tombstone) {
+  put("cid", tombstone.cid);
+  if (tombstone.imported)
+    put("imported", true);
+  put("deleted", tombstone.deleted_ms);
+}
+
+void write(json_fields& put, const edit_entry& edit) {
+  put("target", edit.target);
+  if (edit.body)
+    put("body", raw_json{*edit.body});
+}
+
+void write(json_fields& put, const deletion_entry& deletion) {
+  put("target", deletion.target);
+}
+
+void write(json_fields& put, const reaction_entry& reaction) {
+  put("target", reaction.target);
+  put("reaction", reaction.text);
+  put("on", reaction.added);
+}
+
+void write(json_fields& put, const pin_entry& pin) {
+  put("target", pin.target);
+  put("on", pin.pinned);
+}
+
+void write(json_fields& put, const members_added_entry& added) {
+  put("members", added.users);
+}
+
+void write(json_fields& put, const members_removed_entry& removed) {
+  put("members", removed.users);
+}
+
+void write(json_fields& put, const roles_entry& roles) {
+  put("role", to_string(roles.role));
+  put("members", roles.users);
+}
+
+void write(json_fields& put, const settings_entry& settings) {
+  put("title", settings.title);
+  put("open", settings.open);
+  write_data(put, settings.data);
 }
 
 void write_position(json_fields& put, message_seq seq, message_id id,
@@ -35,85 +130,25 @@ void write_position(json_fields& put, message_seq seq, message_id id,
   put("ts", snowflake::told_time(id, ts));
 }
 
-void write_message(json_fields& put, const stored_message& message) {
-  put("cid", message.cid);
-  if (!message.body.empty())
-    put("body", raw_json{message.body});
-  if (!message.mentions.empty())
-    put("mentions", message.mentions);
-  if (message.on)
-    put("imported", true);
-  if (message.changed != message_id{}) {
-    const auto when = snowflake::told_time(message.changed, message.changed_ts);
-    if (message.body.empty())
-      put("deleted", when);
-    else
-      put("edited", when);
-  }
-  if (!message.reactions.empty())
-    put.object("reactions", [&] {
-      for (const auto& reaction : message.reactions)
-        put.entry(reaction.text, reaction.users);
-    });
-}
-
-/// The product's own object, if there is one.
-void write_data(json_fields& put, std::string_view data) {
-  if (!data.empty())
-    put("data", raw_json{data});
-}
-
-/// The fields of an entry that is not a message.
-void write_change(json_fields& put, const stored_message& entry) {
-  switch (entry.kind) {
-    case message_kind::message: break;
-    case message_kind::edited:
-      put("target", entry.target);
-      if (!entry.body.empty()) // empty: the message was deleted later
-        put("body", raw_json{entry.body});
-      break;
-    case message_kind::deleted: put("target", entry.target); break;
-    case message_kind::reaction:
-      put("target", entry.target);
-      put("reaction", entry.text);
-      put("on", entry.on);
-      break;
-    case message_kind::pinned:
-      put("target", entry.target);
-      put("on", entry.on);
-      break;
-    case message_kind::members_added:
-    case message_kind::members_removed: put("members", entry.users); break;
-    case message_kind::roles:
-      put("role", to_string(entry.role));
-      put("members", entry.users);
-      break;
-    case message_kind::updated:
-      put("title", entry.text);
-      put("open", entry.on);
-      write_data(put, entry.body);
-      break;
-  }
-}
-
 /// In a page, a message has no `ev`.
-void write_entry(json_fields& put, const conv_id& conv,
-                 const stored_message& entry, bool as_event) {
-  if (as_event || !entry.is_message())
-    put("ev", event_name(entry.kind));
-  put("conv", conv);
-  write_position(put, entry.seq, entry.id, entry.ts);
-  put("from", entry.from);
-  if (entry.is_message())
-    write_message(put, entry);
-  else
-    write_change(put, entry);
+void write_entry(json_fields& put, const conv_id& conv, const conv_entry& entry,
+                 bool as_event) {
+  std::visit(
+    [&](const auto& content) {
+      if (as_event || !entry.is_message())
+        put("ev", event_name(content));
+      put("conv", conv);
+      write_position(put, entry.seq, entry.id, entry.ts);
+      put("from", entry.from);
+      write(put, content);
+    },
+    entry.content);
 }
 
 void write_entries(json_fields& put, const conv_id& conv,
-                   const std::vector<stored_message>& entries) {
+                   const std::vector<conv_entry>& entries) {
   put.list("messages", entries,
-           [&conv](json_fields& put, const stored_message& entry) {
+           [&conv](json_fields& put, const conv_entry& entry) {
              write_entry(put, conv, entry, false);
            });
 }
@@ -327,8 +362,8 @@ void write(json_fields& put, const frame::import_done& reply) {
 
 // -- events -------------------------------------------------------------------
 
-void write(json_fields& put, const frame::message_event& event) {
-  write_entry(put, event.conv, event.message, true);
+void write(json_fields& put, const frame::entry_event& event) {
+  write_entry(put, event.conv, event.entry, true);
 }
 
 void write(json_fields& put, const frame::mark_event& event) {
@@ -412,13 +447,12 @@ void write(json_fields& put, const frame::error_event& event) {
 }
 
 /// Room for the fields of a message, so that its event is one allocation.
-std::size_t size_hint(const frame::event& event) {
-  const auto* found = std::get_if<frame::message_event>(&event);
-  if (found == nullptr)
+std::size_t size_hint(const conv_id& conv, const conv_entry& entry) {
+  const auto* message = entry.as<message_entry>();
+  if (message == nullptr)
     return 0;
-  const auto& message = found->message;
-  return message.body.size() + message.cid.size() + found->conv.value().size()
-         + message.from.value().size() + message.mentions.size() * 24 + 176;
+  return message->body.size() + message->cid.size() + conv.value().size()
+         + entry.from.value().size() + message->mentions.size() * 24 + 176;
 }
 
 /// The size of the object that `write` fills, with a comma behind it.
@@ -433,7 +467,7 @@ std::size_t measure(Write write) {
 
 } // namespace
 
-std::size_t encoded_size(const conv_id& conv, const stored_message& entry) {
+std::size_t encoded_size(const conv_id& conv, const conv_entry& entry) {
   return measure([&](auto& put) { write_entry(put, conv, entry, false); });
 }
 
@@ -449,10 +483,18 @@ std::size_t encoded_size(const user_row& row) {
   return measure([&](auto& put) { write_user(put, row); });
 }
 
-std::string encode_event(const frame::event& event) {
+std::string encode_event(const conv_id& conv, const conv_entry& entry) {
   std::string result;
-  result.reserve(size_hint(event));
+  result.reserve(size_hint(conv, entry));
   result.push_back('{');
+  json_fields put{result};
+  write_entry(put, conv, entry, true);
+  result.push_back('}');
+  return result;
+}
+
+std::string encode_event(const frame::event& event) {
+  std::string result{'{'};
   json_fields put{result};
   std::visit([&put](const auto& event) { write(put, event); }, event);
   result.push_back('}');
@@ -483,13 +525,7 @@ std::string encode_failure(std::optional<std::uint64_t> rid,
 }
 
 std::vector<std::string_view> feed_event_names() {
-  std::vector<std::string_view> names;
-  for (auto kind = static_cast<int>(message_kind::first);
-       kind <= static_cast<int>(message_kind::last); ++kind) {
-    const auto name = event_name(static_cast<message_kind>(kind));
-    if (std::ranges::find(names, name) == names.end()) // kinds may share one
-      names.push_back(name);
-  }
+  auto names = event_names(entry_content{});
   names.insert(names.end(), {"conv.added", "conv.removed", "user.changed",
                              "mark", "typing", "presence"});
   return names;

@@ -33,10 +33,14 @@ namespace caucus::net {
 /// `{"ev":...}`.
 [[nodiscard]] std::string encode_event(const frame::event& event);
 
+/// The same as for a `frame::entry_event`, without a copy of the entry.
+[[nodiscard]] std::string encode_event(const conv_id& conv,
+                                       const conv_entry& entry);
+
 /// The bytes that a row takes in a page, as JSON. Pages end by these sizes, so
 /// a new field counts as soon as it is encoded.
 [[nodiscard]] std::size_t encoded_size(const conv_id& conv,
-                                       const stored_message& entry);
+                                       const conv_entry& entry);
 [[nodiscard]] std::size_t encoded_size(const frame::conv_summary& row);
 [[nodiscard]] std::size_t encoded_size(const frame::sync_row& row);
 [[nodiscard]] std::size_t encoded_size(const user_row& row);

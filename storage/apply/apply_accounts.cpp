@@ -195,9 +195,10 @@ struct account_commands : state_machine {
     const auto outbox_rows = store(user, account);
     return {.fresh = true,
             .outbox_rows = outbox_rows,
-            .created = created,
             .untold = true,
-            .units = outbox_rows * account.row.conversations.all};
+            .units = outbox_rows * account.row.conversations.all,
+            .content
+            = created ? result_content{new_user_result{}} : no_result{}};
   }
 
   static account_rows new_account(const put_user& command) {
@@ -293,10 +294,18 @@ struct account_commands : state_machine {
                              command.now_ms))
       return too_many_grants();
     store(command.user, account);
-    return {.fresh = true, .epoch = rule.epoch};
+    return {.fresh = true, .content = grant_result{rule.epoch}};
   }
 
-  apply_result on(const end_tokens& command) {
+  apply_result on(const end_all_tokens& command) {
+    account_rows account;
+    if (!load(command.user, account))
+      return {.error = errc::user_not_found};
+    account.end_all_tokens(command.now_ms);
+    return {.fresh = true, .outbox_rows = store(command.user, account)};
+  }
+
+  apply_result on(const end_token& command) {
     account_rows account;
     if (!load(command.user, account))
       return {.error = errc::user_not_found};
@@ -311,7 +320,7 @@ struct account_commands : state_machine {
       std::erase_if(tokens.ended, [&](const ended_token& one) {
         return one.expires_ms <= command.now_ms;
       });
-    if (command.hash != 0 && tokens.ended.size() < limits::ended_tokens_max)
+    if (tokens.ended.size() < limits::ended_tokens_max)
       tokens.ended.push_back({command.hash, command.expires_ms});
     else
       account.end_all_tokens(command.now_ms);
@@ -336,34 +345,43 @@ struct account_commands : state_machine {
 
   // -- push devices -----------------------------------------------------------
 
-  /// Without a name, `on` = false removes all devices.
-  apply_result on(const set_device& command) {
-    if (shard_of(command.user) != shard_)
+  apply_result on(const register_device& command) {
+    return change_devices(
+      command.user, [&](account_rows& account, devices_row& devices) {
+        erase_device(command.device.device, account, devices);
+        return add_device(command, account, devices);
+      });
+  }
+
+  apply_result on(const unregister_device& command) {
+    return change_devices(command.user, [&](account_rows& account,
+                                            devices_row& devices) {
+      const auto found
+        = std::ranges::find(devices.all, command.device, &push_device::device);
+      if (found != devices.all.end()
+          && (!command.target || command.target == found->target))
+        erase_device(command.device, account, devices);
+      return apply_result{};
+    });
+  }
+
+  /// Stores what `change` makes of the user's devices, unless it refuses.
+  template <class Change>
+  apply_result change_devices(const user_id& user, Change change) {
+    if (shard_of(user) != shard_)
       return {.error = errc::internal};
     account_rows account;
-    if (!load(command.user, account))
+    if (!load(user, account))
       return {.error = errc::user_not_found};
     devices_row devices;
-    view_.read(keys_.devices(command.user), devices);
+    view_.read(keys_.devices(user), devices);
     const auto before = devices;
-    const auto& wanted = command.device;
-    std::erase_if(devices.all, [&](const push_device& one) {
-      const bool goes = wanted.device.empty()
-                        || (one.device == wanted.device
-                            && (command.on || wanted.target.empty()
-                                || wanted.target == one.target));
-      if (goes)
-        account.erase_device_grants(one.device);
-      return goes;
-    });
-    if (command.on)
-      if (auto verdict = add_device(command, account, devices);
-          verdict.error != errc::none)
-        return verdict;
+    if (auto verdict = change(account, devices); verdict.error != errc::none)
+      return verdict;
     if (devices == before)
       return {};
-    store(command.user, account);
-    const auto outbox_rows = store_devices(command.user, devices);
+    store(user, account);
+    const auto outbox_rows = store_devices(user, devices);
     // The outbox worker tells each conversation of the first device and of the
     // last.
     return {.fresh = true,
@@ -371,7 +389,15 @@ struct account_commands : state_machine {
             .units = outbox_rows * account.row.conversations.all};
   }
 
-  apply_result add_device(const set_device& command, account_rows& account,
+  static void erase_device(const std::string& name, account_rows& account,
+                           devices_row& devices) {
+    account.erase_device_grants(name);
+    std::erase_if(devices.all, [&name](const push_device& one) {
+      return one.device == name;
+    });
+  }
+
+  apply_result add_device(const register_device& command, account_rows& account,
                           devices_row& devices) {
     const auto limit = limits::push_devices_max.in(version_);
     if (devices.all.size() >= limit)
@@ -410,12 +436,8 @@ struct account_commands : state_machine {
     devices_row devices;
     view_.read(keys_.devices(command.user), devices);
     for (const auto& grant : before.grants)
-      if (grant.key.name == command.key && grant.kind == grant_kind::device) {
-        account.erase_device_grants(grant.device);
-        std::erase_if(devices.all, [&grant](const push_device& one) {
-          return one.device == grant.device;
-        });
-      }
+      if (grant.key.name == command.key && grant.kind == grant_kind::device)
+        erase_device(grant.device, account, devices);
     revoke_access(command, account);
     if (account.row == before)
       return {};

@@ -47,7 +47,7 @@ struct control_commands : state_machine {
         if (!number && (!command.wanted || *command.wanted == node_id{i}))
           number = node_id{i};
       } else if (command.attempt != 0 && before.attempt == command.attempt) {
-        return {.node = node_id{i}};
+        return {.content = admission_result{node_id{i}}};
       }
     }
     if (!number)
@@ -60,7 +60,7 @@ struct control_commands : state_machine {
                       .attempt = command.attempt};
     view_.put(keys_.node(*number), fresh);
     map_changed();
-    return {.fresh = true, .node = *number};
+    return {.fresh = true, .content = admission_result{*number}};
   }
 
   bool find_living(node_id node, node_record& out) {

@@ -1,6 +1,7 @@
 // Applies the commands that create conversations, or change their members,
 // roles and titles. Outbox rows update the conversation lists of the users.
 // Also deletes finished rows of the outbox, and old rows of the event feed.
+#include "model/conv_rules.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
@@ -20,7 +21,7 @@ bool well_formed(const std::vector<user_id>& users) {
               == users.end();
 }
 
-/// Checks the users of one `change_people` or `set_roles`.
+/// Checks the users of a command that adds or removes people, or sets roles.
 bool well_formed_change(const std::vector<user_id>& users) {
   return users.size() <= limits::people_change_max && well_formed(users);
 }
@@ -40,13 +41,11 @@ bool well_formed(const create_conversation& command) {
          && std::binary_search(members.begin(), members.end(), command.creator);
 }
 
-/// The other member of a direct conversation. While there is only one member,
-/// this is the user. Empty for a group.
-user_id peer_of(const create_conversation& command, const user_id& user) {
-  if (command.kind != conv_kind::direct)
-    return {};
-  return command.members.front() == user ? command.members.back()
-                                         : command.members.front();
+std::vector<user_id> users_in(const std::vector<member_row>& members) {
+  std::vector<user_id> users;
+  for (const auto& member : members)
+    users.push_back(member.user);
+  return users;
 }
 
 struct conversation_commands : state_machine {
@@ -79,7 +78,10 @@ struct conversation_commands : state_machine {
     view_.put(keys_.conversation(command.conv), row);
     note_event(feed_kind::conv_added, command.conv.value(), {}, command.now_ms);
     continue_former(command.conv);
-    return put_members(command);
+    auto result = put_members(command);
+    if (auto* changes = std::get_if<conv_changes>(&result.content))
+      changes->row = view_.conversation(keys_, command.conv)->row;
+    return result;
   }
 
   /// If a deleted conversation had this id, the new one continues its numbers.
@@ -103,6 +105,7 @@ struct conversation_commands : state_machine {
     const auto* conv = view_.conversation(keys_, command.conv);
     if (conv == nullptr)
       return {.error = errc::internal}; // cannot be read
+    conv_changes changes;
     std::vector<outbox_row> memberships;
     for (const auto& user : command.members) {
       member_row row{.user = user};
@@ -110,15 +113,15 @@ struct conversation_commands : state_machine {
           && user == command.creator)
         row.role = member_role::owner;
       view_.put(keys_.member(command.conv, user.value()), row);
-      memberships.push_back({.user = user,
-                             .membership = {.conv = command.conv,
-                                            .kind = command.kind,
-                                            .peer = peer_of(command, user),
-                                            .since_ms = command.now_ms,
-                                            .version = conv->row.start,
-                                            .adder = command.adder}});
+      changes.members.push_back(std::move(row));
+      memberships.push_back(
+        {.user = user,
+         .membership
+         = first_membership(conv->row, user, command.now_ms, command.adder)});
     }
-    return {.fresh = true, .outbox_rows = put_outbox(std::move(memberships))};
+    return {.fresh = true,
+            .outbox_rows = put_outbox(std::move(memberships)),
+            .content = std::move(changes)};
   }
 
   /// The second user opens a direct conversation without messages. Each of them
@@ -145,17 +148,26 @@ struct conversation_commands : state_machine {
   }
 
   apply_result on(const trim_feed& command) {
-    auto& bounds = view_.feed(shard_, keys_);
+    const auto bounds = view_.feed(shard_, keys_);
     const auto here = position_of(index_, number_);
-    // While the feed is off, events are missing: no reader may pass them.
-    const auto begin
-      = bounds.off || command.off
-          ? here
-          : std::min(std::max(command.begin, bounds.begin), here);
-    if (command.off == bounds.off && (command.off || begin == bounds.begin))
+    // While the feed was off, events went missing: no reader may pass them.
+    if (bounds.off)
+      return bound_feed({.begin = here});
+    const auto begin = std::min(std::max(command.begin, bounds.begin), here);
+    return begin == bounds.begin ? apply_result{}
+                                 : bound_feed({.begin = begin});
+  }
+
+  apply_result on(const stop_feed&) {
+    if (view_.feed(shard_, keys_).off)
       return {};
-    view_.erase_range(keys_.feed(bounds.begin), keys_.feed(begin));
-    bounds = {.begin = begin, .off = command.off};
+    return bound_feed({.begin = position_of(index_, number_), .off = true});
+  }
+
+  apply_result bound_feed(feed_bounds wanted) {
+    auto& bounds = view_.feed(shard_, keys_);
+    view_.erase_range(keys_.feed(bounds.begin), keys_.feed(wanted.begin));
+    bounds = wanted;
     view_.put(keys_.feed_bounds(), bounds);
     return {.fresh = true};
   }
@@ -193,49 +205,61 @@ struct conversation_commands : state_machine {
       view_.erase_range(begin, end_of(begin));
     }
     return {.fresh = true,
-            .seq = end,
             .outbox_rows = put_outbox(std::move(memberships)),
             .untold = true};
   }
 
   // -- members ---------------------------------------------------------------
 
-  apply_result on(const change_people& command) {
+  apply_result on(const add_people& command) {
     if (!well_formed_change(command.users))
       return {.error = errc::bad_request};
-    auto at = find_context(command.conv, command.from, command.privileged);
+    const auto at
+      = find_context(command.conv, command.from, command.privileged);
     if (at.conv == nullptr)
       return {.error = at.error};
-    if (auto verdict
-        = command.add ? check_add(command, at) : check_remove(command, at);
-        verdict.error != errc::none)
+    if (auto verdict = check_add(command, at); verdict.error != errc::none)
       return verdict;
-    auto users
-      = command.add ? add_people(command, at) : remove_people(command, at);
+    auto members = add_members(command, at);
+    if (members.empty())
+      return {};
+    const auto users = users_in(members);
+    return with_memberships(
+      put_entry(at, entry_of(command, members_added_entry{users}),
+                {.members = std::move(members)}),
+      users, adder_of(command));
+  }
+
+  apply_result on(const remove_people& command) {
+    if (!well_formed_change(command.users))
+      return {.error = errc::bad_request};
+    const auto at
+      = find_context(command.conv, command.from, command.privileged);
+    if (auto verdict = check_remove(command, at); verdict.error != errc::none)
+      return verdict;
+    const auto users = remove_members(command, at);
     if (users.empty())
       return {};
-    auto result
-      = put_entry(at, {.id = command.id,
-                       .from = command.from,
-                       .kind = command.add ? message_kind::members_added
-                                           : message_kind::members_removed,
-                       .users = std::move(users),
-                       .ts = command.ts});
+    return with_memberships(
+      put_entry(at, entry_of(command, members_removed_entry{users}),
+                {.removed = users}),
+      users, {});
+  }
+
+  /// Adds the outbox rows that bring the entry of `result` to the users' lists.
+  apply_result with_memberships(apply_result result,
+                                const std::vector<user_id>& users,
+                                const user_id& adder) {
+    const auto& [entry, changes] = *result.as<entry_result>();
+    const auto row = membership_after(changes.row->conv, entry, adder);
     std::vector<outbox_row> memberships;
-    for (const auto& user : result.users)
-      memberships.push_back({.user = user,
-                             .membership = {.conv = command.conv,
-                                            .kind = at.conv->row.kind,
-                                            .since_ms = snowflake::told_time(
-                                              command.id, command.ts),
-                                            .version = result.seq,
-                                            .gone = !command.add,
-                                            .adder = adder_of(command)}});
+    for (const auto& user : users)
+      memberships.push_back({.user = user, .membership = row});
     result.outbox_rows = put_outbox(std::move(memberships));
     return result;
   }
 
-  apply_result check_add(const change_people& command, const context& at) {
+  apply_result check_add(const add_people& command, const context& at) {
     const bool joins
       = command.users.size() == 1 && command.users.front() == command.from;
     if (!at.is_group())
@@ -259,7 +283,7 @@ struct conversation_commands : state_machine {
 
   /// A group with members keeps an owner, unless a back end removes the last
   /// one.
-  apply_result check_remove(const change_people& command, const context& at) {
+  apply_result check_remove(const remove_people& command, const context& at) {
     if (at.error != errc::none)
       return {.error = at.error};
     if (!at.is_group())
@@ -298,11 +322,11 @@ struct conversation_commands : state_machine {
   }
 
   /// New members have nothing unread, and can read all earlier messages.
-  std::vector<user_id> add_people(const change_people& command,
-                                  const context& at) {
+  std::vector<member_row> add_members(const add_people& command,
+                                      const context& at) {
     auto& row = at.conv->row;
     const message_seq next{row.head.value() + 1};
-    std::vector<user_id> fresh;
+    std::vector<member_row> fresh;
     for (const auto& user : command.users) {
       if (view_.member(keys_, command.conv, user) != nullptr)
         continue;
@@ -314,13 +338,13 @@ struct conversation_commands : state_machine {
       }
       view_.put(keys_.member(command.conv, user.value()), member);
       ++row.member_count;
-      fresh.push_back(user);
+      fresh.push_back(std::move(member));
     }
     return fresh;
   }
 
-  std::vector<user_id> remove_people(const change_people& command,
-                                     const context& at) {
+  std::vector<user_id> remove_members(const remove_people& command,
+                                      const context& at) {
     auto& row = at.conv->row;
     std::vector<user_id> gone;
     for (const auto& user : command.users) {
@@ -358,7 +382,7 @@ struct conversation_commands : state_machine {
       return not_a_group();
     if (!at.is_owner())
       return refused(errc::forbidden, "only owners may change roles");
-    std::vector<apply_view::member_entry*> others;
+    std::vector<apply_view::cached_member*> others;
     std::uint32_t owners = 0;
     for (const auto& user : command.users) {
       auto* member = view_.member(keys_, command.conv, user);
@@ -378,18 +402,15 @@ struct conversation_commands : state_machine {
     row.owner_count -= owners;
     if (command.role == member_role::owner)
       row.owner_count += static_cast<std::uint32_t>(others.size());
-    std::vector<user_id> users;
+    std::vector<member_row> members;
     for (auto* member : others) {
       member->row.role = command.role;
       view_.changed(*member);
-      users.push_back(member->row.user);
+      members.push_back(member->row);
     }
-    return put_entry(at, {.id = command.id,
-                          .from = command.from,
-                          .kind = message_kind::roles,
-                          .users = std::move(users),
-                          .role = command.role,
-                          .ts = command.ts});
+    auto entry
+      = entry_of(command, roles_entry{users_in(members), command.role});
+    return put_entry(at, std::move(entry), {.members = std::move(members)});
   }
 
   apply_result on(const update_conversation& command) {
@@ -410,13 +431,7 @@ struct conversation_commands : state_machine {
     row.title = title;
     row.open = open;
     row.data = data;
-    return put_entry(at, {.id = command.id,
-                          .from = command.from,
-                          .body = data,
-                          .kind = message_kind::updated,
-                          .text = title,
-                          .on = open,
-                          .ts = command.ts});
+    return put_entry(at, entry_of(command, settings_entry{title, open, data}));
   }
 };
 

@@ -68,7 +68,7 @@ struct job_commands : state_machine {
                              : queue.last_purge != queue.last;
     if (is_needed)
       start_job({.work = purge_job{}, .started_ms = command.now_ms});
-    return {.fresh = is_needed, .index = index_};
+    return {.fresh = is_needed, .content = purge_result{index_}};
   }
 };
 

@@ -3,6 +3,7 @@
 // the conversation's log, so clients that were away see it later. It also
 // changes the row of the message, so history pages show the current state.
 // Sending a message passes here, so this code must be fast.
+#include "model/conv_rules.hpp"
 #include "model/frames/cost.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
@@ -33,7 +34,7 @@ std::size_t users_of(const std::vector<reaction_row>& reactions) {
 }
 
 /// Adds the reaction. The result is `fresh` if it is new, an error at a limit.
-apply_result put_on(stored_message& target, const react_message& command) {
+apply_result put_on(message_entry& target, const react_message& command) {
   auto& all = target.reactions;
   auto i = std::ranges::find(all, command.text, &reaction_row::text);
   if (i != all.end() && std::ranges::binary_search(i->users, command.from))
@@ -49,7 +50,7 @@ apply_result put_on(stored_message& target, const react_message& command) {
   return {.fresh = true};
 }
 
-apply_result take_off(stored_message& target, const react_message& command) {
+apply_result take_off(message_entry& target, const react_message& command) {
   auto& all = target.reactions;
   const auto i = std::ranges::find(all, command.text, &reaction_row::text);
   if (i == all.end())
@@ -58,6 +59,14 @@ apply_result take_off(stored_message& target, const react_message& command) {
   if (i->users.empty())
     all.erase(i);
   return {.fresh = was_there};
+}
+
+/// Makes `change` later than the message's last edit, and returns its time.
+/// Clients compare the times of two changes, and the nodes' clocks differ.
+unix_ms date_after_edits(conv_entry& change, const message_entry& message) {
+  if (snowflake::told_time(change.id, change.ts) <= message.edited_ms)
+    change.ts = *message.edited_ms + 1;
+  return snowflake::told_time(change.id, change.ts);
 }
 
 struct message_commands : state_machine {
@@ -70,46 +79,41 @@ struct message_commands : state_machine {
         && !view_.exists(
           keys_.dedupe(command.conv, earlier->from, earlier->cid)))
       return refused(errc::unavailable, "an earlier message is not stored yet");
-    apply_result result{.fresh = true, .id = command.id, .ts = command.ts};
+    conv_changes changes;
+    std::uint32_t outbox_rows = 0;
     if (conv->row.unannounced
         && (command.privileged
             || !peer_in(command.conv, command.from).value().empty()))
-      result.users = announce(*conv, result.outbox_rows);
+      outbox_rows = announce(*conv, changes);
     auto* sender = view_.member(keys_, command.conv, command.from);
     if (sender == nullptr && !command.privileged)
       return {.error = errc::conv_not_found};
     auto hash = message_hash(command.body, command.mentions);
     auto dedupe_key = keys_.dedupe(command.conv, command.from, command.cid);
-    const auto now = log_seconds(snowflake::told_time(command.id, command.ts));
-    if (const auto first = first_result(dedupe_key, hash, now)) {
-      note_retry(command.conv, first->seq,
-                 snowflake::told_time(command.id, command.ts));
-      return *first;
+    const auto at_ms = snowflake::told_time(command.id, command.ts);
+    const auto now = log_seconds(at_ms);
+    if (auto first = first_result(dedupe_key, hash, now)) {
+      note_retry(command.conv, *first, at_ms);
+      return std::move(*first);
     }
-    const auto seq = next_seq(*conv, command.id);
-    conv->row.last_message = seq;
-    view_.put(keys_.message(command.conv, seq),
-              stored_message{.id = command.id,
-                             .from = command.from,
-                             .cid = command.cid,
-                             .body = command.body,
-                             .mentions = command.mentions,
-                             .ordinal = ++conv->row.ordinal,
-                             .ts = command.ts});
+    auto entry = entry_of(
+      command, message_entry{command.cid, command.body, command.mentions});
+    append_entry(*conv, entry);
     put_event({.name = command.conv.value(),
-               .seq = seq,
-               .at_ms = snowflake::told_time(command.id, command.ts),
+               .seq = entry.seq,
+               .at_ms = at_ms,
                .log_seconds = now});
     view_.put(std::move(dedupe_key),
-              dedupe_row{seq, command.id, hash, now, command.ts});
+              dedupe_row{entry.seq, command.id, hash, now, command.ts});
     if (sender != nullptr)
-      mark_own(*sender, seq, conv->row.ordinal);
-    result.seq = seq;
-    if (conv->row.reachable > 0 && put_unpushed(*conv) > 0) {
-      ++result.outbox_rows;
-      result.units = conv->row.reachable; // the pusher tells each one's shard
-    }
-    return result;
+      mark_own(*sender, entry, changes);
+    // The pusher tells the shard of each member who can be reached.
+    const bool wakes_pusher
+      = conv->row.reachable > 0 && put_unpushed(*conv) > 0;
+    return {.fresh = true,
+            .outbox_rows = outbox_rows + (wakes_pusher ? 1 : 0),
+            .units = wakes_pusher ? conv->row.reachable : 0,
+            .content = entry_result{std::move(entry), std::move(changes)}};
   }
 
   /// Messages of the past get new ids and places, but keep their times, which
@@ -121,69 +125,77 @@ struct message_commands : state_machine {
     auto* conv = view_.conversation(keys_, command.conv);
     if (conv == nullptr)
       return {.error = errc::conv_not_found};
-    apply_result result;
-    if (conv->row.unannounced)
-      result.users = announce(*conv, result.outbox_rows);
+    import_result done;
+    const auto outbox_rows
+      = conv->row.unannounced ? announce(*conv, done.changes) : 0;
     const auto now = view_.clock(shard_, keys_).seconds;
-    for (auto message : command.messages) {
+    for (const auto& message : command.messages) {
       auto dedupe_key = keys_.dedupe(command.conv, message.from, message.cid);
       const auto hash = message_hash(message.body, message.mentions);
+      // The time of the import, so that the times of the feed rise.
+      const auto at_ms = snowflake::time_of(message.id);
       if (const auto first = first_result(dedupe_key, hash, now)) {
-        note_retry(command.conv, first->seq, snowflake::time_of(message.id));
+        note_retry(command.conv, *first, at_ms);
         continue; // even if the content differs
       }
-      result.seq = next_seq(*conv, message.id);
-      conv->row.last_message = result.seq;
-      message.on = true; // imported
-      message.ordinal = conv->row.ordinal;
-      view_.put(keys_.message(command.conv, result.seq), message);
+      auto entry = entry_of(message, message_entry{.cid = message.cid,
+                                                   .body = message.body,
+                                                   .mentions = message.mentions,
+                                                   .imported = true});
+      append_entry(*conv, entry);
       view_.put(std::move(dedupe_key),
-                dedupe_row{result.seq, message.id, hash, now, message.ts});
-      // With the time of the import, so that the times of the feed rise.
+                dedupe_row{entry.seq, message.id, hash, now, message.ts});
       put_event({.name = command.conv.value(),
-                 .seq = result.seq,
-                 .at_ms = snowflake::time_of(message.id),
+                 .seq = entry.seq,
+                 .at_ms = at_ms,
                  .log_seconds = now},
-                result.added);
-      ++result.added;
+                done.added++);
     }
-    result.fresh = result.added > 0;
-    return result;
+    done.changes.row = conv->row;
+    return {.fresh = done.added > 0,
+            .outbox_rows = outbox_rows,
+            .content = std::move(done)};
   }
 
   /// A late retry has put a message's text into the log again. If the message
   /// was edited or deleted since, that copy must go too.
-  void note_retry(const conv_id& conv, message_seq seq, unix_ms at_ms) {
-    stored_message message;
-    if (view_.read(keys_.message(conv, seq), message)
-        && message.changed != message_id{})
+  void note_retry(const conv_id& conv, const apply_result& retry,
+                  unix_ms at_ms) {
+    const auto* first = retry.as<duplicate_result>();
+    conv_entry entry;
+    if (first == nullptr || !view_.read(keys_.message(conv, first->seq), entry))
+      return;
+    const auto* message = entry.as<message_entry>();
+    if (message == nullptr || message->edited_ms)
       note_removed_text(at_ms);
   }
 
   /// Writing implies having read.
-  void mark_own(apply_view::member_entry& sender, message_seq seq,
-                std::uint64_t ordinal) {
-    sender.row.delivered = seq;
-    sender.row.read = seq;
-    sender.row.read_ordinal = ordinal;
-    sender.row.shown.reset();
+  void mark_own(apply_view::cached_member& sender, const conv_entry& entry,
+                conv_changes& changes) {
+    advance_marks(sender.row, {entry.seq, entry.seq}, entry.seq, false);
+    sender.row.read_ordinal = entry.ordinal;
     view_.changed(sender);
+    // After `announce`, the list may have the sender already.
+    auto& members = changes.members;
+    const auto i = std::ranges::lower_bound(members, sender.row.user, {},
+                                            &member_row::user);
+    if (i != members.end() && i->user == sender.row.user)
+      *i = sender.row;
+    else
+      members.insert(i, sender.row);
   }
 
   /// Somebody writes the first message. Makes both users members, and adds the
-  /// conversation to their lists. Returns the users who were not members
-  /// before.
-  std::vector<user_id> announce(apply_view::conversation_entry& conv,
-                                std::uint32_t& outbox_rows) {
+  /// conversation to their lists. Returns the number of outbox rows.
+  std::uint32_t announce(apply_view::cached_conversation& conv,
+                         conv_changes& changes) {
     auto& row = conv.row;
-    std::vector<user_id> fresh;
     std::vector<outbox_row> memberships;
     for (const auto& user : sorted_unique(people_in(row.conv))) {
-      if (view_.member(keys_, row.conv, user) == nullptr) {
+      if (view_.member(keys_, row.conv, user) == nullptr)
         view_.put(keys_.member(row.conv, user.value()),
-                  member_row{.user = user});
-        fresh.push_back(user);
-      }
+                  changes.members.emplace_back(member_row{.user = user}));
       memberships.push_back(
         {.user = user,
          .membership = {.conv = row.conv,
@@ -194,8 +206,8 @@ struct message_commands : state_machine {
     }
     row.unannounced = false;
     view_.changed(conv);
-    outbox_rows = put_outbox(std::move(memberships));
-    return fresh;
+    changes.row = row;
+    return put_outbox(std::move(memberships));
   }
 
   /// The result of the first command with this `cid`, or the error `conflict`
@@ -209,7 +221,8 @@ struct message_commands : state_machine {
     if (before.body_hash != hash)
       return refused(errc::conflict,
                      "this cid was used before for something else");
-    return apply_result{.seq = before.seq, .id = before.id, .ts = before.ts};
+    return apply_result{.content
+                        = duplicate_result{before.seq, before.id, before.ts}};
   }
 
   apply_result on(const advance_mark& command) {
@@ -217,36 +230,25 @@ struct message_commands : state_machine {
     if (at.error != errc::none)
       return {.error = at.error};
     auto& row = at.self->row;
-    auto head = at.conv->row.head;
-    auto read = std::max(row.read, std::min(command.read, head));
-    auto delivered
-      = std::max({row.delivered, std::min(command.delivered, head), read});
-    apply_result result{.delivered = delivered, .read = read};
-    result.fresh = read != row.read || delivered != row.delivered
-                   || (row.shown && !command.hidden);
-    if (result.fresh) {
-      if (!command.hidden)
-        row.shown.reset();
-      else if (!row.shown)
-        row.shown = mark_pair{row.delivered, row.read};
-      row.read_ordinal = ordinal_at(at.conv->row, read, row);
-      row.read = read;
-      row.delivered = delivered;
-      view_.changed(*at.self);
-    }
-    return result;
+    const auto read_before = row.read;
+    if (!advance_marks(row, {command.delivered, command.read},
+                       at.conv->row.head, command.hidden))
+      return {};
+    if (row.read != read_before)
+      row.read_ordinal
+        = std::max(row.read_ordinal, ordinal_at(at.conv->row, row.read));
+    view_.changed(*at.self);
+    return {.fresh = true, .content = conv_changes{.members = {row}}};
   }
 
   /// Counts the messages up to `seq`. At the head it needs no read from disk.
-  std::uint64_t ordinal_at(const conversation_row& conv, message_seq seq,
-                           const member_row& before) {
+  std::uint64_t ordinal_at(const conversation_row& conv, message_seq seq) {
     if (seq >= conv.last_message)
       return conv.ordinal;
-    stored_message entry;
-    if (seq == before.read || seq <= conv.start
-        || !view_.read(keys_.message(conv.conv, seq), entry))
-      return before.read_ordinal;
-    return std::max(before.read_ordinal, entry.ordinal);
+    conv_entry entry;
+    if (seq > conv.start)
+      view_.read(keys_.message(conv.conv, seq), entry); // no row: 0
+    return entry.ordinal;
   }
 
   // -- edits, reactions and pins ---------------------------------------------
@@ -262,9 +264,11 @@ struct message_commands : state_machine {
     const auto now = log_seconds(snowflake::told_time(entry.id, entry.ts));
     if (const auto first = first_result(key, hash, now))
       return *first;
-    auto result = f();
+    apply_result result = f();
+    const auto* written = result.as<entry_result>();
+    const auto seq = written != nullptr ? written->entry.seq : message_seq{};
     if (result.error == errc::none)
-      view_.put(key, dedupe_row{result.seq, entry.id, hash, now, entry.ts});
+      view_.put(key, dedupe_row{seq, entry.id, hash, now, entry.ts});
     return result;
   }
 
@@ -278,51 +282,56 @@ struct message_commands : state_machine {
                          + command.body,
                        [&] { return charge_target(edit(at, command)); });
     // A late edit changes nothing, but may have put old text into the log.
-    if (result.fresh
-        || (!command.body.empty() && result.error != errc::forbidden))
+    if (result.error != errc::forbidden)
       note_removed_text(snowflake::told_time(command.id, command.ts));
     return result;
   }
 
   apply_result edit(const context& at, const edit_message& command) {
-    stored_message target;
+    conv_entry target;
     if (!find_target(at.conv->row, command.target, target))
       return {.error = errc::message_not_found};
-    const bool erases = command.body.empty();
-    if (target.from != command.from && !(erases && at.is_admin()))
-      return refused(errc::forbidden,
-                     erases ? "only the author, or a group's owners and "
-                              "admins, may delete a message"
-                            : "only the author may edit a message");
-    if (target.body == command.body)
-      return {};
-    if (target.body.empty())
+    if (target.from != command.from)
+      return refused(errc::forbidden, "only the author may edit a message");
+    auto* message = target.as<message_entry>();
+    if (message == nullptr)
       return {.error = errc::message_not_found};
-    // Clients compare the times of two edits, and the nodes' clocks differ.
-    const auto before
-      = target.changed == message_id{}
-          ? 0
-          : snowflake::told_time(target.changed, target.changed_ts);
-    const auto ts = snowflake::told_time(command.id, command.ts) > before
-                      ? command.ts
-                      : before + 1;
-    target.body = command.body;
-    target.changed = command.id;
-    target.changed_ts = ts;
-    if (erases) {
-      target.mentions.clear();
-      target.reactions.clear();
-      if (!target.on) // an imported one was never counted
-        note_deleted(command.conv, target.ordinal);
-      std::erase(at.conv->row.pins, target.seq);
-    }
+    if (message->body == command.body)
+      return {};
+    auto entry = entry_of(command, edit_entry{target.seq});
+    message->edited_ms = date_after_edits(entry, *message);
+    message->body = command.body;
     view_.put(keys_.message(command.conv, target.seq), target);
-    return put_entry(
-      at, {.id = command.id,
-           .from = command.from,
-           .kind = erases ? message_kind::deleted : message_kind::edited,
-           .target = target.seq,
-           .ts = ts});
+    auto result = put_entry(at, std::move(entry));
+    std::get<entry_result>(result.content).entry.content
+      = edit_entry{target.seq, std::move(message->body)};
+    return result;
+  }
+
+  apply_result on(const delete_message& command) {
+    const auto at
+      = find_context(command.conv, command.from, command.privileged);
+    if (at.error != errc::none)
+      return {.error = at.error};
+    conv_entry target;
+    if (!find_target(at.conv->row, command.target, target))
+      return {.error = errc::message_not_found};
+    if (target.from != command.from && !at.is_admin())
+      return refused(errc::forbidden,
+                     "only the author, or a group's owners and admins, may "
+                     "delete a message");
+    const auto* message = target.as<message_entry>();
+    if (message == nullptr)
+      return {};
+    auto entry = entry_of(command, deletion_entry{target.seq});
+    target.content = tombstone_entry{message->cid, message->imported,
+                                     date_after_edits(entry, *message)};
+    view_.put(keys_.message(command.conv, target.seq), target);
+    if (target.is_counted())
+      note_deleted(command.conv, target.ordinal);
+    std::erase(at.conv->row.pins, target.seq);
+    note_removed_text(snowflake::told_time(command.id, command.ts));
+    return charge_target(put_entry(at, std::move(entry)));
   }
 
   void note_deleted(const conv_id& conv, std::uint64_t ordinal) {
@@ -345,22 +354,18 @@ struct message_commands : state_machine {
   }
 
   apply_result react(const context& at, const react_message& command) {
-    stored_message target;
-    if (!find_target(at.conv->row, command.target, target)
-        || target.body.empty())
+    conv_entry target;
+    auto* message = find_message(at.conv->row, command.target, target);
+    if (message == nullptr)
       return {.error = errc::message_not_found};
-    const auto change
-      = command.on ? put_on(target, command) : take_off(target, command);
+    auto change
+      = command.on ? put_on(*message, command) : take_off(*message, command);
     if (!change.fresh)
       return change;
     view_.put(keys_.message(command.conv, target.seq), target);
-    return put_entry(at, {.id = command.id,
-                          .from = command.from,
-                          .kind = message_kind::reaction,
-                          .target = target.seq,
-                          .text = command.text,
-                          .on = command.on,
-                          .ts = command.ts});
+    return put_entry(
+      at,
+      entry_of(command, reaction_entry{target.seq, command.text, command.on}));
   }
 
   apply_result on(const pin_message& command) {
@@ -372,9 +377,8 @@ struct message_commands : state_machine {
       return refused(
         errc::forbidden,
         "only owners and admins may change the pins, unless the group is open");
-    stored_message target;
-    if (!find_target(at.conv->row, command.target, target)
-        || target.body.empty())
+    conv_entry target;
+    if (find_message(at.conv->row, command.target, target) == nullptr)
       return {.error = errc::message_not_found};
     auto& pins = at.conv->row.pins;
     const auto found = std::find(pins.begin(), pins.end(), command.target);
@@ -386,22 +390,23 @@ struct message_commands : state_machine {
       pins.push_back(command.target);
     else
       return too_many(limits::pins_max, "pins in a conversation");
-    return put_entry(at, {.id = command.id,
-                          .from = command.from,
-                          .kind = message_kind::pinned,
-                          .target = command.target,
-                          .on = command.on,
-                          .ts = command.ts});
+    return put_entry(at, entry_of(command, pin_entry{target.seq, command.on}));
   }
 
   /// Finds deleted messages too, but none of a deleted conversation.
   bool find_target(const conversation_row& conv, message_seq seq,
-                   stored_message& out) {
+                   conv_entry& out) {
     if (seq <= conv.start)
       return false;
     target_bytes = view_.read_bytes(keys_.message(conv.conv, seq), out);
     out.seq = seq;
     return target_bytes != 0 && out.is_message();
+  }
+
+  /// Points into `out`. Null: there is no such message, or it was deleted.
+  message_entry* find_message(const conversation_row& conv, message_seq seq,
+                              conv_entry& out) {
+    return find_target(conv, seq, out) ? out.as<message_entry>() : nullptr;
   }
 
   /// A small command rewrites the whole message with all its reactions.

@@ -88,7 +88,7 @@ struct user_commands : state_machine {
     const bool is_listed = view_.read(listed_key, before);
     const bool had_left = !is_listed && view_.read(left_key, before);
     if ((is_listed || had_left) && before.version >= membership.version)
-      return {.seq = before.version}; // the outbox worker compares it
+      return {.content = kept_result{before.version}};
     if (membership.gone ? is_listed : had_left)
       view_.erase(membership.gone ? listed_key : left_key);
     view_.put(
@@ -149,22 +149,30 @@ struct user_commands : state_machine {
 
   // -- contacts, and who watches a user --------------------------------------
 
-  apply_result on(const set_contact& command) {
-    if (!valid_user_id(command.contact.value())
-        || command.contact == command.user)
+  apply_result on(const add_contact& command) {
+    return set_contact(command.user, command.contact, true);
+  }
+
+  apply_result on(const remove_contact& command) {
+    return set_contact(command.user, command.contact, false);
+  }
+
+  apply_result set_contact(const user_id& user, const user_id& contact,
+                           bool is_wanted) {
+    if (!valid_user_id(contact.value()) || contact == user)
       return {.error = errc::bad_request};
-    if (shard_of(command.user) != shard_)
+    if (shard_of(user) != shard_)
       return {.error = errc::internal};
-    const auto self = keys_.user(command.user);
+    const auto self = keys_.user(user);
     user_row row;
     if (!view_.read(self, row))
       return {.error = errc::user_not_found};
-    const auto key = keys_.contact(command.user, command.contact.value());
-    if (view_.exists(key) == command.on)
+    const auto key = keys_.contact(user, contact.value());
+    if (view_.exists(key) == is_wanted)
       return {};
-    if (command.on && row.contacts >= limits::contacts_max)
+    if (is_wanted && row.contacts >= limits::contacts_max)
       return too_many(limits::contacts_max, "contacts of a user");
-    if (command.on) {
+    if (is_wanted) {
       view_.put(key, contact_row{});
       ++row.contacts;
     } else {
@@ -172,8 +180,8 @@ struct user_commands : state_machine {
       --row.contacts;
     }
     view_.put(self, row);
-    const watcher_row watcher{.watcher = command.user, .gone = !command.on};
-    outbox_row work{.user = command.contact, .watcher = watcher};
+    const watcher_row watcher{.watcher = user, .gone = !is_wanted};
+    outbox_row work{.user = contact, .watcher = watcher};
     return {.fresh = true, .outbox_rows = put_outbox({std::move(work)})};
   }
 
@@ -231,17 +239,24 @@ struct user_commands : state_machine {
     return {.fresh = true, .outbox_rows = 1};
   }
 
+  apply_result on(const finish_unpushed& command) {
+    return erase_up_to<unpushed_row>(keys_.unpushed(command.conv.value()),
+                                     command.seq);
+  }
+
   apply_result on(const finish_push& command) {
-    const auto finish = [&]<class Row>(const std::string& key, Row row) {
-      if (!view_.read(key, row) || row.seq > command.seq)
-        return apply_result{};
-      view_.erase(key);
-      return apply_result{.fresh = true};
-    };
-    if (command.user.value().empty())
-      return finish(keys_.unpushed(command.conv.value()), unpushed_row{});
-    return finish(keys_.push(command.user.value(), command.conv.value()),
-                  push_row{});
+    return erase_up_to<push_row>(
+      keys_.push(command.user.value(), command.conv.value()), command.seq);
+  }
+
+  /// Keeps a row that names a newer message than `seq`.
+  template <class Row>
+  apply_result erase_up_to(const std::string& key, message_seq seq) {
+    Row row;
+    if (!view_.read(key, row) || row.seq > seq)
+      return {};
+    view_.erase(key);
+    return {.fresh = true};
   }
 };
 

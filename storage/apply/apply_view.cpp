@@ -39,8 +39,8 @@ bool apply_view::exists(const std::string& key) {
   return get(key, value);
 }
 
-apply_view::conversation_entry* apply_view::conversation(const data_keys& keys,
-                                                         const conv_id& conv) {
+apply_view::cached_conversation* apply_view::conversation(const data_keys& keys,
+                                                          const conv_id& conv) {
   auto key = keys.conversation(conv);
   if (auto* here = conversations_.find(key))
     return here;
@@ -51,9 +51,9 @@ apply_view::conversation_entry* apply_view::conversation(const data_keys& keys,
   return conversations_.add(std::move(key), std::move(row));
 }
 
-apply_view::member_entry* apply_view::member(const data_keys& keys,
-                                             const conv_id& conv,
-                                             const user_id& user) {
+apply_view::cached_member* apply_view::member(const data_keys& keys,
+                                              const conv_id& conv,
+                                              const user_id& user) {
   auto key = keys.member(conv, user.value());
   if (auto* here = members_.find(key))
     return here;
@@ -78,12 +78,12 @@ feed_bounds& apply_view::feed(shard_id shard, const data_keys& keys) {
   return i->second;
 }
 
-void apply_view::erase(conversation_entry& row) {
+void apply_view::erase(cached_conversation& row) {
   erase(row.key);
   conversations_.erase(row);
 }
 
-void apply_view::erase(member_entry& row) {
+void apply_view::erase(cached_member& row) {
   erase(row.key);
   members_.erase(row);
 }

@@ -40,8 +40,8 @@ using key_ranges = std::map<std::string, std::string, std::less<>>;
 /// batch: see `error` and `forget`. For one thread only.
 class apply_view {
 public:
-  using conversation_entry = row_cache<conversation_row>::entry;
-  using member_entry = row_cache<member_row>::entry;
+  using cached_conversation = row_cache<conversation_row>::entry;
+  using cached_member = row_cache<member_row>::entry;
 
   apply_view(row_reader reader, key_finder finder);
 
@@ -85,14 +85,14 @@ public:
 
   /// Return cached rows, or null if absent or unreadable. Valid until the batch
   /// ends. After changing a row, call `changed`.
-  conversation_entry* conversation(const data_keys& keys, const conv_id& conv);
-  member_entry* member(const data_keys& keys, const conv_id& conv,
-                       const user_id& user);
-  void changed(conversation_entry& row) { conversations_.changed(row); }
-  void changed(member_entry& row) { members_.changed(row); }
+  cached_conversation* conversation(const data_keys& keys, const conv_id& conv);
+  cached_member* member(const data_keys& keys, const conv_id& conv,
+                        const user_id& user);
+  void changed(cached_conversation& row) { conversations_.changed(row); }
+  void changed(cached_member& row) { members_.changed(row); }
   /// Delete the row. Do not use `row` afterwards.
-  void erase(conversation_entry& row);
-  void erase(member_entry& row);
+  void erase(cached_conversation& row);
+  void erase(cached_member& row);
 
   /// The time of the shard's log, cached. If you change it, also store it with
   /// `put`.

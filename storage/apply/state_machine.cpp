@@ -14,9 +14,9 @@ apply_result state_machine::apply(const command& command, log_index index,
   number_ = index == index_ ? number_ + 1 : 0;
   index_ = index;
   version_ = version;
-  const apply_result unknown{.error = errc::internal};
+  const auto unknown = [] { return apply_result{.error = errc::internal}; };
   if (shard_ == control_shard)
-    return apply_to_control(command).value_or(unknown);
+    return apply_to_control(command).value_or(unknown());
   auto result = apply_to_messages(command); // first, because they are frequent
   if (!result)
     result = apply_to_conversation(command);
@@ -26,7 +26,7 @@ apply_result state_machine::apply(const command& command, log_index index,
     result = apply_to_account(command);
   if (!result)
     result = apply_to_jobs(command);
-  return std::move(result).value_or(unknown);
+  return result ? std::move(*result) : unknown();
 }
 
 state_machine::context state_machine::find_context(const conv_id& conv,
@@ -40,12 +40,19 @@ state_machine::context state_machine::find_context(const conv_id& conv,
   return at;
 }
 
-message_seq state_machine::next_seq(apply_view::conversation_entry& conv,
-                                    message_id id) {
-  conv.row.head = message_seq{conv.row.head.value() + 1};
-  conv.row.last_id = std::max(conv.row.last_id, id);
+void state_machine::append_entry(apply_view::cached_conversation& conv,
+                                 conv_entry& entry) {
+  auto& row = conv.row;
+  row.head = message_seq{row.head.value() + 1};
+  row.last_id = std::max(row.last_id, entry.id);
+  if (entry.is_message())
+    row.last_message = row.head;
+  if (entry.is_counted())
+    ++row.ordinal;
   view_.changed(conv);
-  return conv.row.head;
+  entry.seq = row.head;
+  entry.ordinal = row.ordinal;
+  view_.put(keys_.message(row.conv, entry.seq), entry);
 }
 
 std::uint32_t state_machine::log_seconds(unix_ms at_ms) {
@@ -55,17 +62,14 @@ std::uint32_t state_machine::log_seconds(unix_ms at_ms) {
   return clock.seconds;
 }
 
-apply_result state_machine::put_entry(const context& at, stored_message entry) {
-  entry.seq = next_seq(*at.conv, entry.id);
-  entry.ordinal = at.conv->row.ordinal;
-  view_.put(keys_.message(at.conv->row.conv, entry.seq), entry);
+apply_result state_machine::put_entry(const context& at, conv_entry entry,
+                                      conv_changes changes) {
+  append_entry(*at.conv, entry);
   note_event(feed_kind::entry, at.conv->row.conv.value(), entry.seq,
              snowflake::told_time(entry.id, entry.ts));
+  changes.row = at.conv->row;
   return {.fresh = true,
-          .seq = entry.seq,
-          .id = entry.id,
-          .users = std::move(entry.users),
-          .ts = entry.ts};
+          .content = entry_result{std::move(entry), std::move(changes)}};
 }
 
 static_assert(limits::import_messages_max <= 1U << feed_event_bits
@@ -101,7 +105,7 @@ std::uint32_t state_machine::put_outbox(std::vector<outbox_row> rows) {
 }
 
 std::uint32_t
-state_machine::put_unpushed(const apply_view::conversation_entry& conv) {
+state_machine::put_unpushed(const apply_view::cached_conversation& conv) {
   const auto key = keys_.unpushed(conv.row.conv.value());
   const bool waits = view_.exists(key);
   view_.put(key, unpushed_row{conv.row.last_message});

@@ -26,6 +26,16 @@ namespace caucus::storage {
                  "the limit is " + std::to_string(limit) + ' ' + things);
 }
 
+/// The entry that a command adds, still without its `seq`.
+template <class Command>
+[[nodiscard]] conv_entry entry_of(const Command& command,
+                                  entry_content content) {
+  return {.id = command.id,
+          .from = command.from,
+          .content = std::move(content),
+          .ts = command.ts};
+}
+
 /// Applies the commands of one shard. Cheap to create: one for each run of
 /// entries. If the proposer should have refused a command (an invalid name,
 /// another shard's conversation), returns an error and changes nothing.
@@ -45,8 +55,8 @@ protected:
   /// The conversation and user that a command names. Valid until the batch
   /// ends. `self` ends earlier if that member is removed.
   struct context {
-    apply_view::conversation_entry* conv = nullptr;
-    apply_view::member_entry* self = nullptr;
+    apply_view::cached_conversation* conv = nullptr;
+    apply_view::cached_member* self = nullptr;
     errc error = errc::none;
     /// A service or an admin acts here: `self` may be null.
     bool privileged = false;
@@ -65,10 +75,13 @@ protected:
   context find_context(const conv_id& conv, const user_id& from,
                        bool privileged = false);
 
-  /// Gives the conversation's next entry its seq.
-  message_seq next_seq(apply_view::conversation_entry& conv, message_id id);
-  /// Stores an entry that is no message.
-  apply_result put_entry(const context& at, stored_message entry);
+  /// Stores the conversation's next entry, and gives it its `seq` and
+  /// `ordinal`.
+  void append_entry(apply_view::cached_conversation& conv, conv_entry& entry);
+  /// Stores an entry that is no message, with its event in the feed. `changes`
+  /// has the members that the command has changed.
+  apply_result put_entry(const context& at, conv_entry entry,
+                         conv_changes changes = {});
 
   /// Advances the shard's log time to this entry's time, and returns it.
   std::uint32_t log_seconds(unix_ms at_ms);
@@ -89,7 +102,7 @@ protected:
   /// Stores one unpushed row for the conversation, however many messages wait.
   /// Returns 1 if the row is new. Otherwise returns 0: the pusher notices by
   /// itself that the row has changed.
-  std::uint32_t put_unpushed(const apply_view::conversation_entry& conv);
+  std::uint32_t put_unpushed(const apply_view::cached_conversation& conv);
 
   /// Takes the first step of a job at once. If that does not end it, stores it
   /// behind the shard's other jobs.

@@ -17,7 +17,7 @@ constexpr bool row_is_one_of = (std::is_same_v<Row, Rows> || ...);
 /// The first field of these rows is in the key, so the value leaves it out.
 template <class Row>
 constexpr std::size_t fields_in_key
-  = row_is_one_of<Row, conversation_row, member_row, stored_message, outbox_row,
+  = row_is_one_of<Row, conversation_row, member_row, conv_entry, outbox_row,
                   user_row, credentials_row, membership_row, watcher_row,
                   placement_row, feed_row>
       ? 1
@@ -118,7 +118,7 @@ CAUCUS_ROW(shard_counters)
 CAUCUS_ROW(log_clock)
 CAUCUS_ROW(conversation_row)
 CAUCUS_ROW(member_row)
-CAUCUS_ROW(stored_message)
+CAUCUS_ROW(conv_entry)
 CAUCUS_ROW(dedupe_row)
 CAUCUS_ROW(outbox_row)
 CAUCUS_ROW(user_row)

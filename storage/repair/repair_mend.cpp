@@ -1,5 +1,6 @@
 // Repair: fills gaps in the Raft logs and in conversations.
 #include "model/limits.hpp"
+#include "model/snowflake.hpp"
 #include "storage/format/checksum.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
@@ -211,8 +212,8 @@ private:
     if (conv.start != message_seq{}) // leftovers of a deleted one with this id
       changes_.DeleteRange(handles_.data,
                            keys_.message(conv.conv, message_seq{}), begin);
-    stored_message before{.seq = conv.start}; // the last one seen or filled in
-    message_seq target;                       // the newest message so far
+    conv_entry before{.seq = conv.start}; // the last one seen or filled in
+    message_seq target;                   // the newest message so far
     const auto fill_up_to = [&](std::uint64_t end, std::uint64_t messages) {
       if (before.seq.value() + 1 < end)
         report_.gone.push_back(
@@ -227,12 +228,12 @@ private:
     visit_all(handles_, handles_.data, begin,
               keys_.message(conv.conv, message_seq{conv.head.value() + 1}),
               [&](std::string_view key, std::string_view value) {
-                stored_message entry;
+                conv_entry entry;
                 if (!decode(value, entry))
                   return;
                 entry.seq = message_seq{last_number_of(key)};
-                const bool counts = entry.is_message() && !entry.on;
-                fill_up_to(entry.seq.value(), entry.ordinal - (counts ? 1 : 0));
+                fill_up_to(entry.seq.value(),
+                           entry.ordinal - (entry.is_counted() ? 1 : 0));
                 if (entry.is_message())
                   target = entry.seq;
                 before = std::move(entry);
@@ -242,21 +243,21 @@ private:
 
   /// Makes the entry after `before`: a deleted message while the count of
   /// messages is too low, otherwise an edit that changes nothing.
-  static stored_message filler(const conversation_row& conv,
-                               const stored_message& before,
-                               std::uint64_t messages, message_seq& target) {
-    stored_message entry{.seq = message_seq{before.seq.value() + 1},
-                         .id = message_id{before.id.value() + 1},
-                         .from = conv.creator,
-                         .ordinal = before.ordinal};
-    entry.cid = "lost-" + std::to_string(entry.seq.value());
+  static conv_entry filler(const conversation_row& conv,
+                           const conv_entry& before, std::uint64_t messages,
+                           message_seq& target) {
+    conv_entry entry{.seq = message_seq{before.seq.value() + 1},
+                     .id = message_id{before.id.value() + 1},
+                     .from = conv.creator,
+                     .ordinal = before.ordinal};
     if (entry.ordinal < messages || target == message_seq{}) {
       ++entry.ordinal;
-      entry.changed = entry.id;
+      entry.content
+        = tombstone_entry{.cid = "lost-" + std::to_string(entry.seq.value()),
+                          .deleted_ms = snowflake::time_of(entry.id)};
       target = entry.seq;
     } else {
-      entry.kind = message_kind::edited;
-      entry.target = target;
+      entry.content = edit_entry{target};
     }
     return entry;
   }

@@ -59,10 +59,10 @@ std::optional<user_id> name_only(std::string name, const Row&) {
 
 /// Reads from `at` on, and stops after `limit` messages or after the one that
 /// exceeds `bytes_max`.
-std::vector<stored_message>
-read_messages(const rocks_handles& handles, rocksdb::Iterator& at,
-              std::size_t limit, std::size_t bytes_max, bool backwards) {
-  std::vector<stored_message> found;
+std::vector<conv_entry> read_messages(const rocks_handles& handles,
+                                      rocksdb::Iterator& at, std::size_t limit,
+                                      std::size_t bytes_max, bool backwards) {
+  std::vector<conv_entry> found;
   std::size_t bytes = 0;
   for (; at.Valid() && found.size() < limit && bytes <= bytes_max;
        backwards ? at.Prev() : at.Next()) {
@@ -240,10 +240,11 @@ std::vector<member_row> state_store::members(const conv_id& conv,
   });
 }
 
-std::vector<stored_message>
-state_store::messages(const conv_id& conv, message_seq after,
-                      message_seq before, std::size_t limit, bool newest,
-                      std::size_t bytes_max) {
+std::vector<conv_entry> state_store::messages(const conv_id& conv,
+                                              message_seq after,
+                                              message_seq before,
+                                              std::size_t limit, bool newest,
+                                              std::size_t bytes_max) {
   const auto owner = conversation(conv);
   if (!owner)
     return {};

@@ -81,10 +81,10 @@ public:
   /// last ones of the range if `newest`, otherwise the first ones. Stops after
   /// the message with which the rows have more than `bytes_max`.
   /// Never those of a deleted conversation, which a job has yet to delete.
-  std::vector<stored_message> messages(const conv_id& conv, message_seq after,
-                                       message_seq before, std::size_t limit,
-                                       bool newest,
-                                       std::size_t bytes_max = SIZE_MAX);
+  std::vector<conv_entry> messages(const conv_id& conv, message_seq after,
+                                   message_seq before, std::size_t limit,
+                                   bool newest,
+                                   std::size_t bytes_max = SIZE_MAX);
   /// How many of the messages whose `ordinal` is in (after, last] were deleted.
   std::uint64_t deleted_between(const conv_id& conv, std::uint64_t after,
                                 std::uint64_t last);

@@ -12,13 +12,13 @@ TEST_CASE(
   "an attempt that was admitted is recognised, whatever number it asks for") {
   join_memory memory;
   CHECK_FALSE(memory.find(11, {}));
-  memory.keep(11, {}, {.fresh = true, .node = node_id{3}});
+  memory.keep(11, {}, {.fresh = true, .content = admission_result{node_id{3}}});
   for (const auto wanted : {std::optional<node_id>{}, std::optional{node_id{3}},
                             std::optional{node_id{4}}}) {
     const auto found = memory.find(11, wanted);
     REQUIRE(found);
     CHECK(found->error == errc::none);
-    CHECK(found->node == node_id{3});
+    CHECK(found->as<admission_result>()->node == node_id{3});
     CHECK_FALSE(found->fresh);
   }
   CHECK_FALSE(memory.find(12, node_id{3}));
@@ -30,8 +30,9 @@ TEST_CASE("a refusal is remembered for the requested number") {
   REQUIRE(memory.find(11, node_id{3}));
   CHECK(memory.find(11, node_id{3})->error == errc::node_taken);
   CHECK_FALSE(memory.find(11, {}));
-  memory.keep(11, {}, {.fresh = true, .node = node_id{4}});
-  CHECK(memory.find(11, node_id{3})->node == node_id{4});
+  memory.keep(11, {}, {.fresh = true, .content = admission_result{node_id{4}}});
+  CHECK(memory.find(11, node_id{3})->as<admission_result>()->node
+        == node_id{4});
 }
 
 TEST_CASE("temporary refusals are not remembered") {
@@ -40,13 +41,15 @@ TEST_CASE("temporary refusals are not remembered") {
     memory.keep(11, node_id{3}, {.error = why});
     CHECK_FALSE(memory.find(11, node_id{3}));
   }
-  memory.keep(0, node_id{3}, {.fresh = true, .node = node_id{3}}); // no attempt
+  memory.keep(
+    0, node_id{3},
+    {.fresh = true, .content = admission_result{node_id{3}}}); // no attempt
   CHECK_FALSE(memory.find(0, node_id{3}));
 }
 
 TEST_CASE("any number of refusals uses limited memory") {
   join_memory memory;
-  memory.keep(1, {}, {.fresh = true, .node = node_id{1}});
+  memory.keep(1, {}, {.fresh = true, .content = admission_result{node_id{1}}});
   for (std::uint64_t i = 2; i < 10 * limits::node_count_max; ++i)
     memory.keep(i, node_id{1}, {.error = errc::node_taken});
   std::size_t kept = 0;

@@ -42,7 +42,7 @@ void read_rows(std::string_view value) {
   read_row<shard_counters>(value);
   read_row<conversation_row>(value);
   read_row<member_row>(value);
-  read_row<stored_message>(value);
+  read_row<conv_entry>(value);
   read_row<dedupe_row>(value);
   read_row<outbox_row>(value);
   read_row<user_row>(value);

@@ -41,14 +41,14 @@ std::vector<command> one_of_each() {
     set_setting{"name", std::string("v\0", 2)},
     edit_message{conv, ann, message_seq{1}, "{}", message_id{2}},
     react_message{conv, ann, message_seq{1}, "+1", true, message_id{2}},
-    change_people{conv, ann, {ann, bob}, true, message_id{2}},
+    add_people{conv, ann, {ann, bob}, message_id{2}},
     set_roles{conv, ann, {bob}, member_role::admin, message_id{2}},
     update_conversation{conv, ann, "title", false, message_id{2}},
-    set_contact{ann, bob, false},
+    add_contact{ann, bob},
     note_watcher{bob, {ann, 7, true}},
-    end_tokens{ann, ~0ULL, 6, 5},
+    end_token{ann, ~0ULL, 6, 5},
     set_password{ann, "$argon2id$v=19$", ~0ULL, 5},
-    set_device{ann, {"phone", push_kind::webpush, "https://p", "k", "a"}, true},
+    register_device{ann, {"phone", push_kind::webpush, "https://p", "k", "a"}},
     note_reach{conv, ann, 7, true},
     queue_push{ann, conv, message_seq{4}, 5},
     finish_push{ann, conv, message_seq{4}},
@@ -57,7 +57,7 @@ std::vector<command> one_of_each() {
     pin_message{conv, ann, message_seq{1}, false, message_id{2}},
     put_user{ann, "Ann", "{}", user_role::admin, true, 5, "$argon2id$v=19$"},
     delete_conversation{conv, ann, true, 5},
-    trim_feed{~0ULL, true},
+    trim_feed{~0ULL},
     import_messages{conv, {{.id = message_id{2}, .from = ann, .ts = 3}}, true},
     grant_tokens{ann, {{"shop", 4}}, 5},
     fence_key{"shop", 5},
@@ -65,6 +65,13 @@ std::vector<command> one_of_each() {
     advance_job{},
     start_purge{5},
     raise_version{{2, 64}, 9},
+    delete_message{conv, ann, message_seq{1}, message_id{2}},
+    remove_people{conv, ann, {ann, bob}, message_id{2}},
+    remove_contact{ann, bob},
+    end_all_tokens{ann, 5},
+    unregister_device{ann, "phone", "https://p"},
+    finish_unpushed{conv, message_seq{4}},
+    stop_feed{},
   };
 }
 
@@ -99,7 +106,7 @@ TEST_CASE("the encoding of a command never changes") {
                             11});
   // Fails too if a struct's fields change their order. After adding a field at
   // the end, put the new number here.
-  CHECK(stable_hash(batch_of(one_of_each())) == 0x847cc21af353130d);
+  CHECK(stable_hash(batch_of(one_of_each())) == 0x8625180c1802cb07);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {

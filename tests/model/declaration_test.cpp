@@ -54,14 +54,8 @@ TEST_CASE("docs/reference/rights.md has the table of the declarations") {
                 "put these rows into the page:\n", table);
 }
 
-TEST_CASE("commands that share a struct have their own declarations") {
-  const auto name = [](const frame::op& op) { return declaration_of(op).name; };
-  CHECK(name(frame::msg_edit{tea, {}, "{}"}) == "msg.edit");
-  CHECK(name(frame::msg_edit{tea, {}, ""}) == "msg.delete");
-  CHECK(name(frame::conv_people{tea, people(1), true}) == "conv.add");
-  CHECK(name(frame::conv_people{tea, people(1), false}) == "conv.remove");
-  CHECK(name(frame::conv_people{tea, {}, true}) == "conv.join");
-  CHECK(name(frame::conv_people{tea, {}, false}) == "conv.leave");
+TEST_CASE("a declaration is found by its command and by its name") {
+  CHECK(declaration_of(frame::op{frame::conv_join{tea}}).name == "conv.join");
   CHECK(frame::find_declaration("conv.pins")->is_paged);
   CHECK(frame::find_declaration("no.such") == nullptr);
 }
@@ -70,7 +64,7 @@ TEST_CASE("a command costs more with more names and bytes") {
   CHECK(frame::msg_send{tea, "c", "{}", {}}.cost().units == 1);
   CHECK(frame::conv_create{conv_kind::group, people(5000), ""}.cost().units
         == 5001);
-  CHECK(frame::conv_people{tea, people(100), true}.cost().units == 102);
+  CHECK(frame::conv_add{tea, people(100)}.cost().units == 102);
   CHECK(frame::msg_send{tea, "c", std::string(limits::body_bytes_max, 'x'),
                         people(50)}
           .cost()
@@ -86,9 +80,9 @@ TEST_CASE("what stays on disk is charged, and what undoes it is free") {
   CHECK(bytes(frame::msg_react{tea, {}, "+1", false, "c"}) == 212); // its cid
   CHECK(bytes(frame::conv_update{tea, "title", {}}) > limits::data_bytes_max);
   CHECK(bytes(frame::msg_react{tea, {}, "+1", false}) == 0);
-  CHECK(bytes(frame::msg_edit{tea, {}, ""}) == 0);
+  CHECK(bytes(frame::msg_delete{tea, {}}) == 0);
   CHECK(bytes(frame::conv_update{tea, {}, false}) == 0);
-  CHECK(bytes(frame::conv_people{tea, people(9), false}) == 0);
+  CHECK(bytes(frame::conv_remove{tea, people(9)}) == 0);
   CHECK(bytes(frame::conv_roles{tea, people(9), member_role::member}) == 0);
 }
 

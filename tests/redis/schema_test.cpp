@@ -49,9 +49,9 @@ TEST_CASE("a body keeps its bytes") {
         R"({"text":"x","n":1.50})", R"({"text":7})", "{}"}) {
     const auto json = write_message(user_id{"bob"}, message_with(body));
     const auto read = read_message(json, message_seq{3}, 5);
-    CHECK(read.body == body);
+    CHECK(read.as<message_entry>()->body == body);
     CHECK(read.from == user_id{"bob"});
-    CHECK(read.cid == "c1");
+    CHECK(read.as<message_entry>()->cid == "c1");
     CHECK(read.seq == message_seq{3});
     CHECK(read.ts == 5);
   }
@@ -61,12 +61,12 @@ TEST_CASE("whatever is no message of ours can still be shown") {
   const auto study
     = read_message(R"({"user":"Bob","msg":"Hi"})", message_seq{2}, 1);
   CHECK(study.from == user_id{"Bob"});
-  CHECK(study.body == R"({"text":"Hi"})");
-  CHECK(study.cid == "2");
+  CHECK(study.as<message_entry>()->body == R"({"text":"Hi"})");
+  CHECK(study.as<message_entry>()->cid == "2");
   for (const auto* text : {"", "{", "7", R"({"user":{}})", R"({"body":[]})"}) {
     const auto read = read_message(text, message_seq{1}, 1);
     CHECK(read.from == user_id{"unknown"});
-    CHECK(read.body.starts_with('{'));
+    CHECK(read.as<message_entry>()->body.starts_with('{'));
   }
 }
 
@@ -85,7 +85,7 @@ TEST_CASE("a page says whether there is more in its direction") {
   const auto back = read_page(conv, middle, false);
   REQUIRE(back.messages.size() == 3);
   CHECK(back.messages.front().seq == message_seq{2});
-  CHECK(back.messages.back().body == R"({"text":"d"})");
+  CHECK(back.messages.back().as<message_entry>()->body == R"({"text":"d"})");
   CHECK(back.more);
   CHECK_FALSE(read_page(conv, page_of(5, 1, {"a"}), false).more);
   CHECK(read_page(conv, middle, true).more);

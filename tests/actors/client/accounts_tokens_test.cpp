@@ -86,7 +86,7 @@ TEST_CASE_FIXTURE(fixture, "a logout revokes one token") {
   const auto mine = token();
   CHECK(answer(logout_account{mine, false}).error == errc::none);
   REQUIRE(commands.size() == 1);
-  const auto& end = std::get<end_tokens>(commands[0]);
+  const auto& end = std::get<end_token>(commands[0]);
   auth::claims who;
   REQUIRE(tokens->verify(mine, now, who) == errc::none);
   CHECK(end.hash == who.token.hash);
@@ -102,7 +102,7 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(ok.error == errc::none);
   CHECK(ok.user == user_id{"alice"});
   CHECK(ok.token.empty());
-  CHECK(std::get<end_tokens>(commands.at(0)).hash == 0);
+  CHECK(std::holds_alternative<end_all_tokens>(commands.at(0)));
   CHECK(out->closed == net::close_code::unauthorized);
 }
 
@@ -111,7 +111,7 @@ TEST_CASE_FIXTURE(fixture, "a logout that is committed late closes the "
   script.on_propose
     = [&](const propose& proposal) -> caf::result<apply_result> {
     const auto found = decode_command(*proposal.command);
-    if (std::holds_alternative<end_tokens>(found.value()))
+    if (std::holds_alternative<end_all_tokens>(found.value()))
       return caf::make_error(errc::timeout);
     row.tokens.epoch = 1; // both are committed
     return apply_result{};

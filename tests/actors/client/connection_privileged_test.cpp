@@ -420,8 +420,7 @@ TEST_CASE_FIXTURE(with_groups,
   std::size_t added = 0;
   for (const auto at : {2, 3}) {
     const auto& people
-      = std::get<frame::conv_people>(script.conv_calls[std::size_t(at)].op);
-    CHECK(people.add);
+      = std::get<frame::conv_add>(script.conv_calls[std::size_t(at)].op);
     CHECK(people.members.size() <= limits::people_change_max);
     added += people.members.size();
   }

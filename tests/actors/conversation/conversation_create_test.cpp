@@ -58,12 +58,11 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(with_people,
                   "the group is in the caller's list before the answer") {
   created(direct("ann", "bob"));
-  const auto& memberships = disk->memberships[user_id{"ann"}];
+  const auto memberships = disk->memberships(user_id{"ann"});
   REQUIRE(memberships.size() == 1);
-  CHECK(memberships.begin()->second.peer
-        == user_id{"ann"}); // until a first message
-  CHECK(memberships.begin()->second.kind == conv_kind::direct);
-  CHECK(memberships.begin()->second.since_ms == start_ms);
+  CHECK(memberships.at(0).peer == user_id{"ann"}); // until a first message
+  CHECK(memberships.at(0).kind == conv_kind::direct);
+  CHECK(memberships.at(0).since_ms == start_ms);
 }
 
 TEST_CASE_FIXTURE(with_people, "both users share one direct conversation") {
@@ -83,16 +82,15 @@ TEST_CASE_FIXTURE(with_people, "both users share one direct conversation") {
   CHECK(text.find(R"("creator":"bob")") != std::string::npos);
   CHECK(text.find(R"("members":["ann","bob"])") != std::string::npos);
   CHECK(text.find(std::to_string(start_ms + 1000)) != std::string::npos);
-  CHECK(disk->conversations.size() == 1);
-  const auto& memberships = disk->memberships[user_id{"bob"}];
+  CHECK(disk->count(storage::data_table::conversation) == 1);
+  const auto memberships = disk->memberships(user_id{"bob"});
   REQUIRE(memberships.size() == 1);
-  CHECK(memberships.begin()->second.since_ms == start_ms + 1000);
+  CHECK(memberships.at(0).since_ms == start_ms + 1000);
 }
 
 TEST_CASE_FIXTURE(with_people, "a user can have a conversation with itself") {
   CHECK(created(direct("ann", "ann")));
-  CHECK(disk->memberships[user_id{"ann"}].begin()->second.peer
-        == user_id{"ann"});
+  CHECK(disk->memberships(user_id{"ann"}).at(0).peer == user_id{"ann"});
 }
 
 TEST_CASE_FIXTURE(with_people,
@@ -102,7 +100,7 @@ TEST_CASE_FIXTURE(with_people,
         == errc::bad_request);
   CHECK(error_of(ask_conv("cat", conv, of(conv_kind::direct, {"bob"})))
         == errc::bad_request);
-  CHECK(disk->conversations.empty());
+  CHECK(disk->count(storage::data_table::conversation) == 0);
 }
 
 TEST_CASE_FIXTURE(
@@ -112,7 +110,7 @@ TEST_CASE_FIXTURE(
     = ask_conv("ann", group, of(conv_kind::group, {"bob", "nobody"}));
   REQUIRE(error_of(result) == errc::user_not_found);
   CHECK(text_of(result.error()).find("nobody") != std::string::npos);
-  CHECK(disk->conversations.empty());
+  CHECK(disk->count(storage::data_table::conversation) == 0);
 }
 
 TEST_CASE_FIXTURE(with_people, "the size of a group is limited") {
@@ -156,7 +154,7 @@ TEST_CASE("two users who create the same conversation at once both get it") {
     for (const auto& one : *node.answers)
       CHECK(std::get<frame::conv_created>(one.reply).created);
     CHECK(node.events("conv.added").size() == 2); // one for each
-    CHECK(node.disk->memberships.size() == 2);
+    CHECK(node.disk->count(storage::data_table::user_conversation) == 2);
   }
 }
 

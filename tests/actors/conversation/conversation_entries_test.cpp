@@ -1,4 +1,5 @@
 // Tests which users get the events of entries that are not messages.
+#include "net/protocol/frame_codec.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
@@ -90,11 +91,11 @@ TEST_CASE_FIXTURE(in_a_club,
 
 TEST_CASE_FIXTURE(in_a_club,
                   "deletions and reactions are reported to members") {
-  made("ann", frame::msg_edit{room, message_seq{1}, ""});
-  CHECK(has(text_of("message.deleted"), R"("target":1})"));
-  made("bob", frame::msg_react{room, message_seq{1}, "+1", false});
+  made("bob", frame::msg_react{room, message_seq{1}, "+1"});
   CHECK(has(text_of("message.reaction"),
-            R"("target":1,"reaction":"+1","on":false)"));
+            R"("target":1,"reaction":"+1","on":true)"));
+  made("ann", frame::msg_delete{room, message_seq{1}});
+  CHECK(has(text_of("message.deleted"), R"("target":1})"));
 }
 
 TEST_CASE_FIXTURE(in_a_club, "all members hear of a pin") {
@@ -129,7 +130,7 @@ TEST_CASE_FIXTURE(in_a_club,
 
 TEST_CASE_FIXTURE(in_a_club,
                   "a new member is told of the group before any later entry") {
-  made("ann", frame::conv_people{room, {user_id{"dan"}, user_id{"cat"}}, true});
+  made("ann", frame::conv_add{room, {user_id{"dan"}, user_id{"cat"}}});
   REQUIRE(heard->size() == 2);
   CHECK(told("conv.added") == names_list{"cat", "dan"});
   CHECK(has(text_of("conv.added"), R"("members":["ann","bob","cat","dan"])"));
@@ -140,16 +141,62 @@ TEST_CASE_FIXTURE(in_a_club,
   CHECK(told("message") == names_list{"ann", "bob", "cat", "dan"});
 }
 
+TEST_CASE_FIXTURE(in_a_club, "the cached members are the rows on disk") {
+  const user_id bob{"bob"};
+  const user_id cat{"cat"};
+  const std::pair<const char*, frame::op> steps[] = {
+    {"ann", frame::conv_update{room, {}, true}},
+    {"cat", frame::conv_join{room}},
+    {"bob", frame::mark_delivered{room, message_seq{2}}},
+    {"cat", message(room, "c1")},
+    {"bob", frame::mark_read{room, message_seq{99}}},
+    {"ann", frame::conv_roles{room, {cat}, member_role::owner}},
+    {"cat", frame::conv_remove{room, {user_id{"ann"}, bob}}},
+    {"cat", frame::conv_leave{room}},
+    {"dan", frame::conv_join{room}}, // and becomes the owner
+  };
+  for (const auto& [user, op] : steps) {
+    CAPTURE(declaration_of(op).name);
+    REQUIRE(error_of(ask_conv(user, room, op)) == errc::none);
+    const auto page = ask<frame::reply>(
+      services->router, conv_call{.conv = room,
+                                  .user = bob,
+                                  .session = {},
+                                  .op = frame::conv_members{room, {}, 0},
+                                  .privileged = true});
+    std::vector<member_row> cached;
+    for (const auto& row : std::get<frame::member_page>(*page).members)
+      cached.push_back(row.member);
+    CHECK(cached == disk->conversation(room).members);
+  }
+  CHECK(disk->conversation_reads == 1);
+}
+
+TEST_CASE_FIXTURE(in_a_club, "an event says what the stored entry says") {
+  made("bob", frame::msg_react{room, message_seq{1}, "+1"});
+  made("ann", frame::msg_pin{room, message_seq{1}});
+  made("ann", frame::conv_update{room, "new", {}});
+  made("ann", frame::conv_roles{room, {user_id{"bob"}}, member_role::admin});
+  made("ann", frame::conv_remove{room, {user_id{"cat"}, user_id{"bob"}}});
+  made("ann", frame::msg_delete{room, message_seq{1}});
+  const auto stored = disk->entries(room);
+  REQUIRE(heard->back().content.outgoing.seq == stored.back().seq);
+  for (const auto& event : *heard) {
+    const auto& sent = event.content.outgoing;
+    CHECK(*sent.frame
+          == net::encode_event(room, stored.at(sent.seq.value() - 1)));
+  }
+}
+
 TEST_CASE_FIXTURE(in_a_club, "unknown users cannot be added") {
-  CHECK(error_of(ask_conv("ann", room,
-                          frame::conv_people{room, {user_id{"eve"}}, true}))
+  CHECK(error_of(ask_conv("ann", room, frame::conv_add{room, {user_id{"eve"}}}))
         == errc::user_not_found);
-  CHECK(disk->logged<change_people>().empty());
+  CHECK(disk->logged<add_people>().empty());
 }
 
 TEST_CASE_FIXTURE(in_a_club,
                   "a removed member is told so, and gets no later events") {
-  made("ann", frame::conv_people{room, {user_id{"bob"}}, false});
+  made("ann", frame::conv_remove{room, {user_id{"bob"}}});
   CHECK(told("conv.member_removed") == names_list{"ann", "bob"});
   forget();
   ask_conv("ann", room, message(room, "c2"));
@@ -165,16 +212,16 @@ TEST_CASE_FIXTURE(
   forget();
   CHECK(error_of(ask_conv("cat", room, frame::conv_info{room}))
         == errc::conv_not_found);
-  CHECK(error_of(ask_conv("cat", room, frame::conv_people{room, {}, false}))
+  CHECK(error_of(ask_conv("cat", room, frame::conv_leave{room}))
         == errc::conv_not_found);
-  CHECK(made("cat", frame::conv_people{room, {}, true}).seq == message_seq{3});
-  const auto asked = disk->logged<change_people>();
+  CHECK(made("cat", frame::conv_join{room}).seq == message_seq{3});
+  const auto asked = disk->logged<add_people>();
   REQUIRE(asked.size() == 1);
   CHECK(asked[0].users == std::vector{user_id{"cat"}});
   // The room is in cat's list before she gets the answer.
-  CHECK(disk->memberships.at(user_id{"cat"}).at(room.value()).version
+  CHECK(disk->membership(user_id{"cat"}, room).value().version
         == message_seq{3});
-  CHECK(made("cat", frame::conv_people{room, {}, false}).seq == message_seq{4});
+  CHECK(made("cat", frame::conv_leave{room}).seq == message_seq{4});
   CHECK(told("conv.member_removed") == names_list{"ann", "bob", "cat"});
 }
 

@@ -31,7 +31,8 @@ struct with_joining : fake_node {
   }
 
   void open(const conv_id& conv) {
-    disk->conversations.at(conv).row->open = true;
+    disk->apply(
+      update_conversation{.conv = conv, .open = true, .privileged = true});
   }
 
   /// Returns the error code and its text.
@@ -60,23 +61,24 @@ std::vector<frame::op> everything(const conv_id& conv) {
   return {
     message(conv, "c1"),
     frame::msg_edit{conv, first, "{}"},
-    frame::msg_edit{conv, first, ""},
+    frame::msg_delete{conv, first},
     frame::msg_react{conv, first, "+1"},
     frame::msg_pin{conv, first},
     frame::msg_history{conv, {}, {}, 0, {}, true},
-    frame::mark_set{conv, first, true},
-    frame::mark_set{conv, first, false},
+    frame::conv_pins{conv},
+    frame::mark_read{conv, first},
+    frame::mark_delivered{conv, first},
     frame::typing_set{conv, true},
     frame::conv_members{conv, {}, 0},
     frame::conv_info{conv},
-    frame::conv_people{conv, {}, true},
-    frame::conv_people{conv, {}, false},
-    frame::conv_people{conv, {eve}, true},
-    frame::conv_people{conv, {eve}, false},
-    frame::conv_people{conv, {user_id{"nobody"}}, true},
+    frame::conv_join{conv},
+    frame::conv_leave{conv},
+    frame::conv_add{conv, {eve}},
+    frame::conv_remove{conv, {eve}},
+    frame::conv_add{conv, {user_id{"nobody"}}},
     frame::conv_update{conv, "title", true},
     frame::conv_roles{conv, {eve}, member_role::owner},
-    frame::presence_watch{{}, true, conv},
+    frame::presence_watch{{}, conv},
     frame::conv_delete{conv},
     frame::msg_import{conv, {{.from = eve, .cid = "c1", .body = "{}"}}},
   };
@@ -101,11 +103,9 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(with_joining, "a former member is treated like a stranger") {
-  CHECK(refusal("bob", tea, frame::conv_people{tea, {}, false}) == "done");
-  CHECK(refusal("bob", tea, frame::conv_people{tea, {}, false})
-        == "conv_not_found");
-  CHECK(refusal("bob", tea, frame::conv_people{tea, {}, true})
-        == "conv_not_found");
+  CHECK(refusal("bob", tea, frame::conv_leave{tea}) == "done");
+  CHECK(refusal("bob", tea, frame::conv_leave{tea}) == "conv_not_found");
+  CHECK(refusal("bob", tea, frame::conv_join{tea}) == "conv_not_found");
 }
 
 TEST_CASE_FIXTURE(
@@ -113,12 +113,11 @@ TEST_CASE_FIXTURE(
   open(tea);
   open(named);
   CHECK(refusal("eve", tea, frame::conv_info{tea}) == "conv_not_found");
-  CHECK(refusal("eve", tea, frame::conv_people{tea, {}, true}) == "done");
+  CHECK(refusal("eve", tea, frame::conv_join{tea}) == "done");
   CHECK(refusal("eve", tea, frame::conv_info{tea}) == "done");
-  CHECK(refusal("eve", named, frame::conv_people{named, {}, true})
-        == "conv_not_found");
+  CHECK(refusal("eve", named, frame::conv_join{named}) == "conv_not_found");
   // Its members can still add people.
-  CHECK(refusal("bob", named, frame::conv_people{named, {user_id{"eve"}}, true})
+  CHECK(refusal("bob", named, frame::conv_add{named, {user_id{"eve"}}})
         == "done");
   CHECK(refusal("eve", named, message(named, "c1")) == "done");
 }
@@ -132,7 +131,7 @@ TEST_CASE_FIXTURE(
     CHECK(refusal("bob", pair, op) == "conv_not_found");
   CHECK(told("typing") == names_list{"ann"}); // only the one who types
   CHECK(heard->size() == 1);
-  CHECK_FALSE(disk->memberships[user_id{"bob"}].contains(pair.value()));
+  CHECK_FALSE(disk->membership(user_id{"bob"}, pair));
   forget();
   CHECK(refusal("ann", pair, message(pair, "c1")) == "done");
   CHECK(told("conv.added") == names_list{"bob"});

@@ -44,32 +44,15 @@ TEST_CASE("members are listed in pages by name") {
   CHECK(log.page({}, "", 100).size() == 5);
 }
 
-TEST_CASE("a mark is limited to the head and never moves back") {
+TEST_CASE("an entry moves the head, and changed members replace their rows") {
   auto log = group_of(2, 10);
-  const auto wanted = log.wanted({conv_id{"g:1"}, message_seq{99}, true});
-  CHECK(wanted.read == message_seq{10});
-  CHECK(log.moves(first, wanted));
-  log.advanced(first, wanted);
-  CHECK(!log.moves(first, wanted));
-  log.advanced(first, {message_seq{3}, message_seq{3}});
-  CHECK(log.member(first)->read == message_seq{10});
-  CHECK(log.member(first)->delivered == message_seq{10});
-}
-
-TEST_CASE("a delivered mark does not change the read mark") {
-  auto log = group_of(2, 10);
-  log.advanced(first, log.wanted({conv_id{"g:1"}, message_seq{4}, false}));
-  CHECK(log.member(first)->delivered == message_seq{4});
-  CHECK(log.member(first)->read == message_seq{0});
-}
-
-TEST_CASE(
-  "a message advances the head, the floor and the marks of its sender") {
-  auto log = group_of(2, 10);
-  log.entered({.seq = message_seq{11}, .id = message_id{77}, .from = first});
+  const member_row sender{.user = first, .read = message_seq{11}};
+  const entry_result written{{message_seq{11}, message_id{77}},
+                             {.members = {sender}}};
+  CHECK(log.update(written).empty());
   CHECK(log.head() == message_seq{11});
-  CHECK(log.floor() == message_id{77});
-  CHECK(log.member(first)->read == message_seq{11});
+  CHECK(log.row().last_id == message_id{77});
+  CHECK(*log.member(first) == sender);
 }
 
 TEST_CASE("an issued id stays below the floor even if its message fails") {
@@ -81,13 +64,12 @@ TEST_CASE("an issued id stays below the floor even if its message fails") {
 
 namespace {
 
-/// An entry that adds or removes the users `from` to `to`.
-stored_message moved(message_kind kind, int from, int to, std::uint64_t seq) {
-  stored_message entry{.seq = message_seq{seq}, .from = first};
-  entry.kind = kind;
+/// The users `from` to `to` are new members.
+conv_changes joined(int from, int to) {
+  conv_changes changes;
   for (int i = from; i < to; ++i)
-    entry.users.push_back(user_id{"u" + std::to_string(1000 + i)});
-  return entry;
+    changes.members.push_back({user_id{"u" + std::to_string(1000 + i)}});
+  return changes;
 }
 
 std::size_t people_in(const std::vector<conversation_log::people>& audience) {
@@ -105,12 +87,10 @@ TEST_CASE("new members of a large group get their own list, and the long list "
   const int max = limits::latecomers_max;
   auto log = group_of(size);
   const auto list = log.everyone();
-  log.entered(moved(message_kind::members_added, size, size + max, 1));
+  log.update(joined(size, size + max));
   CHECK(log.everyone() == list);
-  CHECK(log.row().member_count == size + max);
   CHECK(people_in(log.audience()) == std::size_t(size + max));
-  log.entered(
-    moved(message_kind::members_added, size + max, size + max + 1, 2));
+  log.update(joined(size + max, size + max + 1));
   CHECK(log.everyone() != list); // too many have joined
   CHECK(log.audience().size() == 1);
   CHECK(people_in(log.audience()) == std::size_t(size + max + 1));
@@ -119,41 +99,15 @@ TEST_CASE("new members of a large group get their own list, and the long list "
 TEST_CASE("the lists are merged after many frames, or when a member leaves") {
   const int size = limits::small_group_members_max + 1;
   auto log = group_of(size);
-  log.entered(moved(message_kind::members_added, size, size + 1, 1));
+  log.update(joined(size, size + 1));
   for (std::size_t i = 0; i < limits::latecomers_max; ++i)
     REQUIRE(log.audience().size() == 2);
   CHECK(log.audience().size() == 1);
   CHECK(log.everyone()->size() == std::size_t(size + 1));
-  log.entered(moved(message_kind::members_added, size + 1, size + 2, 2));
-  log.entered(moved(message_kind::members_removed, 0, 1, 3));
+  log.update(joined(size + 1, size + 2));
+  log.update(conv_changes{.removed = {first}});
   CHECK(log.audience().size() == 1);
   CHECK(people_in(log.audience()) == std::size_t(size + 1));
-  CHECK(log.row().member_count == size + 1);
-}
-
-TEST_CASE("nobody becomes the owner of a back end's group by joining it") {
-  conversation_log log{{.conv = conv_id{"a:1"}}, {}};
-  log.entered({.seq = message_seq{1},
-               .id = message_id{1},
-               .kind = message_kind::members_added,
-               .users = {first}});
-  CHECK(log.member(first) != nullptr);
-  CHECK(log.row().owner_count == 0);
-}
-
-TEST_CASE("owners are counted through joins, role changes and leaves") {
-  auto log = group_of(0);
-  log.entered(moved(message_kind::members_added, 0, 3, 1));
-  CHECK(log.row().owner_count == 1); // the first member
-  auto roles = moved(message_kind::roles, 0, 2, 2);
-  roles.role = member_role::owner;
-  log.entered(roles);
-  CHECK(log.row().owner_count == 2);
-  log.entered(moved(message_kind::members_removed, 1, 2, 3));
-  CHECK(log.row().owner_count == 1);
-  roles.role = member_role::admin;
-  log.entered(roles);
-  CHECK(log.row().owner_count == 0);
 }
 
 } // namespace conversation_log_test

@@ -32,7 +32,7 @@ struct with_rooms : fake_node {
 
   errc read(const std::string& user, const conv_id& conv, std::uint64_t seq) {
     return error_of(
-      ask_conv(user, conv, frame::mark_set{conv, message_seq{seq}, true}));
+      ask_conv(user, conv, frame::mark_read{conv, message_seq{seq}}));
   }
 
   frame::member_page members(const std::string& user,
@@ -101,7 +101,7 @@ TEST_CASE_FIXTURE(with_rooms, "typing in a large group is reported to nobody") {
 
 TEST_CASE_FIXTURE(with_rooms,
                   "members are listed with their marks and presence") {
-  disk->users[user_id{"bob"}].last_seen_ms = 77;
+  disk->apply(set_last_seen{user_id{"bob"}, 77});
   up("ann", 1);
   post("ann", room);
   const auto page = members("bob", {room, {}, 0});
@@ -136,14 +136,14 @@ TEST_CASE_FIXTURE(
   };
   say(frame::typing_set{room, true}, true);
   CHECK(heard->empty());
-  say(frame::mark_set{room, message_seq{1}, true}, true);
+  say(frame::mark_read{room, message_seq{1}}, true);
   const auto told = events("mark"); // for the other devices
   REQUIRE(told.size() == 1);
   CHECK(names(*told[0].users) == std::vector<std::string>{"bob"});
   CHECK(bob_as_seen_by("bob") == 1);
   CHECK(bob_as_seen_by("ann") == 0);
   forget();
-  say(frame::mark_set{room, message_seq{1}, true}, false); // visible again
+  say(frame::mark_read{room, message_seq{1}}, false); // visible again
   REQUIRE(events("mark").size() == 1);
   CHECK(events("mark")[0].users->size() == 2);
   CHECK(bob_as_seen_by("ann") == 1);
@@ -173,8 +173,7 @@ TEST_CASE_FIXTURE(
   with_rooms,
   "only members may watch a group; a direct conversation cannot be watched") {
   const auto watch = [this](const std::string& user, const conv_id& conv) {
-    return error_of(
-      ask_conv(user, conv, frame::presence_watch{{}, true, conv}));
+    return error_of(ask_conv(user, conv, frame::presence_watch{{}, conv}));
   };
   CHECK(watch("ann", room) == errc::none);
   CHECK(watch("u1000", hub) == errc::none);

@@ -57,9 +57,9 @@ TEST_CASE_FIXTURE(with_service,
 TEST_CASE_FIXTURE(with_service, "only members have marks") {
   REQUIRE(act(tea, message(tea, "c1")));
   const auto before = disk->log.size();
-  CHECK(act(tea, frame::mark_set{tea, message_seq{1}, true}));
+  CHECK(act(tea, frame::mark_read{tea, message_seq{1}}));
   CHECK(disk->log.size() == before);
-  CHECK(act(tea, frame::mark_set{tea, message_seq{1}, true}, "ann"));
+  CHECK(act(tea, frame::mark_read{tea, message_seq{1}}, "ann"));
   CHECK(disk->log.size() == before + 1);
 }
 
@@ -68,7 +68,8 @@ TEST_CASE_FIXTURE(with_service,
   bool privileged = false;
   reads->history = [&](const read_history& query) -> caf::result<frame::reply> {
     privileged = query.privileged;
-    return frame::reply{frame::history_page{query.request.conv, {}, false}};
+    return frame::reply{frame::history_page{
+      std::get<frame::msg_history>(query.request).conv, {}, false}};
   };
   CHECK(act(tea, frame::msg_history{tea, {}, {}, 0, {}, true}));
   CHECK(privileged);
@@ -87,7 +88,7 @@ TEST_CASE_FIXTURE(with_service,
   const auto told = events("conv.added");
   REQUIRE(told.size() == 1);
   CHECK(names(*told[0].users) == std::vector<std::string>{"ann", "bob"});
-  CHECK(disk->memberships[user_id{"shop"}].empty());
+  CHECK(disk->memberships(user_id{"shop"}).empty());
   const auto logged = disk->logged<create_conversation>();
   CHECK(logged.back().privileged);
   CHECK(logged.back().data == R"({"n":1})");
@@ -97,9 +98,9 @@ TEST_CASE_FIXTURE(with_service,
 
 TEST_CASE_FIXTURE(with_service, "a back end's open group cannot be joined") {
   make({user_id{"ann"}});
-  const frame::conv_people join{order, {}, true};
+  const frame::conv_join join{order};
   CHECK(error_of(ask_conv("cat", order, join)) == errc::conv_not_found);
-  CHECK(act(order, frame::conv_people{order, {user_id{"cat"}}, true}));
+  CHECK(act(order, frame::conv_add{order, {user_id{"cat"}}}));
   CHECK(ask_conv("cat", order, message(order, "c1")));
 }
 
@@ -111,7 +112,7 @@ TEST_CASE_FIXTURE(with_service,
   const frame::conv_update change{order, {}, {}, R"({"n":2})"};
   REQUIRE(act(order, change));
   CHECK(disk->logged<update_conversation>().back().data == R"({"n":2})");
-  CHECK(disk->conversations.at(order).row->data == R"({"n":2})");
+  CHECK(disk->conversation(order).row->data == R"({"n":2})");
   const auto told = events("conv.updated");
   REQUIRE(told.size() == 1);
   CHECK(told[0].content.outgoing.frame->find(R"("data":{"n":2})")

@@ -75,7 +75,7 @@ TEST_CASE_FIXTURE(in_a_room,
   REQUIRE(answers->size() == 2);
   for (const auto& one : *answers)
     CHECK(std::get<frame::msg_sent>(one.reply).seq == message_seq{1});
-  CHECK(disk->messages[room].size() == 1);
+  CHECK(disk->entries(room).size() == 1);
   CHECK(events("message").size() == 1);
 }
 
@@ -109,7 +109,7 @@ TEST_CASE_FIXTURE(in_a_room, "every command of a non-member is refused") {
   disk->add_user("eve");
   const std::vector<frame::op> ops{
     message(room, "c1"), frame::msg_history{room, {}, {}, 0},
-    frame::mark_set{room, message_seq{1}, true}, frame::typing_set{room, true},
+    frame::mark_read{room, message_seq{1}}, frame::typing_set{room, true},
     frame::conv_members{room, {}, 0}};
   for (const auto& op : ops)
     CHECK(error_of(ask_conv("eve", room, op)) == errc::conv_not_found);
@@ -127,7 +127,10 @@ TEST_CASE_FIXTURE(in_a_room, "an error of a proposal goes only to the sender") {
 }
 
 TEST_CASE_FIXTURE(in_a_room, "new ids are above the last id on disk") {
-  disk->conversations[room].row->last_id = message_id{5'000'000};
+  disk->apply(update_conversation{.conv = room,
+                                  .title = "new",
+                                  .id = message_id{5'000'000},
+                                  .privileged = true});
   const auto first = sent(ask_conv("ann", room, message(room, "c1")));
   CHECK(first.id > message_id{5'000'000});
   CHECK(leases->front().floor == message_id{5'000'000});
@@ -158,7 +161,7 @@ TEST_CASE_FIXTURE(
   CHECK(answers->front().error == errc::unavailable);
   commit();
   CHECK(answers->size() == count);
-  CHECK(disk->messages[room].size() == limits::conversation_pending_max);
+  CHECK(disk->entries(room).size() == limits::conversation_pending_max);
 }
 
 TEST_CASE_FIXTURE(in_a_room,
@@ -181,7 +184,8 @@ TEST_CASE_FIXTURE(in_a_room, "a linearizable history is read after a barrier") {
   reads->history = [&reads_done](const read_history& query) {
     CHECK(query.user == user_id{"ann"});
     ++reads_done;
-    return frame::reply{frame::history_page{query.request.conv, {}, false}};
+    return frame::reply{frame::history_page{
+      std::get<frame::msg_history>(query.request).conv, {}, false}};
   };
   frame::msg_history all{room, {}, {}, 0};
   all.linearizable = true;
@@ -241,12 +245,13 @@ TEST_CASE("messages stay in order under every schedule") {
     REQUIRE(told.size() == 60);
     for (std::uint64_t i = 0; i < 60; ++i)
       CHECK(told[i].content.outgoing.seq == message_seq{i + 1});
-    const auto& kept = node.disk->messages[room];
+    const auto kept = node.disk->entries(room);
     for (std::size_t i = 1; i < kept.size(); ++i)
       CHECK(kept[i - 1].id < kept[i].id);
     std::map<user_id, int> next; // each sender's messages keep their order
     for (const auto& one : kept)
-      CHECK(one.cid == "c" + std::to_string(next[one.from]++));
+      CHECK(one.as<message_entry>()->cid
+            == "c" + std::to_string(next[one.from]++));
   }
 }
 

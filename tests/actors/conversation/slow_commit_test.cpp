@@ -72,7 +72,7 @@ TEST_CASE_FIXTURE(
   script->hold = false;
   say("c", message(room, "c3"));
   CHECK(seq_of(answer_to("c")) == message_seq{3});
-  say("far", frame::mark_set{room, message_seq{99}, true});
+  say("far", frame::mark_read{room, message_seq{99}});
   CHECK(disk->logged<advance_mark>().empty()); // sending moved the mark to 3
   CHECK(disk->conversation_reads == 1);
 }
@@ -85,7 +85,7 @@ TEST_CASE_FIXTURE(slow_node,
   say("retry", message(room, "c1"));
   commit();
   CHECK(seq_of(answer_to("retry")) == message_seq{1});
-  CHECK(disk->messages[room].size() == 1);
+  CHECK(disk->entries(room).size() == 1);
   CHECK(events("message").size() == 1);
 }
 
@@ -123,7 +123,7 @@ TEST_CASE_FIXTURE(slow_node,
   forget();
   script->hold = true;
   const conv_id other{"g:2"};
-  say("mark", frame::mark_set{room, message_seq{1}, true});
+  say("mark", frame::mark_read{room, message_seq{1}});
   say("create", frame::conv_create{conv_kind::group, {user_id{"bob"}}, "t"},
       other);
   advance(limits::command_timeout);

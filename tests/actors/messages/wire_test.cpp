@@ -70,8 +70,14 @@ TEST_CASE("fields of all kinds survive the link") {
   CHECK(op.seen == message_seq{7});
   CHECK(op.linearizable);
   const apply_result did{
-    errc::conflict, true, message_seq{3}, message_id{4},   message_seq{5},
-    message_seq{6}, 7,    node_id{8},     {user_id{"ann"}}};
+    errc::conflict,
+    true,
+    7,
+    true,
+    "why",
+    8,
+    entry_result{some_entry(),
+                 {some_summary().conv, {{user_id{"ann"}}}, {user_id{"bob"}}}}};
   CHECK(cross(did) == did);
   CHECK(cross(std::vector{some_summary()})[0].conv == some_summary().conv);
   const auto page = std::get<frame::history_page>(cross(

@@ -136,7 +136,9 @@ TEST_CASE_FIXTURE(fixture, "who has left meanwhile is not told of the group") {
 TEST_CASE_FIXTURE(
   fixture, "a removed member is always told, unless it has joined again") {
   const auto change = [this](bool adds, std::uint64_t id) {
-    const change_people command{tea, ann, {bob}, adds, message_id{id}};
+    const auto command
+      = adds ? caucus::command{add_people{tea, ann, {bob}, message_id{id}}}
+             : remove_people{tea, ann, {bob}, message_id{id}};
     CHECK(ask<apply_result>(replicas->at(home), to(home, command))->fresh);
   };
   converse({ann, bob});
@@ -280,7 +282,8 @@ struct contacts : fixture {
   void set(bool on) {
     const auto done
       = ask<apply_result>(replicas->at(shard_of(ann)),
-                          to(shard_of(ann), set_contact{ann, bob, on}));
+                          to(shard_of(ann), on ? command{add_contact{ann, bob}}
+                                               : remove_contact{ann, bob}));
     REQUIRE(done);
     CHECK(done->fresh);
   }

@@ -146,12 +146,12 @@ TEST_CASE_FIXTURE(with_friends, "an invisible user looks offline to others") {
   down("ann", 1);
   advance(5s);
   CHECK(heard_by("bob", "ann").empty());
-  CHECK(disk->users[user_id{"ann"}].last_seen_ms == hidden_at);
+  CHECK(disk->user(user_id{"ann"})->last_seen_ms == hidden_at);
 }
 
 TEST_CASE_FIXTURE(
   with_friends, "friends from a new conversation are told of status changes") {
-  disk->memberships.clear();
+  disk->erase_all(storage::data_table::user_conversation);
   up("ann", 1);
   CHECK(heard_by("bob", "ann").empty());
   disk->befriend("ann", "bob");
@@ -162,7 +162,7 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(with_friends,
                   "the status of offline users is read from disk") {
-  disk->users[user_id{"bob"}].last_seen_ms = 42;
+  disk->apply(set_last_seen{user_id{"bob"}, 42});
   up("ann", 1);
   const auto rows = ask<std::vector<frame::presence_row>>(
     services->router,
@@ -230,7 +230,7 @@ TEST_CASE_FIXTURE(with_friends,
 
 TEST_CASE_FIXTURE(with_friends,
                   "users get the status of their contacts, not the reverse") {
-  disk->apply(set_contact{user_id{"eve"}, user_id{"ann"}, true});
+  disk->settle(add_contact{user_id{"eve"}, user_id{"ann"}});
   up("eve", 1);
   forget();
   up("ann", 2);
@@ -242,7 +242,7 @@ TEST_CASE_FIXTURE(with_friends,
   CHECK(heard_by("eve", "ann") == list{"offline"});
   choose("ann", presence_status::away);
   CHECK(heard_by("eve", "ann").back() == "away");
-  disk->apply(set_contact{user_id{"eve"}, user_id{"ann"}, false});
+  disk->settle(remove_contact{user_id{"eve"}, user_id{"ann"}});
   forget();
   choose("ann", presence_status::busy);
   CHECK(heard_by("eve", "ann").empty());
@@ -250,8 +250,8 @@ TEST_CASE_FIXTURE(with_friends,
 
 TEST_CASE_FIXTURE(with_friends,
                   "a new session is told which contacts are online") {
-  disk->apply(set_contact{user_id{"eve"}, user_id{"ann"}, true});
-  disk->apply(set_contact{user_id{"eve"}, user_id{"bob"}, true});
+  disk->settle(add_contact{user_id{"eve"}, user_id{"ann"}});
+  disk->settle(add_contact{user_id{"eve"}, user_id{"bob"}});
   up("ann", 1);
   forget();
   up("eve", 2);
@@ -312,7 +312,7 @@ TEST_CASE_FIXTURE(with_friends,
 
 TEST_CASE_FIXTURE(with_friends,
                   "an invisible user reconnects without being seen") {
-  disk->apply(set_contact{user_id{"eve"}, user_id{"ann"}, true});
+  disk->settle(add_contact{user_id{"eve"}, user_id{"ann"}});
   up("bob", 1);
   up("eve", 2);
   up("ann", 3);

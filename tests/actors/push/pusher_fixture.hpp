@@ -82,9 +82,12 @@ struct pusher_fixture : replica_node {
   }
 
   void set_device(const std::string& name, bool on = true) {
-    run_at(shard_of(bob),
-           caucus::set_device{
-             bob, {name, push_kind::webhook, "https://" + name, "s", ""}, on});
+    if (on)
+      run_at(shard_of(bob),
+             register_device{
+               bob, {name, push_kind::webhook, "https://" + name, "s", ""}});
+    else
+      run_at(shard_of(bob), unregister_device{bob, name});
   }
 
   void say(const conv_id& where = tea) {
@@ -119,10 +122,10 @@ struct pusher_fixture : replica_node {
         continue;
       run_at(shard, create_user{user, "", "", 1});
       for (int j = 0; j < devices; ++j)
-        run_at(shard, caucus::set_device{user,
-                                         {std::to_string(j), push_kind::webhook,
-                                          "https://x", "s", ""},
-                                         true});
+        run_at(shard,
+               caucus::register_device{user,
+                                       {std::to_string(j), push_kind::webhook,
+                                        "https://x", "s", ""}});
       found.push_back(user);
     }
     return found;

@@ -35,7 +35,8 @@ frame::conv_summary row(const std::string& name, std::size_t bytes = 0) {
   frame::conv_summary out;
   out.conv.conv = conv_id{name};
   if (bytes > 0)
-    out.last = stored_message{.body = std::string(bytes, 'x')};
+    out.last
+      = conv_entry{.content = message_entry{.body = std::string(bytes, 'x')}};
   return out;
 }
 

@@ -25,6 +25,10 @@ struct fixture : caucus::test::deterministic {
   }
 
   frame::history_page page(frame::msg_history request) {
+    return page_of(std::move(request));
+  }
+
+  frame::history_page page_of(decltype(read_history::request) request) {
     auto got = ask<frame::reply>(reader, read_history{ann, std::move(request)});
     REQUIRE(got);
     return std::get<frame::history_page>(*got);
@@ -93,13 +97,14 @@ TEST_CASE_FIXTURE(fixture,
                   "a page is not read for a client that has disconnected") {
   fill.converse(tea, {ann, bob});
   const auto by = cancel_token::of_client();
-  const read_history asked{ann, {tea, {}, {}}, by};
+  const read_history asked{ann, frame::msg_history{tea, {}, {}}, by};
   CHECK(ask<frame::reply>(reader, asked));
   by.leave();
   const auto refused = ask<frame::reply>(reader, asked);
   REQUIRE_FALSE(refused);
   CHECK(refused.error() == errc::overloaded);
-  CHECK(ask<frame::reply>(reader, read_history{ann, {tea, {}, {}}}));
+  CHECK(ask<frame::reply>(reader,
+                          read_history{ann, frame::msg_history{tea, {}, {}}}));
 }
 
 TEST_CASE_FIXTURE(fixture,
@@ -116,7 +121,8 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(refused(ask<sync_rows>(reader, sync)));
   CHECK(refused(ask<std::vector<frame::conv_summary>>(
     reader, read_summaries{ann, {membership}})));
-  CHECK(refused(ask<frame::reply>(reader, read_history{ann, {tea, {}, {}}})));
+  CHECK(refused(ask<frame::reply>(
+    reader, read_history{ann, frame::msg_history{tea, {}, {}}})));
   const read_feed feed{{}, {{shard_of(tea), 0}}, 9};
   CHECK(refused(ask<feed_part>(reader, feed)));
   floor.committed(shard_of(tea), log_index{99}); // it has caught up
@@ -130,7 +136,7 @@ TEST_CASE_FIXTURE(fixture,
 
 TEST_CASE_FIXTURE(fixture, "contacts and watchers can be read") {
   fill.put(shard_of(ann), create_user{ann, "", "", 1});
-  fill.put(shard_of(ann), set_contact{ann, bob, true});
+  fill.put(shard_of(ann), add_contact{ann, bob});
   fill.put(shard_of(bob), note_watcher{bob, {ann, 1, false}});
   const auto contacts
     = ask<std::vector<user_id>>(reader, read_contacts{ann, "", 9});
@@ -212,14 +218,11 @@ TEST_CASE_FIXTURE(fixture, "pinned messages are read, the newest pin first") {
   for (const auto seq : {2U, 3U, 1U})
     fill.put(shard_of(tea),
              pin_message{.conv = tea, .from = ann, .target = message_seq{seq}});
-  frame::msg_history request{tea, {}, {}};
-  request.pinned = true;
-  const auto all = page(request);
+  const auto all = page_of(frame::conv_pins{tea});
   CHECK(seqs(all) == seq_list{1, 3, 2});
   CHECK(all.messages[0].is_message());
   CHECK_FALSE(all.more);
-  request.before = message_seq{3};
-  CHECK(seqs(page(request)) == seq_list{2});
+  CHECK(seqs(page_of(frame::conv_pins{tea, message_seq{3}})) == seq_list{2});
 }
 
 TEST_CASE_FIXTURE(fixture,
@@ -317,7 +320,7 @@ TEST_CASE_FIXTURE(fixture, "deleted messages do not count as unread") {
   std::uint64_t id = 1'000'000'000;
   const auto erase = [&](std::uint64_t seq) {
     fill.put(shard_of(tea),
-             edit_message{tea, ann, message_seq{seq}, "", message_id{++id}});
+             delete_message{tea, ann, message_seq{seq}, message_id{++id}});
   };
   CHECK(unread() == 3);
   erase(4);
@@ -393,7 +396,7 @@ TEST_CASE_FIXTURE(fixture, "a token is valid until the user's epoch changes") {
   };
   CHECK(check(ann) == caf::error{});
   CHECK(check(bob) == errc::user_not_found);
-  fill.put(shard_of(ann), end_tokens{ann, 0, 0, 2});
+  fill.put(shard_of(ann), end_all_tokens{ann, 2});
   CHECK(check(ann) == errc::bad_token);
 }
 
@@ -421,11 +424,11 @@ TEST_CASE_FIXTURE(
   fixture, "services and admins read conversations without being in them") {
   fill.converse(tea, {ann, bob});
   const membership_row here{tea, conv_kind::group, {}, 1};
-  read_history page{cat, {tea, {}, {}}};
+  read_history page{cat, frame::msg_history{tea, {}, {}}};
   CHECK(ask<frame::reply>(reader, page).error() == errc::conv_not_found);
   page.privileged = true;
   CHECK(ask<frame::reply>(reader, page));
-  page.request.conv = conv_id{"g:99"};
+  std::get<frame::msg_history>(page.request).conv = conv_id{"g:99"};
   CHECK(ask<frame::reply>(reader, page).error() == errc::conv_not_found);
   const auto rows = ask<std::vector<frame::conv_summary>>(
     reader, read_summaries{cat, {here}, {}, true});

@@ -13,7 +13,7 @@ sync_rows rows(std::size_t count, std::size_t messages, std::size_t bytes) {
   frame::sync_row row;
   row.messages.resize(messages);
   for (auto& message : row.messages)
-    message.body.assign(bytes, 'x');
+    message.as<message_entry>()->body.assign(bytes, 'x');
   return {std::vector<frame::sync_row>(count, row), false};
 }
 

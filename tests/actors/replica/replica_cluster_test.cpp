@@ -375,9 +375,9 @@ TEST_CASE("if no node has free space, clients are refused without retries") {
   CHECK(refused(1) == errc::overloaded);
   CHECK(cluster.ask<apply_result>(cluster.replica(*leader), read_barrier{}));
   // With some space left, users can still end tokens and become invisible.
-  for (const command& small :
-       {command{end_tokens{user_id{"u"}}}, command{set_password{user_id{"u"}}},
-        command{choose_status{user_id{"u"}}}})
+  for (const command& small : {command{end_all_tokens{user_id{"u"}}},
+                               command{set_password{user_id{"u"}}},
+                               command{choose_status{user_id{"u"}}}})
     CHECK(cluster.ask<apply_result>(
       cluster.replica(*leader),
       propose{replica_cluster::shard,
@@ -417,7 +417,7 @@ TEST_CASE("a cluster takes access away until its disks are exhausted") {
   REQUIRE(leader.has_value());
   cluster.advance(1s);
   const auto revoke
-    = make_proposal(replica_cluster::shard, end_tokens{user_id{"u"}});
+    = make_proposal(replica_cluster::shard, end_all_tokens{user_id{"u"}});
   for (std::size_t i = 0; i < 3; ++i)
     cluster.node(i).services->room = disk_room::low;
   cluster.advance(10s);
@@ -444,8 +444,8 @@ TEST_CASE("a leader with room keeps the reserve of its majority") {
   CHECK(commit(replica_cluster::user(0))); // it has yet to hear of the second
   known.put(second.node, true);
   CHECK_FALSE(commit(replica_cluster::user(1)));
-  CHECK(
-    commit(make_proposal(replica_cluster::shard, end_tokens{user_id{"u"}})));
+  CHECK(commit(
+    make_proposal(replica_cluster::shard, end_all_tokens{user_id{"u"}})));
 }
 
 TEST_CASE(

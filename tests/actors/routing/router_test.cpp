@@ -213,13 +213,14 @@ TEST_CASE_FIXTURE(with_router,
 
 TEST_CASE_FIXTURE(with_router,
                   "a proposal goes to the replica and its answer comes back") {
+  disk->add_user("ann");
   auto bytes = std::make_shared<const std::string>(
     encode_command(set_last_seen{user_id{"ann"}, 5}));
   const auto done
     = ask<apply_result>(router, propose{shard_id{3}, std::move(bytes)});
   REQUIRE(done);
   CHECK(done->fresh);
-  CHECK(disk->users[user_id{"ann"}].last_seen_ms == 5);
+  CHECK(disk->user(user_id{"ann"})->last_seen_ms == 5);
 }
 
 TEST_CASE_FIXTURE(with_router,
@@ -265,7 +266,8 @@ struct with_histories : with_router {
         meanwhile();
       if (reader_error != errc::none)
         return caf::make_error(reader_error);
-      return frame::reply{frame::history_page{query.request.conv, {}, true}};
+      return frame::reply{frame::history_page{
+        std::get<frame::msg_history>(query.request).conv, {}, true}};
     };
   }
 

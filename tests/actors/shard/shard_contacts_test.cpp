@@ -18,8 +18,7 @@ struct with_people : fake_node {
   }
 
   frame::presence_row add(const std::string& contact) {
-    const auto reply
-      = ask_user("ann", frame::contact_set{user_id{contact}, true});
+    const auto reply = ask_user("ann", frame::contact_add{user_id{contact}});
     REQUIRE(error_of(reply) == errc::none);
     return std::get<frame::presence_row>(*reply);
   }
@@ -52,7 +51,7 @@ TEST_CASE_FIXTURE(with_people,
   row = add("cat");
   CHECK(row.status == presence_status::offline);
   CHECK(row.last_seen_ms == 42);
-  CHECK(disk->logged<set_contact>().size() == 2);
+  CHECK(disk->logged<add_contact>().size() == 2);
   CHECK(add("cat").user == user_id{"cat"}); // the same contact again
 }
 
@@ -65,13 +64,15 @@ TEST_CASE_FIXTURE(with_people, "an invisible contact looks offline") {
 
 TEST_CASE_FIXTURE(with_people,
                   "unknown users and the user itself cannot be contacts") {
-  for (const bool on : {true, false}) {
-    CHECK(error_of(ask_user("ann", frame::contact_set{user_id{"eve"}, on}))
-          == errc::user_not_found);
-    CHECK(error_of(ask_user("ann", frame::contact_set{user_id{"ann"}, on}))
-          == errc::bad_request);
+  for (const bool adds : {true, false}) {
+    const auto change = [adds](const char* name) {
+      return adds ? frame::op{frame::contact_add{user_id{name}}}
+                  : frame::contact_remove{user_id{name}};
+    };
+    CHECK(error_of(ask_user("ann", change("eve"))) == errc::user_not_found);
+    CHECK(error_of(ask_user("ann", change("ann"))) == errc::bad_request);
   }
-  CHECK(disk->logged<set_contact>().empty());
+  CHECK(disk->logged<add_contact>().empty());
 }
 
 TEST_CASE_FIXTURE(with_people, "contacts are listed in pages by name") {
@@ -86,7 +87,7 @@ TEST_CASE_FIXTURE(with_people, "contacts are listed in pages by name") {
   found = page(found.next, 2);
   CHECK(users(found.contacts) == list{"dan"});
   CHECK(found.next.empty());
-  const auto gone = ask_user("ann", frame::contact_set{user_id{"cat"}, false});
+  const auto gone = ask_user("ann", frame::contact_remove{user_id{"cat"}});
   REQUIRE(error_of(gone) == errc::none);
   CHECK(std::holds_alternative<frame::done>(*gone));
   CHECK(users(page("", 0).contacts) == list{"bob", "dan"});
@@ -96,8 +97,8 @@ TEST_CASE_FIXTURE(
   with_people, "watched users are returned with their status if they exist") {
   up("bob", 1);
   const auto reply = ask_user(
-    "ann", frame::presence_watch{
-             {user_id{"cat"}, user_id{"eve"}, user_id{"bob"}}, true});
+    "ann",
+    frame::presence_watch{{user_id{"cat"}, user_id{"eve"}, user_id{"bob"}}});
   REQUIRE(error_of(reply) == errc::none);
   const auto& rows = std::get<frame::presence_list>(*reply).rows;
   CHECK(users(rows) == list{"bob", "cat"});
@@ -111,7 +112,7 @@ TEST_CASE_FIXTURE(
   const auto add_late = [&](const char* label) {
     tell(ann, std::string{label},
          user_call{user_id{"ann"}, session_id{1},
-                   frame::contact_set{user_id{"bob"}, true}});
+                   frame::contact_add{user_id{"bob"}}});
   };
   script->hold = true;
   add_late("slow");
@@ -121,7 +122,7 @@ TEST_CASE_FIXTURE(
   REQUIRE(answers->size() == 1);
   CHECK(answers->front().error == errc::timeout);
   commit();
-  CHECK(disk->contacts[user_id{"ann"}].contains(user_id{"bob"}));
+  CHECK(disk->contacts(user_id{"ann"}) == std::vector{user_id{"bob"}});
   add_late("lost");
   run();
   lead(false);
@@ -133,7 +134,7 @@ TEST_CASE_FIXTURE(with_people,
                   "a shard that is led elsewhere refuses commands") {
   lead(false);
   CHECK(error_of(ask_user("ann", frame::contact_list{})) == errc::unavailable);
-  CHECK(error_of(ask_user("ann", frame::contact_set{user_id{"bob"}, true}))
+  CHECK(error_of(ask_user("ann", frame::contact_add{user_id{"bob"}}))
         == errc::unavailable);
 }
 
@@ -142,15 +143,15 @@ TEST_CASE_FIXTURE(with_people, "a device that cannot be reached is refused") {
   const auto add = [this](push_kind kind, std::string url = "https://a.b") {
     const push_device phone{
       .device = "phone", .kind = kind, .target = std::move(url)};
-    return error_of(ask_user("ann", frame::push_set{phone, true}));
+    return error_of(ask_user("ann", frame::push_register{phone}));
   };
   CHECK(add(push_kind::fcm) == errc::forbidden);
   for (const auto kind : {push_kind::webhook, push_kind::webpush})
     for (const auto* url : {"https://10.0.0.1/", "http://a.b/", "https:///a.b"})
       CHECK(add(kind, url) == errc::bad_request);
-  CHECK(disk->logged<set_device>().empty());
+  CHECK(disk->logged<register_device>().empty());
   CHECK(add(push_kind::webhook) == errc::none);
-  CHECK(disk->logged<set_device>().size() == 1);
+  CHECK(disk->logged<register_device>().size() == 1);
 }
 
 } // namespace shard_contacts_test

@@ -97,7 +97,7 @@ TEST_CASE("a call that arrives while a conversation ends is not lost") {
     REQUIRE(node.answers->size() == 5);
     for (const auto& one : *node.answers)
       CHECK(one.error == errc::none);
-    CHECK(node.disk->messages[room].size() == 6);
+    CHECK(node.disk->entries(room).size() == 6);
   }
 }
 
@@ -121,7 +121,7 @@ TEST_CASE_FIXTURE(with_room,
   commit();
   script->hold = false;
   CHECK(post("c") == 1); // the retry finds the committed message
-  CHECK(disk->messages[room].size() == 1);
+  CHECK(disk->entries(room).size() == 1);
 }
 
 TEST_CASE_FIXTURE(with_room, "losing a shard ends its conversations") {
@@ -260,7 +260,7 @@ TEST_CASE("every kind of entry at the end of the log names its conversation") {
     append_message{.conv = in("said"), .from = ann, .id = id},
     edit_message{.conv = in("edited"), .from = ann, .id = id},
     react_message{.conv = in("liked"), .from = ann, .id = id},
-    change_people{.conv = in("joined"), .from = ann, .id = id},
+    add_people{.conv = in("joined"), .from = ann, .id = id},
     set_roles{.conv = in("ruled"), .from = ann, .id = id},
     update_conversation{.conv = in("named"), .from = ann, .id = id},
     append_message{.conv = in("said"), .from = ann, .id = id},

@@ -61,12 +61,10 @@ TEST_CASE_FIXTURE(with_relay, "a token needs a log entry only if no recent "
   };
   put({.user = ann});
   CHECK(entries_after_token({shop}) == 1);
-  auto& grants = disk->users[ann].grants;
-  grants = {{shop, grant_kind::tokens, {}, start_ms}};
   CHECK(entries_after_token({shop}) == 1);
   CHECK(entries_after_token({shop, {"other", 1}}) == 2);
   CHECK(entries_after_token({{"shop", 2}}) == 3);
-  grants.front().at_ms -= in_ms(limits::token_grant_time);
+  *now_ms += in_ms(limits::token_grant_time);
   CHECK(entries_after_token({shop}) == 4);
 }
 
@@ -109,10 +107,10 @@ TEST_CASE_FIXTURE(with_relay, "sessions hear that their user's role may have "
 TEST_CASE_FIXTURE(with_relay, "sessions hear that their user has another "
                               "password or none") {
   put({.user = ann, .password_hash = "hash"});
-  CHECK(disk->credentials.at(ann).password_hash == "hash");
+  CHECK(disk->credentials(ann)->password_hash == "hash");
   CHECK(revoked().empty()); // new, so there are no sessions
   CHECK(put({.user = ann, .password_hash = ""}));
-  CHECK(disk->credentials.at(ann).password_hash.empty());
+  CHECK(disk->credentials(ann)->password_hash.empty());
   CHECK(revoked().size() == 1);
 }
 
@@ -137,7 +135,7 @@ TEST_CASE_FIXTURE(with_relay, "a commit that takes too long is a timeout") {
   CHECK(answers->front().error == errc::timeout);
   commit();
   CHECK(answers->size() == 1);
-  CHECK(disk->users.contains(ann));
+  CHECK(disk->user(ann));
 }
 
 } // namespace shard_users_test

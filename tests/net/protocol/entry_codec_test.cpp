@@ -26,16 +26,12 @@ message_id id_at(unix_ms at) {
   return snowflake::make(at, node_id{3}, 1);
 }
 
-stored_message entry(message_kind kind) {
-  stored_message result{message_seq{5}, id_at(when), user_id{"ann"}};
-  result.kind = kind;
-  return result;
-}
-
 /// The entry as a page shows it. The event must have the same fields.
-json shown(const stored_message& message) {
+json shown(const entry_content& content) {
+  const conv_entry message{message_seq{5}, id_at(when), user_id{"ann"},
+                           content};
   const auto event
-    = json::parse(encode_event(frame::message_event{group, message}));
+    = json::parse(encode_event(frame::entry_event{group, message}));
   auto page = json::parse(
     encode_reply(7, frame::history_page{group, {message}, false}));
   auto row = page["ok"]["messages"][0];
@@ -59,9 +55,9 @@ TEST_CASE("an edit has a body, a deletion does not") {
   CHECK(edit.conv == group);
   CHECK(edit.seq == message_seq{3});
   CHECK(edit.body == R"({"t":1})");
-  const auto gone = good<frame::msg_edit>(
+  const auto gone = good<frame::msg_delete>(
     R"({"op":"msg.delete","conv":"g:1","seq":3,"body":{"t":1}})");
-  CHECK(gone.body.empty());
+  CHECK(gone.seq == message_seq{3});
   CHECK(bad(R"({"op":"msg.edit","conv":"g:1","seq":3})") == errc::bad_request);
   CHECK(bad(R"({"op":"msg.edit","conv":"g:1","seq":0,"body":{}})")
         == errc::bad_request);
@@ -90,19 +86,16 @@ TEST_CASE("a reaction is added unless `on` is false") {
 }
 
 TEST_CASE("users can join, leave, be added and be removed") {
-  const auto joins
-    = good<frame::conv_people>(R"({"op":"conv.join","conv":"g:1"})");
-  CHECK(joins.add);
-  CHECK(joins.members.empty());
-  CHECK_FALSE(
-    good<frame::conv_people>(R"({"op":"conv.leave","conv":"g:1"})").add);
-  const auto adds = good<frame::conv_people>(
+  CHECK(good<frame::conv_join>(R"({"op":"conv.join","conv":"g:1"})").conv
+        == group);
+  CHECK(good<frame::conv_leave>(R"({"op":"conv.leave","conv":"g:1"})").conv
+        == group);
+  const auto adds = good<frame::conv_add>(
     R"({"op":"conv.add","conv":"g:1","members":["bob","cat"]})");
-  CHECK(adds.add);
   CHECK(adds.members.size() == 2);
-  CHECK_FALSE(good<frame::conv_people>(
-                R"({"op":"conv.remove","conv":"g:1","members":["bob"]})")
-                .add);
+  const auto removes = good<frame::conv_remove>(
+    R"({"op":"conv.remove","conv":"g:1","members":["bob"]})");
+  CHECK(removes.members.size() == 1);
   CHECK(bad(R"({"op":"conv.add","conv":"g:1","members":[]})")
         == errc::bad_request);
   CHECK(bad(R"({"op":"conv.remove","conv":"g:1"})") == errc::bad_request);
@@ -142,66 +135,52 @@ TEST_CASE("an update changes either the group or roles") {
 
 TEST_CASE(
   "a message shows whether it was edited or deleted, and its reactions") {
-  auto message = entry(message_kind::message);
-  message.cid = "c1";
-  message.body = R"({"t":1})";
+  message_entry message{"c1", R"({"t":1})"};
   auto want = base("message");
   want["cid"] = "c1";
   want["body"] = {{"t", 1}};
   CHECK(shown(message) == want);
-  message.changed = id_at(later);
+  message.edited_ms = later;
   message.reactions = {{"+1", {user_id{"bob"}, user_id{"cat"}}}};
   want["edited"] = later;
   want["reactions"] = {{"+1", {"bob", "cat"}}};
   CHECK(shown(message) == want);
-  message.body.clear();
-  message.reactions.clear();
   want.erase("body");
   want.erase("edited");
   want.erase("reactions");
   want["deleted"] = later;
-  CHECK(shown(message) == want);
+  CHECK(shown(tombstone_entry{"c1", false, later}) == want);
 }
 
 TEST_CASE("changes of a message name their target") {
-  auto edit = entry(message_kind::edited);
-  edit.target = message_seq{3};
+  edit_entry edit{message_seq{3}};
   auto want = base("message.edited");
   want["target"] = 3;
   CHECK(shown(edit) == want); // the message was deleted since
   edit.body = R"({"t":2})";
   want["body"] = {{"t", 2}};
   CHECK(shown(edit) == want);
-  auto gone = entry(message_kind::deleted);
-  gone.target = message_seq{3};
+  const deletion_entry gone{message_seq{3}};
   want = base("message.deleted");
   want["target"] = 3;
   CHECK(shown(gone) == want);
-  auto reaction = entry(message_kind::reaction);
-  reaction.target = message_seq{3};
-  reaction.text = "+1";
-  reaction.on = true;
+  const reaction_entry reaction{message_seq{3}, "+1", true};
   want = base("message.reaction");
   want.update(json{{"target", 3}, {"reaction", "+1"}, {"on", true}});
   CHECK(shown(reaction) == want);
 }
 
 TEST_CASE("changes of a group name the users and the new values") {
-  auto people = entry(message_kind::members_added);
-  people.users = {user_id{"bob"}};
+  const std::vector users{user_id{"bob"}};
   auto want = base("conv.member_added");
   want["members"] = {"bob"};
-  CHECK(shown(people) == want);
-  people.kind = message_kind::members_removed;
+  CHECK(shown(members_added_entry{users}) == want);
   want["ev"] = "conv.member_removed";
-  CHECK(shown(people) == want);
-  people.kind = message_kind::roles;
-  people.role = member_role::owner;
+  CHECK(shown(members_removed_entry{users}) == want);
   want["ev"] = "conv.updated";
   want["role"] = "owner";
-  CHECK(shown(people) == want);
-  auto update = entry(message_kind::updated);
-  update.text = "T";
+  CHECK(shown(roles_entry{users, member_role::owner}) == want);
+  const settings_entry update{"T"};
   want = base("conv.updated");
   want.update(json{{"title", "T"}, {"open", false}});
   CHECK(shown(update) == want);

@@ -92,13 +92,12 @@ TEST_CASE("a history request can ask for the newest data") {
 }
 
 TEST_CASE("the small commands are decoded") {
-  auto mark
-    = good<frame::mark_set>(R"({"op":"mark.read","conv":"g:1","seq":3})");
-  CHECK(mark.read);
-  CHECK(mark.seq == message_seq{3});
-  CHECK_FALSE(
-    good<frame::mark_set>(R"({"op":"mark.delivered","conv":"g:1","seq":3})")
-      .read);
+  CHECK(good<frame::mark_read>(R"({"op":"mark.read","conv":"g:1","seq":3})").seq
+        == message_seq{3});
+  CHECK(good<frame::mark_delivered>(
+          R"({"op":"mark.delivered","conv":"g:1","seq":3})")
+          .seq
+        == message_seq{3});
   CHECK(
     good<frame::typing_set>(R"({"op":"typing","conv":"g:1","on":true})").on);
   auto group = good<frame::conv_create>(

@@ -15,10 +15,9 @@ using namespace std::string_literals;
 
 constexpr unix_ms when = snowflake::epoch_ms + 123'456;
 
-stored_message sample(std::uint64_t seq) {
-  return {message_seq{seq},    snowflake::make(when, node_id{3}, 1),
-          user_id{"ann"},      "c\"1",
-          R"({"t" : "raw" })", {}};
+conv_entry sample(std::uint64_t seq) {
+  return {message_seq{seq}, snowflake::make(when, node_id{3}, 1),
+          user_id{"ann"}, message_entry{"c\"1", R"({"t" : "raw" })"}};
 }
 
 json event(const frame::event& sent) {
@@ -41,13 +40,13 @@ json message_json(std::uint64_t seq) {
 } // namespace
 
 TEST_CASE("a message event has the documented fields and the original body") {
-  auto sent = frame::message_event{conv_id{"g:1"}, sample(5)};
+  auto sent = frame::entry_event{conv_id{"g:1"}, sample(5)};
   auto want = message_json(5);
   want["ev"] = "message";
   CHECK(event(sent) == want);
   CHECK(encode_event(sent).find(R"("body":{"t" : "raw" })")
         != std::string::npos);
-  sent.message.mentions = {user_id{"bob"}, user_id{"cy"}};
+  sent.entry.as<message_entry>()->mentions = {user_id{"bob"}, user_id{"cy"}};
   CHECK(event(sent)["mentions"] == json{"bob", "cy"});
 }
 

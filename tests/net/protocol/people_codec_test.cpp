@@ -34,11 +34,11 @@ const json bob_json{{"user", "bob"}, {"status", "away"}, {"last_seen", 5}};
 
 TEST_CASE("a contact is identified by its user name") {
   const auto add
-    = good<frame::contact_set>(R"({"op":"contact.add","user":"bob"})");
+    = good<frame::contact_add>(R"({"op":"contact.add","user":"bob"})");
   CHECK(add.user == user_id{"bob"});
-  CHECK(add.on);
-  CHECK_FALSE(
-    good<frame::contact_set>(R"({"op":"contact.remove","user":"bob"})").on);
+  CHECK(
+    good<frame::contact_remove>(R"({"op":"contact.remove","user":"bob"})").user
+    == add.user);
   for (const auto* op : {"contact.add", "contact.remove"})
     for (const auto* fields :
          {"", R"(,"user":"")", R"(,"user":7)", R"(,"user":"Not A Name")"})
@@ -59,13 +59,11 @@ TEST_CASE("contacts are listed in pages") {
 TEST_CASE("watching needs a list of users; unwatching can also mean all") {
   auto op = good<frame::presence_watch>(watch(limits::watches_max));
   CHECK(op.users.size() == limits::watches_max);
-  CHECK(op.on);
-  op = good<frame::presence_watch>(R"({"op":"presence.unwatch"})");
-  CHECK(op.users.empty());
-  CHECK_FALSE(op.on);
-  op = good<frame::presence_watch>(
+  auto off = good<frame::presence_unwatch>(R"({"op":"presence.unwatch"})");
+  CHECK(off.users.empty());
+  off = good<frame::presence_unwatch>(
     R"({"op":"presence.unwatch","users":["bob"]})");
-  CHECK(op.users.size() == 1);
+  CHECK(off.users.size() == 1);
   CHECK(bad(watch(0)) == errc::bad_request);
   CHECK(bad(watch(limits::watches_max + 1)) == errc::too_large);
   CHECK(bad(R"({"op":"presence.watch"})") == errc::bad_request);

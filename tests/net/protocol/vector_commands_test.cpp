@@ -50,12 +50,62 @@ struct meaning {
     return result;
   }
 
+  /// The name of a command, and the fields that many commands have.
+  template <class Command>
+  static json common(const Command& request) {
+    json result{{"op", Command::declared.name}};
+    if constexpr (requires { request.conv; })
+      result["conv"] = request.conv.value();
+    if constexpr (requires { request.seq; })
+      result["seq"] = request.seq.value();
+    if constexpr (requires { request.members; })
+      result["members"] = names(request.members);
+    if constexpr (requires { request.user; })
+      result["user"] = request.user.value();
+    return result;
+  }
+
+  json operator()(const frame::msg_delete& request) const {
+    return common(request);
+  }
+  json operator()(const frame::mark_delivered& request) const {
+    return common(request);
+  }
+  json operator()(const frame::mark_read& request) const {
+    return common(request);
+  }
+  json operator()(const frame::conv_add& request) const {
+    return common(request);
+  }
+  json operator()(const frame::conv_remove& request) const {
+    return common(request);
+  }
+  json operator()(const frame::conv_join& request) const {
+    return common(request);
+  }
+  json operator()(const frame::conv_leave& request) const {
+    return common(request);
+  }
+  json operator()(const frame::contact_add& request) const {
+    return common(request);
+  }
+  json operator()(const frame::contact_remove& request) const {
+    return common(request);
+  }
+
   json operator()(const frame::msg_edit& request) const {
-    json result{{"op", request.body.empty() ? "msg.delete" : "msg.edit"},
-                {"conv", request.conv.value()},
-                {"seq", request.seq.value()}};
+    auto result = common(request);
     put(result, "body", request.body);
     put(result, "cid", request.cid);
+    return result;
+  }
+
+  json operator()(const frame::conv_pins& request) const {
+    auto result = common(request);
+    if (request.before)
+      result["before"] = request.before->value();
+    if (request.seen)
+      result["seen"] = request.seen->value();
     return result;
   }
 
@@ -81,8 +131,7 @@ struct meaning {
   }
 
   json operator()(const frame::msg_history& request) const {
-    json result{{"op", request.pinned ? "conv.pins" : "msg.history"},
-                {"conv", request.conv.value()}};
+    auto result = common(request);
     for (const auto& [name, seq] : {std::pair{"before", request.before},
                                     {"after", request.after},
                                     {"seen", request.seen}})
@@ -91,12 +140,6 @@ struct meaning {
     put(result, "limit", request.limit);
     put(result, "linearizable", request.linearizable);
     return result;
-  }
-
-  json operator()(const frame::mark_set& request) const {
-    return {{"op", request.read ? "mark.read" : "mark.delivered"},
-            {"conv", request.conv.value()},
-            {"seq", request.seq.value()}};
   }
 
   json operator()(const frame::typing_set& request) const {
@@ -112,16 +155,6 @@ struct meaning {
     put(result, "open", request.open);
     put(result, "cid", request.cid);
     put(result, "data", request.data);
-    return result;
-  }
-
-  json operator()(const frame::conv_people& request) const {
-    const auto own = request.members.empty();
-    json result{{"op", request.add ? (own ? "conv.join" : "conv.add")
-                                   : (own ? "conv.leave" : "conv.remove")},
-                {"conv", request.conv.value()}};
-    if (!own)
-      result["members"] = names(request.members);
     return result;
   }
 
@@ -163,7 +196,13 @@ struct meaning {
   }
 
   json operator()(const frame::presence_watch& request) const {
-    json result{{"op", request.on ? "presence.watch" : "presence.unwatch"}};
+    return watch(request);
+  }
+  json operator()(const frame::presence_unwatch& request) const {
+    return watch(request);
+  }
+  static json watch(const auto& request) {
+    json result{{"op", request.declared.name}};
     if (request.conv.value().empty())
       result["users"] = names(request.users);
     else
@@ -171,16 +210,13 @@ struct meaning {
     return result;
   }
 
-  json operator()(const frame::contact_set& request) const {
-    return {{"op", request.on ? "contact.add" : "contact.remove"},
-            {"user", request.user.value()}};
+  json operator()(const frame::push_unregister& request) const {
+    return {{"op", "push.unregister"}, {"device", request.device}};
   }
 
-  json operator()(const frame::push_set& request) const {
+  json operator()(const frame::push_register& request) const {
     constexpr std::array names{"webhook", "webpush", "fcm", "apns"};
     const auto& device = request.device;
-    if (!request.on)
-      return {{"op", "push.unregister"}, {"device", device.device}};
     const bool has_url = device.kind <= push_kind::webpush;
     json result{{"op", "push.register"},
                 {"device", device.device},

@@ -36,58 +36,57 @@ presence_status status(const json& from) {
                 presence_status::invisible});
 }
 
-message_kind kind_of(const json& from) {
-  const auto ev = text(from, "ev");
-  if (ev == "message.edited")
-    return message_kind::edited;
-  if (ev == "message.deleted")
-    return message_kind::deleted;
-  if (ev == "message.reaction")
-    return message_kind::reaction;
-  if (ev == "message.pinned")
-    return message_kind::pinned;
-  if (ev == "conv.member_added")
-    return message_kind::members_added;
-  if (ev == "conv.member_removed")
-    return message_kind::members_removed;
-  if (ev == "conv.updated")
-    return from.contains("role") ? message_kind::roles : message_kind::updated;
-  return message_kind::message;
-}
-
 std::string data(const json& from) {
   return from.contains("data") ? from["data"].dump() : std::string{};
 }
 
-stored_message entry(const json& from) {
-  stored_message result{seq(from), id(from), user(from, "from")};
-  result.kind = kind_of(from);
-  result.cid = text(from, "cid");
-  if (from.contains("body"))
-    result.body = from["body"].dump();
-  if (result.kind == message_kind::updated)
-    result.body = data(from);
+entry_content message_content(const json& from) {
+  const bool imported = from.value("imported", false);
+  if (from.contains("deleted"))
+    return tombstone_entry{text(from, "cid"), imported, from["deleted"]};
+  message_entry result{.cid = text(from, "cid"),
+                       .body = from.at("body").dump(),
+                       .imported = imported};
   if (from.contains("mentions"))
     result.mentions = users(from["mentions"]);
-  for (const auto* fate : {"edited", "deleted"})
-    if (from.contains(fate))
-      result.changed = snowflake::make(from[fate], node_id{3}, 1);
+  if (from.contains("edited"))
+    result.edited_ms = from["edited"].get<unix_ms>();
   const auto reactions = from.value("reactions", json::object());
   for (const auto& [reaction, who] : reactions.items())
     result.reactions.push_back({reaction, users(who)});
-  result.target = seq(from, "target");
-  result.text = text(from, from.contains("title") ? "title" : "reaction");
-  result.on = from.value(from.contains("open") ? "open" : "on", false)
-              || from.value("imported", false);
-  if (from.contains("members"))
-    result.users = users(from["members"]);
-  if (from.contains("role"))
-    result.role = role(from);
   return result;
 }
 
-std::vector<stored_message> entries(const json& list) {
-  std::vector<stored_message> result;
+entry_content content(const json& from) {
+  const auto ev = text(from, "ev");
+  const auto target = seq(from, "target");
+  if (ev == "message.edited" && from.contains("body"))
+    return edit_entry{target, from["body"].dump()};
+  if (ev == "message.edited")
+    return edit_entry{target};
+  if (ev == "message.deleted")
+    return deletion_entry{target};
+  if (ev == "message.reaction")
+    return reaction_entry{target, text(from, "reaction"), from.at("on")};
+  if (ev == "message.pinned")
+    return pin_entry{target, from.at("on")};
+  if (ev == "conv.member_added")
+    return members_added_entry{users(from["members"])};
+  if (ev == "conv.member_removed")
+    return members_removed_entry{users(from["members"])};
+  if (ev == "conv.updated" && from.contains("role"))
+    return roles_entry{users(from["members"]), role(from)};
+  if (ev == "conv.updated")
+    return settings_entry{text(from, "title"), from.at("open"), data(from)};
+  return message_content(from);
+}
+
+conv_entry entry(const json& from) {
+  return {seq(from), id(from), user(from, "from"), content(from)};
+}
+
+std::vector<conv_entry> entries(const json& list) {
+  std::vector<conv_entry> result;
   for (const auto& one : list)
     result.push_back(entry(one));
   return result;
@@ -209,7 +208,7 @@ frame::event event_of(const json& from) {
     return frame::goaway_event{ms("delay_ms"), text(from, "url")};
   if (ev == "error")
     return frame::error_event{failure(from)};
-  return frame::message_event{conv(from), entry(from)};
+  return frame::entry_event{conv(from), entry(from)};
 }
 
 frame::member_page member_page(const json& from) {
@@ -327,7 +326,8 @@ TEST_CASE("events are encoded as the test vectors say") {
   for (const auto& vector : load_vectors("events.json")) {
     auto event = event_of(vector["value"]);
     if (vector.contains("body"))
-      std::get<frame::message_event>(event).message.body = vector["body"];
+      std::get<frame::entry_event>(event).entry.as<message_entry>()->body
+        = vector["body"];
     check(vector, encode_event(event));
   }
 }

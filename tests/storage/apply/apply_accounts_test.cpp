@@ -2,7 +2,8 @@
 // what service keys have made.
 #include "model/limits.hpp"
 #include "model/token_rule.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
+#include "tests/fixtures/results.hpp"
 
 #include <doctest/doctest.h>
 
@@ -54,7 +55,7 @@ struct of_ann : test::machine_fixture {
     return run(grant_tokens{ann, makers, now}).error;
   }
   errc add_device(const char* name, const key_list& makers = {}) {
-    return run(set_device{ann, {.device = name}, true, makers, 10}).error;
+    return run(register_device{ann, {.device = name}, makers, 10}).error;
   }
   apply_result revoke() { return run(revoke_grants{ann, "thief", 50}); }
 };
@@ -81,7 +82,7 @@ TEST_CASE_FIXTURE(of_ann, "only the first claim of an account succeeds") {
   }
   SUBCASE("a token") {
     CHECK(by_token() == errc::none);
-    run(end_tokens{ann}); // a logout does not give the account up
+    run(end_all_tokens{ann}); // a logout does not give the account up
   }
   SUBCASE("a password") {
     CHECK(put({.password_hash = "old"}) == errc::none);
@@ -198,7 +199,8 @@ TEST_CASE_FIXTURE(of_ann, "an account stays claimed if another key makes its "
   revoke();
   CHECK(by_issuer() == errc::user_exists);
   CHECK(by_invitation(99) == errc::user_exists);
-  CHECK(run(grant_tokens{ann, shop, 60}).epoch == 1);
+  CHECK(test::content_of<grant_result>(run(grant_tokens{ann, shop, 60})).epoch
+        == 1);
 }
 
 TEST_CASE_FIXTURE(of_ann, "revoking a key removes its password, even if it "

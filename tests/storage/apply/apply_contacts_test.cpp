@@ -1,6 +1,6 @@
 // Tests a user's contacts and watchers.
 #include "model/limits.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
 
 #include <doctest/doctest.h>
 
@@ -22,10 +22,10 @@ struct person : test::machine_fixture {
   }
 
   apply_result add(const user_id& contact) {
-    return run(set_contact{ann, contact, true});
+    return run(add_contact{ann, contact});
   }
   apply_result remove(const user_id& contact) {
-    return run(set_contact{ann, contact, false});
+    return run(remove_contact{ann, contact});
   }
   bool has(const user_id& contact) {
     return row<contact_row>(keys.contact(ann, contact.value())).has_value();
@@ -74,12 +74,12 @@ TEST_CASE_FIXTURE(
   user_id stranger{"s"};
   while (shard_of(stranger) == shard_of(ann))
     stranger = user_id{stranger.value() + 's'};
-  CHECK(run(set_contact{stranger, ann, true}).error == errc::internal);
+  CHECK(run(add_contact{stranger, ann}).error == errc::internal);
   CHECK(run(note_watcher{stranger, {ann, 1, false}}).error == errc::internal);
   user_id nobody{"n"};
   while (shard_of(nobody) != shard_of(ann))
     nobody = user_id{nobody.value() + 'n'};
-  CHECK(run(set_contact{nobody, ann, true}).error == errc::user_not_found);
+  CHECK(run(add_contact{nobody, ann}).error == errc::user_not_found);
   CHECK(note(user_id{"not a name"}, 1, false).error == errc::bad_request);
   CHECK_FALSE(row<outbox_row>(keys.outbox(1)));
 }
@@ -107,9 +107,9 @@ TEST_CASE_FIXTURE(person, "the newest note about a watcher wins") {
 }
 
 TEST_CASE_FIXTURE(person, "changes in one batch see the previous ones") {
-  CHECK(apply(set_contact{ann, bob, true}).fresh);
-  CHECK_FALSE(apply(set_contact{ann, bob, true}).fresh);
-  CHECK(apply(set_contact{ann, bob, false}).fresh);
+  CHECK(apply(add_contact{ann, bob}).fresh);
+  CHECK_FALSE(apply(add_contact{ann, bob}).fresh);
+  CHECK(apply(remove_contact{ann, bob}).fresh);
   end_batch();
   CHECK_FALSE(has(bob));
   CHECK(count() == 0);

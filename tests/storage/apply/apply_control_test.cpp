@@ -1,7 +1,8 @@
 // Tests the commands for nodes, placement and settings.
 #include "model/limits.hpp"
 #include "storage/apply/state_machine.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
+#include "tests/fixtures/results.hpp"
 
 #include <doctest/doctest.h>
 
@@ -21,7 +22,7 @@ struct of_control : test::machine_fixture {
   node_id admit(const std::string& address) {
     auto result = run(admit_node{address, "http://" + address});
     REQUIRE(result.fresh);
-    return result.node;
+    return test::content_of<admission_result>(result).node;
   }
 
   std::uint64_t version() {
@@ -46,7 +47,10 @@ TEST_CASE_FIXTURE(of_control, "nodes are numbered from zero") {
 
 TEST_CASE_FIXTURE(of_control,
                   "a requested number is given once and never again") {
-  CHECK(run(admit_node{"a:1", "", node_id{7}}).node == node_id{7});
+  CHECK(
+    test::content_of<admission_result>(run(admit_node{"a:1", "", node_id{7}}))
+      .node
+    == node_id{7});
   CHECK(run(admit_node{"b:1", "", node_id{7}}).error == errc::node_taken);
   run(set_node_state{node_id{7}, node_state::removed});
   CHECK(run(admit_node{"b:1", "", node_id{7}}).error == errc::node_taken);
@@ -62,14 +66,16 @@ TEST_CASE_FIXTURE(of_control, "the number of a removed node is not reused") {
 
 TEST_CASE_FIXTURE(of_control, "a repeated join gets the same number") {
   admit_node join{.cluster_address = "a:1", .attempt = 42};
-  CHECK(apply(join).node == node_id{0});
-  CHECK(apply(join) == apply_result{.node = node_id{0}}); // in the same batch
+  CHECK(test::content_of<admission_result>(apply(join)).node == node_id{0});
+  CHECK(apply(join)
+        == apply_result{.content
+                        = admission_result{node_id{0}}}); // in the same batch
   end_batch();
   auto before = rows.committed;
-  CHECK(run(join) == apply_result{.node = node_id{0}});
+  CHECK(run(join) == apply_result{.content = admission_result{node_id{0}}});
   CHECK(rows.committed == before);
   join.attempt = 43;
-  CHECK(run(join).node == node_id{1});
+  CHECK(test::content_of<admission_result>(run(join)).node == node_id{1});
 }
 
 TEST_CASE_FIXTURE(of_control, "a node is refused when all numbers are used") {

@@ -2,7 +2,8 @@
 // one.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
+#include "tests/fixtures/results.hpp"
 
 #include <doctest/doctest.h>
 
@@ -27,7 +28,7 @@ struct club : test::machine_fixture {
     say("one");
     say("two");
     run(react_message{group, bob, message_seq{1}, "+1", true, next(), "r1"});
-    run(edit_message{group, ann, message_seq{2}, "", next(), "e1"});
+    run(delete_message{group, ann, message_seq{2}, next()});
     run(note_reach{group, bob, 7, true});
     say("three");
   }
@@ -80,7 +81,7 @@ TEST_CASE_FIXTURE(club, "a deletion removes all rows and updates the members' "
   const auto done = remove();
   end_batch();
   CHECK(done.fresh);
-  CHECK(done.seq == message_seq{6});
+  CHECK(row<former_row>(keys.former(group))->head == message_seq{6});
   CHECK(done.outbox_rows == 2);
   CHECK(left() == 1); // where it ended
   CHECK(row<former_row>(keys.former(group))->head == message_seq{6});
@@ -121,14 +122,14 @@ TEST_CASE_FIXTURE(club, "a new conversation continues the numbers of the "
   // Late commands for the old messages find nothing.
   CHECK(run(edit_message{group, ann, message_seq{1}, "{}", next(), "e2"}).error
         == errc::message_not_found);
-  CHECK_FALSE(run(finish_push{{}, group, message_seq{5}}).fresh);
+  CHECK_FALSE(run(finish_unpushed{group, message_seq{5}}).fresh);
   // A `cid` of the old conversation is free again.
   const auto said = say("one");
   CHECK(said.fresh);
-  CHECK(said.seq == message_seq{8});
+  CHECK(test::position_in(said).seq == message_seq{8});
   // A member who leaves at once has a newer version than the creation.
-  const auto gone = run(change_people{group, bob, {bob}, false, next()});
-  CHECK(gone.seq == message_seq{9});
+  const auto gone = run(remove_people{group, bob, {bob}, next()});
+  CHECK(test::position_in(gone).seq == message_seq{9});
   CHECK(work(works()).membership.version == message_seq{9});
 }
 
@@ -157,12 +158,13 @@ TEST_CASE("a direct conversation can be deleted and begun again") {
     return shard.run(append_message{direct, who, cid, "{}", {}, id});
   };
   create(ann);
-  CHECK(say(ann, "1").users == std::vector{cat});
+  CHECK(test::members_in(say(ann, "1")) == std::vector{ann, cat});
   CHECK(shard.run(delete_conversation{direct, bot, true}).outbox_rows == 2);
   CHECK(create(cat).fresh);
   const auto said = say(cat, "1");
-  CHECK(said.seq == message_seq{4}); // 2 deleted it, 3 created it
-  CHECK(said.users == std::vector{ann});
+  CHECK(test::position_in(said).seq
+        == message_seq{4}); // 2 deleted it, 3 created it
+  CHECK(test::members_in(said) == std::vector{ann, cat});
 }
 
 } // namespace apply_deletion_test

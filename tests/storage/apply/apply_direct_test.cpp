@@ -1,5 +1,6 @@
 // Tests that the first message of a direct conversation adds the other user.
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
+#include "tests/fixtures/results.hpp"
 
 #include <doctest/doctest.h>
 
@@ -42,7 +43,10 @@ struct of_two : test::machine_fixture {
 TEST_CASE_FIXTURE(
   of_two,
   "only the user who creates a direct conversation is a member at first") {
-  CHECK(create(ann) == apply_result{.fresh = true, .outbox_rows = 1});
+  const auto created = create(ann);
+  CHECK(created.fresh);
+  CHECK(created.outbox_rows == 1);
+  CHECK(test::members_in(created) == std::vector{ann});
   CHECK(conv().unannounced);
   CHECK(conv().member_count == 2); // both users count
   CHECK(is_member(ann));
@@ -55,8 +59,8 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(of_two, "the first message adds the other user") {
   create(ann);
   const auto first = say(ann, "c1");
-  CHECK(first.seq == message_seq{1});
-  CHECK(first.users == std::vector{bob});
+  CHECK(test::position_in(first).seq == message_seq{1});
+  CHECK(test::members_in(first) == std::vector{ann, bob});
   CHECK(first.outbox_rows == 2);
   CHECK_FALSE(conv().unannounced);
   CHECK(is_member(bob));
@@ -66,15 +70,15 @@ TEST_CASE_FIXTURE(of_two, "the first message adds the other user") {
     CHECK(membership.version == message_seq{1});
     CHECK(membership.since_ms == 7);
   }
-  CHECK(say(bob, "c1").users.empty());
-  CHECK(say(ann, "c1").seq == message_seq{1}); // a retry
+  CHECK(!test::changes_in(say(bob, "c1")).row);
+  CHECK(test::position_in(say(ann, "c1")).seq == message_seq{1}); // a retry
 }
 
 TEST_CASE_FIXTURE(of_two, "the other user may write first") {
   create(ann);
   CHECK(say(user_id{"eve"}, "c1").error == errc::conv_not_found);
   CHECK(conv().unannounced);
-  CHECK(say(bob, "c1").users == std::vector{bob});
+  CHECK(test::members_in(say(bob, "c1")) == std::vector{bob});
   CHECK(row<member_row>(keys.member(pair, "bob"))->read == message_seq{1});
   CHECK(row<member_row>(keys.member(pair, "ann"))->read == message_seq{0});
 }
@@ -82,14 +86,17 @@ TEST_CASE_FIXTURE(of_two, "the other user may write first") {
 TEST_CASE_FIXTURE(of_two,
                   "both users can create it without knowing of each other") {
   create(ann);
-  CHECK(create(bob, 9) == apply_result{.fresh = true, .outbox_rows = 1});
+  const auto created = create(bob, 9);
+  CHECK(created.fresh);
+  CHECK(created.outbox_rows == 1);
+  CHECK(test::members_in(created) == std::vector{bob});
   CHECK(work(2).user == bob);
   CHECK(work(2).membership.peer == bob);
   CHECK(work(2).membership.since_ms == 9);
   CHECK(conv().unannounced);
   CHECK(create(bob) == apply_result{});
   const auto first = say(ann, "c1");
-  CHECK(first.users.empty());
+  CHECK(test::members_in(first).size() == 1);
   CHECK(first.outbox_rows == 2);
 }
 
@@ -101,8 +108,8 @@ TEST_CASE_FIXTURE(
   CHECK(made.outbox_rows == 2);
   CHECK_FALSE(conv().unannounced);
   const auto first = say(bob, "c1");
-  CHECK(first.seq == message_seq{1});
-  CHECK(first.users.empty());
+  CHECK(test::position_in(first).seq == message_seq{1});
+  CHECK(test::members_in(first).size() == 1);
   CHECK(first.outbox_rows == 0);
 }
 

@@ -1,7 +1,9 @@
 // Tests edits, deletions, reactions and pins, and how unread messages are
 // counted.
 #include "model/limits.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "model/snowflake.hpp"
+#include "tests/fixtures/map_rows.hpp"
+#include "tests/fixtures/results.hpp"
 
 #include <doctest/doctest.h>
 
@@ -31,6 +33,9 @@ struct talk : test::machine_fixture {
                     message_seq target = first) {
     return run(edit_message{group, who, target, body, next()});
   }
+  apply_result erase(const user_id& who, message_seq target = first) {
+    return run(delete_message{group, who, target, next()});
+  }
   apply_result react(const user_id& who, const std::string& text,
                      bool on = true, message_seq target = first) {
     return run(react_message{group, who, target, text, on, next()});
@@ -38,8 +43,15 @@ struct talk : test::machine_fixture {
   apply_result pin(const user_id& user, std::uint64_t target, bool on = true) {
     return run(pin_message{group, user, message_seq{target}, on, next()});
   }
-  stored_message entry(std::uint64_t seq) {
-    return row<stored_message>(keys.message(group, message_seq{seq})).value();
+  conv_entry entry(std::uint64_t seq) {
+    return row<conv_entry>(keys.message(group, message_seq{seq})).value();
+  }
+  template <class Kind>
+  Kind content(std::uint64_t seq) {
+    return std::get<Kind>(entry(seq).content);
+  }
+  message_entry message(std::uint64_t seq) {
+    return content<message_entry>(seq);
   }
   conversation_row conv() {
     return row<conversation_row>(keys.conversation(group)).value();
@@ -56,16 +68,16 @@ struct talk : test::machine_fixture {
 TEST_CASE_FIXTURE(talk,
                   "an edit gets a seq of its own and changes its target") {
   const auto done = edit(bob, "{\"a\":2}");
-  CHECK(done
-        == apply_result{
-          .fresh = true, .seq = message_seq{2}, .id = message_id{last}});
-  CHECK(entry(1).body == "{\"a\":2}");
-  CHECK(entry(1).changed == message_id{last});
-  CHECK(entry(1).cid == "c1");
-  CHECK(entry(2).kind == message_kind::edited);
+  CHECK(done.fresh);
+  CHECK(message(1).body == "{\"a\":2}");
+  CHECK(message(1).edited_ms == snowflake::time_of(message_id{last}));
+  CHECK(message(1).cid == "c1");
   CHECK(entry(2).from == bob);
-  CHECK(entry(2).target == first);
-  CHECK(entry(2).body.empty());
+  CHECK(content<edit_entry>(2) == edit_entry{first}); // without the body
+  auto told = entry(2);
+  told.seq = message_seq{2}; // on disk, it is in the key
+  told.content = edit_entry{first, "{\"a\":2}"};
+  CHECK(test::content_of<entry_result>(done).entry == told);
   CHECK(conv().head == message_seq{2});
   CHECK(conv().last_id == message_id{last});
   CHECK(conv().last_message == first);
@@ -81,21 +93,18 @@ TEST_CASE_FIXTURE(talk, "only the author can edit; an admin can delete") {
   CHECK(edit(ann, "{}").error == errc::forbidden);
   CHECK(edit(eve, "{}").error == errc::conv_not_found);
   run(append_message{group, ann, "c2", "{\"b\":1}", {}, next()});
-  CHECK(edit(bob, "", message_seq{2}).error == errc::forbidden);
-  CHECK(edit(ann, "").fresh); // the owner deletes bob's message
+  CHECK(erase(bob, message_seq{2}).error == errc::forbidden);
+  CHECK(erase(ann).fresh); // the owner deletes bob's message
   CHECK(conv().head == message_seq{3});
 }
 
 TEST_CASE_FIXTURE(talk, "a deleted message loses its body and its reactions") {
   react(ann, "+1");
-  CHECK(edit(bob, "").fresh);
-  const auto gone = entry(1);
-  CHECK(gone.body.empty());
-  CHECK(gone.mentions.empty());
-  CHECK(gone.reactions.empty());
-  CHECK(gone.changed == message_id{last});
-  CHECK(entry(3).kind == message_kind::deleted);
-  CHECK(edit(bob, "") == apply_result{}); // a retry
+  CHECK(erase(bob).fresh);
+  CHECK(content<tombstone_entry>(1)
+        == tombstone_entry{"c1", false, snowflake::time_of(message_id{last})});
+  CHECK(content<deletion_entry>(3).target == first);
+  CHECK(erase(bob) == apply_result{}); // a retry
   CHECK(edit(bob, "{}").error == errc::message_not_found);
   CHECK(react(ann, "+1").error == errc::message_not_found);
 }
@@ -115,23 +124,21 @@ TEST_CASE_FIXTURE(talk, "an edit can change a message of the same batch") {
   CHECK(
     apply(react_message{group, ann, message_seq{2}, "+1", true, next()}).fresh);
   end_batch();
-  CHECK(entry(2).body == "{}");
-  CHECK(entry(2).reactions == std::vector{reaction_row{"+1", {ann}}});
+  CHECK(message(2).body == "{}");
+  CHECK(message(2).reactions == std::vector{reaction_row{"+1", {ann}}});
 }
 
 TEST_CASE_FIXTURE(talk, "a reaction is added once and removed once") {
   CHECK(react(bob, "+1").fresh);
   CHECK(react(bob, "+1") == apply_result{});
   CHECK(react(ann, "+1").fresh);
-  CHECK(entry(1).reactions == std::vector{reaction_row{"+1", {ann, bob}}});
-  CHECK(entry(3).kind == message_kind::reaction);
-  CHECK(entry(3).text == "+1");
-  CHECK(entry(3).on);
+  CHECK(message(1).reactions == std::vector{reaction_row{"+1", {ann, bob}}});
+  CHECK(content<reaction_entry>(3) == reaction_entry{first, "+1", true});
   CHECK(react(ann, "+1", false).fresh);
   CHECK(react(ann, "+1", false) == apply_result{});
   CHECK(react(bob, "+1", false).fresh);
-  CHECK(entry(1).reactions.empty());
-  CHECK_FALSE(entry(5).on);
+  CHECK(message(1).reactions.empty());
+  CHECK_FALSE(content<reaction_entry>(5).added);
 }
 
 TEST_CASE_FIXTURE(talk,
@@ -145,9 +152,9 @@ TEST_CASE_FIXTURE(talk,
 TEST_CASE_FIXTURE(talk, "the seqs of deleted messages are stored") {
   for (const auto* cid : {"c2", "c3"})
     run(append_message{group, bob, cid, "{}", {}, next()});
-  edit(bob, "", message_seq{2});
-  edit(bob, "", message_seq{2}); // again
-  edit(ann, "", message_seq{3});
+  erase(bob, message_seq{2});
+  erase(bob, message_seq{2}); // again
+  erase(ann, message_seq{3});
   const auto noted = row<deleted_row>(keys.deleted(group, 0));
   REQUIRE(noted);
   CHECK(noted->count(0, 0, 3) == 2);
@@ -206,8 +213,8 @@ TEST_CASE_FIXTURE(talk, "a late retry of an edit does not undo a newer one") {
   CHECK(done.fresh);
   CHECK(edit_as("e2", "{\"a\":3}").fresh);
   const auto again = edit_as("e1", "{\"a\":2}");
-  CHECK(again == apply_result{.seq = done.seq, .id = done.id});
-  CHECK(entry(1).body == "{\"a\":3}");
+  CHECK(again == apply_result{.content = test::position_in(done)});
+  CHECK(message(1).body == "{\"a\":3}");
   CHECK(edit_as("e1", "{\"a\":4}").error == errc::conflict);
   CHECK(edit_as("c1", "{\"a\":4}").error == errc::conflict); // of a message
 }
@@ -218,11 +225,12 @@ TEST_CASE_FIXTURE(
   const auto edit_at = [this](unix_ms ts, const char* body) {
     return run(edit_message{group, bob, first, body, next(), "", ts});
   };
-  CHECK(edit_at(9000, "{\"a\":2}").ts == 9000); // from a clock that is ahead
-  CHECK(edit_at(5000, "{\"a\":3}").ts == 9001);
-  CHECK(entry(1).changed_ts == 9001);
+  CHECK(test::position_in(edit_at(9000, "{\"a\":2}")).ts
+        == 9000); // from a clock that is ahead
+  CHECK(test::position_in(edit_at(5000, "{\"a\":3}")).ts == 9001);
+  CHECK(message(1).edited_ms == 9001);
   CHECK(entry(3).ts == 9001);
-  CHECK(edit_at(9500, "{\"a\":4}").ts == 9500);
+  CHECK(test::position_in(edit_at(9500, "{\"a\":4}")).ts == 9500);
 }
 
 TEST_CASE_FIXTURE(talk, "a late retry does not restore a removed reaction") {
@@ -234,8 +242,8 @@ TEST_CASE_FIXTURE(talk, "a late retry does not restore a removed reaction") {
   CHECK(react_as("r3", false).fresh);
   for (const auto* late : {"r1", "r2"})
     CHECK_FALSE(react_as(late, true).fresh);
-  CHECK(react_as("r2", true).seq == message_seq{});
-  CHECK(entry(1).reactions.empty());
+  CHECK(test::position_in(react_as("r2", true)).seq == message_seq{});
+  CHECK(message(1).reactions.empty());
 }
 
 TEST_CASE_FIXTURE(talk, "a refused edit can be repeated with the same cid") {
@@ -250,16 +258,14 @@ TEST_CASE_FIXTURE(talk, "a refused edit can be repeated with the same cid") {
 TEST_CASE_FIXTURE(talk, "a pin is added once and removed once") {
   run(append_message{group, bob, "c2", "{}", {}, next()});
   CHECK(pin(ann, 2).fresh);
-  CHECK(pin(ann, 1).seq == message_seq{4});
+  CHECK(test::position_in(pin(ann, 1)).seq == message_seq{4});
   CHECK(pin(ann, 2) == apply_result{});
   CHECK(conv().pins == std::vector{message_seq{2}, first});
-  CHECK(entry(4).kind == message_kind::pinned);
-  CHECK(entry(4).target == first);
-  CHECK(entry(4).on);
+  CHECK(content<pin_entry>(4) == pin_entry{first, true});
   CHECK(pin(ann, 2, false).fresh);
   CHECK(pin(ann, 2, false) == apply_result{});
   CHECK(conv().pins == std::vector{first});
-  CHECK_FALSE(entry(5).on);
+  CHECK_FALSE(content<pin_entry>(5).pinned);
 }
 
 TEST_CASE_FIXTURE(talk, "members can pin if the group is open") {
@@ -271,7 +277,7 @@ TEST_CASE_FIXTURE(talk, "members can pin if the group is open") {
 
 TEST_CASE_FIXTURE(talk, "a deleted message loses its pin") {
   CHECK(pin(ann, 1).fresh);
-  CHECK(edit(bob, "").fresh);
+  CHECK(erase(bob).fresh);
   CHECK(conv().pins.empty());
   CHECK(pin(ann, 1).error == errc::message_not_found);
   CHECK(pin(ann, 2).error == errc::message_not_found); // not a message

@@ -1,7 +1,8 @@
 // Tests messages of the past, which a back end imports.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
+#include "tests/fixtures/results.hpp"
 
 #include <doctest/doctest.h>
 
@@ -26,21 +27,21 @@ struct conversation : test::machine_fixture {
   message_id next() {
     return snowflake::make(snowflake::epoch_ms + ++last * 1000, node_id{1}, 0);
   }
-  stored_message old(const std::string& cid, const std::string& body = "{}") {
+  imported_message old(const std::string& cid, const std::string& body = "{}") {
     return {.id = next(),
             .from = gone,
             .cid = cid,
             .body = body,
             .ts = long_ago + last};
   }
-  apply_result import(std::vector<stored_message> messages) {
+  apply_result import(std::vector<imported_message> messages) {
     return run(import_messages{conv, std::move(messages), true});
   }
   apply_result write(const user_id& from, const std::string& cid) {
     return run(append_message{conv, from, cid, "{}", {}, next()});
   }
-  stored_message entry(std::uint64_t seq) {
-    return row<stored_message>(keys.message(conv, message_seq{seq})).value();
+  conv_entry entry(std::uint64_t seq) {
+    return row<conv_entry>(keys.message(conv, message_seq{seq})).value();
   }
   conversation_row row_now() {
     return row<conversation_row>(keys.conversation(conv)).value();
@@ -72,8 +73,8 @@ struct direct : conversation {
 TEST_CASE_FIXTURE(group, "imported messages keep their author and time") {
   const auto done = import({old("c1"), old("c2")});
   CHECK(done.fresh);
-  CHECK(done.added == 2);
-  CHECK(done.seq == message_seq{2});
+  CHECK(test::content_of<import_result>(done).added == 2);
+  CHECK(test::changes_in(done).row->head == message_seq{2});
   CHECK(done.outbox_rows == 0);
   CHECK(entry(1).from == gone);
   CHECK(entry(1).ts == long_ago + 1001);
@@ -85,13 +86,14 @@ TEST_CASE_FIXTURE(group, "imported messages keep their author and time") {
 
 TEST_CASE_FIXTURE(group, "a second import adds only what is new") {
   import({old("c1"), old("c2")});
-  CHECK(import({old("c1"), old("c2")}).added == 0);
+  CHECK(test::content_of<import_result>(import({old("c1"), old("c2")})).added
+        == 0);
   CHECK_FALSE(import({old("c1", "{\"other\":1}")}).fresh);
   CHECK(row_now().head == message_seq{2});
   const auto more = import({old("c2"), old("c3"), old("c3")});
-  CHECK(more.added == 1);
-  CHECK(more.seq == message_seq{3});
-  CHECK(entry(3).cid == "c3");
+  CHECK(test::content_of<import_result>(more).added == 1);
+  CHECK(test::changes_in(more).row->head == message_seq{3});
+  CHECK(entry(3).as<message_entry>()->cid == "c3");
 }
 
 TEST_CASE_FIXTURE(group, "imported messages are not unread") {
@@ -104,7 +106,7 @@ TEST_CASE_FIXTURE(group, "imported messages are not unread") {
   write(bob, "new-2");
   CHECK(unread(ann) == 1);
   // A deleted one must not be taken off the count of the others.
-  CHECK(run(edit_message{conv, ann, message_seq{3}, "", next()}).fresh);
+  CHECK(run(delete_message{conv, ann, message_seq{3}, next()}).fresh);
   CHECK_FALSE(row<deleted_row>(keys.deleted(conv, 0)));
 }
 
@@ -126,11 +128,11 @@ TEST_CASE_FIXTURE(group, "only a back end can import") {
 
 TEST_CASE_FIXTURE(direct, "an import into a direct conversation adds both") {
   const auto done = import({old("c1")});
-  CHECK(done.users == std::vector{bob});
+  CHECK(test::members_in(done) == std::vector{bob});
   CHECK(done.outbox_rows == 2);
   CHECK_FALSE(row_now().unannounced);
   CHECK(unread(bob) == 0);
-  CHECK(import({old("c2")}).users.empty());
+  CHECK(test::members_in(import({old("c2")})).empty());
 }
 
 } // namespace apply_import_test

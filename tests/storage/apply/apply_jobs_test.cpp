@@ -1,7 +1,8 @@
 // Tests long jobs: the deletion of a large conversation, and purges.
 #include "model/limits/jobs.hpp"
 #include "model/snowflake.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
+#include "tests/fixtures/results.hpp"
 
 #include <doctest/doctest.h>
 
@@ -36,6 +37,8 @@ struct busy_shard : test::machine_fixture {
       say(std::to_string(i));
   }
   apply_result edit(const std::string& body, const std::string& cid = "") {
+    if (std::string_view{body}.empty())
+      return run(delete_message{group, ann, message_seq{1}, id});
     return run(edit_message{group, ann, message_seq{1}, body, id, cid});
   }
   void remove() { run(delete_conversation{group, ann, true, noon}); }
@@ -93,7 +96,8 @@ TEST_CASE_FIXTURE(
         == errc::message_not_found);
   run(advance_job{});
   CHECK(count(data_table::message) == 1);
-  CHECK(row<stored_message>(keys.message(group, said.seq)).has_value());
+  CHECK(row<conv_entry>(keys.message(group, test::position_in(said).seq))
+          .has_value());
 }
 
 TEST_CASE_FIXTURE(busy_shard, "a purge waits for the jobs before it") {
@@ -118,7 +122,7 @@ TEST_CASE_FIXTURE(busy_shard,
   run(react_message{group, ann, message_seq{1}, "+1", true, id});
   const auto result = run(start_purge{noon});
   CHECK_FALSE(result.fresh);
-  CHECK(result.index == log_index{index});
+  CHECK(test::content_of<purge_result>(result).index == log_index{index});
   CHECK(count(data_table::job_queue) == 0);
 }
 

@@ -1,5 +1,6 @@
 // Tests a user's list of conversations, and who may make it longer.
 #include "model/limits.hpp"
+#include "tests/fixtures/results.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>
@@ -63,7 +64,7 @@ TEST_CASE_FIXTURE(fixture, "all strangers together leave the user's own limit "
   }
   CHECK(added == limits::added_conversations.size);
   CHECK_FALSE(may_add(bob));
-  apply(ann, set_contact{ann, bob});
+  apply(ann, add_contact{ann, bob});
   REQUIRE(may_add(bob));
   apply(ann, put_membership{ann, membership(added++, bob)});
   CHECK(fill(ann) == limits::own_conversations_max - 1);
@@ -90,8 +91,8 @@ TEST_CASE_FIXTURE(fixture,
                   "a first device costs a unit for each conversation") {
   for (std::size_t i = 0; i < 7; ++i)
     apply(ann, put_membership{ann, membership(i, {})});
-  CHECK(apply(ann, set_device{ann, {.device = "one"}}).units == 7);
-  CHECK(apply(ann, set_device{ann, {.device = "two"}}).units == 0);
+  CHECK(apply(ann, register_device{ann, {.device = "one"}}).units == 7);
+  CHECK(apply(ann, register_device{ann, {.device = "two"}}).units == 0);
 }
 
 TEST_CASE_FIXTURE(fixture,
@@ -102,8 +103,8 @@ TEST_CASE_FIXTURE(fixture,
   append_message second{tea, ann, "2", "{}", {}, message_id{2}};
   second.follows = message_key{ann, "1"};
   CHECK(apply(tea, second).error == errc::unavailable);
-  CHECK(apply(tea, first).seq == message_seq{1});
-  CHECK(apply(tea, second).seq == message_seq{2});
+  CHECK(test::position_in(apply(tea, first)).seq == message_seq{1});
+  CHECK(test::position_in(apply(tea, second)).seq == message_seq{2});
 }
 
 } // namespace apply_lists_test

@@ -2,7 +2,8 @@
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
+#include "tests/fixtures/results.hpp"
 
 #include <doctest/doctest.h>
 
@@ -32,6 +33,11 @@ append_message said(const user_id& from, std::string cid, std::string body,
   return {group, from, std::move(cid), std::move(body), {}, at(when)};
 }
 
+mark_pair marks_in(const apply_result& result) {
+  const auto member = test::changes_in(result).members.at(0);
+  return {member.delivered, member.read};
+}
+
 struct chat : test::machine_fixture {
   chat() : machine_fixture(shard_of(group)) {
     run(create_conversation{group, conv_kind::group, ann, "", {ann, bob}, 7});
@@ -51,18 +57,19 @@ TEST_CASE_FIXTURE(chat,
                   "messages get the seqs 1, 2, 3 and are stored unchanged") {
   auto first = said(ann, "c1", R"({"text":"hi"})");
   first.mentions = {bob};
-  CHECK(apply(first)
-        == apply_result{.fresh = true, .seq = message_seq{1}, .id = first.id});
-  CHECK(apply(said(bob, "c1", "{}")).seq == message_seq{2});
+  const auto written = test::content_of<entry_result>(apply(first)).entry;
+  CHECK(written.seq == message_seq{1});
+  CHECK(test::position_in(apply(said(bob, "c1", "{}"))).seq == message_seq{2});
   end_batch();
-  CHECK(run(said(ann, "c2", "{}")).seq == message_seq{3});
+  CHECK(test::position_in(run(said(ann, "c2", "{}"))).seq == message_seq{3});
   CHECK(conv().head == message_seq{3});
-  auto kept = row<stored_message>(keys.message(group, message_seq{1}));
+  auto kept = row<conv_entry>(keys.message(group, message_seq{1}));
   REQUIRE(kept);
   CHECK(kept->from == ann);
-  CHECK(kept->cid == "c1");
-  CHECK(kept->body == first.body);
-  CHECK(kept->mentions == first.mentions);
+  CHECK(std::get<message_entry>(kept->content)
+        == message_entry{"c1", first.body, first.mentions});
+  kept->seq = written.seq; // on disk, it is in the key
+  CHECK(kept == written);
   CHECK(kept->id == first.id);
 }
 
@@ -71,7 +78,7 @@ TEST_CASE_FIXTURE(chat,
   auto first = run(said(ann, "c1", "{}"));
   run(said(bob, "x", "{}"));
   auto again = said(ann, "c1", "{}", start + 5000);
-  CHECK(apply(again) == apply_result{.seq = first.seq, .id = first.id});
+  CHECK(apply(again) == apply_result{.content = test::position_in(first)});
   end_batch();
   CHECK(conv().head == message_seq{2});
 }
@@ -80,7 +87,7 @@ TEST_CASE_FIXTURE(chat, "a duplicate in the same batch is detected, too") {
   CHECK(apply(said(ann, "c1", "{}")).fresh);
   auto again = apply(said(ann, "c1", "{}"));
   CHECK_FALSE(again.fresh);
-  CHECK(again.seq == message_seq{1});
+  CHECK(test::position_in(again).seq == message_seq{1});
   end_batch();
   CHECK(conv().head == message_seq{1});
 }
@@ -131,9 +138,12 @@ TEST_CASE_FIXTURE(chat,
   const auto first = run(said(ann, "c1", "1"));
   // The wrong clock and the right one take turns, again and again.
   for (int i = 0; i < 100; ++i) {
-    CHECK(run(said(ann, "c1", "1", start + days + i * 1000)).seq == first.seq);
+    CHECK(
+      test::position_in(run(said(ann, "c1", "1", start + days + i * 1000))).seq
+      == test::position_in(first).seq);
     run(said(bob, "a" + std::to_string(i), "{}", start + days + i * 1000));
-    CHECK(run(said(ann, "c1", "1", start + i * 1000)).seq == first.seq);
+    CHECK(test::position_in(run(said(ann, "c1", "1", start + i * 1000))).seq
+          == test::position_in(first).seq);
     run(said(bob, "b" + std::to_string(i), "{}", start + i * 1000));
   }
   // A cid that came with the wrong clock is remembered, too.
@@ -156,20 +166,19 @@ TEST_CASE_FIXTURE(chat,
                   "a message has the time of the wall clock, not of its id") {
   auto ahead = said(ann, "c1", "1", start + 10'800'000);
   ahead.ts = start;
-  CHECK(run(ahead).ts == start);
-  CHECK(run(ahead).ts == start); // again
-  const auto kept = row<stored_message>(keys.message(group, message_seq{1}));
+  CHECK(test::position_in(run(ahead)).ts == start);
+  CHECK(test::position_in(run(ahead)).ts == start); // again
+  const auto kept = row<conv_entry>(keys.message(group, message_seq{1}));
   REQUIRE(kept);
   CHECK(kept->id == ahead.id);
   CHECK(kept->ts == start);
   run(edit_message{group, ann, message_seq{1}, "2", at(start + 10'800'001), "",
                    start + 1});
-  const auto edited = row<stored_message>(keys.message(group, message_seq{1}));
+  const auto edited = row<conv_entry>(keys.message(group, message_seq{1}));
   REQUIRE(edited);
   CHECK(edited->ts == start);
-  CHECK(edited->changed_ts == start + 1);
-  CHECK(row<stored_message>(keys.message(group, message_seq{2}))->ts
-        == start + 1);
+  CHECK(edited->as<message_entry>()->edited_ms == start + 1);
+  CHECK(row<conv_entry>(keys.message(group, message_seq{2}))->ts == start + 1);
 }
 
 TEST_CASE_FIXTURE(chat,
@@ -182,9 +191,9 @@ TEST_CASE_FIXTURE(chat,
   };
   CHECK_FALSE(bobs().shown);
   CHECK(run(advance_mark{group, bob, message_seq{3}, {}, true}).fresh);
-  CHECK(run(advance_mark{group, bob, message_seq{3}, message_seq{2}, true})
-        == apply_result{
-          .fresh = true, .delivered = message_seq{3}, .read = message_seq{2}});
+  CHECK(marks_in(
+          run(advance_mark{group, bob, message_seq{3}, message_seq{2}, true}))
+        == mark_pair{message_seq{3}, message_seq{2}});
   CHECK(bobs().read == message_seq{2});
   CHECK(bobs().read_ordinal == 2);
   CHECK(bobs().shown == mark_pair{message_seq{1}, message_seq{1}});
@@ -224,14 +233,12 @@ TEST_CASE_FIXTURE(chat, "sending a message marks all earlier ones as read") {
 TEST_CASE_FIXTURE(chat, "marks never go back and never exceed the head") {
   for (const auto* cid : {"1", "2", "3"})
     run(said(ann, cid, "{}"));
-  CHECK(run(advance_mark{group, bob, message_seq{2}, message_seq{1}})
-        == apply_result{
-          .fresh = true, .delivered = message_seq{2}, .read = message_seq{1}});
+  CHECK(marks_in(run(advance_mark{group, bob, message_seq{2}, message_seq{1}}))
+        == mark_pair{message_seq{2}, message_seq{1}});
   CHECK(run(advance_mark{group, bob, message_seq{1}, message_seq{0}})
-        == apply_result{.delivered = message_seq{2}, .read = message_seq{1}});
-  CHECK(run(advance_mark{group, bob, message_seq{99}, message_seq{0}})
-        == apply_result{
-          .fresh = true, .delivered = message_seq{3}, .read = message_seq{1}});
+        == apply_result{});
+  CHECK(marks_in(run(advance_mark{group, bob, message_seq{99}, message_seq{0}}))
+        == mark_pair{message_seq{3}, message_seq{1}});
   CHECK(marks(bob).delivered == message_seq{3});
   CHECK(marks(bob).read == message_seq{1});
 }
@@ -239,7 +246,7 @@ TEST_CASE_FIXTURE(chat, "marks never go back and never exceed the head") {
 TEST_CASE_FIXTURE(chat, "a read message counts as delivered") {
   run(said(ann, "1", "{}"));
   auto result = run(advance_mark{group, bob, message_seq{0}, message_seq{1}});
-  CHECK(result.delivered == message_seq{1});
+  CHECK(marks_in(result).delivered == message_seq{1});
   CHECK(marks(bob).delivered == message_seq{1});
 }
 
@@ -266,7 +273,7 @@ TEST_CASE_FIXTURE(chat, "a discarded batch leaves no trace") {
   apply(said(ann, "c2", "{}"));
   view.forget();
   auto again = run(said(ann, "c3", "{}"));
-  CHECK(again.seq == message_seq{2});
+  CHECK(test::position_in(again).seq == message_seq{2});
   CHECK(marks(ann).read == message_seq{2});
 }
 

@@ -1,7 +1,8 @@
 // Tests the members of groups, their rights, and the rows for their shards.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
+#include "tests/fixtures/results.hpp"
 
 #include <doctest/doctest.h>
 
@@ -32,10 +33,10 @@ struct club : test::machine_fixture {
     return snowflake::make(snowflake::epoch_ms + ++last, node_id{1}, 0);
   }
   apply_result add(const user_id& who, const people& users) {
-    return run(change_people{group, who, users, true, next()});
+    return run(add_people{group, who, users, next()});
   }
   apply_result remove(const user_id& who, const people& users) {
-    return run(change_people{group, who, users, false, next()});
+    return run(remove_people{group, who, users, next()});
   }
   apply_result give(const user_id& who, const people& users, member_role role) {
     return run(set_roles{group, who, users, role, next()});
@@ -43,8 +44,8 @@ struct club : test::machine_fixture {
   apply_result open(const user_id& who) {
     return run(update_conversation{group, who, {}, true, next()});
   }
-  stored_message entry(std::uint64_t seq) {
-    return row<stored_message>(keys.message(group, message_seq{seq})).value();
+  conv_entry entry(std::uint64_t seq) {
+    return row<conv_entry>(keys.message(group, message_seq{seq})).value();
   }
   conversation_row conv() {
     return row<conversation_row>(keys.conversation(group)).value();
@@ -63,11 +64,10 @@ TEST_CASE_FIXTURE(club,
   run(append_message{group, ann, "c1", "{}", {}, next()});
   const auto done = add(ann, {bob, dan});
   CHECK(done.fresh);
-  CHECK(done.seq == message_seq{2});
-  CHECK(done.users == people{dan}); // bob is a member already
+  CHECK(test::position_in(done).seq == message_seq{2});
+  CHECK(test::members_in(done) == people{dan}); // bob is a member already
   CHECK(done.outbox_rows == 1);
-  CHECK(entry(2).kind == message_kind::members_added);
-  CHECK(entry(2).users == people{dan});
+  CHECK(std::get<members_added_entry>(entry(2).content).users == people{dan});
   CHECK(conv().member_count == 4);
   REQUIRE(member(dan));
   CHECK(member(dan)->role == member_role::member);
@@ -97,7 +97,7 @@ TEST_CASE_FIXTURE(club, "members cannot add users to a closed group") {
 TEST_CASE_FIXTURE(club,
                   "members can leave, and a removed user can be added again") {
   const auto left = remove(bob, {bob});
-  CHECK(left.users == people{bob});
+  CHECK(test::changes_in(left).removed == people{bob});
   CHECK_FALSE(member(bob));
   CHECK(conv().member_count == 2);
   CHECK(row<outbox_row>(keys.outbox(4))->membership.gone);
@@ -112,9 +112,9 @@ TEST_CASE_FIXTURE(club,
 }
 
 TEST_CASE_FIXTURE(club, "changes in one batch see each other") {
-  CHECK(apply(change_people{group, ann, {dan}, true, next()}).fresh);
+  CHECK(apply(add_people{group, ann, {dan}, next()}).fresh);
   CHECK(apply(append_message{group, dan, "c1", "{}", {}, next()}).fresh);
-  CHECK(apply(change_people{group, ann, {dan}, false, next()}).fresh);
+  CHECK(apply(remove_people{group, ann, {dan}, next()}).fresh);
   CHECK(apply(append_message{group, dan, "c2", "{}", {}, next()}).error
         == errc::conv_not_found);
   end_batch();
@@ -126,7 +126,7 @@ TEST_CASE_FIXTURE(club, "a group with members always has an owner") {
   CHECK(remove(ann, {ann}).error == errc::conflict);
   CHECK(remove(ann, {ann, bob}).error == errc::conflict);
   CHECK(give(ann, {ann}, member_role::member).error == errc::conflict);
-  CHECK(give(ann, {bob}, member_role::owner).users == people{bob});
+  CHECK(test::members_in(give(ann, {bob}, member_role::owner)) == people{bob});
   CHECK(conv().owner_count == 2);
   CHECK(give(ann, {ann}, member_role::member).fresh);
   CHECK(conv().owner_count == 1);
@@ -149,10 +149,9 @@ TEST_CASE_FIXTURE(club, "only an owner can change roles") {
   CHECK(give(bob, {cat}, member_role::admin).error == errc::forbidden);
   CHECK(give(ann, {dan}, member_role::admin).error == errc::not_member);
   const auto done = give(ann, {bob, cat}, member_role::admin);
-  CHECK(done.seq == message_seq{1});
-  CHECK(entry(1).kind == message_kind::roles);
-  CHECK(entry(1).role == member_role::admin);
-  CHECK(entry(1).users == people{bob, cat});
+  CHECK(test::position_in(done).seq == message_seq{1});
+  CHECK(std::get<roles_entry>(entry(1).content)
+        == roles_entry{{bob, cat}, member_role::admin});
   CHECK(give(ann, {bob}, member_role::admin) == apply_result{});
   CHECK(remove(bob, {cat}).error == errc::forbidden); // cat is an admin, too
   CHECK(add(bob, {dan}).fresh);
@@ -166,9 +165,8 @@ TEST_CASE_FIXTURE(club, "an update changes only the given fields") {
   CHECK(open(ann).fresh);
   CHECK(conv().title == "new");
   CHECK(conv().open);
-  CHECK(entry(2).kind == message_kind::updated);
-  CHECK(entry(2).text == "new");
-  CHECK(entry(2).on);
+  CHECK(std::get<settings_entry>(entry(2).content)
+        == settings_entry{"new", true});
   CHECK(open(ann) == apply_result{});
 }
 
@@ -177,11 +175,11 @@ TEST_CASE_FIXTURE(club, "the members of a direct conversation cannot change") {
   test::machine_fixture other{shard_of(direct)};
   other.run(
     create_conversation{direct, conv_kind::direct, ann, "", {ann, bob}, 7});
-  CHECK(other.run(change_people{direct, ann, {cat}, true, next()}).error
+  CHECK(other.run(add_people{direct, ann, {cat}, next()}).error
         == errc::forbidden);
-  CHECK(other.run(change_people{direct, ann, {ann}, false, next()}).error
+  CHECK(other.run(remove_people{direct, ann, {ann}, next()}).error
         == errc::forbidden);
-  CHECK(other.run(change_people{direct, cat, {cat}, true, next()}).error
+  CHECK(other.run(add_people{direct, cat, {cat}, next()}).error
         == errc::conv_not_found); // strangers do not learn that it exists
   CHECK(other.run(update_conversation{direct, ann, "t", {}, next()}).error
         == errc::forbidden);
@@ -200,7 +198,7 @@ TEST_CASE_FIXTURE(club, "invalid or too long lists of users are refused") {
     many.emplace_back("u" + std::to_string(1000 + i));
   CHECK(add(ann, many).error == errc::bad_request);
   many.pop_back();
-  CHECK(add(ann, many).users.size() == limits::people_change_max);
+  CHECK(test::members_in(add(ann, many)).size() == limits::people_change_max);
 }
 
 TEST_CASE("an older membership does not replace a newer one in a user's list") {
@@ -216,7 +214,8 @@ TEST_CASE("an older membership does not replace a newer one in a user's list") {
   CHECK(membership(0, false).fresh);
   CHECK_FALSE(membership(0, false).fresh);
   CHECK(membership(9, true).fresh);
-  CHECK(membership(5, false) == apply_result{.seq = message_seq{9}}); // is late
+  CHECK(membership(5, false)
+        == apply_result{.content = kept_result{message_seq{9}}}); // is late
   CHECK_FALSE(kept());
   CHECK(membership(12, false).fresh);
   CHECK(kept());

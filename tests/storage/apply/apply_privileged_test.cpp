@@ -2,7 +2,8 @@
 // and groups that a back end has made.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
+#include "tests/fixtures/results.hpp"
 
 #include <doctest/doctest.h>
 
@@ -48,8 +49,8 @@ struct conversation : test::machine_fixture {
   }
 
   apply_result change(people users, bool add, const user_id& from = shop) {
-    return act(
-      change_people{.from = from, .users = std::move(users), .add = add});
+    return add ? act(add_people{.from = from, .users = users})
+               : act(remove_people{.from = from, .users = users});
   }
 
   conversation_row row_now() {
@@ -91,13 +92,14 @@ TEST_CASE_FIXTURE(owned, "a service writes as anybody, member or not") {
   CHECK(write(shop, "c1", false).error == errc::conv_not_found);
   const auto own = write(shop, "c1");
   CHECK(own.fresh);
-  CHECK(own.seq == message_seq{1});
+  CHECK(test::position_in(own).seq == message_seq{1});
   CHECK_FALSE(member(shop));
   CHECK(row_now().member_count == 2);
   CHECK(row_now().ordinal == 1);
-  CHECK(write(shop, "c1").seq == own.seq); // a retry
+  CHECK(test::position_in(write(shop, "c1")).seq
+        == test::position_in(own).seq); // a retry
   CHECK_FALSE(write(shop, "c1").fresh);
-  CHECK(write(bob, "c1").seq == message_seq{2});
+  CHECK(test::position_in(write(bob, "c1")).seq == message_seq{2});
   CHECK(member(bob)->read == message_seq{2});
   CHECK(member(ann)->read == message_seq{});
 }
@@ -109,12 +111,12 @@ TEST_CASE_FIXTURE(owned, "a service may do what an owner may do") {
   CHECK(act(pin_message{.target = first}).fresh);
   CHECK(act(update_conversation{.title = "new"}).fresh);
   CHECK(act(set_roles{.users = {bob}, .role = member_role::admin}).fresh);
-  CHECK(change({cat}, true).users == people{cat});
-  CHECK(change({cat}, false).users == people{cat});
+  CHECK(test::members_in(change({cat}, true)) == people{cat});
+  CHECK(test::changes_in(change({cat}, false)).removed == people{cat});
   // An owner cannot change what others have written, but can delete it.
   CHECK(act(edit_message{.target = first, .body = "{\"a\":1}"}).error
         == errc::forbidden);
-  CHECK(act(edit_message{.target = first}).fresh);
+  CHECK(act(delete_message{.target = first}).fresh);
 }
 
 TEST_CASE_FIXTURE(owned, "without its rights a service is a stranger") {
@@ -125,11 +127,11 @@ TEST_CASE_FIXTURE(owned, "without its rights a service is a stranger") {
   const message_seq first{1};
   CHECK(refused(react_message{.target = first, .text = "+1"}));
   CHECK(refused(pin_message{.target = first}));
-  CHECK(refused(edit_message{.target = first}));
+  CHECK(refused(delete_message{.target = first}));
   CHECK(refused(update_conversation{.title = "new"}));
   CHECK(refused(set_roles{.users = {bob}, .role = member_role::admin}));
-  CHECK(refused(change_people{.users = {cat}}));
-  CHECK(refused(change_people{.users = {bob}, .add = false}));
+  CHECK(refused(add_people{.users = {cat}}));
+  CHECK(refused(remove_people{.users = {bob}}));
   CHECK(row_now().head == message_seq{1});
 }
 
@@ -171,15 +173,14 @@ TEST_CASE("a back end's group may begin without members") {
 
 TEST_CASE_FIXTURE(named, "new data is an entry that has all of it") {
   const update_conversation change{.data = R"({"n":2})"};
-  CHECK(act(change).seq == message_seq{1});
+  CHECK(test::position_in(act(change)).seq == message_seq{1});
   CHECK(act(change) == apply_result{});
   CHECK(row_now().data == R"({"n":2})");
   CHECK(row_now().title == "Order");
   const auto entry
-    = row<stored_message>(keys.message(conv, message_seq{1})).value();
-  CHECK(entry.kind == message_kind::updated);
-  CHECK(entry.body == R"({"n":2})");
-  CHECK(entry.text == "Order");
+    = row<conv_entry>(keys.message(conv, message_seq{1})).value();
+  CHECK(std::get<settings_entry>(entry.content)
+        == settings_entry{"Order", false, R"({"n":2})"});
 }
 
 TEST_CASE("a service's message makes a direct conversation known to both") {
@@ -189,7 +190,7 @@ TEST_CASE("a service's message makes a direct conversation known to both") {
   CHECK(pair.write(shop, "c1", false).error == errc::conv_not_found);
   CHECK(pair.row_now().unannounced);
   const auto first = pair.write(shop, "c1");
-  CHECK(first.users == people{bob});
+  CHECK(test::members_in(first) == people{bob});
   CHECK(first.outbox_rows == 2);
   CHECK_FALSE(pair.row_now().unannounced);
   CHECK(pair.member(bob));

@@ -1,7 +1,7 @@
 // Tests devices and the rows for push notifications.
 #include "model/limits.hpp"
 #include "storage/format/records.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
 
 #include <doctest/doctest.h>
 
@@ -27,7 +27,12 @@ struct person : test::machine_fixture {
     run(create_user{ann, "Ann", "hash", 7});
   }
   apply_result set(const push_device& device, bool on = true) {
-    return run(set_device{ann, device, on});
+    if (on)
+      return run(register_device{ann, device});
+    unregister_device command{ann, device.device};
+    if (!device.target.empty())
+      command.target = device.target;
+    return run(command);
   }
   std::size_t devices() {
     const auto found = row<devices_row>(keys.devices(ann));
@@ -104,8 +109,7 @@ TEST_CASE_FIXTURE(person,
   CHECK(devices() == limit);
   const user_id cat{"cat"};
   if (shard_of(cat) == shard)
-    CHECK(run(set_device{cat, device("a"), true}).error
-          == errc::user_not_found);
+    CHECK(run(register_device{cat, device("a")}).error == errc::user_not_found);
 }
 
 TEST_CASE_FIXTURE(person,
@@ -140,10 +144,10 @@ TEST_CASE_FIXTURE(
   person,
   "logging out everywhere removes the devices, logging out once does not") {
   set(device("phone"));
-  run(end_tokens{ann, 7, 100, 10});
+  run(end_token{ann, 7, 100, 10});
   CHECK(devices() == 1);
   SUBCASE("all sessions were logged out") {
-    CHECK(run(end_tokens{ann, 0, 0, 20}).outbox_rows == 1);
+    CHECK(run(end_all_tokens{ann, 20}).outbox_rows == 1);
   }
   SUBCASE("the password was changed") {
     CHECK(run(set_password{ann, "new", 0, 20}).outbox_rows == 1);
@@ -163,8 +167,8 @@ TEST_CASE_FIXTURE(group, "messages leave one unpushed row for members with a "
   CHECK(say().outbox_rows == 1);
   CHECK(say().outbox_rows == 0); // there is a row already
   CHECK(unpushed().value().seq == message_seq{2});
-  CHECK_FALSE(run(finish_push{{}, tea, message_seq{1}}).fresh);
-  CHECK(run(finish_push{{}, tea, message_seq{2}}).fresh);
+  CHECK_FALSE(run(finish_unpushed{tea, message_seq{1}}).fresh);
+  CHECK(run(finish_unpushed{tea, message_seq{2}}).fresh);
   CHECK_FALSE(unpushed());
 }
 
@@ -191,10 +195,10 @@ TEST_CASE_FIXTURE(group, "the newest report about a member's devices wins") {
 TEST_CASE_FIXTURE(group, "a member who leaves is no longer counted") {
   reach(bob, 1, true);
   reach(ann, 1, true);
-  run(change_people{tea, bob, {bob}, false, message_id{9}});
+  run(remove_people{tea, bob, {bob}, message_id{9}});
   CHECK(reachable() == 1);
   CHECK_FALSE(reach(bob, 2, true).fresh);
-  run(change_people{tea, ann, {bob}, true, message_id{10}});
+  run(add_people{tea, ann, {bob}, message_id{10}});
   CHECK(reachable() == 1);
   CHECK(reach(bob, 3, true).fresh);
   CHECK(reachable() == 2);

@@ -1,6 +1,6 @@
 // Tests users that a back end creates and changes.
 #include "model/token_rule.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
 
 #include <doctest/doctest.h>
 
@@ -29,7 +29,8 @@ struct of_ann : test::machine_fixture {
 
 TEST_CASE_FIXTURE(of_ann, "a new user has the id as name and no password") {
   CHECK(run(put_user{.user = ann, .now_ms = 5})
-        == apply_result{.fresh = true, .created = true, .untold = true});
+        == apply_result{
+          .fresh = true, .untold = true, .content = new_user_result{}});
   CHECK(user().name == ann.value());
   CHECK(user().created_ms == 5);
   CHECK(user().role == user_role::member);
@@ -39,7 +40,8 @@ TEST_CASE_FIXTURE(of_ann, "a new user has the id as name and no password") {
 }
 
 TEST_CASE_FIXTURE(of_ann, "only a service key opens a new service") {
-  CHECK(set_role(user_role::service).created);
+  CHECK(set_role(user_role::service).content
+        == result_content{new_user_result{}});
   CHECK(credentials().tokens == token_rule{.issuer = key_issuer()});
 }
 
@@ -66,7 +68,7 @@ TEST_CASE_FIXTURE(of_ann, "a person keeps the password when a back end changes "
 
 TEST_CASE_FIXTURE(of_ann, "a disabled user has no valid token and no device") {
   run(create_user{ann, "Ann", "hash", 5});
-  run(set_device{ann, {.device = "phone"}, true});
+  run(register_device{ann, {.device = "phone"}});
   const auto done = run(put_user{.user = ann, .disabled = true, .now_ms = 9});
   CHECK(done.fresh);
   CHECK(done.outbox_rows == 1); // conversations learn that no push reaches her
@@ -85,14 +87,15 @@ TEST_CASE_FIXTURE(of_ann, "a disabled user has no valid token and no device") {
 
 TEST_CASE_FIXTURE(of_ann, "a new user can have a password from another "
                           "system") {
-  CHECK(run(put_user{.user = ann, .password_hash = "old"}).created);
+  CHECK(run(put_user{.user = ann, .password_hash = "old"}).content
+        == result_content{new_user_result{}});
   CHECK(credentials().password_hash == "old");
 }
 
 TEST_CASE_FIXTURE(of_ann, "another password ends all tokens and removes the "
                           "devices, but the same one changes nothing") {
   run(create_user{ann, "Ann", "hash", 5});
-  run(set_device{ann, {.device = "phone"}, true});
+  run(register_device{ann, {.device = "phone"}});
   const put_user same{.user = ann, .password_hash = "hash"};
   CHECK(run(same) == apply_result{});
   CHECK(credentials().tokens.allows({7, 0, 1, 0}));
@@ -142,7 +145,8 @@ TEST_CASE_FIXTURE(of_ann, "a person never becomes a service") {
 }
 
 TEST_CASE_FIXTURE(of_ann, "a service never becomes a person") {
-  CHECK(set_role(user_role::service).created);
+  CHECK(set_role(user_role::service).content
+        == result_content{new_user_result{}});
   CHECK(set_role(user_role::service) == apply_result{});
   CHECK(set_role(user_role::admin).error == errc::conflict);
   CHECK(set_role(user_role::member).error == errc::conflict);

@@ -1,6 +1,6 @@
 // Tests the commands for a user's tokens.
 #include "model/limits.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
 
 #include <doctest/doctest.h>
 
@@ -32,7 +32,7 @@ struct of_ann : test::machine_fixture {
 } // namespace
 
 TEST_CASE_FIXTURE(of_ann, "revoking one token keeps the others valid") {
-  CHECK(run(end_tokens{ann, 7, 100, 10}) == apply_result{.fresh = true});
+  CHECK(run(end_token{ann, 7, 100, 10}) == apply_result{.fresh = true});
   CHECK_FALSE(kept().tokens.allows({7, 0, 1, 0}));
   CHECK(kept().tokens.allows({8, 0, 1, 0}));
   CHECK(kept().password_hash == "hash");
@@ -40,25 +40,25 @@ TEST_CASE_FIXTURE(of_ann, "revoking one token keeps the others valid") {
 
 TEST_CASE_FIXTURE(of_ann, "a revoked token is stored once, and expired ones "
                           "are removed to make space") {
-  run(end_tokens{ann, 7, 100, 10});
-  run(end_tokens{ann, 7, 100, 11});
+  run(end_token{ann, 7, 100, 10});
+  run(end_token{ann, 7, 100, 11});
   CHECK(kept().tokens.ended == std::vector<ended_token>{{7, 100}});
   // Even a clock that is far ahead does not make ended tokens valid again.
-  run(end_tokens{ann, 8, 200, 100});
+  run(end_token{ann, 8, 200, 100});
   CHECK(kept().tokens.ended == std::vector<ended_token>{{7, 100}, {8, 200}});
   // Expired tokens make room for new ones.
   for (std::uint64_t i = 9; i < 7 + limits::ended_tokens_max; ++i)
-    run(end_tokens{ann, i, 200, 90});
+    run(end_token{ann, i, 200, 90});
   CHECK(kept().tokens.ended.size() == limits::ended_tokens_max);
-  run(end_tokens{ann, 1000, 200, 100});
+  run(end_token{ann, 1000, 200, 100});
   CHECK(kept().tokens.epoch == 0);
   CHECK(kept().tokens.ended.size() == limits::ended_tokens_max);
   CHECK(kept().tokens.ended.front() == ended_token{8, 200});
 }
 
 TEST_CASE_FIXTURE(of_ann, "a new epoch revokes all tokens") {
-  run(end_tokens{ann, 7, 100, 10});
-  run(end_tokens{ann, 0, 0, 20});
+  run(end_token{ann, 7, 100, 10});
+  run(end_all_tokens{ann, 20});
   const auto tokens = kept().tokens;
   CHECK(tokens.epoch == 1);
   CHECK(tokens.since_ms == 20);
@@ -72,8 +72,8 @@ TEST_CASE_FIXTURE(
   const auto idp = issuer_hash("idp");
   const user_id sam = user_in_shard_of_ann();
   run(create_user{sam, "Sam", {}, 5, idp});
-  run(end_tokens{sam, 7, 100, 10});
-  run(end_tokens{sam, 0, 0, 20});
+  run(end_token{sam, 7, 100, 10});
+  run(end_all_tokens{sam, 20});
   const auto tokens = row<credentials_row>(keys.credentials(sam))->tokens;
   CHECK_FALSE(tokens.allows({7, 1, 30, idp}));
   CHECK(tokens.allows({8, 1, 30, idp}));
@@ -81,9 +81,9 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(of_ann, "revoking too many single tokens revokes all") {
   for (std::uint64_t i = 1; i <= limits::ended_tokens_max; ++i)
-    run(end_tokens{ann, i, 100, 10});
+    run(end_token{ann, i, 100, 10});
   CHECK(kept().tokens.epoch == 0);
-  run(end_tokens{ann, 1000, 100, 10});
+  run(end_token{ann, 1000, 100, 10});
   CHECK(kept().tokens.epoch == 1);
   // The epoch ended those too: the next log-out is a single one again.
   CHECK(kept().tokens.ended.empty());
@@ -108,12 +108,12 @@ TEST_CASE_FIXTURE(
   of_ann, "tokens can be revoked in the same batch that creates the user") {
   test::machine_fixture of_bob{shard_of(bob)};
   of_bob.apply(create_user{bob, "Bob", "hash", 5});
-  CHECK(of_bob.apply(end_tokens{bob, 0, 0, 6}).error == errc::none);
+  CHECK(of_bob.apply(end_all_tokens{bob, 6}).error == errc::none);
 }
 
 TEST_CASE_FIXTURE(of_ann, "revoking the tokens of an unknown user fails") {
   test::machine_fixture of_bob{shard_of(bob)};
-  CHECK(of_bob.run(end_tokens{bob, 0, 0, 6}).error == errc::user_not_found);
+  CHECK(of_bob.run(end_all_tokens{bob, 6}).error == errc::user_not_found);
   CHECK(of_bob.run(set_password{bob, "x", 0, 6}).error == errc::user_not_found);
 }
 

@@ -1,7 +1,7 @@
 // Tests the commands for users, lists, conversations and the outbox.
 #include "model/limits.hpp"
 #include "storage/apply/state_machine.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
 
 #include <doctest/doctest.h>
 
@@ -127,7 +127,8 @@ TEST_CASE_FIXTURE(
   membership_row membership{pair, conv_kind::direct, bob, 7};
   CHECK(run(put_membership{ann, membership}).fresh);
   membership.since_ms = 8;
-  CHECK(run(put_membership{ann, membership}) == apply_result{});
+  CHECK(run(put_membership{ann, membership})
+        == apply_result{.content = kept_result{}});
   auto found = row<membership_row>(keys.user_conversation(ann, pair.value()));
   REQUIRE(found);
   CHECK(found->since_ms == 7);
@@ -148,7 +149,8 @@ TEST_CASE_FIXTURE(of_ann,
 
 TEST_CASE_FIXTURE(of_group, "a new group has its members and one owner") {
   auto result = run(create_group);
-  CHECK(result == apply_result{.fresh = true, .outbox_rows = 3});
+  CHECK(result.fresh);
+  CHECK(result.outbox_rows == 3);
   auto conv = row<conversation_row>(keys.conversation(group));
   REQUIRE(conv);
   CHECK(conv->title == "tea");

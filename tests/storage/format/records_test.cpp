@@ -42,9 +42,11 @@ std::string entry_value(const log_entry& entry) {
   return frame.head + *entry.payload + frame.tail;
 }
 
-const stored_message message{message_seq{},      message_id{77},
-                             user_id{"ann"},     "c1",
-                             R"({"text":"hi"})", {user_id{"bob"}}};
+const conv_entry message{
+  {},
+  message_id{77},
+  user_id{"ann"},
+  message_entry{"c1", R"({"text":"hi"})", {user_id{"bob"}}}};
 const push_reach reached{conv_id{"g:1"}, true};
 const push_device phone{"phone", push_kind::webpush, "https://p", "key",
                         "auth"};
@@ -55,22 +57,33 @@ const membership_row to_bob{conv_id{}, conv_kind::direct, user_id{"bob"}, 5};
 
 const watcher_row watched{user_id{"bob"}, 0, true};
 
-stored_message some_entry() {
-  stored_message entry{.id = message_id{9}, .from = user_id{"ann"}};
-  entry.kind = message_kind::roles;
-  entry.ordinal = 4;
-  entry.target = message_seq{3};
-  entry.text = "text";
-  entry.on = true;
-  entry.users = {user_id{"bob"}};
-  entry.role = member_role::admin;
-  return entry;
+/// One entry of each kind.
+std::vector<conv_entry> all_entries() {
+  const message_seq target{3};
+  const std::vector users{user_id{"ann"}, user_id{"bob"}};
+  const std::vector<entry_content> contents{
+    message_entry{"c1", "{}", users, true, 5, {{"+1", users}}},
+    tombstone_entry{"c1", true, 5},
+    edit_entry{target},
+    deletion_entry{target},
+    reaction_entry{target, "+1", false},
+    pin_entry{target, false},
+    members_added_entry{users},
+    members_removed_entry{users},
+    roles_entry{users, member_role::admin},
+    settings_entry{"title", true, "{}"},
+  };
+  REQUIRE(contents.size() == std::variant_size_v<entry_content::base>);
+  std::vector<conv_entry> entries;
+  for (const auto& content : contents)
+    entries.push_back({{}, message_id{9}, user_id{"ann"}, content, 7, 4});
+  return entries;
 }
 
 std::vector<sample> samples() {
   log_entry entry{log_index{1}, log_term{2}, entry_kind::change,
                   std::make_shared<const std::string>("payload")};
-  return {
+  std::vector<sample> all{
     {encode(shard_state{data_generation{1}, log_index{9}, log_term{2}, "conf",
                         log_index{1}}),
      readable<shard_state>},
@@ -79,8 +92,7 @@ std::vector<sample> samples() {
     {encode(member_row{user_id{}, member_role::owner, message_seq{2},
                        message_seq{1}}),
      readable<member_row>},
-    {encode(message), readable<stored_message>},
-    {encode(some_entry()), readable<stored_message>},
+    {encode(message), readable<conv_entry>},
     {encode(dedupe_row{message_seq{1}, message_id{2}, 3, 4, 5}),
      readable<dedupe_row>},
     {encode(log_clock{7, 8}), readable<log_clock>},
@@ -129,18 +141,18 @@ std::vector<sample> samples() {
        return decode_fact(value, bytes);
      }},
   };
+  for (const auto& one : all_entries())
+    all.push_back({encode(one), readable<conv_entry>});
+  return all;
 }
 
 } // namespace
 
 TEST_CASE("rows are the same after encoding and decoding, except for the key's "
           "fields") {
-  CHECK(back_from<stored_message>(encode(message)) == message);
-  auto changed = message;
-  changed.changed = message_id{77};
-  changed.reactions = {{"+1", {user_id{"ann"}, user_id{"bob"}}}, {"-1", {}}};
-  CHECK(back_from<stored_message>(encode(changed)) == changed);
-  CHECK(back_from<stored_message>(encode(some_entry())) == some_entry());
+  CHECK(back_from<conv_entry>(encode(message)) == message);
+  for (const auto& entry : all_entries())
+    CHECK(back_from<conv_entry>(encode(entry)) == entry);
   CHECK(back_from<conversation_row>(encode(conversation)) == conversation);
   auto silent = conversation;
   silent.unannounced = true;
@@ -188,7 +200,7 @@ TEST_CASE("the encoding of a row never changes") {
   std::string all;
   for (const auto& one : samples())
     all += one.value;
-  CHECK(stable_hash(all) == 0xee95972e4a15638f);
+  CHECK(stable_hash(all) == 0x3e41988aafe84f8e);
 }
 
 TEST_CASE("a log entry can be encoded in parts") {

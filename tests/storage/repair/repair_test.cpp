@@ -119,7 +119,7 @@ struct damaged_node : test::folder {
     return std::move(opened.db);
   }
 
-  static std::vector<stored_message> messages(database& db) {
+  static std::vector<conv_entry> messages(database& db) {
     return db.state().messages(group, message_seq{0}, message_seq{~0ULL},
                                count + 1, false);
   }
@@ -127,11 +127,13 @@ struct damaged_node : test::folder {
   std::string told; // printed if the test fails
 
   /// Counts the messages that are unchanged and at their old places.
-  static std::size_t intact(const std::vector<stored_message>& found) {
+  static std::size_t intact(const std::vector<conv_entry>& found) {
     std::size_t good = 0;
     for (std::size_t i = 0; i < found.size(); ++i) {
       CHECK(found[i].seq == message_seq{i + 1});
-      good += found[i].body == body(i + 1) && found[i].id == id(i + 1);
+      const auto* message = found[i].as<message_entry>();
+      good += message != nullptr && message->body == body(i + 1)
+              && found[i].id == id(i + 1);
     }
     return good;
   }
@@ -173,11 +175,13 @@ TEST_CASE_FIXTURE(damaged_node,
   CHECK(
     says(report.gone, "shard " + std::to_string(shard.value()) + ": entries "));
   CHECK(says(report.gone, "conversation g:1, messages "));
-  const auto lost = std::find_if(found.begin(), found.end(),
-                                 [](const auto& x) { return x.body.empty(); });
+  const auto lost
+    = std::find_if(found.begin(), found.end(), [](const conv_entry& x) {
+        return x.as<message_entry>() == nullptr;
+      });
   REQUIRE(lost != found.end());
-  CHECK(lost->is_message());
-  CHECK(lost->changed != message_id{}); // clients show a deleted message
+  CHECK(lost->as<tombstone_entry>()
+        != nullptr); // clients show a deleted message
   CHECK(db->state().conversation(group)->head == message_seq{count});
 }
 

@@ -16,7 +16,7 @@ TEST_CASE("contacts are listed in pages, and watchers while they watch") {
   test::applier apply{store};
   apply(ann, create_user{ann, "Ann", "hash", 5});
   for (const auto* name : {"cat", "bob", "dan"})
-    apply(ann, set_contact{ann, user_id{name}, true});
+    apply(ann, add_contact{ann, user_id{name}});
   using names = std::vector<user_id>;
   CHECK(store.contacts_of(ann, "", 9)
         == names{bob, user_id{"cat"}, user_id{"dan"}});

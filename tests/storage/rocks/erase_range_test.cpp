@@ -1,5 +1,5 @@
 // Tests the deletion of ranges of rows against a plain map.
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
 
 #include <doctest/doctest.h>
 

@@ -159,10 +159,10 @@ TEST_CASE_FIXTURE(feed_fixture, "old events can be deleted") {
 
 TEST_CASE_FIXTURE(feed_fixture,
                   "a feed that is off has no rows, and a gap afterwards") {
-  CHECK(apply(home, {said("a"), trim_feed{0, true}, said("b")}).at(1).fresh);
+  CHECK(apply(home, {said("a"), stop_feed{}, said("b")}).at(1).fresh);
   CHECK(rows().empty());
   CHECK(store.bounds_of_feed(home).off);
-  CHECK_FALSE(apply(home, {trim_feed{0, true}}).at(0).fresh);
+  CHECK_FALSE(apply(home, {stop_feed{}}).at(0).fresh);
   apply(group, said("c"));
   CHECK(apply(home, {trim_feed{}}).at(0).fresh);
   apply(group, said("d"));

@@ -1,5 +1,6 @@
 // Tests the store of the Raft logs.
 #include "storage/rocks/log_store.hpp"
+#include "tests/fixtures/results.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>
@@ -204,7 +205,8 @@ TEST_CASE_FIXTURE(log_fixture, "caches forget a dropped shard") {
   create_conversation make{conv, conv_kind::group, ann, "", {ann}, 1};
   append_message say{conv, ann, "c1", "{}", {}, message_id{1}};
   apply(conv, make);
-  CHECK(apply(conv, say).seq == message_seq{1}); // now the row is in the cache
+  CHECK(test::position_in(apply(conv, say)).seq
+        == message_seq{1}); // now the row is in the cache
   REQUIRE(log.drop(shard).ok());
   CHECK(apply(conv, say).error == errc::conv_not_found);
 }

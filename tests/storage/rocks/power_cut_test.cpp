@@ -3,7 +3,7 @@
 #include "model/snowflake.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/rocks_handles.hpp"
-#include "tests/storage/apply/map_rows.hpp"
+#include "tests/fixtures/map_rows.hpp"
 #include "tests/storage/rocks/cut_disk.hpp"
 #include "tests/storage/store_fixture.hpp"
 

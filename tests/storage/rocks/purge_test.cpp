@@ -57,7 +57,7 @@ struct purged_node : test::folder {
     REQUIRE(db->log().write({&job, 1}).ok());
   }
   void delete_secret() {
-    commit(edit_message{group, ann, message_seq{1}, "", id});
+    commit(delete_message{group, ann, message_seq{1}, id});
     commit(start_purge{});
   }
   void compact() {

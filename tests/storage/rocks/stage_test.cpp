@@ -1,4 +1,5 @@
 // Tests the node that receives a snapshot.
+#include "tests/fixtures/results.hpp"
 #include "tests/storage/rocks/snapshot_sides.hpp"
 
 #include <doctest/doctest.h>
@@ -33,7 +34,7 @@ TEST_CASE_FIXTURE(two_nodes,
   CHECK(found.snapshot == meta);
   CHECK(found.entries.empty());
   CHECK_FALSE(to.say("3").fresh); // the rows for retries came, too
-  CHECK(to.say("after the freeze").seq == message_seq{6});
+  CHECK(test::position_in(to.say("after the freeze")).seq == message_seq{6});
 }
 
 TEST_CASE_FIXTURE(two_nodes, "a deleted conversation is in no later snapshot") {
@@ -78,7 +79,7 @@ TEST_CASE_FIXTURE(two_nodes,
   REQUIRE(to.install(meta).ok());
   CHECK(to.head() == 2);
   CHECK(to.load().entries.empty());
-  CHECK(to.say("mine").seq == message_seq{3});
+  CHECK(test::position_in(to.say("mine")).seq == message_seq{3});
   // The sweep removes only the old tables.
   REQUIRE(to.snapshots.sweep().ok());
   CHECK(to.messages() == 3);

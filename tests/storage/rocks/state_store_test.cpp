@@ -2,6 +2,7 @@
 #include "model/snowflake.hpp"
 #include "storage/rocks/state_store.hpp"
 #include "support/codec.hpp"
+#include "tests/fixtures/results.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>
@@ -103,7 +104,7 @@ TEST_CASE_FIXTURE(ten_messages, "rows include the fields from their key") {
   CHECK(store.member(group, ann)->read == message_seq{10});
   auto all = store.messages(group, message_seq{0}, no_end, 100, false);
   REQUIRE(all.size() == 10);
-  CHECK(all[3].cid == "4");
+  CHECK(all[3].as<message_entry>()->cid == "4");
   CHECK(all[3].from == ann);
 }
 
@@ -214,12 +215,12 @@ TEST_CASE_FIXTURE(ten_messages,
   REQUIRE(out.size() == 3);
   REQUIRE(out[0].size() == 3);
   REQUIRE(out[0][0].results.size() == 2);
-  CHECK(out[0][0].results[0].seq == message_seq{11});
+  CHECK(test::position_in(out[0][0].results[0]).seq == message_seq{11});
   CHECK_FALSE(out[0][0].results[1].fresh);
   CHECK(out[0][1].results.empty());
   CHECK(out[0][2].results.empty());
   CHECK(out[1][0].results.empty());
-  CHECK(out[2][0].results[0].seq == message_seq{12});
+  CHECK(test::position_in(out[2][0].results[0]).seq == message_seq{12});
   CHECK(store.applied(one) == log_index{next + 3});
 }
 
@@ -235,7 +236,8 @@ TEST_CASE_FIXTURE(ten_messages, "an unreadable entry stops the apply") {
   CHECK(store.applied(shard) == log_index{next - 1});
   CHECK(store.conversation(group)->head == message_seq{10});
   // The caches must not keep what is not on disk.
-  CHECK(apply(group, said(group, "b")).seq == message_seq{11});
+  CHECK(test::position_in(apply(group, said(group, "b"))).seq
+        == message_seq{11});
 }
 
 TEST_CASE_FIXTURE(ten_messages, "entries after a gap are refused") {
@@ -256,7 +258,8 @@ TEST_CASE_FIXTURE(state_fixture,
                                         set_setting{"token_secret", "s"},
                                         admit_node{"a:1", "http://a", {}, 5},
                                         admit_node{"b:1", "", node_id{300}}});
-  CHECK(admitted.at(3).node == node_id{300});
+  CHECK(test::content_of<admission_result>(admitted.at(3)).node
+        == node_id{300});
   std::vector both{node_id{300}, node_id{0}};
   apply(control_shard,
         {place_shards{{{control_shard, {node_id{0}}}, {shard_id{2}, both}}}});

@@ -1,0 +1,58 @@
+// The rules of a conversation that its actor needs too, because it acts without
+// a commit. All other rules are in apply alone (decision 0042).
+#pragma once
+
+#include "model/entry.hpp"
+#include "model/ids.hpp"
+#include "model/snowflake.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+/// Moves the marks forward, at most to `head`, and returns whether the row has
+/// changed. A read mark moves the delivered mark too. Others see `hidden` marks
+/// only together with the next one that is not hidden.
+inline bool advance_marks(member_row& member, mark_pair wanted,
+                          message_seq head, bool hidden) {
+  const auto read = std::max(member.read, std::min(wanted.read, head));
+  const auto delivered
+    = std::max({member.delivered, std::min(wanted.delivered, head), read});
+  if (read == member.read && delivered == member.delivered
+      && (hidden || !member.shown))
+    return false;
+  if (!hidden)
+    member.shown.reset();
+  else if (!member.shown)
+    member.shown = mark_pair{member.delivered, member.read};
+  member.read = read;
+  member.delivered = delivered;
+  return true;
+}
+
+/// The row in the list of a user who is a member from the start. Until somebody
+/// writes, a direct conversation names only the user.
+[[nodiscard]] inline membership_row
+first_membership(const conversation_row& conv, const user_id& user,
+                 unix_ms since_ms, const user_id& adder) {
+  return {.conv = conv.conv,
+          .kind = conv.kind,
+          .peer = conv.unannounced ? user : peer_in(conv.conv, user),
+          .since_ms = since_ms,
+          .version = conv.start,
+          .adder = adder};
+}
+
+/// The row in the lists of those whom `entry` adds to a group, or removes.
+[[nodiscard]] inline membership_row membership_after(const conv_id& group,
+                                                     const conv_entry& entry,
+                                                     const user_id& adder) {
+  return {.conv = group,
+          .kind = conv_kind::group,
+          .since_ms = snowflake::told_time(entry.id, entry.ts),
+          .version = entry.seq,
+          .gone = entry.as<members_removed_entry>() != nullptr,
+          .adder = adder};
+}
+
+} // namespace caucus

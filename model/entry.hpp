@@ -1,0 +1,181 @@
+// The entries of a conversation's log, as they are stored and as clients get
+// them. An entry is a header and one struct for each kind.
+//
+// A new kind takes an unused `wire_id`. A new field goes at the end of its
+// struct and has a default (support/codec.hpp).
+#pragma once
+
+#include "model/message.hpp"
+#include "support/large_variant.hpp"
+#include "support/version_marks.hpp"
+
+namespace caucus {
+
+/// Who put the same reaction on a message, in name order.
+struct reaction_row {
+  std::string text{};
+  std::vector<user_id> users{};
+
+  bool operator==(const reaction_row&) const = default;
+};
+
+/// A message as it is now. Later entries about it change this row too.
+struct message_entry {
+  static constexpr unsigned wire_id = 0;
+
+  std::string cid{};  // the client's own id
+  std::string body{}; // the client's JSON object, byte for byte
+  std::vector<user_id> mentions{};
+  /// An imported message is never unread, and has no `ordinal` of its own.
+  bool imported = false;
+  std::optional<unix_ms> edited_ms{}; // of the newest edit
+  std::vector<reaction_row> reactions{};
+
+  bool operator==(const message_entry&) const = default;
+};
+
+/// Takes the place of a `message_entry` that was deleted.
+struct tombstone_entry {
+  static constexpr unsigned wire_id = 1;
+
+  std::string cid{};
+  bool imported = false;
+  unix_ms deleted_ms = 0;
+
+  bool operator==(const tombstone_entry&) const = default;
+};
+
+/// The message `target` got another body.
+struct edit_entry {
+  static constexpr unsigned wire_id = 2;
+
+  message_seq target{};
+  /// The body that the message has now, if it still exists. Never on disk, so
+  /// that a deletion has only one row to erase: apply and readers fill it in.
+  std::optional<std::string> body{};
+
+  bool operator==(const edit_entry&) const = default;
+};
+
+/// The message `target` became a tombstone.
+struct deletion_entry {
+  static constexpr unsigned wire_id = 3;
+
+  message_seq target{};
+
+  bool operator==(const deletion_entry&) const = default;
+};
+
+struct reaction_entry {
+  static constexpr unsigned wire_id = 4;
+
+  message_seq target{};
+  std::string text{};
+  bool added = true; // false: taken off
+
+  bool operator==(const reaction_entry&) const = default;
+};
+
+struct pin_entry {
+  static constexpr unsigned wire_id = 5;
+  static constexpr version_number added_in = 2;
+
+  message_seq target{};
+  bool pinned = true; // false: taken off
+
+  bool operator==(const pin_entry&) const = default;
+};
+
+/// Whoever joins a group is both `from` and the only one of `users`.
+struct members_added_entry {
+  static constexpr unsigned wire_id = 6;
+
+  std::vector<user_id> users{}; // sorted
+
+  bool operator==(const members_added_entry&) const = default;
+};
+
+/// Whoever leaves a group is both `from` and the only one of `users`.
+struct members_removed_entry {
+  static constexpr unsigned wire_id = 7;
+
+  std::vector<user_id> users{}; // sorted
+
+  bool operator==(const members_removed_entry&) const = default;
+};
+
+/// `users` now have `role`.
+struct roles_entry {
+  static constexpr unsigned wire_id = 8;
+
+  std::vector<user_id> users{}; // sorted
+  member_role role = member_role::member;
+
+  bool operator==(const roles_entry&) const = default;
+};
+
+/// All settings of a group, after at least one of them has changed.
+struct settings_entry {
+  static constexpr unsigned wire_id = 9;
+
+  std::string title{};
+  bool open = false;
+  std::string data{}; // as in conversation_row
+
+  bool operator==(const settings_entry&) const = default;
+};
+
+using entry_content = large_variant<
+  std::variant<message_entry, tombstone_entry, edit_entry, deletion_entry,
+               reaction_entry, pin_entry, members_added_entry,
+               members_removed_entry, roles_entry, settings_entry>>;
+
+/// An entry of a conversation's log.
+struct conv_entry {
+  message_seq seq{};
+  message_id id{};
+  user_id from{};
+  entry_content content{};
+  /// The wall clock, if the id's time is too far from it. 0: the id's time
+  /// (`snowflake::told_time`).
+  unix_ms ts = 0;
+  /// How many entries so far `is_counted`, including this one.
+  std::uint64_t ordinal = 0;
+
+  /// Null: the entry is of another kind.
+  template <class Kind>
+  [[nodiscard]] const Kind* as() const noexcept {
+    return std::get_if<Kind>(&content);
+  }
+  template <class Kind>
+  [[nodiscard]] Kind* as() noexcept {
+    return std::get_if<Kind>(&content);
+  }
+
+  /// A message, even a deleted one.
+  [[nodiscard]] bool is_message() const noexcept {
+    return as<message_entry>() != nullptr || as<tombstone_entry>() != nullptr;
+  }
+
+  /// A message that was sent here, not imported. Only these can be unread.
+  [[nodiscard]] bool is_counted() const noexcept {
+    if (const auto* message = as<message_entry>())
+      return !message->imported;
+    const auto* tombstone = as<tombstone_entry>();
+    return tombstone != nullptr && !tombstone->imported;
+  }
+
+  bool operator==(const conv_entry&) const = default;
+};
+
+/// A message of the past, on its way from `msg.import` to the log.
+struct imported_message {
+  message_id id{}; // a new one, which the conversation's actor gives
+  user_id from{};
+  std::string cid{};
+  std::string body{};
+  std::vector<user_id> mentions{};
+  unix_ms ts = 0; // the original time
+};
+
+} // namespace caucus
