@@ -10,154 +10,159 @@ namespace caucus {
 
 namespace {
 
-void issue_token(client_calls& client, command_ref ref,
+void issue_token(command_parts parts, command_ref ref,
                  const frame::user_token& request, std::uint64_t epoch) {
   constexpr auto longest = in_ms(limits::token_lifetime);
-  const auto now = client.services().node_services->now();
+  const auto now = parts.client.node().now();
   auto expires = now + longest;
   if (request.ttl_s != 0)
     expires = now + std::min(longest, unix_ms{request.ttl_s} * 1000);
   expires -= expires % 1000; // a token stores whole seconds
-  const auto token
-    = client.services().tokens->issue({request.user, expires, {0, epoch}}, now);
+  const auto token = parts.client.services->tokens->issue(
+    {request.user, expires, {0, epoch}}, now);
   if (token.empty())
-    return client.fail(ref, {errc::internal, {}});
-  client.answer(ref, frame::token_made{request.user, token, expires});
+    return parts.commands.fail(ref, {errc::internal, {}});
+  parts.commands.answer(ref, frame::token_made{request.user, token, expires});
 }
 
-void add_members(client_calls& client, command_ref ref, const person& by,
+void add_members(command_parts parts, command_ref ref, const person& by,
                  frame::conv_put request);
 
 /// Runs one command on a group that exists, and then adds the members.
-void change_group(client_calls& client, command_ref ref, const person& by,
+void change_group(command_parts parts, command_ref ref, const person& by,
                   frame::conv_put request, frame::op change) {
   const auto conv = request.conv;
-  client.call_conversation(
+  parts.calls.call_conversation(
     ref, by, conv, std::move(change),
-    [&client, ref, by, request = std::move(request)](const frame::reply* reply,
-                                                     const caf::error& why) {
+    [parts, ref, by, request = std::move(request)](const frame::reply* reply,
+                                                   const caf::error& why) {
       if (reply != nullptr)
-        add_members(client, ref, by, request);
+        add_members(parts, ref, by, request);
       else if (to_errc(why) == errc::conv_not_found && is_named(request.conv))
         // The group was just deleted. A retry creates it again.
-        client.fail(ref, {errc::unavailable, {}});
+        parts.commands.fail(ref, {errc::unavailable, {}});
       else
-        client.pass_error(ref, why);
+        parts.commands.pass_error(ref, why);
     });
 }
 
 /// Adds as many as one command may, and then the rest.
-void add_members(client_calls& client, command_ref ref, const person& by,
+void add_members(command_parts parts, command_ref ref, const person& by,
                  frame::conv_put request) {
   auto& rest = request.members;
   if (rest.empty())
-    return client.answer(ref, frame::conv_created{request.conv, false});
+    return parts.commands.answer(ref, frame::conv_created{request.conv, false});
   const auto first = rest.end()
                      - static_cast<std::ptrdiff_t>(
                        std::min(rest.size(), limits::people_change_max));
   frame::conv_add people{request.conv, {first, rest.end()}};
   rest.erase(first, rest.end());
-  change_group(client, ref, by, std::move(request), std::move(people));
+  change_group(parts, ref, by, std::move(request), std::move(people));
 }
 
 } // namespace
 
 // -- users and the event feed -------------------------------------------------
 
-void run_for_back_end(client_calls& client, command_ref ref, const person&,
+void run_for_back_end(command_parts parts, command_ref ref, const person&,
                       frame::user_put request) {
   const auto& hash = request.password_hash;
   if (hash && !hash->empty() && !auth::is_password_hash(*hash))
-    return client.fail(
+    return parts.commands.fail(
       ref, {errc::bad_request,
             "`password_hash` must be an argon2id hash of a moderate cost"});
   const auto user = request.user;
-  client.call_user(ref, user, std::move(request));
+  parts.calls.call_user(ref, user, std::move(request));
 }
 
-void run_for_back_end(client_calls& client, command_ref ref, const person&,
+void run_for_back_end(command_parts parts, command_ref ref, const person&,
                       frame::user_list request) {
-  client.begin({}, {caf::make_message(list_users{std::move(request)}), ref});
+  parts.calls.begin({},
+                    {caf::make_message(list_users{std::move(request)}), ref});
 }
 
 /// The user may lose the role while the command waits for an event.
-void run_for_back_end(client_calls& client, command_ref ref, const person&,
+void run_for_back_end(command_parts parts, command_ref ref, const person&,
                       frame::event_list request) {
-  auto then = [&client, ref](const frame::reply* reply, const caf::error& why) {
+  auto then = [parts, ref](const frame::reply* reply, const caf::error& why) {
     if (reply == nullptr)
-      client.pass_error(ref, why);
-    else if (client.role() != user_role::service)
-      client.fail(ref, {errc::forbidden, {}});
+      parts.commands.pass_error(ref, why);
+    else if (parts.client.role != user_role::service)
+      parts.commands.fail(ref, {errc::forbidden, {}});
     else
-      client.answer(ref, *reply);
+      parts.commands.answer(ref, *reply);
   };
-  list_events query{std::move(request), client.user(), client.cancellation()};
-  client.begin({}, {caf::make_message(std::move(query)), ref, std::move(then)});
+  list_events query{std::move(request), parts.client.user,
+                    parts.calls.cancellation()};
+  parts.calls.begin(
+    {}, {caf::make_message(std::move(query)), ref, std::move(then)});
 }
 
 // -- tokens for front ends ----------------------------------------------------
 
-void run_for_back_end(client_calls& client, command_ref ref, const person&,
+void run_for_back_end(command_parts parts, command_ref ref, const person&,
                       frame::user_token request) {
-  client.call_user(
+  parts.calls.call_user(
     ref, request.user, request,
-    [&client, ref, request](const frame::reply* reply, const caf::error& why) {
+    [parts, ref, request](const frame::reply* reply, const caf::error& why) {
       if (const auto* allowed = std::get_if<frame::token_made>(reply))
-        issue_token(client, ref, request, allowed->epoch);
+        issue_token(parts, ref, request, allowed->epoch);
       else
-        client.pass_error(ref, why);
+        parts.commands.pass_error(ref, why);
     });
 }
 
 // -- groups -------------------------------------------------------------------
 
 /// If there is nothing to delete, an earlier try may have succeeded.
-void run_for_back_end(client_calls& client, command_ref ref, const person& by,
+void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                       frame::conv_delete request) {
-  auto then = [&client, ref](const frame::reply* reply, const caf::error& why) {
+  auto then = [parts, ref](const frame::reply* reply, const caf::error& why) {
     if (reply != nullptr || to_errc(why) == errc::conv_not_found)
-      client.answer(ref, frame::done{});
+      parts.commands.answer(ref, frame::done{});
     else
-      client.pass_error(ref, why);
+      parts.commands.pass_error(ref, why);
   };
-  client.call_conversation(ref, by, request.conv, request, std::move(then));
+  parts.calls.call_conversation(ref, by, request.conv, request,
+                                std::move(then));
 }
 
 /// `conv.put` is a chain of commands. Each changes nothing the second time,
 /// so a retry after a lost answer is safe.
-void run_for_back_end(client_calls& client, command_ref ref, const person& by,
+void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                       frame::conv_put request) {
   if (auto people = people_in(request.conv);
       !people.empty()
       && std::ranges::all_of(people, valid_user_id, &user_id::value)
       && request.members.empty() && !request.title && !request.open
       && !request.data)
-    return client.call_conversation(
+    return parts.calls.call_conversation(
       ref, by, request.conv,
       frame::conv_create{
         .kind = conv_kind::direct, .members = std::move(people), .title = {}});
   frame::conv_update update{request.conv, request.title, request.open,
                             request.data};
   if (!is_named(request.conv)) // only a back end's own ids can be new
-    return change_group(client, ref, by, std::move(request), std::move(update));
+    return change_group(parts, ref, by, std::move(request), std::move(update));
   frame::conv_create create{.kind = conv_kind::group,
                             .members = request.members,
                             .title = request.title.value_or(""),
                             .open = request.open.value_or(false),
                             .data = request.data.value_or("")};
   const auto conv = request.conv;
-  auto then = [&client, ref, by, request = std::move(request),
+  auto then = [parts, ref, by, request = std::move(request),
                update = std::move(update)](const frame::reply* reply,
                                            const caf::error& why) {
     if (reply == nullptr)
-      return client.pass_error(ref, why);
+      return parts.commands.pass_error(ref, why);
     const auto* made = std::get_if<frame::conv_created>(reply);
     if (made != nullptr && made->created)
-      client.answer(ref, *reply);
+      parts.commands.answer(ref, *reply);
     else
-      change_group(client, ref, by, request, update);
+      change_group(parts, ref, by, request, update);
   };
-  client.call_conversation(ref, by, conv, std::move(create), std::move(then));
+  parts.calls.call_conversation(ref, by, conv, std::move(create),
+                                std::move(then));
 }
 
 } // namespace caucus

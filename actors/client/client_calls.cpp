@@ -1,9 +1,8 @@
-// Sends a client's commands on, retries them, and writes their answers.
+// Keeps the calls of a client's commands, and decides when each is sent.
 #include "actors/client/client_calls.hpp"
 
-#include "actors/runtime/fresh_seed.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
-#include "net/protocol/frame_codec.hpp"
 
 namespace caucus {
 
@@ -19,23 +18,13 @@ const conv_call* as_send(const client_calls::call& call) {
 
 } // namespace
 
-client_calls::client_calls(connection_actor::pointer self,
-                           std::shared_ptr<const connection_services> services,
-                           std::shared_ptr<net::frame_sink> out)
-  : self_(self), services_(std::move(services)), out_(std::move(out)),
-    rng_(fresh_seed()) {}
-
-client_calls::~client_calls() = default;
-
-// -- sending ------------------------------------------------------------------
-
 void client_calls::call_conversation(command_ref ref, const person& by,
                                      conv_id conv, frame::op op,
                                      continuation then) {
   const bool may_escalate
     = by.role == user_role::admin && !by.needs_role && !is_direct(conv);
   auto key = conv.value();
-  conv_call call{std::move(conv), by.user, session_, std::move(op)};
+  conv_call call{std::move(conv), by.user, client_.session, std::move(op)};
   call.hidden = by.hidden;
   call.privileged = by.role == user_role::service || by.needs_role;
   if (ref.is_page)
@@ -47,8 +36,8 @@ void client_calls::call_conversation(command_ref ref, const person& by,
 void client_calls::call_user(command_ref ref, const user_id& user, frame::op op,
                              continuation then) {
   const bool is_page = frame::declaration_of(op).is_paged;
-  user_call call{user, session_, std::move(op)};
-  call.makers = makers_;
+  user_call call{user, client_.session, std::move(op)};
+  call.makers = client_.makers;
   if (is_page)
     call.by = cancellation();
   begin(user.value(),
@@ -62,43 +51,59 @@ cancel_token client_calls::cancellation() {
 }
 
 void client_calls::begin(std::string key, call call) {
-  const auto now = mono_now(self_);
+  const auto now = mono_now(client_.self);
   call.asked_at = now;
   const auto id = calls_.add(std::move(key), std::move(call), now);
   if (calls_.ready(id))
-    send(id);
+    due_.push_back(id);
 }
 
 void client_calls::wake() {
   tick_at_.reset();
-  answer_held(mono_now(self_));
-  send_all(calls_.wake(mono_now(self_)));
+  answer_held(mono_now(client_.self));
+  make_due(calls_.wake(mono_now(client_.self)));
   arm_tick();
 }
 
-void client_calls::send(calls::ticket id) {
-  if (!out_)
-    return;
+const caf::message& client_calls::message_to_send(ticket id) {
   name_earlier_message(id);
-  ++requests_;
-  request_shared<frame::reply>(self_, services_->node_services->router,
-                               calls_.call(id).message)
-    .then(
-      [this, id](const frame::reply& reply) {
-        --requests_;
-        calls::tickets next;
-        finish(calls_.finish(id, true, next), &reply, {});
-        send_all(next);
-      },
-      [this, id](const caf::error& why) {
-        --requests_;
-        failed(id, why);
-      });
+  return calls_.call(id).message;
+}
+
+void client_calls::answered(ticket id, const frame::reply& reply) {
+  tickets next;
+  finish(calls_.finish(id, true, next), &reply, {});
+  make_due(next);
+}
+
+void client_calls::finish(const call& done, const frame::reply* reply,
+                          const caf::error& why) {
+  const auto code = to_errc(why);
+  if (reply != nullptr)
+    commands_.pay(reply->units);
+  else if (!client_.closing
+           && (code == errc::unavailable || code == errc::timeout))
+    client_.node().events.add(
+      log_level::warning, "retry_given_up", {},
+      "clients' commands found no leader that answers in time: is a majority "
+      "of the nodes up and connected? (caucus admin status)");
+  if (!client_.out)
+    return;
+  if (done.then)
+    done.then(reply, why);
+  else if (reply != nullptr)
+    commands_.answer(done.ref, *reply);
+  else
+    commands_.pass_error(done.ref, why);
+}
+
+void client_calls::make_due(const tickets& ids) {
+  due_.insert(due_.end(), ids.begin(), ids.end());
 }
 
 /// Messages do not wait for each other's answers. So a message names the one
 /// before it, and the store refuses it while that one waits for a retry.
-void client_calls::name_earlier_message(calls::ticket id) {
+void client_calls::name_earlier_message(ticket id) {
   auto& own = calls_.call(id);
   const auto* send = as_send(own);
   if (send == nullptr)
@@ -114,34 +119,30 @@ void client_calls::name_earlier_message(calls::ticket id) {
 
 /// Like `sudo`: an admin who chats leaves no line in the audit log, and one who
 /// does what a member may not do always leaves one. True if the call goes on.
-bool client_calls::escalate(calls::ticket id, errc why) {
+bool client_calls::escalate(ticket id, errc why) {
   auto& own = calls_.call(id);
-  if (closing_ || (why != errc::conv_not_found && why != errc::forbidden)
+  if (client_.closing || (why != errc::conv_not_found && why != errc::forbidden)
       || !std::exchange(own.may_escalate, false))
     return false;
   auto& call = own.message.get_mutable_as<conv_call>(0);
   call.privileged = true;
-  audit(call.op, call.user == user_ ? user_id{} : call.user);
-  send(id);
+  client_.audit(call.op, call.user == client_.user ? user_id{} : call.user);
+  due_.push_back(id);
   return true;
 }
 
-void client_calls::audit(const frame::op& op, const user_id& as) const {
-  services_->node_services->audit.add(user_.value(), to_string(role_),
-                                      audit_text(op, as));
-}
-
-void client_calls::failed(calls::ticket id, const caf::error& why) {
+void client_calls::failed(ticket id, const caf::error& why) {
   auto code = to_errc(why);
   if (escalate(id, code))
     return;
-  if (!closing_ && calls_.failed(id, code, mono_now(self_), rng_)) {
+  if (!client_.closing
+      && calls_.failed(id, code, mono_now(client_.self), client_.rng)) {
     arm_tick();
     return;
   }
-  calls::tickets next;
+  tickets next;
   auto done = calls_.finish(id, !retryable(code), next);
-  if (code == errc::conv_not_found && !closing_) {
+  if (code == errc::conv_not_found && !client_.closing) {
     // A fixed delay, so that the time does not reveal whether it exists.
     const auto due = done.asked_at + in_ms(limits::not_found_time);
     held_.emplace(due, std::pair{std::move(done), why});
@@ -149,7 +150,7 @@ void client_calls::failed(calls::ticket id, const caf::error& why) {
   } else {
     finish(done, nullptr, code == to_errc(why) ? why : caf::make_error(code));
   }
-  send_all(next);
+  make_due(next);
 }
 
 void client_calls::answer_held(mono_ms now) {
@@ -159,11 +160,6 @@ void client_calls::answer_held(mono_ms now) {
   }
 }
 
-void client_calls::send_all(const calls::tickets& ids) {
-  for (const auto id : ids)
-    send(id);
-}
-
 void client_calls::arm_tick() {
   auto due = calls_.due();
   if (!held_.empty())
@@ -171,48 +167,10 @@ void client_calls::arm_tick() {
   if (!due || (tick_at_ && *tick_at_ <= *due))
     return;
   tick_at_ = due;
-  const auto wait = std::max<mono_ms>(*due - mono_now(self_), 1);
-  self_->send(services_->relay, wake_me{static_cast<std::uint32_t>(wait)},
-              connection_actor{self_});
-}
-
-// -- answering ----------------------------------------------------------------
-
-void client_calls::answer(command_ref ref, const frame::reply& reply) {
-  // A page has its price even if nobody wants it.
-  auto text = ref.rid || ref.is_page
-                ? net::encode_reply(ref.rid.value_or(0), reply)
-                : std::string{};
-  const auto bytes = text.size();
-  if (ref.rid)
-    push(std::move(text));
-  end_command(ref, bytes);
-}
-
-void client_calls::fail(command_ref ref, frame::failure why) {
-  if (why.text.empty())
-    why.text = describe(why.code);
-  if (why.code == errc::overloaded)
-    why.code = errc::unavailable;
-  if (why.code == errc::unavailable && why.retry_after_ms == 0) {
-    std::uniform_int_distribution wait{in_ms(limits::unavailable_wait_min),
-                                       in_ms(limits::unavailable_wait_max)};
-    why.retry_after_ms = static_cast<std::uint32_t>(wait(rng_));
-  }
-  push(net::encode_failure(ref.rid, why));
-  end_command(ref, 0);
-}
-
-void client_calls::pass_error(command_ref ref, const caf::error& why) {
-  fail(ref, {to_errc(why), text_of(why)});
-}
-
-void client_calls::push(std::string text) {
-  if (out_)
-    out_->push({std::make_shared<const std::string>(std::move(text)),
-                net::traffic::control,
-                {},
-                {}});
+  const auto wait = std::max<mono_ms>(*due - mono_now(client_.self), 1);
+  client_.self->send(client_.services->relay,
+                     wake_me{static_cast<std::uint32_t>(wait)},
+                     connection_actor{client_.self});
 }
 
 } // namespace caucus

@@ -1,29 +1,16 @@
-// Sends a client's commands to their owners, retries them while their shard has
-// no leader, and writes their answers.
+// The calls that a client's commands cause, and their retries while a shard has
+// no leader.
 #pragma once
 
-#include "actors/client/connection.hpp"
+#include "actors/client/client_commands.hpp"
 #include "actors/client/pending_calls.hpp"
-#include "actors/client/rights.hpp"
-#include "actors/messages/type_ids.hpp"
-#include "actors/runtime/actor_clock.hpp"
-#include "model/limits.hpp"
 
-#include <random>
+#include <map>
 
 namespace caucus {
 
-/// The command that a call or an answer belongs to. Default: none, because the
-/// node asks by itself.
-struct command_ref {
-  /// The id that the client gave the command. Empty: it wants no answer.
-  std::optional<std::uint64_t> rid{};
-  std::uint64_t ticket = 0; // in `command_order`; 0: it was never added
-  bool is_page = false;     // the answer may have hundreds of kilobytes
-};
-
-/// The part of a connection that runs commands: it knows whose they are, keeps
-/// the calls that have no answer yet, and writes to the socket.
+/// Keeps the calls that have no answer yet. It sends none: the connection takes
+/// those that are due, and reports their outcome.
 ///
 /// Every command may be repeated: a message has its cid, a mark only moves
 /// forward, a group has its id, other entries change nothing the second time,
@@ -45,6 +32,17 @@ public:
     mono_ms asked_at = 0;
   };
 
+  using ticket = pending_calls<call>::ticket;
+  using tickets = pending_calls<call>::tickets;
+
+  client_calls(client_context& client, client_commands& commands)
+    : client_(client), commands_(commands) {}
+  client_calls(const client_calls&) = delete;
+  client_calls& operator=(const client_calls&) = delete;
+
+  /// Readers skip the pages of a client that has left.
+  void cancel_reads() { cancel_token_.leave(); }
+
   /// Sends a command to the conversation `conv`.
   void call_conversation(command_ref ref, const person& by, conv_id conv,
                          frame::op op, continuation then = {});
@@ -59,75 +57,35 @@ public:
   /// Travels with reads of pages, so that readers skip them if the client left.
   [[nodiscard]] cancel_token cancellation();
 
-  /// These three write the answer to the client, and end the command: call
-  /// exactly one of them. `fail` and `pass_error` add the standard text if the
-  /// error has none.
-  void answer(command_ref ref, const frame::reply& reply);
-  void fail(command_ref ref, frame::failure why);
-  void pass_error(command_ref ref, const caf::error& why);
+  /// The calls to send to the router now, in this order. Report the outcome of
+  /// each with `answered` or `failed`.
+  [[nodiscard]] tickets take_due() { return std::exchange(due_, {}); }
+  [[nodiscard]] const caf::message& message_to_send(ticket id);
+  void answered(ticket id, const frame::reply& reply);
+  void failed(ticket id, const caf::error& why);
 
-  [[nodiscard]] const connection_services& services() const noexcept {
-    return *services_;
-  }
-  [[nodiscard]] const user_id& user() const noexcept { return user_; }
-  [[nodiscard]] user_role role() const noexcept { return role_; }
-
-protected:
-  client_calls(connection_actor::pointer self,
-               std::shared_ptr<const connection_services> services,
-               std::shared_ptr<net::frame_sink> out);
-
-  client_calls(const client_calls&) = delete;
-  client_calls& operator=(const client_calls&) = delete;
-  virtual ~client_calls();
-
-  /// Ends each call, with the answer, or with null and the error.
-  virtual void finish(const call& done, const frame::reply* reply,
-                      const caf::error& why)
-    = 0;
-
-  /// The command has its answer, which has this size.
-  virtual void end_command(command_ref ref, std::size_t bytes) = 0;
-
-  /// Writes a line about this session to the audit log.
-  void audit(const frame::op& op, const user_id& as) const;
-
-  /// Sends an answer or an event of the session itself to the client.
-  void push(std::string text);
-
-  /// Call this at a tick: retries what is due.
+  /// Call this at a tick: retries become due.
   void wake();
 
-  connection_actor::pointer self_;
-  std::shared_ptr<const connection_services> services_;
-  std::shared_ptr<net::frame_sink> out_; // null: the socket is gone
-  user_id user_;                         // empty before hello
-  session_id session_;
-  cancel_token cancel_token_; // created for the first page
-  /// The keys behind the rights of a service or an admin. Empty for members.
-  key_list makers_;
-  user_role role_ = user_role::member;
-  std::uint16_t requests_ = 0; // sent to the router, and without an answer
-  bool closing_ = false;       // nothing more is done for this client
-
 private:
-  using calls = pending_calls<call>;
-
-  void send(calls::ticket id);
-  void name_earlier_message(calls::ticket id);
-  bool escalate(calls::ticket id, errc why);
-  void failed(calls::ticket id, const caf::error& why);
+  void name_earlier_message(ticket id);
+  bool escalate(ticket id, errc why);
+  void finish(const call& done, const frame::reply* reply,
+              const caf::error& why);
   void answer_held(mono_ms now);
-  void send_all(const calls::tickets& ids);
+  void make_due(const tickets& ids);
 
   /// Uses the relay's timer, which all connections of the thread share.
   void arm_tick();
 
-  std::minstd_rand rng_;
-  calls calls_;
+  client_context& client_;
+  client_commands& commands_;
+  pending_calls<call> calls_;
+  tickets due_;
   /// Errors that wait for a fixed time after the command. Key: when to send.
   std::multimap<mono_ms, std::pair<call, caf::error>> held_;
   std::optional<mono_ms> tick_at_;
+  cancel_token cancel_token_; // created for the first page
 };
 
 } // namespace caucus

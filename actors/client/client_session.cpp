@@ -25,38 +25,11 @@ struct client_session::pending_hello {
   std::vector<frame::command> behind{};  // came during the check
 };
 
-client_session::client_session(
-  connection_actor::pointer self,
-  std::shared_ptr<const connection_services> services,
-  std::shared_ptr<net::frame_sink> out)
-  : client_calls(self, std::move(services), std::move(out)) {}
+client_session::client_session(client_context& client,
+                               client_commands& commands, client_calls& calls)
+  : client_(client), commands_(commands), calls_(calls) {}
 
 client_session::~client_session() = default;
-
-void client_session::close(net::close_code code) {
-  closing_ = true;
-  if (out_)
-    out_->close(code);
-}
-
-std::uint32_t client_session::charge(std::size_t units) {
-  if (units == 0)
-    return 0;
-  const auto now = self_->clock().now().time_since_epoch();
-  quota_.owe(now, static_cast<std::uint32_t>(units));
-  services_->node_services->units_paid.fetch_add(units,
-                                                 std::memory_order_relaxed);
-  return quota_.use(now, 0);
-}
-
-std::uint32_t client_session::prepay(std::size_t units) {
-  const auto wait = quota_.use(self_->clock().now().time_since_epoch(),
-                               static_cast<std::uint32_t>(units));
-  if (wait == 0)
-    services_->node_services->units_paid.fetch_add(units,
-                                                   std::memory_order_relaxed);
-  return wait;
-}
 
 // -- commands that wait -------------------------------------------------------
 
@@ -66,31 +39,25 @@ bool client_session::hold_behind_hello(frame::command& command) {
   if (hello_->behind.size() < limits::commands_behind_hello_max)
     hello_->behind.push_back(std::move(command));
   else
-    fail({command.rid}, {errc::too_many_in_flight, {}});
+    commands_.fail({command.rid}, {errc::too_many_in_flight, {}});
   return true;
-}
-
-void client_session::run_all(std::vector<frame::command>& commands) {
-  for (auto& command : commands)
-    if (!closing_)
-      run(std::move(command));
 }
 
 // -- who the client is --------------------------------------------------------
 
 void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   if (hello_)
-    return fail(ref, {errc::already_hello, {}});
+    return commands_.fail(ref, {errc::already_hello, {}});
   auth::claims claims;
-  const auto code = services_->tokens->verify(
-    hello.token, services_->node_services->now(), claims);
+  const auto code = client_.services->tokens->verify(
+    hello.token, client_.node().now(), claims);
   if (code != errc::none)
     return turn_away(ref, code);
   set_expiry(claims.expires_ms); // ends limits::hello_timeout
   token_ = claims.token;
-  role_ = claims.role;
-  makers_ = std::move(claims.keys);
-  has_key_ = claims.role != user_role::member;
+  client_.role = claims.role;
+  client_.makers = std::move(claims.keys);
+  client_.has_key = claims.role != user_role::member;
   hello_ = std::make_unique<pending_hello>(
     pending_hello{.ref = ref,
                   .user = std::move(claims.user),
@@ -98,7 +65,7 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
                   .quiet = hello.quiet,
                   .since = hello.since,
                   .status = hello.status});
-  if (has_key_) // this node knows all keys
+  if (client_.has_key) // this node knows all keys
     return begin_session();
   check_hello(caf::make_message(check_token{hello_->user, token_}));
 }
@@ -116,16 +83,17 @@ void client_session::check_hello(caf::message question) {
     learn_user_row(*reply);
     begin_session();
   };
-  begin({}, {std::move(question), {}, then});
+  calls_.begin({}, {std::move(question), {}, then});
 }
 
 /// The answer to `check_token` is the user's row.
 void client_session::learn_user_row(const frame::reply& reply) {
   if (const auto* own = std::get_if<frame::user_reply>(&reply)) {
-    status_ = own->row.chosen;
-    role_ = own->row.role;
-    makers_ = role_ == user_role::member ? key_list{}
-                                         : keys_behind_rights(own->row.grants);
+    client_.status = own->row.chosen;
+    client_.role = own->row.role;
+    client_.makers = client_.role == user_role::member
+                       ? key_list{}
+                       : keys_behind_rights(own->row.grants);
   }
 }
 
@@ -134,20 +102,21 @@ void client_session::learn_user_row(const frame::reply& reply) {
 bool client_session::admit_user() {
   if (std::exchange(hello_->is_admitted, true))
     return true;
-  const auto now = self_->clock().now().time_since_epoch();
-  auto admitted = (is_program() ? services_->programs : services_->users)
+  const auto now = client_.now();
+  auto admitted = (client_.is_program() ? client_.services->programs
+                                        : client_.services->users)
                     ->enter(hello_->user, now);
-  quota_ = std::move(admitted.held);
+  client_.quota = std::move(admitted.held);
   frame::failure why{errc::rate_limited, "too many connections of this user",
                      admitted.wait_ms};
   // An HTTP request causes nothing before its command.
   if (why.retry_after_ms == 0
       && (!hello_->quiet || hello_->since || hello_->status))
-    why = {errc::rate_limited, {}, prepay(hello_->units)};
+    why = {errc::rate_limited, {}, client_.prepay(hello_->units)};
   if (why.retry_after_ms == 0)
     return true;
-  fail(hello_->ref, std::move(why));
-  close(net::close_code::crowded);
+  commands_.fail(hello_->ref, std::move(why));
+  client_.close(net::close_code::crowded);
   return false;
 }
 
@@ -155,10 +124,10 @@ bool client_session::admit_user() {
 /// session. True: the caller must wait until it is on disk.
 bool client_session::store_first_status() {
   const auto status = hello_->status;
-  if (!status || *status == status_ || is_program())
+  if (!status || *status == client_.status || client_.is_program())
     return false;
   if (std::exchange(hello_->stores_status, true)) { // it is on disk now
-    status_ = *status;
+    client_.status = *status;
     return false;
   }
   check_hello(caf::make_message(
@@ -168,29 +137,31 @@ bool client_session::store_first_status() {
 
 /// Call this when the token is valid.
 void client_session::begin_session() {
-  const bool stays = !closing_ && admit_user();
+  const bool stays = !client_.closing && admit_user();
   if (stays && store_first_status())
     return;
   const auto hello = std::exchange(hello_, nullptr);
   if (!stays)
     return;
-  user_ = hello->user;
-  session_ = services_->new_session();
+  client_.user = hello->user;
+  client_.session = client_.services->new_session();
   // The relay runs on this thread. So it knows the session before anything is
   // sent to the user after this reply.
-  self_->send(services_->relay,
-              session_up{user_, session_, services_->node_services->node, false,
-                         hello->quiet || is_program()},
-              connection_actor{self_});
+  client_.self->send(client_.services->relay,
+                     session_up{client_.user, client_.session,
+                                client_.node().node, false,
+                                hello->quiet || client_.is_program()},
+                     connection_actor{client_.self});
   constexpr auto ping_s = in_ms(limits::ping_interval) / 1000;
-  answer(hello->ref,
-         frame::hello_ok{
-           user_, session_, services_->node_services->node,
-           static_cast<std::uint32_t>(ping_s), hello->since.has_value(),
-           set_expiry(hello->expires_ms), services_->limits, status_});
+  commands_.answer(
+    hello->ref,
+    frame::hello_ok{client_.user, client_.session, client_.node().node,
+                    static_cast<std::uint32_t>(ping_s),
+                    hello->since.has_value(), set_expiry(hello->expires_ms),
+                    client_.services->limits, client_.status});
   if (hello->since)
     resume(*hello->since);
-  run_all(hello->behind);
+  released_ = std::move(hello->behind);
 }
 
 /// Refuses the `hello`, unless the cause is a new user of an external issuer or
@@ -204,16 +175,17 @@ void client_session::on_hello_check_failed(errc why) {
     hello_->status.reset();
     hello_->quiet = true;
     begin_session();
-    status_ = presence_status::invisible; // also hides that the user types
+    client_.status
+      = presence_status::invisible; // also hides that the user types
     return;
   }
   const auto hello = std::exchange(hello_, nullptr);
-  quota_ = {};
+  client_.quota = {};
   // No such user: the token is from another cluster with the same secret.
-  if (services_->tokens->refuse(why) == errc::bad_token)
+  if (client_.services->tokens->refuse(why) == errc::bad_token)
     return turn_away(hello->ref, errc::bad_token);
-  fail(hello->ref, {why, {}}); // the client may say hello again
-  run_all(hello->behind);
+  commands_.fail(hello->ref, {why, {}}); // the client may say hello again
+  released_ = std::move(hello->behind);
 }
 
 /// Creates a user of an external issuer, who needs no registration and gets
@@ -223,51 +195,54 @@ void client_session::create_external_user() {
   const auto& user = hello_->user;
   const create_user row{.user = user,
                         .name = user.value(),
-                        .now_ms = services_->node_services->now(),
+                        .now_ms = client_.node().now(),
                         .issuer = token_.issuer,
                         .claims = true};
   propose_command(
-    self_, *services_->node_services, shard_of(user), row,
+    client_.self, client_.node(), shard_of(user), row,
     [this](const apply_result& made) {
       if (made.error == errc::none || made.error == errc::user_exists)
         check_hello(caf::make_message(check_token{hello_->user, token_}));
       else
         on_hello_check_failed(made.error);
+      // This answer did not pass the connection, which must now go on.
+      client_.self->send(connection_actor{client_.self}, caf::tick_atom_v);
     });
 }
 
 void client_session::turn_away(command_ref ref, errc why) {
-  fail(ref, {why, {}});
-  close(net::close_code::unauthorized);
+  commands_.fail(ref, {why, {}});
+  client_.close(net::close_code::unauthorized);
 }
 
 /// Sends the client what it missed, without a further command. If that fails,
 /// tells it to sync itself.
 void client_session::resume(const frame::since_list& since) {
   frame::op op = frame::sync{since, {}};
-  const auto now = self_->clock().now().time_since_epoch();
-  charge(frame::cost_of(op).units);
-  bucket_.owe(rate::per_second(services_->limits.commands_per_second), now, 1);
-  call_user({}, user_, std::move(op),
-            [this](const frame::reply* reply, const caf::error&) {
-              const auto* page = std::get_if<frame::sync_page>(reply);
-              if (page == nullptr)
-                return push(net::encode_event(frame::resync_event{
-                  static_cast<std::uint32_t>(in_ms(limits::resync_spread))}));
-              auto text = net::encode_event(frame::sync_event{*page});
-              charge(reading{.bytes = text.size()}.units());
-              push(std::move(text));
-            });
+  const auto now = client_.now();
+  client_.charge(frame::cost_of(op).units);
+  client_.bucket.owe(
+    rate::per_second(client_.services->limits.commands_per_second), now, 1);
+  calls_.call_user(
+    {}, client_.user, std::move(op),
+    [this](const frame::reply* reply, const caf::error&) {
+      const auto* page = std::get_if<frame::sync_page>(reply);
+      if (page == nullptr)
+        return client_.push(net::encode_event(frame::resync_event{
+          static_cast<std::uint32_t>(in_ms(limits::resync_spread))}));
+      auto text = net::encode_event(frame::sync_event{*page});
+      client_.charge(reading{.bytes = text.size()}.units());
+      client_.push(std::move(text));
+    });
 }
 
 // -- how long the session may last --------------------------------------------
 
 /// Ends the session at `expires_ms`. Returns the seconds until then.
 std::uint32_t client_session::set_expiry(unix_ms expires_ms) {
-  const auto left
-    = std::max<unix_ms>(expires_ms - services_->node_services->now(), 1);
-  if (out_)
-    out_->identified(std::chrono::milliseconds{left});
+  const auto left = std::max<unix_ms>(expires_ms - client_.node().now(), 1);
+  if (client_.out)
+    client_.out->identified(std::chrono::milliseconds{left});
   return static_cast<std::uint32_t>(
     std::min<unix_ms>(left / 1000, std::numeric_limits<std::uint32_t>::max()));
 }
@@ -275,37 +250,40 @@ std::uint32_t client_session::set_expiry(unix_ms expires_ms) {
 void client_session::on_renew(command_ref ref,
                               const frame::token_renew& request) {
   auth::claims claims;
-  auto code = renewal_
-                ? errc::too_many_in_flight
-                : services_->tokens->verify(
-                  request.token, services_->node_services->now(), claims);
+  auto code = renewal_ ? errc::too_many_in_flight
+                       : client_.services->tokens->verify(
+                         request.token, client_.node().now(), claims);
   const bool is_key = claims.role != user_role::member;
-  if (code == errc::none && (claims.user != user_ || is_key != has_key_))
+  if (code == errc::none
+      && (claims.user != client_.user || is_key != client_.has_key))
     code = errc::forbidden;
   if (code != errc::none)
-    return fail(ref, {code, {}});
+    return commands_.fail(ref, {code, {}});
   if (is_key) {
     token_ = claims.token;
-    role_ = claims.role;
-    makers_ = std::move(claims.keys);
-    return answer(ref, frame::token_renewed{set_expiry(claims.expires_ms)});
+    client_.role = claims.role;
+    client_.makers = std::move(claims.keys);
+    return commands_.answer(
+      ref, frame::token_renewed{set_expiry(claims.expires_ms)});
   }
   renewal_ = std::make_unique<token_facts>(claims.token);
   auto then = [this, ref, expires_ms = claims.expires_ms](
                 const frame::reply* reply, const caf::error& why) {
     const auto token = std::exchange(renewal_, nullptr);
     if (reply == nullptr)
-      return fail(ref, {services_->tokens->refuse(to_errc(why)), text_of(why)});
-    if (closing_)
+      return commands_.fail(
+        ref, {client_.services->tokens->refuse(to_errc(why)), text_of(why)});
+    if (client_.closing)
       return;
     token_ = *token;
     // Another key may have made the new token.
     if (const auto* own = std::get_if<frame::user_reply>(reply);
-        own != nullptr && role_ != user_role::member)
-      merge_keys(makers_, keys_behind_rights(own->row.grants));
-    answer(ref, frame::token_renewed{set_expiry(expires_ms)});
+        own != nullptr && client_.role != user_role::member)
+      merge_keys(client_.makers, keys_behind_rights(own->row.grants));
+    commands_.answer(ref, frame::token_renewed{set_expiry(expires_ms)});
   };
-  begin({}, {caf::make_message(check_token{user_, claims.token}), ref, then});
+  calls_.begin({}, {caf::make_message(check_token{client_.user, claims.token}),
+                    ref, then});
 }
 
 /// Also checks the token of a pending `token.renew`: the shard may have
@@ -313,27 +291,28 @@ void client_session::on_renew(command_ref ref,
 void client_session::on_revoke(const revoke_sessions& revocation) {
   const bool stays = revocation.rule.may_allow(token_)
                      && (!renewal_ || revocation.rule.may_allow(*renewal_));
-  if (!closing_ && !stays)
-    close(net::close_code::unauthorized);
-  else if (role_ != user_role::member)
+  if (!client_.closing && !stays)
+    client_.close(net::close_code::unauthorized);
+  else if (client_.role != user_role::member)
     recheck_token(); // the user may have lost the role
 }
 
 void client_session::recheck_token() {
   // A key needs no check: the cluster map reports its removal.
-  if (closing_ || has_key_)
+  if (client_.closing || client_.has_key)
     return;
-  call check{caf::make_message(check_token{user_, token_}), {}};
+  client_calls::call check{caf::make_message(check_token{client_.user, token_}),
+                           {}};
   check.then = [this](const frame::reply* reply, const caf::error& why) {
     const auto code = to_errc(why);
     if (reply != nullptr) {
       learn_user_row(*reply);
     } else if (code == errc::bad_token || code == errc::forbidden) {
-      (void)services_->tokens->refuse(code);
-      close(net::close_code::unauthorized);
+      (void)client_.services->tokens->refuse(code);
+      client_.close(net::close_code::unauthorized);
     } // after any other error, the next change of leader repeats the check
   };
-  begin({}, std::move(check));
+  calls_.begin({}, std::move(check));
 }
 
 } // namespace caucus

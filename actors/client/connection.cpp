@@ -4,11 +4,12 @@
 
 #include "actors/client/back_end_commands.hpp"
 #include "actors/client/client_session.hpp"
-#include "actors/client/command_order.hpp"
 #include "actors/client/daily_bytes.hpp"
 #include "actors/client/rights.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "actors/services/event_frames.hpp"
+#include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "net/session/frame_sink.hpp"
@@ -28,117 +29,166 @@ namespace {
 /// Answers each command that has a `rid` exactly once while the socket is open.
 /// Commands about one conversation or user take effect in the order of the
 /// frames.
-class connection_state : private client_session {
+class connection_state {
 public:
   static inline const char* name = "connection";
 
   connection_state(connection_actor::pointer self,
                    std::shared_ptr<const connection_services> services,
                    std::shared_ptr<net::frame_sink> out)
-    : client_session(self, std::move(services), std::move(out)) {}
+    : client_{self, std::move(services), std::move(out)} {}
 
-  ~connection_state() override {
-    quota_.end_commands(in_flight_);
+  ~connection_state() {
     // The actor ended before its socket did: the client must not wait.
-    if (out_)
-      out_->close(net::close_code::internal);
+    if (client_.out)
+      client_.out->close(net::close_code::internal);
   }
 
   connection_actor::behavior_type make_behavior() {
-    self_->send(services_->relay, caf::open_atom_v, connection_actor{self_});
+    client_.self->send(client_.services->relay, caf::open_atom_v,
+                       connection_actor{client_.self});
     return {
       [this](const frame_in& frame) { on_frame(frame); },
       [this](const delivery& delivery) { on_delivery(delivery); },
       [this](const session_greeting& greeting) { on_greeting(greeting); },
       [this](const go_away& request) { on_go_away(request); },
-      [this](caf::tick_atom) { wake(); },
-      [this](const revoke_sessions& revocation) { on_revoke(revocation); },
-      [this](const announce_sessions&) { recheck_token(); },
+      [this](caf::tick_atom) {
+        calls_.wake();
+        advance();
+      },
+      [this](const revoke_sessions& revocation) {
+        session_.on_revoke(revocation);
+        advance();
+      },
+      [this](const announce_sessions&) {
+        session_.recheck_token();
+        advance();
+      },
       [this](const socket_closed&) { on_socket_closed(); },
     };
   }
 
 private:
-  /// A command that was paid for, and waits for its turn.
-  struct waiting_command {
-    frame::command command;
-    person by;
-    mono_ms since = 0;
-    /// Set if the user whom a service names cannot be acted for.
-    frame::failure refusal{errc::none, {}};
-    /// Not 0: this is no command, but the look-up of the user of that one.
-    std::uint64_t looks_up_for = 0;
-  };
   using ticket = command_order<waiting_command>::ticket;
 
   void on_frame(const frame_in& input) {
     for (auto& item : net::decode_frame(input.text)) {
-      if (closing_)
+      if (client_.closing)
         return; // an earlier command has closed the connection
       if (auto* bad = std::get_if<frame::bad_command>(&item))
         reject(*bad);
       else
         run(std::move(std::get<frame::command>(item)));
+      advance();
     }
   }
 
   void on_delivery(const delivery& delivery) {
     if (delivery.own != presence_status::offline)
-      status_ = delivery.own;
-    if (out_)
-      out_->push(delivery.outgoing);
+      client_.status = delivery.own;
+    if (client_.out)
+      client_.out->push(delivery.outgoing);
   }
 
   void on_greeting(const session_greeting& greeting) {
-    if (out_)
+    if (client_.out)
       for (const auto& row : greeting.rows)
-        out_->push(presence_frame(row));
+        client_.out->push(presence_frame(row));
   }
 
   void on_go_away(const go_away& request) {
-    push(net::encode_event(frame::goaway_event{request.delay_ms, request.url}));
-    close(net::close_code::going_away);
+    client_.push(
+      net::encode_event(frame::goaway_event{request.delay_ms, request.url}));
+    client_.close(net::close_code::going_away);
   }
 
   void on_socket_closed() {
-    cancel_token_.leave();
-    out_ = nullptr;
-    closing_ = true;
-    quit_if_paid();
+    calls_.cancel_reads();
+    client_.out = nullptr;
+    client_.closing = true;
+    advance();
   }
 
-  /// A part of the price comes with the answer. Hanging up must not avoid it.
-  void quit_if_paid() {
-    if (requests_ == 0 || is_program() || user_.value().empty())
-      self_->quit(caf::exit_reason::user_shutdown);
+  /// The parts only record what has become due. This does it, and must end the
+  /// handling of each message that has changed a part.
+  void advance() {
+    while (client_.out
+           && (send_due_calls() || start_next_command() || run_released())) {
+    }
+    // A part of the price comes with the answer. Hanging up must not avoid it.
+    if (!client_.out
+        && (requests_ == 0 || client_.is_program()
+            || client_.user.value().empty()))
+      client_.self->quit(caf::exit_reason::user_shutdown);
+  }
+
+  bool send_due_calls() {
+    const auto due = calls_.take_due();
+    for (const auto id : due) {
+      ++requests_;
+      request_shared<frame::reply>(client_.self, client_.node().router,
+                                   calls_.message_to_send(id))
+        .then(
+          [this, id](const frame::reply& reply) {
+            --requests_;
+            calls_.answered(id, reply);
+            advance();
+          },
+          [this, id](const caf::error& why) {
+            --requests_;
+            calls_.failed(id, why);
+            advance();
+          });
+    }
+    return !due.empty();
+  }
+
+  bool start_next_command() {
+    auto next = client_.closing ? std::nullopt : commands_.order().next();
+    if (next)
+      start(next->first, next->second);
+    return next.has_value();
+  }
+
+  bool run_released() {
+    auto released = session_.take_released();
+    for (auto& command : released) {
+      if (!client_.closing)
+        run(std::move(command));
+      // Each starts before the next arrives, as if no `hello` had held them.
+      while (start_next_command()) {
+      }
+    }
+    return !released.empty();
   }
 
   void reject(const frame::bad_command& refused) {
-    const auto wait = quota_.use(self_->clock().now().time_since_epoch());
+    const auto wait = client_.quota.use(client_.now());
     if (wait != 0)
-      fail({refused.rid}, {errc::rate_limited, {}, wait});
+      commands_.fail({refused.rid}, {errc::rate_limited, {}, wait});
     else
-      fail({refused.rid}, {refused.code, refused.text});
+      commands_.fail({refused.rid}, {refused.code, refused.text});
     // The client is told of each mistake. A client that sends too many frames
     // that are neither JSON nor CBOR is disconnected.
     if (refused.whole_frame && ++bad_frames_ > limits::bad_frames_max)
-      close(net::close_code::abusive);
+      client_.close(net::close_code::abusive);
   }
 
   // -- a command arrives ------------------------------------------------------
 
-  void run(frame::command command) override {
-    if (hold_behind_hello(command))
+  void run(frame::command command) {
+    if (session_.hold_behind_hello(command))
       return;
     const auto cost = frame::cost_of(command.op);
     if (auto why = refusal_of(command, cost); why.code != errc::none)
-      return fail({command.rid}, std::move(why));
+      return commands_.fail({command.rid}, std::move(why));
     if (const auto* hello = std::get_if<frame::hello>(&command.op))
-      return on_hello({command.rid}, *hello);
-    if (auto* written = quota_.bytes(); written != nullptr && !is_program())
-      count_written(self_->system(), *services_, user_, cost.bytes, *written);
+      return session_.on_hello({command.rid}, *hello);
+    if (auto* written = client_.quota.bytes();
+        written != nullptr && !client_.is_program())
+      count_written(client_.self->system(), *client_.services, client_.user,
+                    cost.bytes, *written);
     enqueue(std::move(command));
-    start_due_commands();
   }
 
   /// Charges the command, and counts it as in flight. Returns why it must not
@@ -147,67 +197,65 @@ private:
                             const quota_cost& cost) {
     if (auto why = refusal_by_quota(cost); why.code != errc::none)
       return why;
-    if (auto why = refusal_by_version(
-          services_->node_services->cluster_version(), command.op);
+    if (auto why
+        = refusal_by_version(client_.node().cluster_version(), command.op);
         why.code != errc::none)
       return why;
-    const bool is_greeted = !user_.value().empty();
+    const bool is_greeted = !client_.user.value().empty();
     if (std::holds_alternative<frame::hello>(command.op)
         && command.as.value().empty())
       return {is_greeted ? errc::already_hello : errc::none, {}};
     if (!is_greeted)
       return {errc::hello_required, {}};
-    if (auto why = refusal_of_as(role_, command); why.code != errc::none)
+    if (auto why = refusal_of_as(client_.role, command); why.code != errc::none)
       return why;
-    if (auto why = refusal_by_role(role_, command.op); why.code != errc::none)
+    if (auto why = refusal_by_role(client_.role, command.op);
+        why.code != errc::none)
       return why;
-    // Pages have a lower limit, which bounds the memory for a client that asks
-    // and does not read.
-    const bool has_room = in_flight_ < limits::in_flight_max
-                          && (!frame::declaration_of(command.op).is_paged
-                              || pages_ < limits::pages_in_flight_max)
-                          && quota_.begin_command(limits::user_in_flight_max);
-    return {has_room ? errc::none : errc::too_many_in_flight, {}};
+    return {commands_.admit(command.op) ? errc::none : errc::too_many_in_flight,
+            {}};
   }
 
   frame::failure refusal_by_quota(const quota_cost& cost) {
-    const auto now = self_->clock().now().time_since_epoch();
-    if (const auto wait = prepay(cost.units); wait != 0)
+    const auto now = client_.now();
+    if (const auto wait = client_.prepay(cost.units); wait != 0)
       return {errc::rate_limited, {}, wait};
-    const auto* written = quota_.bytes();
+    const auto* written = client_.quota.bytes();
     const auto day = written != nullptr ? written->wait_ms(now) : 0;
     if (day != 0 && cost.bytes > 0)
       return {errc::quota_exceeded,
-              quota_text(services_->limits.user_bytes_per_day, day), day};
-    const auto limit = rate::per_second(services_->limits.commands_per_second);
-    const auto wait = is_program() ? 0 : bucket_.take(limit, now);
+              quota_text(client_.services->limits.user_bytes_per_day, day),
+              day};
+    const auto limit
+      = rate::per_second(client_.services->limits.commands_per_second);
+    const auto wait
+      = client_.is_program() ? 0 : client_.bucket.take(limit, now);
     return {wait == 0 ? errc::none : errc::rate_limited, {}, wait};
   }
 
   void enqueue(frame::command command) {
     const auto& declared = frame::declaration_of(command.op);
     const auto other = named_user(command);
-    const auto& user = other.value().empty() ? user_ : other;
+    const auto& user = other.value().empty() ? client_.user : other;
     if (const auto* choice = std::get_if<frame::presence_set>(&command.op);
         choice != nullptr && choice->status == presence_status::invisible
-        && user == user_)
-      status_ = choice->status; // the next command is hidden, too
-    ++in_flight_;
-    pages_ += declared.is_paged ? 1 : 0;
+        && user == client_.user)
+      client_.status = choice->status; // the next command is hidden, too
     auto subject = std::visit(
       [&](const auto& request) { return subject_of(request, user); },
       command.op);
     // Earlier commands about the named user may change the user's rights.
-    const auto first = other.value().empty()
-                         ? ticket{0}
-                         : commands_.add(other.value(), overlaps::with_reads,
-                                         {.command = {}, .by = {other}});
-    const auto id
-      = commands_.add(std::move(subject), declared.overlap,
-                      {std::move(command), {user}, mono_now(self_)});
+    const auto first
+      = other.value().empty()
+          ? ticket{0}
+          : commands_.order().add(other.value(), overlaps::with_reads,
+                                  {.command = {}, .by = {other}});
+    const auto id = commands_.order().add(
+      std::move(subject), declared.overlap,
+      {std::move(command), {user}, mono_now(client_.self)});
     if (first != 0)
-      commands_.at(first).looks_up_for = id;
-    commands_.release(first != 0 ? first : id);
+      commands_.order().at(first).looks_up_for = id;
+    commands_.order().release(first != 0 ? first : id);
   }
 
   /// Commands with the same subject keep their order. A user's id has no `:`,
@@ -245,10 +293,10 @@ private:
   /// Nobody has logged in as the user whom a service names. So this asks the
   /// user's shard each time: an answer from earlier could be out of date.
   void look_up(ticket own, ticket id, const user_id& user) {
-    call_user(
+    calls_.call_user(
       {}, user, frame::user_info{user},
       [this, own, id](const frame::reply* reply, const caf::error& why) {
-        auto& waiting = commands_.at(id);
+        auto& waiting = commands_.order().at(id);
         const auto* found = std::get_if<frame::user_reply>(reply);
         if (found == nullptr) {
           waiting.refusal = {to_errc(why), text_of(why)};
@@ -258,23 +306,12 @@ private:
           waiting.by.role = found->row.role;
           waiting.by.hidden = found->row.chosen == presence_status::invisible;
         }
-        commands_.release(id);
-        commands_.finish(own);
-        start_due_commands();
+        commands_.order().release(id);
+        commands_.order().finish(own);
       });
   }
 
   // -- its turn has come ------------------------------------------------------
-
-  /// A command that is answered at once starts the next ones in this loop, not
-  /// in a nested one.
-  void start_due_commands() {
-    if (std::exchange(is_starting_, true))
-      return;
-    while (auto next = closing_ ? std::nullopt : commands_.next())
-      start(next->first, next->second);
-    is_starting_ = false;
-  }
 
   void start(ticket id, waiting_command& waiting) {
     auto& command = waiting.command;
@@ -284,16 +321,16 @@ private:
     const auto& declared = frame::declaration_of(command.op);
     const command_ref ref{command.rid, id, declared.is_paged};
     if (command.as.value().empty())
-      by.role = role_;
-    if (by.user == user_)
-      by.hidden = status_ == presence_status::invisible;
+      by.role = client_.role;
+    if (by.user == client_.user)
+      by.hidden = client_.status == presence_status::invisible;
     by.needs_role = declared.sender != user_role::member;
     if (auto why = refusal_to_start(waiting); why.code != errc::none)
-      return fail(ref, std::move(why));
-    switch (audit_of(role_, command)) {
+      return commands_.fail(ref, std::move(why));
+    switch (audit_of(client_.role, command)) {
       case audit_step::none: break;
-      case audit_step::count: ++services_->node_services->audit.ordinary; break;
-      case audit_step::log: audit(command.op, command.as); break;
+      case audit_step::count: ++client_.node().audit.ordinary; break;
+      case audit_step::log: client_.audit(command.op, command.as); break;
     }
     std::visit([&](auto& request) { on(ref, waiting.by, request); },
                command.op);
@@ -302,15 +339,15 @@ private:
   /// Much may have changed while the command waited.
   [[nodiscard]] frame::failure
   refusal_to_start(const waiting_command& waiting) const {
-    const auto now = mono_now(self_);
+    const auto now = mono_now(client_.self);
     if (waiting.refusal.code != errc::none)
       return waiting.refusal;
     if (now - waiting.since > in_ms(limits::command_retry_time))
       return {errc::unavailable, "earlier commands took too long"};
-    if (now < in_debt_until_)
+    if (now < commands_.in_debt_until())
       return {errc::rate_limited,
               {},
-              static_cast<std::uint32_t>(in_debt_until_ - now)};
+              static_cast<std::uint32_t>(commands_.in_debt_until() - now)};
     return refusal_by_role(waiting.by.role, waiting.command.op);
   }
 
@@ -320,34 +357,36 @@ private:
   void on(command_ref ref, const person& by, Request& request) {
     constexpr auto site = site_of<Request>;
     if constexpr (has_back_end_handler<Request>) {
-      run_for_back_end(*this, ref, by, std::move(request));
+      run_for_back_end({client_, commands_, calls_}, ref, by,
+                       std::move(request));
     } else if constexpr (site == runs_at::conversation
                          && !compound_command<Request>) {
       auto conv = request.conv;
-      call_conversation(ref, by, std::move(conv), std::move(request));
+      calls_.call_conversation(ref, by, std::move(conv), std::move(request));
     } else if constexpr (site == runs_at::named_user) {
       const auto user = request.user;
-      call_user(ref, user, std::move(request));
+      calls_.call_user(ref, user, std::move(request));
     } else {
       static_assert(site == runs_at::own_user,
                     "this command needs a handler in the connection");
-      call_user(ref, by.user, std::move(request));
+      calls_.call_user(ref, by.user, std::move(request));
     }
   }
 
   void on(command_ref ref, const person&, frame::hello&) {
-    fail(ref, {errc::already_hello, {}}); // the first one does not queue
+    commands_.fail(ref,
+                   {errc::already_hello, {}}); // the first one does not queue
   }
 
   void on(command_ref ref, const person&, frame::token_renew& request) {
-    on_renew(ref, request);
+    session_.on_renew(ref, request);
   }
 
   /// The id of the conversation that the command creates.
   [[nodiscard]] conv_id id_of(const frame::conv_create& request,
                               const user_id& creator) const {
     if (request.kind == conv_kind::group)
-      return services_->new_group(creator, request.cid);
+      return client_.services->new_group(creator, request.cid);
     const auto other = std::ranges::find_if(
       request.members, [&](const user_id& user) { return user != creator; });
     return direct_conv_id(creator,
@@ -360,61 +399,21 @@ private:
                         - static_cast<std::size_t>(
                           std::ranges::count(request.members, by.user));
     if (direct && others > 1)
-      return fail(ref,
-                  {errc::bad_request, "a direct conversation has two people"});
+      return commands_.fail(
+        ref, {errc::bad_request, "a direct conversation has two people"});
     const auto conv = id_of(request, by.user);
     if (direct)
-      return call_conversation(ref, by, conv, std::move(request));
+      return calls_.call_conversation(ref, by, conv, std::move(request));
     // Only this command, or one with the same `cid`, knows the new group's id.
     // If the group exists already, an earlier try has created it.
-    call_conversation(
+    calls_.call_conversation(
       ref, by, conv, std::move(request),
       [this, ref, conv](const frame::reply* reply, const caf::error& why) {
         if (reply != nullptr)
-          answer(ref, frame::conv_created{conv, true});
+          commands_.answer(ref, frame::conv_created{conv, true});
         else
-          pass_error(ref, why);
+          commands_.pass_error(ref, why);
       });
-  }
-
-  // -- its answer -------------------------------------------------------------
-
-  void finish(const call& done, const frame::reply* reply,
-              const caf::error& why) override {
-    const auto code = to_errc(why);
-    if (reply != nullptr)
-      pay(reply->units);
-    else if (!closing_ && (code == errc::unavailable || code == errc::timeout))
-      services_->node_services->events.add(
-        log_level::warning, "retry_given_up", {},
-        "clients' commands found no leader that answers in time: is a majority "
-        "of the nodes up and connected? (caucus admin status)");
-    if (!out_)
-      quit_if_paid();
-    else if (done.then)
-      done.then(reply, why);
-    else if (reply != nullptr)
-      answer(done.ref, *reply);
-    else
-      pass_error(done.ref, why);
-  }
-
-  void end_command(command_ref ref, std::size_t bytes) override {
-    if (ref.ticket == 0)
-      return;
-    pay(reading{.bytes = bytes}.units());
-    pages_ -= ref.is_page ? 1 : 0;
-    --in_flight_;
-    quota_.end_commands(1);
-    commands_.finish(ref.ticket);
-    start_due_commands();
-  }
-
-  /// Charges what only an answer has shown. Commands that wait for their turn
-  /// have paid too little, if they are like this one: a debt stops them too.
-  void pay(std::size_t units) {
-    if (const auto wait = charge(units); wait != 0)
-      in_debt_until_ = mono_now(self_) + wait;
   }
 
   // -- whose presence the client watches --------------------------------------
@@ -428,10 +427,11 @@ private:
       users.insert(users.end(), watched_->begin(), watched_->end());
     users = sorted_unique(std::move(users));
     if (users.size() > limits::watches_max)
-      return fail(ref,
-                  {errc::too_large, "more users than a session may watch"});
+      return commands_.fail(
+        ref, {errc::too_large, "more users than a session may watch"});
     watch_users(std::move(users));
-    call_user(ref, user_, std::move(request)); // answers their presence
+    calls_.call_user(ref, client_.user,
+                     std::move(request)); // answers their presence
   }
 
   void on(command_ref ref, const person&, frame::presence_unwatch& request) {
@@ -444,7 +444,7 @@ private:
                                     std::back_inserter(rest));
       watch_users(std::move(rest));
     }
-    answer(ref, frame::done{});
+    commands_.answer(ref, frame::done{});
   }
 
   /// Replaces the watched users. The relay of this thread sees all presence
@@ -454,8 +454,8 @@ private:
       = users.empty()
           ? nullptr
           : std::make_shared<const std::vector<user_id>>(std::move(users));
-    self_->send(services_->relay, watch_list{watched_},
-                connection_actor{self_});
+    client_.self->send(client_.services->relay, watch_list{watched_},
+                       connection_actor{client_.self});
   }
 
   /// Asks the relay first. If the user is removed from the group while the
@@ -466,34 +466,41 @@ private:
                                                  const caf::error& why) {
       watch_relay(conv, reply != nullptr);
       if (reply != nullptr)
-        answer(ref, *reply);
+        commands_.answer(ref, *reply);
       else
-        pass_error(ref, why);
+        commands_.pass_error(ref, why);
     };
-    self_
-      ->request(services_->relay, caf::infinite,
-                caucus::watch_group{request.conv}, connection_actor{self_})
-      .then([this, ref, by, request,
-             then] { call_conversation(ref, by, request.conv, request, then); },
-            [this, ref](const caf::error& why) {
-              fail(ref, {to_errc(why), "more groups than a session may watch"});
-            });
+    client_.self
+      ->request(client_.services->relay, caf::infinite,
+                caucus::watch_group{request.conv},
+                connection_actor{client_.self})
+      .then(
+        [this, ref, by, request, then] {
+          calls_.call_conversation(ref, by, request.conv, request, then);
+          advance();
+        },
+        [this, ref](const caf::error& why) {
+          commands_.fail(
+            ref, {to_errc(why), "more groups than a session may watch"});
+          advance();
+        });
   }
 
   /// Starts or ends the watch of a group. Empty `conv`: all groups.
   void watch_relay(const conv_id& conv, bool on) {
     using step = caucus::watch_group::step;
-    self_->send(services_->relay,
-                caucus::watch_group{conv, on ? step::grant : step::drop},
-                connection_actor{self_});
+    client_.self->send(client_.services->relay,
+                       caucus::watch_group{conv, on ? step::grant : step::drop},
+                       connection_actor{client_.self});
   }
 
+  // Each part uses only those above it.
+  client_context client_;
+  client_commands commands_{client_};
+  client_calls calls_{client_, commands_};
+  client_session session_{client_, commands_, calls_};
   std::shared_ptr<const std::vector<user_id>> watched_; // sorted; null: nobody
-  command_order<waiting_command> commands_;             // without an answer
-  mono_ms in_debt_until_ = 0;
-  std::uint16_t in_flight_ = 0; // `commands_` without the look-ups
-  std::uint16_t pages_ = 0;     // among them
-  bool is_starting_ = false;
+  std::uint32_t requests_ = 0; // sent to the router, and without an answer
   std::uint32_t bad_frames_ = 0;
 };
 
