@@ -3,12 +3,12 @@
 
 #include "actors/client/connection.hpp"
 #include "actors/interfaces.hpp"
-#include "actors/link/held_port.hpp"
 #include "actors/link/remoting.hpp"
 #include "actors/push/push_stats.hpp"
 #include "actors/replica/disk_stats.hpp"
 #include "actors/runtime/pinned.hpp"
 #include "actors/runtime/supervisor.hpp"
+#include "actors/runtime/transport/held_port.hpp"
 #include "actors/services/services.hpp"
 #include "auth/issuer.hpp"
 #include "auth/key_registry.hpp"
@@ -116,8 +116,8 @@ private:
   /// Registers an actor that lives as long as the node. The log shows its name.
   template <class Handle>
   Handle keep(Handle handle) {
-    core_.push_back({caf::actor_cast<caf::strong_actor_ptr>(handle),
-                     caf::actor_cast<caf::local_actor*>(handle)->name()});
+    core_.push_back(
+      {caf::actor_cast<caf::strong_actor_ptr>(handle), name_of(handle)});
     return handle;
   }
 

@@ -6,6 +6,7 @@
 #include "actors/fanout/recent_revocations.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/mailbox.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
 
@@ -123,12 +124,12 @@ private:
         return found == by_user_.end() ? nullptr : &found->second;
       };
       for (const auto& conn : members_.of(broadcast.users, find))
-        enqueue_shared(conn, msg);
+        post_shared(self_, conn, msg);
     } else {
       for (const auto& user : *broadcast.users)
         if (user != broadcast.except)
           for (const auto& conn : sessions_of(user))
-            enqueue_shared(conn, msg);
+            post_shared(self_, conn, msg);
     }
     if (broadcast.leaves)
       end_watches(broadcast);
@@ -163,7 +164,7 @@ private:
   void on_greeting(const session_greeting& greeting) {
     for (const auto& conn : sessions_of(greeting.user))
       if (clients_.at(conn.id()).session == greeting.session)
-        enqueue_shared(conn, self_->current_mailbox_element()->payload);
+        post_shared(self_, conn, current_message(self_));
   }
 
   [[nodiscard]] const std::vector<connection_actor>&
@@ -171,12 +172,6 @@ private:
     static const std::vector<connection_actor> none;
     const auto i = by_user_.find(user);
     return i == by_user_.end() ? none : i->second;
-  }
-
-  void enqueue_shared(const connection_actor& conn,
-                      const caf::message& message) {
-    caf::actor_cast<caf::abstract_actor*>(conn)->enqueue(
-      nullptr, caf::make_message_id(), message, self_->context());
   }
 
   // -- a change of leaders ----------------------------------------------------
@@ -190,7 +185,7 @@ private:
       if (!client.quiet)
         self_->send(services_->router, session_up{client.user, client.session,
                                                   services_->node, true});
-      enqueue_shared(client.handle, caf::make_message(announcement));
+      post_shared(self_, client.handle, caf::make_message(announcement));
     }
     self_->send(
       services_->router,
@@ -220,8 +215,8 @@ private:
     for (const auto& [id, client] : clients_) {
       if (client.user.value().empty())
         continue;
-      enqueue_shared(client.handle, msg);
-      enqueue_shared(client.handle, check);
+      post_shared(self_, client.handle, msg);
+      post_shared(self_, client.handle, check);
     }
   }
 
@@ -239,7 +234,7 @@ private:
     while (!sleepers_.empty() && sleepers_.begin()->first <= now) {
       const auto sleeper = sleepers_.extract(sleepers_.begin());
       if (const auto i = clients_.find(sleeper.mapped()); i != clients_.end())
-        enqueue_shared(i->second.handle, msg);
+        post_shared(self_, i->second.handle, msg);
     }
     tell_batches(now);
     arm_tick();
@@ -330,7 +325,7 @@ private:
       const auto& user = clients_.at(conn.id()).user;
       // Users see their own status in another frame. Nobody gets a frame twice.
       if (user != about && !std::ranges::binary_search(*broadcast.users, user))
-        enqueue_shared(conn, msg);
+        post_shared(self_, conn, msg);
     }
   }
 
@@ -397,7 +392,7 @@ private:
                     net::encode_event(std::move(batch.event))),
                   net::traffic::message, std::move(conv), message_seq{}}});
       for (const auto id : batch.who)
-        enqueue_shared(clients_.at(id).handle, msg);
+        post_shared(self_, clients_.at(id).handle, msg);
     }
   }
 

@@ -10,6 +10,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/backoff.hpp"
 #include "actors/runtime/fresh_seed.hpp"
+#include "actors/runtime/mailbox.hpp"
 #include "cluster/version_rules.hpp"
 
 #include <caf/all.hpp>
@@ -23,14 +24,6 @@
 namespace caucus {
 
 namespace {
-
-/// Whether one of the signatures of a typed actor takes `message`.
-template <class... Results, class... Messages>
-bool matches_signature(const caf::message& message,
-                       caf::detail::type_list<Results(Messages)...>) noexcept {
-  return message.size() == 1
-         && ((message.type_at(0) == caf::type_id_v<Messages>) || ...);
-}
 
 /// A whole batch travels through a third node as one item of another batch.
 constexpr auto relayed_batch_bytes_max
@@ -53,14 +46,7 @@ public:
         down("the connection is gone");
     });
     // One handler serves all messages of link_actor: it sends them to the peer.
-    self_->set_default_handler(
-      [this](caf::scheduled_actor* self,
-             caf::message& message) -> caf::skippable_result {
-        if (!matches_signature(message, link_actor::signatures{}))
-          return caf::print_and_drop(self, message);
-        carry();
-        return caf::delegated<caf::message>{};
-      });
+    handle_all_of<link_actor>(self_, [this] { carry(); });
     self_->delayed_send(self_, limits::link_ping_interval, caf::tick_atom_v);
     if (is_dialer())
       self_->send(self_, caf::connect_atom_v);
@@ -108,8 +94,7 @@ public:
 
 private:
   struct requester {
-    caf::strong_actor_ptr who;
-    caf::message_id id;
+    open_request request;
     /// The shard of a client's command. Empty for other requests.
     std::optional<shard_id> shard{};
   };
@@ -129,20 +114,19 @@ private:
 
   void carry() {
     drop_outdated_peer();
-    auto& work = *self_->current_mailbox_element();
-    if (!work.mid.is_request())
-      return carry_post(work.payload);
-    if (const auto why = carry_request(work); why != errc::none)
-      refuse({work.sender, work.mid}, why);
-    work.mid.mark_as_answered();
+    const auto& message = current_message(self_);
+    const auto request = take_request(self_);
+    if (!request)
+      return carry_post(message);
+    if (const auto why = carry_request(*request, message); why != errc::none)
+      refuse({*request}, why);
   }
 
-  errc carry_request(caf::mailbox_element& work) {
+  errc carry_request(const open_request& request, const caf::message& message) {
     if (!session_ || requests_.full() || !session_->has_credit())
       return errc::unavailable;
-    const auto number
-      = requests_.add({work.sender, work.mid, shard_of_command(work.payload)});
-    const auto bytes = add_item(link_item_kind::request, number, work.payload);
+    const auto number = requests_.add({request, shard_of_command(message)});
+    const auto bytes = add_item(link_item_kind::request, number, message);
     if (bytes == 0) {
       (void)requests_.take(number);
       return writer_.refusal();
@@ -255,9 +239,7 @@ private:
   }
 
   void answer(const requester& to, caf::message message) {
-    if (to.who)
-      to.who->enqueue(self_->ctrl(), to.id.response_id(), std::move(message),
-                      self_->context());
+    to.request.answer(self_, std::move(message));
   }
 
   void refuse(const requester& to, errc why) {
@@ -348,12 +330,10 @@ private:
       return down("a list of members never came");
     const auto to = target_of(*deps_.services, message);
     if (to.one)
-      to.one->enqueue(nullptr, caf::make_message_id(), message,
-                      self_->context());
+      post_shared(self_, to.one, message);
     if (to.relays)
       for (const auto& relay : deps_.services->relays)
-        caf::actor_cast<caf::strong_actor_ptr>(relay)->enqueue(
-          nullptr, caf::make_message_id(), message, self_->context());
+        post_shared(self_, relay, message);
   }
 
   void hand_on_request(link_item& item) {
@@ -362,9 +342,8 @@ private:
     const auto to = target_of(*deps_.services, item.message);
     if (!to.one)
       return answer_error(item.number, errc::unavailable, "nobody is there");
-    to.one->enqueue(self_->ctrl(),
-                    caf::make_message_id((tag_ << number_bits) | item.number),
-                    std::move(item.message), self_->context());
+    request_numbered(self_, to.one, (tag_ << number_bits) | item.number,
+                     std::move(item.message));
   }
 
   void on_answer(const link_answer& answer) {
@@ -573,9 +552,7 @@ private:
   void send_to_peer(caf::message message) {
     if (via_)
       return send_via(*via_, message);
-    const auto peer = caf::actor_cast<caf::strong_actor_ptr>(remote_);
-    peer->enqueue(self_->ctrl(), caf::make_message_id(), std::move(message),
-                  self_->context());
+    send_shared(self_, remote_, std::move(message));
   }
 
   void send_via(node_id via, const caf::message& message) {
@@ -709,30 +686,17 @@ private:
   bool flush_due_ = false;
 };
 
-/// Turns answers to the peer's requests into normal messages before they are
-/// queued. CAF would search a list for the handler of each answer, which takes
-/// quadratic time with many requests.
-class link_impl : public link_core_actor::stateful_impl<link_state> {
-public:
-  using super = link_core_actor::stateful_impl<link_state>;
-  using super::enqueue;
-  using super::super;
+using link_base
+  = with_numbered_answers<link_core_actor::stateful_impl<link_state>,
+                          link_answer, link_state::is_from_peer>;
 
-  bool enqueue(caf::mailbox_element_ptr element,
-               caf::execution_unit* unit) override {
-    if (element->mid.is_response()) {
-      const auto number = element->mid.request_id().integer_value();
-      if (link_state::is_from_peer(number))
-        element = caf::make_mailbox_element(
-          std::move(element->sender), caf::make_message_id(), {},
-          caf::make_message(link_answer{number, std::move(element->payload)}));
-    }
-    return super::enqueue(std::move(element), unit);
-  }
+class link_impl : public link_base {
+public:
+  using link_base::link_base;
 
   void on_exit() override {
     state.end();
-    super::on_exit();
+    link_base::on_exit();
   }
 };
 

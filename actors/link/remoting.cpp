@@ -12,9 +12,9 @@
 // - connect(2) blocks, and a handshake has no time limit: `dial` limits both.
 #include "actors/link/remoting.hpp"
 
-#include "actors/link/middleman.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/blocking.hpp"
+#include "actors/runtime/transport/middleman.hpp"
 #include "net/admission/client_address.hpp"
 #include "net/discovery/probe.hpp"
 #include "support/host_port.hpp"
@@ -22,14 +22,9 @@
 #include <caf/io/all.hpp>
 
 #include <future>
-#include <latch>
 #include <memory>
 #include <set>
 #include <utility>
-
-#ifdef __SANITIZE_ADDRESS__
-extern "C" void __lsan_ignore_object(const void*);
-#endif
 
 namespace caucus {
 
@@ -64,19 +59,6 @@ struct dialer_state {
 
   caf::actor_system& system;
 };
-
-/// Waits until every scheduler worker has finished its current job, because it
-/// may still send to the broker, whose mailbox never closes. Gives each worker
-/// a job that blocks until all workers have one.
-void wait_for_workers(caf::actor_system& system) {
-  const auto workers = system.scheduler().num_workers();
-  const auto all_here
-    = std::make_shared<std::latch>(static_cast<std::ptrdiff_t>(workers));
-  for (std::size_t i = 0; i < workers; ++i)
-    system.spawn<caf::hidden>(
-      [all_here](caf::event_based_actor*) { all_here->arrive_and_wait(); });
-  all_here->wait();
-}
 
 } // namespace
 
@@ -139,24 +121,6 @@ void close_gate(caf::actor_system& system, const gate_actor& gate,
                 std::uint16_t port) {
   // All ports belong to CAF's one broker. An error means: closed already.
   (void)system.middleman().unpublish(gate, port);
-}
-
-void end_remoting(caf::actor_system& system) {
-  auto& middleman = system.middleman();
-  const auto broker = middleman.named_broker<caf::io::basp_broker>("BASP");
-#ifdef __SANITIZE_ADDRESS__
-  // CAF 0.18.7 never closes a broker's mailbox. Messages that arrive after the
-  // broker's end stay there, and leak if one of them refers to the broker.
-  __lsan_ignore_object(caf::actor_cast<caf::abstract_actor*>(broker));
-#endif
-  caf::scoped_actor self{system, true};
-  self->send_exit(broker, caf::exit_reason::kill);
-  self->wait_for(broker);
-  wait_for_workers(system);
-  // Closed sockets leave the I/O loop when a round ends: wait for the next one.
-  std::promise<void> round;
-  middleman.backend().post([&round] { round.set_value(); });
-  round.get_future().wait();
 }
 
 std::variant<gate_actor, dial_problem> dial(caf::actor_system& system,

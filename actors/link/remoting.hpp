@@ -3,7 +3,8 @@
 #pragma once
 
 #include "actors/link/interface.hpp"
-#include "actors/link/tls_context.hpp"
+#include "actors/runtime/transport/shutdown.hpp"
+#include "actors/runtime/transport/tls_context.hpp"
 #include "model/error.hpp"
 
 #include <caf/all.hpp>
@@ -44,10 +45,6 @@ open_gate(caf::actor_system& system, const gate_actor& gate,
 /// Stops accepting connections. Blocks for a moment.
 void close_gate(caf::actor_system& system, const gate_actor& gate,
                 std::uint16_t port);
-
-/// Closes all connections to other nodes. Call it when all our actors have
-/// ended, and before the actor system ends. Blocks for a moment.
-void end_remoting(caf::actor_system& system);
 
 /// Why a node could not be reached or did not accept us. `text` is for people.
 struct dial_problem {

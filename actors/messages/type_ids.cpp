@@ -1,6 +1,7 @@
 // Registers our message types and error codes with CAF.
 #include "actors/messages/type_ids.hpp"
 
+#include "actors/runtime/text_inspector.hpp"
 #include "support/bytes.hpp"
 #include "support/codec.hpp"
 
@@ -66,7 +67,7 @@ struct message_access {
   }
 
   /// For CAF's own log lines.
-  static bool apply(caf::detail::stringification_inspector& text, T&) {
+  static bool apply(text_inspector& text, T&) {
     return text.value(caf::type_name_v<T>);
   }
 

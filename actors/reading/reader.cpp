@@ -7,6 +7,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/runtime/fair_queue.hpp"
+#include "actors/runtime/mailbox.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>
@@ -212,7 +213,7 @@ private:
   caf::result<R> in_turn(const Query& query,
                          Found (*read)(storage::state_store&, const Query&)) {
     auto to = self_->make_response_promise<R>();
-    const auto asked = self_->current_mailbox_element()->payload; // shared
+    const auto asked = current_message(self_); // shared
     page job{[this, to, asked, read](errc why) mutable {
                const auto& query = asked.template get_as<Query>(0);
                if (why == errc::none && is_outdated(query))

@@ -18,6 +18,12 @@ using supervisor_actor = caf::typed_actor<
   // An actor that must not end, and its name for the log.
   caf::result<void>(caf::monitor_atom, caf::strong_actor_ptr, std::string)>;
 
+/// The name of an actor of this process, for the log.
+template <class Handle>
+[[nodiscard]] std::string name_of(const Handle& actor) {
+  return caf::actor_cast<caf::local_actor*>(actor)->name();
+}
+
 class supervisor_state {
 public:
   static inline const char* name = "supervisor";

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/messages/type_ids.hpp"
+#include "actors/runtime/mailbox.hpp"
 #include "actors/services/services.hpp"
 #include "model/log/command.hpp"
 
@@ -12,39 +13,6 @@
 namespace caucus {
 
 // -- to another actor ---------------------------------------------------------
-
-/// Sends `message` on to `dest`, which answers the original sender. If
-/// `message` is the argument of the current handler, both messages share one
-/// payload, while CAF's `delegate` would copy it. So a message's body passes
-/// the router and the shard without a copy.
-template <class Self, class Handle, class Message>
-auto forward(Self* self, const Handle& dest, const Message& message) ->
-  typename caf::response_type<typename Handle::signatures,
-                              Message>::delegated_type {
-  auto* work = self->current_mailbox_element();
-  if (!work->payload.template match_elements<Message>()
-      || &work->payload.template get_as<Message>(0) != &message)
-    return self->delegate(dest, message);
-  caf::actor_cast<caf::abstract_actor*>(dest)->enqueue(
-    caf::make_mailbox_element(std::move(work->sender), work->mid,
-                              std::move(work->stages), work->payload),
-    self->context());
-  work->mid.mark_as_answered();
-  return {};
-}
-
-/// Like `request`, but shares the payload of `message`, which the caller keeps
-/// for a retry. `R` is the type of the answer.
-template <class R, class Self, class Handle>
-auto request_shared(Self* self, const Handle& dest,
-                    const caf::message& message) {
-  const auto id = self->new_request_id(caf::message_priority::normal);
-  caf::actor_cast<caf::abstract_actor*>(dest)->enqueue(
-    caf::make_mailbox_element(self->ctrl(), id, {}, message), self->context());
-  using answer = caf::policy::single_response<caf::detail::type_list<R>>;
-  return caf::response_handle<Self, answer>{self, id.response_id(),
-                                            caf::disposable{}};
-}
 
 /// Handles the error of a request: passes its code and text on to `to`.
 template <class T>
@@ -106,10 +74,8 @@ void propose_command(Self* self, const node_services& services, shard_id shard,
 template <class Self>
 void send_to_relays(Self* self, const node_services& services,
                     const caf::message& message) { // one allocation for all
-  const auto give = [self, &message](const auto& whom) {
-    caf::actor_cast<caf::abstract_actor*>(whom)->enqueue(
-      nullptr, caf::make_message_id(), message, self->context());
-  };
+  const auto give
+    = [self, &message](const auto& whom) { post_shared(self, whom, message); };
   for (const auto& relay : services.relays)
     give(relay);
   services.links.each([&give](node_id, const auto& link) { give(link); });

@@ -88,6 +88,12 @@ OUTER = {"net", "storage", "auth", "push"}
 HEAVY = {"boost", "nlohmann", "rocksdb", "sodium", "sodium.h", "jwt.h",
          "openssl", "curl"}
 
+# What may change in any version of CAF. Only actors/runtime/ may use it.
+CAF_INTERNALS = re.compile(
+    r"caf::(detail|policy|io::network|io::basp)|caf/(detail|scheduler|io/network)"
+    r"|caf::(abstract_actor|local_actor|execution_unit|resumable)"
+    r"|mailbox_element|make_message_id|->enqueue\(")
+
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]')
 
 
@@ -158,6 +164,10 @@ def problems(root):
                 text = problem(root, path, target)
                 if text:
                     yield f"{path.relative_to(root)}:{number}: {text}"
+            if not path.is_relative_to(root / "actors/runtime"):
+                for found in CAF_INTERNALS.finditer(path.read_text()):
+                    yield (f"{path.relative_to(root)}: only actors/runtime/ may "
+                           f"use CAF's internals, such as {found.group()}")
 
 
 def main():

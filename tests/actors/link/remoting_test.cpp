@@ -1,6 +1,6 @@
 // Tests actors/link/remoting.hpp with strangers, who have no certificate of the
 // cluster. Uses real sockets and CAF's own threads.
-#include "actors/link/middleman.hpp"
+#include "actors/runtime/transport/middleman.hpp"
 #include "tests/fixtures/cluster/gate_node.hpp"
 #include "tests/fixtures/cluster/stranger.hpp"
 

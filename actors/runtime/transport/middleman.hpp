@@ -1,7 +1,7 @@
 // CAF's remoting with our own sockets, with TLS or without.
 #pragma once
 
-#include "actors/link/tls_context.hpp"
+#include "actors/runtime/transport/tls_context.hpp"
 
 #include <caf/actor_system_config.hpp>
 #include <caf/io/middleman_actor.hpp>

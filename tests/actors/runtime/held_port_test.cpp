@@ -1,5 +1,5 @@
 // Tests a node's cluster port before its gate opens. Uses real sockets.
-#include "actors/link/held_port.hpp"
+#include "actors/runtime/transport/held_port.hpp"
 #include "net/discovery/probe.hpp"
 #include "tests/fixtures/cluster/gate_node.hpp"
 

@@ -1,5 +1,5 @@
 // Reserves the cluster's port until the gate opens.
-#include "actors/link/held_port.hpp"
+#include "actors/runtime/transport/held_port.hpp"
 
 #include <caf/all.hpp>
 #include <caf/io/network/default_multiplexer.hpp>

@@ -7,10 +7,10 @@
 //   connections until there are no descriptors left.
 // - It keeps any number of silent connections for ever.
 // - It reads messages of up to 4 GiB.
-#include "actors/link/middleman.hpp"
+#include "actors/runtime/transport/middleman.hpp"
 
-#include "actors/link/pending_handshakes.hpp"
 #include "actors/runtime/blocking.hpp"
+#include "actors/runtime/transport/pending_handshakes.hpp"
 #include "model/limits.hpp"
 
 #include <caf/all.hpp>

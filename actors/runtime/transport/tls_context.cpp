@@ -1,5 +1,5 @@
 // Loads the certificates for TLS between nodes.
-#include "actors/link/tls_context.hpp"
+#include "actors/runtime/transport/tls_context.hpp"
 
 #include "net/socket/tls_keys.hpp"
 

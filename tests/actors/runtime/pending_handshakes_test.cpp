@@ -1,5 +1,5 @@
 // Tests the limit on sockets whose peer has not shown a certificate yet.
-#include "actors/link/pending_handshakes.hpp"
+#include "actors/runtime/transport/pending_handshakes.hpp"
 
 #include <doctest/doctest.h>
 #include <sys/socket.h>

@@ -1,5 +1,5 @@
-// Tests actors/link/tls_context.hpp: the node detects unusable files when it
-// starts, and its message names the file.
+// Tests actors/runtime/transport/tls_context.hpp: the node detects unusable
+// files when it starts, and its message names the file.
 #include "tests/fixtures/cluster/gate_node.hpp"
 
 #include <doctest/doctest.h>

@@ -1,0 +1,156 @@
+// Ways to send that CAF's public interface lacks. Most share a message's
+// payload where CAF would copy it. They depend on the internals of CAF 0.18.
+#pragma once
+
+#include <caf/all.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+namespace caucus {
+
+/// The message that `self` is handling. A copy of it shares the payload.
+template <class Self>
+[[nodiscard]] const caf::message& current_message(Self* self) {
+  return self->current_mailbox_element()->payload;
+}
+
+/// Sends `message` without a sender, and without checking its type.
+template <class Self, class Handle>
+void post_shared(Self* self, const Handle& dest, const caf::message& message) {
+  caf::actor_cast<caf::abstract_actor*>(dest)->enqueue(
+    nullptr, caf::make_message_id(), message, self->context());
+}
+
+/// Sends `message` from `self`, without checking its type.
+template <class Self, class Handle>
+void send_shared(Self* self, const Handle& dest, caf::message message) {
+  caf::actor_cast<caf::abstract_actor*>(dest)->enqueue(
+    self->ctrl(), caf::make_message_id(), std::move(message), self->context());
+}
+
+/// Sends `message` on to `dest`, which answers the original sender. If
+/// `message` is the argument of the current handler, both messages share one
+/// payload, while CAF's `delegate` would copy it. So a message's body passes
+/// the router and the shard without a copy.
+template <class Self, class Handle, class Message>
+auto forward(Self* self, const Handle& dest, const Message& message) ->
+  typename caf::response_type<typename Handle::signatures,
+                              Message>::delegated_type {
+  auto* work = self->current_mailbox_element();
+  if (!work->payload.template match_elements<Message>()
+      || &work->payload.template get_as<Message>(0) != &message)
+    return self->delegate(dest, message);
+  caf::actor_cast<caf::abstract_actor*>(dest)->enqueue(
+    caf::make_mailbox_element(std::move(work->sender), work->mid,
+                              std::move(work->stages), work->payload),
+    self->context());
+  work->mid.mark_as_answered();
+  return {};
+}
+
+/// Like `request`, but shares the payload of `message`, which the caller keeps
+/// for a retry. `R` is the type of the answer.
+template <class R, class Self, class Handle>
+auto request_shared(Self* self, const Handle& dest,
+                    const caf::message& message) {
+  const auto id = self->new_request_id(caf::message_priority::normal);
+  caf::actor_cast<caf::abstract_actor*>(dest)->enqueue(
+    caf::make_mailbox_element(self->ctrl(), id, {}, message), self->context());
+  using answer = caf::policy::single_response<caf::detail::type_list<R>>;
+  return caf::response_handle<Self, answer>{self, id.response_id(),
+                                            caf::disposable{}};
+}
+
+// -- for proxies, which pass on messages of any type
+// ---------------------------
+
+template <class Signatures>
+struct signature_list;
+
+template <template <class...> class List, class... Results, class... Messages>
+struct signature_list<List<Results(Messages)...>> {
+  static bool takes(const caf::message& message) noexcept {
+    return message.size() == 1
+           && ((message.type_at(0) == caf::type_id_v<Messages>) || ...);
+  }
+};
+
+/// Calls `handle()` for each message that `Handle` takes and that the behavior
+/// of `self` does not. It must answer requests itself: see `take_request`.
+template <class Handle, class Self, class Function>
+void handle_all_of(Self* self, Function handle) {
+  self->set_default_handler(
+    [handle](caf::scheduled_actor* actor,
+             caf::message& message) -> caf::skippable_result {
+      if (!signature_list<typename Handle::signatures>::takes(message))
+        return caf::print_and_drop(actor, message);
+      handle();
+      return caf::delegated<caf::message>{};
+    });
+}
+
+/// A request that waits for its answer. Unlike a promise, it allocates nothing.
+class open_request {
+public:
+  open_request(caf::strong_actor_ptr sender, caf::message_id id)
+    : sender_(std::move(sender)), id_(id) {}
+
+  template <class Self>
+  void answer(Self* self, caf::message message) const {
+    if (sender_)
+      sender_->enqueue(self->ctrl(), id_.response_id(), std::move(message),
+                       self->context());
+  }
+
+private:
+  caf::strong_actor_ptr sender_;
+  caf::message_id id_;
+};
+
+/// Takes over the answer to the current message. Empty: it is no request.
+template <class Self>
+[[nodiscard]] std::optional<open_request> take_request(Self* self) {
+  auto& work = *self->current_mailbox_element();
+  if (!work.mid.is_request())
+    return std::nullopt;
+  open_request request{work.sender, work.mid};
+  work.mid.mark_as_answered();
+  return request;
+}
+
+/// Sends a request whose answer comes as a normal message with this `number`.
+/// `self` must be a `with_numbered_answers`.
+template <class Self, class Handle>
+void request_numbered(Self* self, const Handle& dest, std::uint64_t number,
+                      caf::message message) {
+  caf::actor_cast<caf::abstract_actor*>(dest)->enqueue(
+    self->ctrl(), caf::make_message_id(number), std::move(message),
+    self->context());
+}
+
+/// An actor that gets the answers to `request_numbered` as `Answer{number,
+/// message}`. CAF would search a list for the handler of each answer, which
+/// takes quadratic time with many requests. `IsNumbered` tells these numbers
+/// from those of CAF's own requests.
+template <class Base, class Answer, bool (*IsNumbered)(std::uint64_t)>
+class with_numbered_answers : public Base {
+public:
+  using Base::Base;
+  using Base::enqueue;
+
+  bool enqueue(caf::mailbox_element_ptr element,
+               caf::execution_unit* unit) override {
+    if (element->mid.is_response()) {
+      const auto number = element->mid.request_id().integer_value();
+      if (IsNumbered(number))
+        element = caf::make_mailbox_element(
+          std::move(element->sender), caf::make_message_id(), {},
+          caf::make_message(Answer{number, std::move(element->payload)}));
+    }
+    return Base::enqueue(std::move(element), unit);
+  }
+};
+
+} // namespace caucus
