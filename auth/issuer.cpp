@@ -4,6 +4,7 @@
 
 #include "auth/jwt.hpp"
 #include "model/limits.hpp"
+#include "support/encoding.hpp"
 #include "support/file.hpp"
 #include "support/freed_by.hpp"
 #include "support/text.hpp"
@@ -22,7 +23,6 @@
 #include <iterator>
 #include <jwt.h>
 #include <optional>
-#include <sodium.h>
 #include <utility>
 
 namespace caucus::auth {
@@ -90,23 +90,6 @@ using pkey_ptr = std::unique_ptr<EVP_PKEY, freed_by<&EVP_PKEY_free>>;
 using bio_ptr = std::unique_ptr<BIO, freed_by<&BIO_free>>;
 using context_ptr = std::unique_ptr<EVP_PKEY_CTX, freed_by<&EVP_PKEY_CTX_free>>;
 
-/// Returns an empty string if the text is not base64.
-std::string from_base64(std::string_view text, int variant) {
-  std::string out(text.size(), '\0');
-  std::size_t size = 0;
-  if (sodium_base642bin(reinterpret_cast<unsigned char*>(out.data()),
-                        out.size(), text.data(), text.size(), " \r\n\t", &size,
-                        nullptr, variant)
-      != 0)
-    return {};
-  out.resize(size);
-  return out;
-}
-
-std::string from_base64url(std::string_view text) {
-  return from_base64(text, sodium_base64_VARIANT_URLSAFE_NO_PADDING);
-}
-
 /// The signature that this key verifies, or nothing if we cannot use the key.
 std::optional<signature_kind> kind_of(const EVP_PKEY* key) {
   char curve[32] = {};
@@ -157,8 +140,8 @@ pkey_ptr make_key(const char* type, OSSL_PARAM* parts) {
 }
 
 pkey_ptr rsa_key(const nlohmann::json& jwk) {
-  auto n = from_base64url(member(jwk, "n"));
-  auto e = from_base64url(member(jwk, "e"));
+  auto n = from_base64url(member(jwk, "n")).value_or("");
+  auto e = from_base64url(member(jwk, "e")).value_or("");
   const auto number = [](const char* name, std::string& bytes) {
     if constexpr (std::endian::native == std::endian::little)
       std::reverse(bytes.begin(), bytes.end());
@@ -173,8 +156,8 @@ pkey_ptr rsa_key(const nlohmann::json& jwk) {
 
 pkey_ptr ec_key(const nlohmann::json& jwk) {
   constexpr std::size_t coordinate_bytes = 32;
-  const auto x = from_base64url(member(jwk, "x"));
-  const auto y = from_base64url(member(jwk, "y"));
+  const auto x = from_base64url(member(jwk, "x")).value_or("");
+  const auto y = from_base64url(member(jwk, "y")).value_or("");
   if (member(jwk, "crv") != "P-256" || x.size() != coordinate_bytes
       || y.size() != coordinate_bytes)
     return nullptr;
@@ -205,7 +188,7 @@ std::optional<issuer_key> read_jwk(const nlohmann::json& jwk) {
     return key_of(ec_key(jwk).get(), std::move(id));
   if (type != "oct" || !fits("HS256"))
     return std::nullopt;
-  auto secret = from_base64url(member(jwk, "k"));
+  auto secret = from_base64url(member(jwk, "k")).value_or("");
   if (secret.size() < secret_bytes_min)
     return std::nullopt;
   return issuer_key{std::move(id), signature_kind::hs256, std::move(secret)};
@@ -242,8 +225,12 @@ std::string read_secret(std::string text, bool base64,
     return "is a key in PEM, not a secret";
   if (text.ends_with('\n'))
     text.pop_back();
-  if (base64)
-    text = from_base64(text, sodium_base64_VARIANT_ORIGINAL);
+  if (base64) { // tools break long lines
+    std::erase_if(text, [](char c) {
+      return c == '\n' || c == '\r' || c == ' ' || c == '\t';
+    });
+    text = from_base64(text).value_or("");
+  }
   if (text.size() < secret_bytes_min)
     return "is no secret of 32 bytes at least";
   keys.push_back({{}, signature_kind::hs256, std::move(text)});
