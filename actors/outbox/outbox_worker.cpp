@@ -108,7 +108,7 @@ private:
   }
 
   /// Deletes old events from the shard's feed, or turns the feed on or off as
-  /// the operator wants. After a failure it waits for the next interval.
+  /// the operator wants.
   ///
   /// The log's time decides how old an event is. So a node whose clock is days
   /// ahead does not delete events that back ends have not read.
@@ -129,9 +129,21 @@ private:
               || (!off && feed.begin > feed.bounds.begin))
             propose_command(self_, *services_, at.shard,
                             off ? command{stop_feed{}} : trim_feed{feed.begin},
-                            [](const apply_result&) {});
+                            [this, at](const apply_result& result) {
+                              if (retryable(result.error))
+                                retry_trim(at);
+                            });
         },
-        [](const caf::error&) {});
+        [this, at](const caf::error&) { retry_trim(at); });
+  }
+
+  /// A new leader's first try may come before the router knows of it.
+  void retry_trim(shard_epoch at) {
+    auto* work = find(at);
+    if (work == nullptr)
+      return;
+    work->trim_at = mono_now(self_) + in_ms(limits::feed_trim_retry);
+    self_->delayed_send(self_, limits::feed_trim_retry, caf::tick_atom_v);
   }
 
   /// Readers of the event feed wake up on frames for clients. For an event

@@ -31,6 +31,8 @@ inline constexpr int feed_days_default = 7;
 inline constexpr int feed_days_max = 365;
 /// How often each shard deletes expired events.
 inline constexpr std::chrono::hours feed_trim_interval{1};
+/// The wait after a failed try.
+inline constexpr std::chrono::seconds feed_trim_retry{2};
 
 // -- webhooks -----------------------------------------------------------------
 

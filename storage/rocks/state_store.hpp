@@ -109,7 +109,7 @@ public:
   /// Waiting outbox rows of a shard with row > `after`, in ascending order.
   std::vector<outbox_row> outbox(shard_id shard, std::uint64_t after,
                                  std::size_t limit);
-  /// Rows of a shard's event feed from the place `from` on, in order.
+  /// Rows of a shard's event feed from the position `from` on, in order.
   std::vector<feed_row> feed(shard_id shard, feed_position from,
                              std::size_t limit);
   feed_bounds bounds_of_feed(shard_id shard);

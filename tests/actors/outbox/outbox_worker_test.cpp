@@ -86,6 +86,17 @@ TEST_CASE_FIXTURE(fixture,
 }
 
 TEST_CASE_FIXTURE(fixture,
+                  "a feed is turned off soon after a try that failed") {
+  services->feed_ms = 0;
+  auto unreachable = replicas->extract(home);
+  lead(start_outbox_worker());
+  CHECK_FALSE(disk.db->state().bounds_of_feed(home).off);
+  replicas->insert(std::move(unreachable));
+  advance(limits::feed_trim_retry);
+  CHECK(disk.db->state().bounds_of_feed(home).off);
+}
+
+TEST_CASE_FIXTURE(fixture,
                   "new members are told of the group and its members") {
   auto outbox_worker = start_outbox_worker();
   lead(outbox_worker);
