@@ -38,7 +38,7 @@ using user_id = strong_id<std::string, struct user_tag>;
 /// `g:<random letters>` (group) or `a:<any name>` (group, named by a back end).
 /// At most `limits::conv_bytes_max` bytes.
 using conv_id = strong_id<std::string, struct conv_tag>;
-/// A message's place in its conversation: 1, 2, 3, ...; 0 means "none yet".
+/// A message's position in its conversation: 1, 2, 3, ...; 0 means "none yet".
 using message_seq = strong_id<std::uint64_t, struct seq_tag>;
 /// A Snowflake: 41 bits of ms since 2024-01-01 UTC, 10 of node, 12 of count.
 using message_id = strong_id<std::uint64_t, struct message_tag>;
@@ -57,7 +57,7 @@ using cluster_id = strong_id<std::uint64_t, struct cluster_tag>;
 using boot_id = strong_id<std::uint64_t, struct boot_tag>;
 /// A Raft term.
 using log_term = strong_id<std::uint64_t, struct term_tag>;
-/// A place in a shard's Raft log, from 1; 0 means "before the log".
+/// A position in a shard's Raft log, from 1; 0 means "before the log".
 using log_index = strong_id<std::uint64_t, struct index_tag>;
 
 /// The Raft group that stores the list of nodes, the placement of shards, and

@@ -175,8 +175,8 @@ void client_session::on_hello_check_failed(errc why) {
     hello_->status.reset();
     hello_->quiet = true;
     begin_session();
-    client_.status
-      = presence_status::invisible; // also hides that the user types
+    // This also hides that the user types.
+    client_.status = presence_status::invisible;
     return;
   }
   const auto hello = std::exchange(hello_, nullptr);

@@ -21,7 +21,7 @@ class command_order {
 public:
   using ticket = std::uint64_t; // never 0
 
-  /// Adds a command. It holds its place, but does not start before `release`.
+  /// Adds a command. It keeps its turn, but does not start before `release`.
   /// Without a subject it may overlap with all others that have none.
   ticket add(std::string subject, overlaps overlap, Command command) {
     if (subject.empty())

@@ -374,8 +374,8 @@ private:
   }
 
   void on(command_ref ref, const person&, frame::hello&) {
-    commands_.fail(ref,
-                   {errc::already_hello, {}}); // the first one does not queue
+    // The first `hello` does not queue.
+    commands_.fail(ref, {errc::already_hello, {}});
   }
 
   void on(command_ref ref, const person&, frame::token_renew& request) {

@@ -239,7 +239,7 @@ private:
         [this](const caf::error&) { self_->quit(); }); // no shard, so no calls
   }
 
-  /// For a frame that has a place in the conversation's log.
+  /// For a frame that has a `seq` in the conversation's log.
   [[nodiscard]] net::outgoing ordered(message_seq seq) const {
     return {{}, net::traffic::message, conv_, seq};
   }

@@ -40,9 +40,9 @@ struct conv_call {
 };
 
 /// A client's command about its own user. Routed by `user`. Ops: presence_set,
-/// presence_watch for users (answers their presence), contact_*,
-/// push_*, conv_list, sync. From a back end, about the user who
-/// is meant: user_put, user_info (both answer user_reply), user_token.
+/// presence_watch for users (answers their presence), contact_*, push_*,
+/// conv_list, sync. From a back end, about the user who is meant: user_put,
+/// user_info (both answer user_reply), user_token.
 struct user_call {
   user_id user;
   session_id session;

@@ -321,8 +321,7 @@ struct purge_report {
   std::vector<shard_id> missing{};
 };
 
-// -- controllers, rebalancers and operators
-// --------------------------------------
+// -- controllers, rebalancers and operators -----------------------------------
 
 /// One replica, as its node sees it.
 struct replica_brief {

@@ -47,8 +47,8 @@ struct disk_guard_deps {
 };
 
 /// Checks every limits::disk_look_interval whether the disk is fast enough and
-/// has room. Sets services::room, and tells the rebalancer when the node should
-/// stop leading and when it may lead again.
+/// has room. Sets node_services::room, and tells the rebalancer when the node
+/// should stop leading and when it may lead again.
 disk_guard_actor spawn_disk_guard(caf::actor_system& system,
                                   disk_guard_deps deps);
 

@@ -14,7 +14,7 @@ namespace caucus {
 /// serves nothing. Not thread safe.
 class leader_table {
 public:
-  /// Takes a node's change about itself. Returns true if it starts to serve the
+  /// Takes a node's report about itself. Returns true if it starts to serve the
   /// shard, even if not for the first time: it must be told all sessions.
   bool learn(const leader_change& change) {
     auto& row = rows_.at(change.shard.value());

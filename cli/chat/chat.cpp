@@ -2,9 +2,8 @@
 // and timers.
 //
 //   client.hpp      speaks the protocol, and keeps all conversations
-//   (registry.hpp) presenter.hpp   runs what the user types, and tells the view
-//   what happens view.hpp        draws: plain_view prints lines, screen/ fills
-//   the terminal
+//   presenter.hpp   runs what the user types, and tells the view what happens
+//   view.hpp        draws: plain_view prints lines, screen/ fills the terminal
 #include "cli/chat/presenter.hpp"
 #include "cli/chat/safe_text.hpp"
 #include "cli/chat/screen/screen_view.hpp"

@@ -192,7 +192,7 @@ private:
     ++total;
   }
 
-  /// The conversation's place in `rooms`. Adds it if it is new.
+  /// The conversation's index in `rooms`. Adds it if it is new.
   std::size_t find_room(old_room room) {
     const auto [position, is_new] = places_.emplace(room.name, rooms.size());
     if (is_new) {

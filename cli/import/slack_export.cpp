@@ -206,7 +206,7 @@ private:
         ++extras_left_out[reasons::topics];
   }
 
-  /// The conversation's place in `rooms`. Adds it if it is new.
+  /// The conversation's index in `rooms`. Adds it if it is new.
   std::size_t find_room(const std::string& name) {
     const auto [position, is_new] = places_.emplace(name, rooms.size());
     if (is_new) {

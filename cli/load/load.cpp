@@ -163,7 +163,7 @@ runner add_load(CLI::App& app) {
     load, "--scenario", into.workload, scenarios,
     "send: pairs talk; fanout: a few large groups; groups: many small groups; "
     "idle: sessions only answer pings; storm: all sessions reconnect at once; "
-    "history: sessions read pages at random places; mixed: an ordinary day");
+    "history: sessions read pages at random positions; mixed: an ordinary day");
   add_load_shape(load, into);
   load.add_flag("--marks", into.marks,
                 "Receivers confirm each message, as real clients do: one more "

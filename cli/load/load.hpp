@@ -19,7 +19,7 @@ enum class scenario : std::uint8_t {
   idle,
   /// All sessions are closed at once and reconnect, again and again.
   storm,
-  /// Sessions read pages at random places of a long conversation.
+  /// Sessions read pages at random positions of a long conversation.
   history,
   /// An ordinary day: pairs and groups send, type, read and scroll, at a rate.
   mixed,

@@ -297,8 +297,9 @@ private:
 };
 
 /// Sends requests for random sessions. In the scenario `history`, each answer
-/// starts the next request, for a page at a random place of the conversation.
-/// In `mixed`, requests have a fixed rate: marks, typing, pages and lists.
+/// starts the next request, for a page at a random position in the
+/// conversation. In `mixed`, requests have a fixed rate: marks, typing, pages
+/// and lists.
 class errands {
 public:
   /// `talking` has the ids of the conversations.

@@ -1166,7 +1166,7 @@ components:
       type: [object, "null"]
       additionalProperties: true
     Cursor:
-      description: "A place in the event feed. Events that come from there have it, others do not."
+      description: "A position in the event feed. Events that come from there have it, others do not."
       type: string
       minLength: 1
       maxLength: 2048
@@ -1176,7 +1176,7 @@ components:
       minLength: 1
       maxLength: 160
     Seq:
-      description: An entry's place in its conversation's log.
+      description: An entry's position in its conversation's log.
       type: integer
       minimum: 1
     Head:
@@ -1370,7 +1370,7 @@ components:
       propertyNames: { $ref: "#/components/schemas/Reaction" }
       additionalProperties: { $ref: "#/components/schemas/SomeUsers" }
     EntryMade:
-      description: The result of a command that takes a place in the conversation.
+      description: The result of a command that adds an entry to the conversation.
       type: object
       required: [conv, changed]
       properties:

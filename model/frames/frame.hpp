@@ -1,5 +1,5 @@
 // The client protocol (protocol.md) as structs: replies and events are here,
-// commands in frame_ops.hpp. `net/frame_codec` turns them into bytes and back.
+// commands in frame_ops.hpp. net/protocol/ turns them into bytes and back.
 #pragma once
 
 #include "model/frames/frame_ops.hpp"

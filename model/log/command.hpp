@@ -38,12 +38,11 @@ struct create_user {
 };
 
 /// Creates a user, or changes the fields that are set, in the user's shard.
-/// `fresh` is false if nothing changes. A
-/// user who becomes `disabled`, or gets another password or none, loses all
-/// tokens and devices. `conflict`: a person cannot become a `service`, nor a
-/// service a person; or the user has another `origin`. `forbidden`: the user
-/// belongs to a key, or has a token issuer and so no password.
-/// Result: `new_user_result`, if the user is new.
+/// `fresh` is false if nothing changes. A user who becomes `disabled`, or gets
+/// another password or none, loses all tokens and devices. `conflict`: a person
+/// cannot become a `service`, nor a service a person; or the user has another
+/// `origin`. `forbidden`: the user belongs to a key, or has a token issuer and
+/// so no password. Result: `new_user_result`, if the user is new.
 struct put_user {
   static constexpr unsigned wire_id = 28;
 
@@ -503,8 +502,7 @@ struct choose_status {
   unix_ms now_ms = 0;
 };
 
-// -- long jobs (model/log/job.hpp)
-// ------------------------------------------------
+// -- long jobs (model/log/job.hpp) --------------------------------------------
 
 /// Takes one step of the shard's oldest job. `fresh` is false if there is none.
 struct advance_job {

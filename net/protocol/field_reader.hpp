@@ -66,7 +66,7 @@ public:
 
   std::optional<std::uint64_t> number(std::string_view name, need how);
 
-  /// The place of an entry. `least` is 1 if the entry must exist.
+  /// The `seq` of an entry. `least` is 1 if the entry must exist.
   message_seq seq(std::string_view name, std::uint64_t least = 0);
   std::optional<message_seq> optional_seq(std::string_view name);
 

@@ -44,7 +44,7 @@ std::string text_of(const server_options& options,
 
 } // namespace
 
-/// An I/O thread: its I/O thread, and the objects that its HTTP sessions share.
+/// A running `io_thread`, and the objects that its HTTP sessions share.
 struct serving_thread {
   /// Call it on this thread.
   void serve(tcp_socket socket, connection_slot slot) {

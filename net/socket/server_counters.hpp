@@ -37,7 +37,7 @@ struct server_numbers {
   Number frames_out{};     // frames sent, counted before coalescing
   Number bytes_out{};      // bytes of their payload
   Number writes{};         // socket writes that carried these frames
-  Number degraded{}; // times an frame sink kept only heads for a slow reader
+  Number degraded{}; // times a write queue kept only heads for a slow reader
   Number dropped{};  // typing, marks and presence not sent to slow readers
 };
 

@@ -13,7 +13,7 @@ namespace {
 struct job_commands : state_machine {
   // -- the kinds of jobs -----------------------------------------------------
   // A step does a bounded amount of work, and adds it to `job.done`. It may
-  // keep its place in `work`. `is_first`: no older job is left.
+  // keep its position in `work`. `is_first`: no older job is left.
 
   void step(delete_entries_job& work, job_row& job, bool /*is_first*/) {
     const auto key_after = [&](std::uint64_t count) {

@@ -116,7 +116,7 @@ struct message_commands : state_machine {
             .content = entry_result{std::move(entry), std::move(changes)}};
   }
 
-  /// Messages of the past get new ids and places, but keep their times, which
+  /// Messages of the past get new ids and seqs, but keep their times, which
   /// must not move the log's clock. Nobody has to read them, so they are not
   /// counted, and there is nothing to push.
   apply_result on(const import_messages& command) {

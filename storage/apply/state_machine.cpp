@@ -75,7 +75,7 @@ apply_result state_machine::put_entry(const context& at, conv_entry entry,
 static_assert(limits::import_messages_max <= 1U << feed_event_bits
                 && limits::batch_commands_max
                      <= 1U << (feed_number_bits - feed_event_bits),
-              "two events of one entry would have the same place");
+              "two events of one entry would have the same position");
 
 void state_machine::note_event(feed_kind kind, const std::string& name,
                                message_seq seq, unix_ms at_ms) {

@@ -267,7 +267,7 @@ TEST_CASE_FIXTURE(with_readers, "a reader waits no longer than it wants") {
   CHECK(names(got).empty());
 }
 
-TEST_CASE_FIXTURE(with_readers, "news behind a filter wake a reader seldom") {
+TEST_CASE_FIXTURE(with_readers, "filtered events seldom wake a reader") {
   const auto got = wait({.types = {"message.pinned"}});
   fill.converse(tea, {ann, bob});
   announce(); // reads at once

@@ -28,7 +28,8 @@ struct fake_sender : push::sender {
   std::vector<std::pair<push::request, push::on_answer>> requests;
 };
 
-/// Ann and Bob talk, and Bob has a device. Outbox worker and pusher are real.
+/// Ann and Bob talk, and Bob has a device. The outbox worker and the pusher are
+/// real.
 struct pusher_fixture : replica_node {
   pusher_fixture() {
     for (const auto shard : {home, shard_of(ann), shard_of(bob)})

@@ -170,7 +170,7 @@ TEST_CASE_FIXTURE(fixture, "the receiver can ask for a longer wait") {
   CHECK(job.due() == now + 600'000);
 }
 
-TEST_CASE_FIXTURE(fixture, "a webhook without changes asks again soon") {
+TEST_CASE_FIXTURE(fixture, "a webhook without events asks again soon") {
   find({}, "c1");
   CHECK(job.status().caught_up_ms == wall);
   CHECK(job.next(now) == step::wait);

@@ -25,7 +25,7 @@ TEST_CASE("no leader is known at the start") {
   CHECK(table.served() == 0);
 }
 
-TEST_CASE("the higher term wins, whatever the order of the change") {
+TEST_CASE("the higher term wins, whatever the order of the reports") {
   leader_table table;
   CHECK(table.learn(change(5, a)));
   CHECK(table.learn(change(6, b)));
@@ -36,7 +36,7 @@ TEST_CASE("the higher term wins, whatever the order of the change") {
   CHECK(table.served() == 1);
 }
 
-TEST_CASE("repeated change changes nothing") {
+TEST_CASE("a repeated report changes nothing") {
   leader_table table;
   CHECK(table.learn(change(5, a)));
   CHECK(!table.learn(change(5, a)));

@@ -38,7 +38,7 @@ TEST_CASE(
   CHECK(floor.admit(five));
   floor.heard({five, log_index{4}});
   CHECK_FALSE(floor.admit(five));
-  floor.heard({five, log_index{2}}); // late news changes nothing
+  floor.heard({five, log_index{2}}); // a late report changes nothing
   CHECK_FALSE(floor.admit(five));
   floor.applied(five, log_index{4});
   CHECK(floor.admit(five));

@@ -1,6 +1,6 @@
 // docs/guides/embed.md exactly as printed there: its key, its back end, its event
 // feed and its webhook in JavaScript, and its page in Chromium.
-// tests/process/clients_test runs the Python files.
+// tests/process/clients/clients_test.mjs runs the Python files.
 //
 // CAUCUSD is the path of the program.
 

@@ -237,7 +237,7 @@ TEST_CASE("stopping the I/O thread closes the session as going_away") {
   CHECK(rig.gauge.open() == 0);
 }
 
-TEST_CASE("an frame sink without its session does nothing") {
+TEST_CASE("a frame sink without its session does nothing") {
   session_rig rig;
   rig.connect();
   auto out = rig.owner->out;

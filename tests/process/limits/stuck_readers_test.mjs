@@ -99,7 +99,8 @@ test("stuck clients use only a limited amount of memory", async () => {
   let most = was;
   let sent = 0;
   const text = "x".repeat(16000);
-  const degraded = async () => (await node.counters("outbox_degraded"))[0];
+  const degraded = async () =>
+    (await node.counters("write_queue_degraded"))[0];
   const already = await degraded();
   let all;
   // First, the kernel buffers data for each socket that nobody reads.

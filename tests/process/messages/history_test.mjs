@@ -1,4 +1,4 @@
-// Checks that lib/history.mjs finds every kind of fault. Needs no node.
+// Checks that lib/traffic/history.mjs finds every kind of fault. Needs no node.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { History, check, problems } from "../lib/traffic/history.mjs";

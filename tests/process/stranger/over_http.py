@@ -44,7 +44,7 @@ async def over_http(url):
     newest = await bob.good("GET", there, limit=1, linearizable="true", seen=120)
     assert newest["messages"][0]["body"] == {"text": "120"} and newest["more"], newest
 
-    # Sync: at once where there is news; held back where there is none.
+    # Sync: at once if there are changes; held back if there are none.
     page = await bob.good("GET", "/sync", wait_s=30)
     row, = page["conversations"]
     assert (row["conv"], row["head"], row["unread"]) == (conv, 120, 120), row

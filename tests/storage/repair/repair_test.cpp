@@ -126,7 +126,7 @@ struct damaged_node : test::folder {
 
   std::string told; // printed if the test fails
 
-  /// Counts the messages that are unchanged and at their old places.
+  /// Counts the messages that are unchanged and at their old positions.
   static std::size_t intact(const std::vector<conv_entry>& found) {
     std::size_t good = 0;
     for (std::size_t i = 0; i < found.size(); ++i) {
@@ -168,7 +168,7 @@ TEST_CASE_FIXTURE(damaged_node,
   repair_report report;
   const auto db = repaired(report);
   const auto found = messages(*db);
-  CHECK(found.size() == count); // lost messages keep their place
+  CHECK(found.size() == count); // lost messages keep their seq
   CHECK(intact(found) < count);
   // A block of RocksDB's logs has 32 KiB. At most three blocks are damaged.
   CHECK(intact(found) > count - 3 * 32 * 1024 / 500);
