@@ -437,8 +437,7 @@ void node::start_cluster() {
   };
   deps.fatal = die;
   deps.on_removed = [this] { leave(); };
-  deps.on_incompatible
-    = [this](const std::string& reason) { leave("incompatible", reason); };
+  deps.on_incompatible = std::bind_front(&node::leave, this, "incompatible");
   deps.keys = keys_;
   services_->controller = keep(spawn_controller(*system_, std::move(deps)));
   if (keeper_)

@@ -89,8 +89,7 @@ struct create_conversation {
   conv_kind kind = conv_kind::group;
   user_id creator{};
   std::string title{};
-  /// Sorted, without duplicates, with the creator. In older logs a direct
-  /// conversation starts with both members, who hear of it at once.
+  /// Sorted, without duplicates, with the creator. Direct: only the creator.
   std::vector<user_id> members{};
   unix_ms now_ms = 0;
   bool open = false;

@@ -29,7 +29,7 @@ bool well_formed_change(const std::vector<user_id>& users) {
 bool well_formed(const create_conversation& command) {
   const auto& members = command.members;
   if (command.kind == conv_kind::direct
-      && (members.size() > 2
+      && (members.size() != 1
           || peer_in(command.conv, command.creator).value().empty()))
     return false;
   if (!valid_conv_id(command.conv.value()))
@@ -61,7 +61,7 @@ struct conversation_commands : state_machine {
       return there->row.unannounced ? join_unannounced(command)
                                     : apply_result{};
     const bool unannounced
-      = command.kind == conv_kind::direct && command.members.size() == 1
+      = command.kind == conv_kind::direct
         && peer_in(command.conv, command.creator) != command.creator;
     const auto members = command.members.size() + (unannounced ? 1 : 0);
     const bool owned = command.kind == conv_kind::group && !command.privileged;

@@ -522,9 +522,8 @@ cluster_map state_store::cluster() {
     table_.stable(control_shard, [&](const data_keys& keys) {
       map.version = version(keys);
       map.cluster = cluster_id{number(setting_cluster_id)};
-      map.format
-        = {static_cast<version_number>(number(setting_cluster_version)),
-           static_cast<std::uint16_t>(number(setting_shards))};
+      map.format.version = version_number(number(setting_cluster_version));
+      map.format.shards = std::uint16_t(number(setting_shards));
       map.nodes = read_page<node_record>(
         handles_, keys.begin_of(data_table::node), {}, limits::node_count_max,
         [](const std::string&, node_record& found) {

@@ -33,7 +33,7 @@ const fieldsOf = (() => {
     .map(([body, name]) => [name, body]));
   const names = (code) => [
     ...[...code.matchAll(/\bin\.\w+\(\s*"(\w+)"/g)].map(([, name]) => name),
-    ...[...code.matchAll(/(read_\w+$|\w+(?=\(in\b))/g)]
+    ...[...code.matchAll(/(read_\w+$|\w+(?=\(in[,)]))/g)]
       .flatMap(([, name]) => names(bodies.get(name))),
   ];
   return new Map([...table.matchAll(/^ {2}\{"([a-z.]+)",( \w+|.*?\})\},$/gms)]

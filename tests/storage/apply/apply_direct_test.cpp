@@ -100,17 +100,12 @@ TEST_CASE_FIXTURE(of_two,
   CHECK(first.outbox_rows == 2);
 }
 
-TEST_CASE_FIXTURE(
-  of_two,
-  "a direct conversation of an older version has both members from the start") {
-  const auto made
-    = run(create_conversation{pair, conv_kind::direct, ann, "", {ann, bob}, 7});
-  CHECK(made.outbox_rows == 2);
-  CHECK_FALSE(conv().unannounced);
-  const auto first = say(bob, "c1");
-  CHECK(test::position_in(first).seq == message_seq{1});
-  CHECK(test::members_in(first).size() == 1);
-  CHECK(first.outbox_rows == 0);
+TEST_CASE_FIXTURE(of_two,
+                  "a direct conversation cannot begin with both people") {
+  CHECK(
+    run(create_conversation{pair, conv_kind::direct, ann, "", {ann, bob}, 7})
+      .error
+    == errc::bad_request);
 }
 
 TEST_CASE_FIXTURE(of_two, "a conversation with oneself adds nobody") {

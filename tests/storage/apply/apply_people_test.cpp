@@ -173,8 +173,7 @@ TEST_CASE_FIXTURE(club, "an update changes only the given fields") {
 TEST_CASE_FIXTURE(club, "the members of a direct conversation cannot change") {
   const auto direct = direct_conv_id(ann, bob);
   test::machine_fixture other{shard_of(direct)};
-  other.run(
-    create_conversation{direct, conv_kind::direct, ann, "", {ann, bob}, 7});
+  other.run(create_conversation{direct, conv_kind::direct, ann, "", {ann}, 7});
   CHECK(other.run(add_people{direct, ann, {cat}, next()}).error
         == errc::forbidden);
   CHECK(other.run(remove_people{direct, ann, {ann}, next()}).error
