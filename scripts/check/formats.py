@@ -22,7 +22,8 @@ FOLDERS = ["model", "cluster", "replication", "storage", "net/session",
 ROOTS = ["command", "replication::message", "link_item_kind", "webhook_progress",
          "storage::raft_table", "storage::data_table", "storage::node_table"]
 # These decide what apply writes. apply_view has only the sizes of its caches.
-APPLY = ["storage/apply/*.?pp", "storage/format/*.?pp", "model/key_grant.cpp"]
+APPLY = ["storage/apply/*.?pp", "storage/format/*.?pp", "model/key_grant.?pp",
+         "model/conv_rules.hpp", "model/token_rule.hpp"]
 
 ADVICE = """
 Nodes of two versions must understand each other. So what is new needs a mark

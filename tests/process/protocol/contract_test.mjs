@@ -88,7 +88,8 @@ describe("docs/reference/asyncapi.yaml", () => {
     const table = [...part("model/error.cpp", "entries{{", "}};")
       .matchAll(/\{"(\w+)", (true|false),/g)]
       .map(([, code, retry]) => [code, retry === "true"]);
-    const internal = ["none", "not_leader", "node_taken", "node_removed"];
+    const internal = ["none", "not_leader", "node_taken", "node_removed",
+      "incompatible"];
     const http = ["bad_credentials", "user_exists", "node_not_found"];
     const codes = asyncapi.at("#/components/schemas/ErrorCode/enum");
     const overSocket = table.filter(([code]) =>
