@@ -130,7 +130,7 @@ TEST_CASE_FIXTURE(old_node, "restored data is available in a new cluster") {
   const auto found
     = db->state().messages(group, message_seq{}, message_seq{9}, 10, false);
   REQUIRE(found.size() == 1);
-  CHECK(found[0].cid == "c1");
+  CHECK(found[0].as<message_entry>()->cid == "c1");
   identity self;
   REQUIRE(load_identity(db->node(), self).empty());
   CHECK(self.node == node_id{3});

@@ -174,7 +174,7 @@ TEST_CASE(
   CHECK(reply(frame::conv_page{}) == json{{"conversations", json::array()}});
 
   auto synced = want;
-  synced["messages"] = {message_json(5)};
+  synced["messages"] = json::array({message_json(5)});
   synced["complete"] = true;
   CHECK(reply(frame::sync_page{{{row, {sample(5)}, true}}, true, "g:7"})
         == json{{"conversations", {synced}}, {"more", true}, {"next", "g:7"}});
