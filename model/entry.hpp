@@ -30,6 +30,7 @@ struct message_entry {
   bool imported = false;
   std::optional<unix_ms> edited_ms{}; // of the newest edit
   std::vector<reaction_row> reactions{};
+  bool pinned = false; // its seq is in conversation_row::pins
 
   bool operator==(const message_entry&) const = default;
 };
@@ -155,6 +156,18 @@ struct conv_entry {
   /// A message, even a deleted one.
   [[nodiscard]] bool is_message() const noexcept {
     return as<message_entry>() != nullptr || as<tombstone_entry>() != nullptr;
+  }
+
+  /// The message that an edit, a deletion, a reaction or a pin changes. Empty
+  /// for messages and notices.
+  [[nodiscard]] std::optional<message_seq> target() const {
+    return std::visit(
+      [](const auto& kind) -> std::optional<message_seq> {
+        if constexpr (requires { kind.target; })
+          return kind.target;
+        return std::nullopt;
+      },
+      content);
   }
 
   /// A message that was sent here, not imported. Only these can be unread.

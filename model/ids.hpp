@@ -122,6 +122,14 @@ inline constexpr shard_id control_shard{limits::shard_count};
 /// The shard that owns a user's record, list and credentials.
 [[nodiscard]] shard_id shard_of(const user_id& user) noexcept;
 
+[[nodiscard]] constexpr message_seq next_seq(message_seq seq) noexcept {
+  return message_seq{seq.value() + 1};
+}
+
+[[nodiscard]] constexpr message_seq previous_seq(message_seq seq) noexcept {
+  return message_seq{seq.value() - 1};
+}
+
 } // namespace caucus
 
 template <class Rep, class Tag>

@@ -137,9 +137,12 @@ struct conversation_row {
   std::vector<message_seq> pins{};
   /// A JSON object of the product's own, which all members see. Empty: none.
   std::string data{};
-  /// The entries begin after this seq. Not 0: a conversation with this id was
-  /// deleted before, and this one continues its numbers.
+  /// Not 0: a conversation with this id was deleted before, and this one
+  /// continues its numbers after this seq.
   message_seq start{};
+  /// Nobody reads an entry before this seq, even if its row still exists. Above
+  /// `start`, and at most `head` + 1.
+  message_seq first_seq{1};
 
   bool operator==(const conversation_row&) const = default;
 };

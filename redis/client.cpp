@@ -7,6 +7,7 @@
 #include "redis/schema.hpp"
 
 #include <algorithm>
+#include <map>
 #include <random>
 
 namespace caucus::redis {
@@ -228,18 +229,21 @@ private:
 
   /// Rows without messages: the client fetches them from the history.
   void on(rid_type rid, const frame::sync& wanted) {
-    read_rooms(rid, load::page,
-               {wanted.after, text_of(0, limits::list_page_max)},
-               [=, this](std::vector<frame::conv_summary> rows,
-                         const std::string& next) {
-                 frame::sync_page page{{}, !next.empty(), next};
-                 for (auto& row : rows)
-                   if (std::ranges::find(
-                         wanted.since, std::pair{row.conv.conv, row.conv.head})
-                       == wanted.since.end())
-                     page.conversations.push_back({std::move(row), {}, false});
-                 reply(rid, page);
-               });
+    read_rooms(
+      rid, load::page, {wanted.after, text_of(0, limits::list_page_max)},
+      [=, this](std::vector<frame::conv_summary> rows,
+                const std::string& next) {
+        frame::sync_page page{{}, !next.empty(), next};
+        const std::map since(wanted.since.begin(), wanted.since.end());
+        for (auto& row : rows) {
+          std::optional<message_seq> seen;
+          if (since.contains(row.conv.conv))
+            seen = since.at(row.conv.conv);
+          if (seen != row.conv.head)
+            page.conversations.push_back(empty_sync_row(std::move(row), seen));
+        }
+        reply(rid, page);
+      });
   }
 
   void on(rid_type rid, const frame::conv_info& wanted) {
@@ -270,7 +274,10 @@ private:
         {room_of(wanted.conv), text_of(wanted.after), text_of(wanted.before),
          text_of(wanted.limit, limits::history_page_default)},
         [=, this](const found& found) {
-          reply(rid, read_page(wanted.conv, found, wanted.after.has_value()));
+          auto page = read_page(wanted.conv, found, wanted.after.has_value());
+          if (wanted.entries)
+            page.changed.reset();
+          reply(rid, page);
         });
   }
 

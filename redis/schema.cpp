@@ -106,15 +106,31 @@ frame::history_page read_page(const conv_id& conv,
   frame::history_page out;
   out.conv = conv;
   const auto head = number_of(page[0]);
-  auto seq = number_of(page[1]);
+  const auto from = std::clamp<std::uint64_t>(number_of(page[1]), 1, head + 1);
+  auto seq = from;
   const auto& found = page[2].items; // message, score, message, ...
   for (std::size_t i = 0; i + 1 < found.size(); i += 2)
     out.messages.push_back(read_message(found[i].text, message_seq{seq++},
                                         ms_of(found[i + 1].text)));
+  out.range = frame::seq_range{message_seq{from}, message_seq{seq - 1}};
+  if (forward)
+    out.changed.emplace(); // no message ever changes here
   if (!out.messages.empty())
     out.more = forward ? out.messages.back().seq.value() < head
                        : out.messages.front().seq.value() > 1;
   return out;
+}
+
+frame::sync_row empty_sync_row(frame::conv_summary summary,
+                               std::optional<message_seq> since) {
+  frame::sync_row row;
+  const auto head = summary.conv.head;
+  const auto last = std::min(since.value_or(head), head);
+  row.summary = std::move(summary);
+  row.range = {next_seq(last), last};
+  if (last < head)
+    row.changed.emplace();
+  return row;
 }
 
 frame::conv_summary read_row(const user_id& user, const answer& row) {

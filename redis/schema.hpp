@@ -56,6 +56,10 @@ read_page(const conv_id& conv, const std::vector<answer>& page, bool forward);
 [[nodiscard]] frame::conv_summary read_row(const user_id& user,
                                            const answer& row);
 
+/// A row of `sync` that covers nothing, and says where the client reads on.
+[[nodiscard]] frame::sync_row empty_sync_row(frame::conv_summary summary,
+                                             std::optional<message_seq> since);
+
 [[nodiscard]] presence_status status_of(std::string_view name) noexcept;
 
 // -- scripts: each is one atomic step, for `EVAL` -----------------------------

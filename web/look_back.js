@@ -6,8 +6,8 @@
 const CONVERSATIONS_MAX = 20;
 
 function mayName(one, me) {
-  return one.kind === "group" && one.unread > 1 && one.read < one.log.base
-    && !one.mentions(me);
+  return one.kind === "group" && one.unread > 1 && one.log.hasOlder
+    && one.read < one.log.base && !one.mentions(me);
 }
 
 /** Loads one group after the other, because nobody waits for the result. */

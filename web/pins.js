@@ -1,8 +1,6 @@
 // The pinned messages of the open conversation. The page loads them
 // again when one of them changes.
 
-import { isChange } from "./client/entries.js";
-
 export class Pins {
   /** The newest pin first. */
   messages = [];
@@ -16,10 +14,11 @@ export class Pins {
     this.#onChange = onChange;
     client.on("ready", () => this.#load());
     client.on("restarted", () => this.#load());
-    client.on("entries", ({ conversation, entries }) => {
-      if (conversation.conv === this.#conv && entries.some(entry =>
-        entry.ev === "message.pinned"
-        || (isChange(entry) && this.has(entry.target))))
+    client.on("entries", ({ conversation, entries, changed }) => {
+      const isAboutPin = ({ ev, pinned, seq, target = seq }) =>
+        ev === "message.pinned" || pinned || this.has(target);
+      if (conversation.conv === this.#conv
+          && [...changed, ...entries].some(isAboutPin))
         this.#load();
     });
   }

@@ -210,7 +210,7 @@ export class Store extends People {
       return;
     if (!this.#dividers.has(one.conv))
       this.#dividers.set(one.conv, one.unread > 0 ? one.read : null);
-    if (one.log.base > 0 && one.log.lines.length < PAGE)
+    if (one.log.hasOlder && one.log.lines.length < PAGE)
       this.loadNewest(one.conv);
     else
       this.#prepared.add(one.conv);

@@ -3,6 +3,7 @@
 
 #include "actors/feed/feed_merge.hpp"
 #include "actors/feed/feed_pager.hpp"
+#include "actors/reading/history.hpp"
 #include "actors/reading/reader_queries.hpp"
 #include "model/limits/feed.hpp"
 #include "net/protocol/frame_codec.hpp"

@@ -34,6 +34,16 @@ public:
     return true;
   }
 
+  /// Counts an edit, a deletion, a reaction or a pin that the page catches up
+  /// over. False: the page must end before it.
+  bool take_change() noexcept {
+    if (changes_ == 0)
+      return false;
+    --changes_;
+    return true;
+  }
+
+  [[nodiscard]] std::size_t changes() const noexcept { return changes_; }
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
   [[nodiscard]] std::size_t messages() const noexcept { return messages_; }
 
@@ -41,6 +51,7 @@ private:
   bool is_empty_ = true;
   std::size_t bytes_ = limits::page_bytes_max;
   std::size_t messages_ = SIZE_MAX;
+  std::size_t changes_ = limits::page_changes_max;
 };
 
 } // namespace caucus

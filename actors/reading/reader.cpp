@@ -3,6 +3,7 @@
 
 #include "actors/messages/type_ids.hpp"
 #include "actors/reading/feed_queries.hpp"
+#include "actors/reading/history.hpp"
 #include "actors/reading/reader_queries.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
@@ -31,13 +32,12 @@ caf::expected<frame::reply> answer_history(storage::state_store& store,
   if (std::visit([](const auto& x) { return x.seen; }, query.request)
       > row->head)
     return caf::make_error(errc::unavailable);
-  const auto* pins = std::get_if<frame::conv_pins>(&query.request);
-  auto page
-    = pins != nullptr
-        ? load_pins(store, *pins)
-        : load_history(store, std::get<frame::msg_history>(query.request));
-  const auto units = reading_of(page.messages).units();
-  return frame::with_units(std::move(page), units);
+  page_budget budget;
+  history_reader reader{store, *row, budget};
+  auto page = std::visit(
+    [&reader](const auto& request) { return reader.read(request); },
+    query.request);
+  return frame::with_units(std::move(page), reader.work().units());
 }
 
 caf::error no_room_for(const user_id& user, const user_id& adder) {

@@ -12,23 +12,8 @@ namespace caucus {
 [[nodiscard]] conv_snapshot load_conversation(storage::state_store& store,
                                               const read_conversation& query);
 
-/// With `before`: the newest `limit` messages below it. With `after`: the
-/// oldest ones above it. With neither: the newest ones. Ends early at
-/// limits::page_bytes_max. `more`: there are further ones in that direction.
-[[nodiscard]] frame::history_page
-load_history(storage::state_store& store, const frame::msg_history& request);
-[[nodiscard]] frame::history_page load_pins(storage::state_store& store,
-                                            const frame::conv_pins& request);
-
-/// What was read for the entries of a page: an edit needs its target too.
-[[nodiscard]] reading reading_of(const std::vector<conv_entry>& entries);
-
 /// Rows that are read for one conversation of `conv.list` or `sync`.
 inline constexpr std::size_t summary_rows = 3;
-
-/// The entry at `seq`, as a history gives it. Empty: there is none.
-[[nodiscard]] std::optional<conv_entry>
-load_entry(storage::state_store& store, const conv_id& conv, message_seq seq);
 
 /// The event for new members, and for back ends. `conv.row` must not be empty.
 [[nodiscard]] frame::conv_added_event added_event(const conv_snapshot& conv);
@@ -56,11 +41,10 @@ load_members(storage::state_store& store, const std::vector<conv_id>& convs);
   return seen != message_seq{} && seen < conv.start;
 }
 
-/// The rows of a `sync` page; see `read_sync`. A conversation in `since` gets
-/// the entries above its seq there, oldest first. Any other gets its newest
-/// limits::sync_unknown_messages_max. `more`: limits::sync_messages_max or
-/// limits::sync_bytes_max was reached, and memberships after the last row were
-/// not read.
+/// The rows of a `sync` page; see `read_sync`. A conversation in `since`
+/// catches up from its seq there. Any other gets its newest
+/// limits::sync_unknown_messages_max. `more`: the `page_budget` is used up, and
+/// memberships after the last row were not read.
 [[nodiscard]] sync_rows load_sync(storage::state_store& store,
                                   const read_sync& query);
 

@@ -1,7 +1,7 @@
 // caucus_fill: writes conversations and messages into the data folder of a
 // stopped node, much faster than a client could. With --pages, it measures how
 // fast pages of history are read. For benchmarks only.
-#include "actors/reading/reader_queries.hpp"
+#include "actors/reading/history.hpp"
 #include "auth/password.hpp"
 #include "cli/load/histogram.hpp"
 #include "model/limits.hpp"
@@ -258,8 +258,10 @@ cli::histogram read_pages(storage::database& db, const flags& asked) {
     request.before = message_seq{page + 1 + random() % (asked.long_one - page)};
     request.limit = page;
     const auto began = steady_clock::now();
-    const auto text
-      = net::encode_reply(i, frame::reply{load_history(db.state(), request)});
+    const auto row = db.state().conversation(request.conv).value();
+    page_budget budget;
+    const auto text = net::encode_reply(
+      i, frame::reply{history_reader{db.state(), row, budget}.read(request)});
     took.record_span(steady_clock::now() - began);
     bytes += text.size();
   }

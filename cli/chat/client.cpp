@@ -299,15 +299,25 @@ void client::take_entry(const entry& entry) {
 }
 
 void client::take_row(const row& from) {
-  const auto& messages = from.messages;
-  const auto start = messages.empty() ? from.head : messages.front().seq - 1;
+  const auto start = from.from_seq == 0 ? from.head : from.from_seq - 1;
   auto& conversation = registry_.ensure(from.conv, start);
   conversation.take_row(from);
+  take_first_seq(conversation, from.first_seq);
   // Marks get no answer. This node lacks ours, so we send it again.
   if (conversation.read > from.read)
     owe_mark(from.conv);
   plan_fill(conversation, 0ms);
-  deliver(conversation, messages);
+  // A row leaves out edits, reactions and pins. They are holes, which the
+  // client fills from the log, because it shows each of them.
+  deliver(conversation, from.messages);
+}
+
+void client::take_first_seq(conversation& conversation,
+                            std::uint64_t first_seq) {
+  if (conversation.log.drop_before(first_seq) > 0)
+    watcher_.problem("the node no longer has the entries of "
+                     + conversation.name() + " before #"
+                     + std::to_string(first_seq));
 }
 
 void client::take_heads(const packet& packet) {
@@ -478,15 +488,13 @@ void client::plan_fill(conversation& conversation,
   later(delay, [this, conv = conversation.conv()] { fill_hole(conv); });
 }
 
-void client::ask_history(const conversation& of, const char* side,
-                         std::uint64_t seq, answer then) {
-  ask({{"op", "msg.history"},
-       {"conv", of.conv()},
-       {side, seq},
-       {"limit", limits::history_page_max},
-       // This node may be behind the one that we used before.
-       {"seen", of.log.head()}},
-      std::move(then));
+void client::ask_history(const conversation& of, json command, answer then) {
+  command.update({{"op", "msg.history"},
+                  {"conv", of.conv()},
+                  {"limit", limits::history_page_max},
+                  // This node may be behind the one that we used before.
+                  {"seen", of.log.head()}});
+  ask(command, std::move(then));
 }
 
 void client::fill_hole(const std::string& conv) {
@@ -504,36 +512,35 @@ void client::fill_hole(const std::string& conv) {
     return;
   }
   const auto before = conversation->log.seen();
-  ask_history(
-    *conversation, "after", before, [this, conv, before](const packet& page) {
-      auto* still = registry_.at(conv);
-      if (still == nullptr || !connected())
-        return;
-      still->filling = false;
-      if (page.refused && !page.refused->retry)
-        return load_row(conv); // the user may have been removed
-      if (!page.refused)
-        deliver(*still, page.messages);
-      // The missing entries belonged to a deleted conversation with this id.
-      if (!page.messages.empty() && page.messages.front().seq > before + 1)
-        still->log = message_log{still->log.head()};
-      plan_fill(*still, still->log.seen() > before ? 0ms : retry_delay);
-    });
+  ask_history(*conversation, {{"after", before}, {"entries", true}},
+              [this, conv, before](const packet& page) {
+                auto* still = registry_.at(conv);
+                if (still == nullptr || !connected())
+                  return;
+                still->filling = false;
+                if (page.refused && !page.refused->retry)
+                  return load_row(conv); // the user may have been removed
+                if (!page.refused) {
+                  take_first_seq(*still, page.info.first_seq);
+                  deliver(*still, page.messages);
+                }
+                plan_fill(*still,
+                          still->log.seen() > before ? 0ms : retry_delay);
+              });
 }
 
 void client::load_older(const std::string& conv,
                         std::function<void(const failure*)> then) {
   auto* conversation = registry_.at(conv);
-  if (conversation == nullptr || conversation->log.base() == 0)
+  if (conversation == nullptr || !conversation->log.has_older())
     return then(nullptr);
-  ask_history(*conversation, "before", conversation->log.base() + 1,
+  ask_history(*conversation, {{"before", conversation->log.base() + 1}},
               [this, conv, then = std::move(then)](const packet& page) {
                 if (page.refused)
                   return then(&*page.refused);
                 if (auto* still = registry_.at(conv)) {
-                  still->log.prepend(page.messages);
-                  if (page.messages.empty() && !page.more)
-                    still->log.reached_start();
+                  take_first_seq(*still, page.info.first_seq);
+                  still->log.prepend(page.info);
                 }
                 then(nullptr);
               });

@@ -208,8 +208,8 @@ private:
   void plan_fill(conversation& conversation, std::chrono::milliseconds delay);
   void fill_hole(const std::string& conv);
   /// `side`: whether to ask for entries `before` or `after` this `seq`.
-  void ask_history(const conversation& of, const char* side, std::uint64_t seq,
-                   answer then);
+  void take_first_seq(conversation& conversation, std::uint64_t first_seq);
+  void ask_history(const conversation& of, json command, answer then);
   void load_row(const std::string& conv);
   // -- messages of the user
   void send_drafts();

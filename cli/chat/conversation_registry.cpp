@@ -67,7 +67,7 @@ bool conversation::raise_read(std::uint64_t to) {
                && !one.imported && one.seq > read;
       });
   // Only the node can count unread messages that are older than our log.
-  if (read >= log.base())
+  if (read >= log.base() || !log.has_older())
     unread = static_cast<std::uint64_t>(above);
   return true;
 }

@@ -2,7 +2,6 @@
 #include "cli/chat/message_log.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 
 namespace caucus::cli::chat {
@@ -11,7 +10,7 @@ namespace {
 
 bool is_change(const entry& one) noexcept {
   return one.kind == entry_kind::edited || one.kind == entry_kind::deleted
-         || one.kind == entry_kind::reaction;
+         || one.kind == entry_kind::reaction || one.kind == entry_kind::pinned;
 }
 
 void react(reaction_table& on, const entry& change) {
@@ -32,6 +31,9 @@ void apply_change(entry& message, const entry& change) {
     message.removed = std::max<std::int64_t>(change.ts, 1);
     message.text.clear();
     message.reactions.clear();
+    message.pinned = false;
+  } else if (change.kind == entry_kind::pinned) {
+    message.pinned = change.on;
   } else if (change.kind == entry_kind::reaction) {
     react(message.reactions, change);
   } else if (change.has_body && change.ts >= message.edited) {
@@ -81,15 +83,27 @@ void message_log::change(const entry& one) {
     early_.pop_front();
 }
 
-void message_log::prepend(std::vector<entry> page) {
-  std::ranges::sort(page, std::greater{}, &entry::seq);
-  for (auto& one : page) {
-    if (one.seq != base_ || base_ == 0)
-      continue;
-    --base_;
-    if (is_line(one))
-      lines_.push_front(std::move(one));
-  }
+std::uint64_t message_log::drop_before(std::uint64_t first_seq) {
+  if (first_seq <= first_seq_)
+    return 0;
+  first_seq_ = first_seq;
+  lines_.erase(lines_.begin(),
+               std::ranges::lower_bound(lines_, first_seq, {}, &entry::seq));
+  held_.erase(held_.begin(), held_.lower_bound(first_seq));
+  base_ = std::max(base_, first_seq - 1);
+  note_head(base_);
+  const auto skipped = base_ - std::min(base_, seen_);
+  seen_ += skipped;
+  return skipped;
+}
+
+void message_log::prepend(const row& page) {
+  if (page.from_seq == 0 || page.from_seq > base_ || page.to_seq < base_)
+    return;
+  for (auto one = page.messages.rbegin(); one != page.messages.rend(); ++one)
+    if (one->seq <= base_ && one->seq >= first_seq_ && is_line(*one))
+      lines_.push_front(*one);
+  base_ = std::max(page.from_seq, first_seq_) - 1;
   for (const auto& one : std::exchange(early_, {}))
     change(one);
 }

@@ -12,7 +12,7 @@
 namespace caucus::cli::chat {
 
 /// Puts entries in order, without gaps or duplicates. Makes the lines to show
-/// from them: messages with their edits and reactions, and changes of the
+/// from them: messages with their edits, reactions and pins, and changes of the
 /// group.
 class message_log {
 public:
@@ -28,13 +28,15 @@ public:
   explicit message_log(std::uint64_t start = 0)
     : base_(start), seen_(start), head_(start) {}
 
-  /// The log has the entries from base + 1 to seen. Older ones are on the node.
+  /// The log has the entries from base + 1 to seen.
   [[nodiscard]] std::uint64_t base() const noexcept { return base_; }
   [[nodiscard]] std::uint64_t seen() const noexcept { return seen_; }
   /// The newest `seq` that the node has told us.
   [[nodiscard]] std::uint64_t head() const noexcept { return head_; }
   /// How many entries the node has that are not in the log yet.
   [[nodiscard]] std::uint64_t missing() const noexcept { return head_ - seen_; }
+  /// Whether the node has entries before those of the log.
+  [[nodiscard]] bool has_older() const noexcept { return base_ >= first_seq_; }
   /// Sorted by `seq`.
   [[nodiscard]] const std::deque<entry>& lines() const noexcept {
     return lines_;
@@ -45,12 +47,13 @@ public:
   /// Adds an entry. Returns the entries that are now in the log, in order.
   std::vector<entry> offer(entry one);
 
-  /// Adds a page of older entries at the start. Messages in a page already
-  /// include their edits and reactions.
-  void prepend(std::vector<entry> page);
+  /// Adds an older page at the start, if it leaves no gap. Its messages already
+  /// include their edits, reactions and pins.
+  void prepend(const row& page);
 
-  /// Call this when the node has no older entries.
-  void reached_start() noexcept { base_ = 0; }
+  /// Forgets the entries that the node no longer has. Returns how many of them
+  /// never were in the log.
+  std::uint64_t drop_before(std::uint64_t first_seq);
 
 private:
   void change(const entry& one);
@@ -58,13 +61,14 @@ private:
   std::uint64_t base_;
   std::uint64_t seen_;
   std::uint64_t head_;
+  std::uint64_t first_seq_ = 1;
   std::deque<entry> lines_;
   std::map<std::uint64_t, entry> held_;
   std::deque<entry> early_;
 };
 
 /// Whether an entry is shown as a line: messages and changes of the group are.
-/// Edits, deletions and reactions change another line.
+/// Edits, deletions, reactions and pins change another line.
 [[nodiscard]] bool is_line(const entry& one) noexcept;
 
 } // namespace caucus::cli::chat

@@ -62,7 +62,7 @@ static void from_json(const json& in, entry& into) {
   into.kind = entry_kind_of(ev);
   copy("deleted", into.removed);
   CAUCUS_COPY_FIELDS(conv, seq, ts, from, cid, edited, imported, reactions,
-                     target, reaction, on, members, role, title, open)
+                     target, reaction, on, members, role, title, open, pinned)
   const auto body = in.find("body");
   if (body == in.end() || !body->is_object())
     return;
@@ -76,7 +76,7 @@ static void from_json(const json& in, entry& into) {
 static void from_json(const json& in, row& into) {
   const fields copy{in};
   CAUCUS_COPY_FIELDS(conv, kind, title, peer, head, read, unread, members, last,
-                     messages)
+                     messages, first_seq, from_seq, to_seq)
 }
 
 static void from_json(const json& in, member& into) {

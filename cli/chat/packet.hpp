@@ -42,6 +42,7 @@ struct entry {
   std::int64_t edited = 0;  // 0: never
   std::int64_t removed = 0; // time of the deletion; 0: not deleted
   bool imported = false;    // never counts as unread
+  bool pinned = false;
   reaction_table reactions{};
   // -- changes of the message `target`
   std::uint64_t target = 0;
@@ -54,7 +55,7 @@ struct entry {
   bool open = false;
 };
 
-/// A row of `conv.list`, `conv.info` or `sync`.
+/// A row of `conv.list`, `conv.info` or `sync`, or a page of history.
 struct row {
   std::string conv{};
   std::string kind{}; // direct or group
@@ -66,6 +67,10 @@ struct row {
   std::uint64_t members = 0;
   entry last{}; // `seq` 0: there is none
   std::vector<entry> messages{};
+  std::uint64_t first_seq = 1;
+  /// The entries that `messages` covers. `from_seq` 0: this is no page.
+  std::uint64_t from_seq = 0;
+  std::uint64_t to_seq = 0;
 };
 
 struct member {
@@ -89,7 +94,7 @@ struct packet {
   std::uint64_t re = 0;             // rid of an answer
   std::optional<failure> refused{}; // also set for the event `error`
   entry content{};                  // `conv`, `seq` and so on
-  row info{};                       // of `conv.info`
+  row info{};                       // of `conv.info` and `msg.history`
   std::string user{};
   std::string status{};
   std::uint64_t delivered = 0;

@@ -232,7 +232,7 @@ void presenter::show_older(std::size_t count, std::uint64_t base_before) {
     = std::ranges::lower_bound(lines, shown_from_, {}, &entry::seq);
   const auto held = static_cast<std::size_t>(end - lines.begin());
   const auto base = conversation->log.base();
-  if (held < count && base > 0 && base != base_before)
+  if (held < count && conversation->log.has_older() && base != base_before)
     return load_page([this, count, base, conv = current_] {
       if (conv == current_)
         show_older(count, base);

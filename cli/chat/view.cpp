@@ -31,6 +31,8 @@ std::string message_text(const entry& one) {
   auto text = safe_text(one.from) + ": " + safe_text(one.text);
   if (one.edited != 0)
     text += " (edited)";
+  if (one.pinned)
+    text += " (pinned)";
   for (const auto& [reaction, users] : one.reactions)
     text += " [" + safe_text(reaction) + ' ' + names(users) + ']';
   return text;

@@ -62,7 +62,8 @@ export interface Conversation {
   readonly activeAt: number;
   /** The loaded part of the log. */
   readonly log: { readonly lines: (Message | Change)[]; readonly base: number;
-                  readonly seen: number; readonly head: number };
+                  readonly seen: number; readonly head: number;
+                  readonly firstSeq: number; readonly hasOlder: boolean };
   mentions(user: string): boolean;
 }
 
@@ -72,7 +73,8 @@ export interface ClientEvents {
   ready: { resumed: boolean };
   conversation: Conversation;
   messages: { conversation: Conversation; messages: Message[] };
-  entries: { conversation: Conversation; entries: (Message | Change)[] };
+  entries: { conversation: Conversation; entries: (Message | Change)[];
+             changed: Message[] };
   restarted: Conversation;
   removed: Conversation;
   outbox: { conv: string; cid?: string };
@@ -118,10 +120,11 @@ export class CaucusClient {
   deleteMessage(conv: string, seq: number): Promise<Entered>;
   react(conv: string, seq: number, reaction: string, on?: boolean): Promise<Entered>;
   pin(conv: string, seq: number, on?: boolean): Promise<Entered>;
-  pins(conv: string, options?: { before?: number }): Promise<Page<Message>>;
+  pins(conv: string, options?: { before?: number }):
+    Promise<{ messages: Message[]; more: boolean }>;
   history(conv: string, options?: {
     before?: number; after?: number; limit?: number; seen?: number;
-    linearizable?: boolean }): Promise<Page>;
+    entries?: boolean; linearizable?: boolean }): Promise<Page>;
   loadOlder(conv: string, limit?: number): Promise<number>;
   markRead(conv: string, seq: number): void;
   typing(conv: string, on: boolean): void;

@@ -14,8 +14,10 @@
 //   ready         {resumed}: the client is connected and up to date
 //   conversation  a Conversation is new or has changed
 //   messages      {conversation, messages}: new messages, in rising seq
-//   entries       {conversation, entries}: new entries of all kinds, such as
-//                 messages, edits and new members, as the node sent them
+//   entries       {conversation, entries, changed}: new entries of all kinds,
+//                 such as messages, edits and new members. Edits, reactions and
+//                 pins that the client missed do not come one by one: `changed`
+//                 then has the older messages as they are now
 //   restarted     a Conversation has dropped its entries: load them again
 //   removed       a Conversation that the user is no longer in
 //   outbox        {conv, cid}: an unsent message was added, removed or changed
@@ -263,7 +265,7 @@ export class CaucusClient extends Commands {
     return one && !one.unknown ? one : this.#inbox.loadRow(conv);
   }
 
-  /** Loads older entries. Returns how many messages and notices were added. */
+  /** Loads up to `limit` older messages and notices. Returns how many. */
   async loadOlder(conv, limit = 50) {
     const one = this.conversations.get(conv);
     return (await this.#inbox.loadOlder(one, limit)).length;

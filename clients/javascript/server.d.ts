@@ -64,7 +64,8 @@ export class CaucusServer {
   send(conv: string, body: Body,
        options?: { cid?: string; mentions?: string[]; from?: string }): Promise<Ack>;
   messages(conv: string, options?: { before?: number; after?: number;
-                                     limit?: number }): Promise<Page>;
+                                     limit?: number; entries?: boolean }):
+    Promise<Page>;
   importMessages(conv: string, messages: {
     from: string; ts: number; cid: string; body: Body; mentions?: string[] }[]):
     Promise<number>;

@@ -149,9 +149,10 @@ export class CaucusServer {
                      { cid, body, mentions, from });
   }
 
-  /** Returns a page, {messages, more}. Options: before, after, limit. */
+  /** Returns a page of `msg.history`. Options: before, after, limit, entries. */
   async messages(conv, options = {}) {
-    checkedOptions(options, "before", "after", "limit", "seen", "linearizable");
+    checkedOptions(options, "before", "after", "limit", "entries", "seen",
+                   "linearizable");
     return this.#ask("GET",
                      `conversations/${part(conv)}/messages${query(options)}`);
   }

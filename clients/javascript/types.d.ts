@@ -22,6 +22,7 @@ export interface Message {
   edited?: number;
   deleted?: number;
   reactions?: Record<string, string[]>;
+  pinned?: true;
   /** From another chat system. Such a message is never unread. */
   imported?: true;
 }
@@ -54,8 +55,16 @@ export interface Ack {
   ts: number;
 }
 
-export interface Page<Item = Message | Change> {
-  messages: Item[];
+export interface Page {
+  /** Messages and notices. With the option `entries`, all entries. */
+  messages: (Message | Change)[];
+  /** With `after`: older messages that changed in the page's range. */
+  changed?: Message[];
+  /** The range that the page covers, with both ends. */
+  from_seq: number;
+  to_seq: number;
+  /** The conversation has no entry before this one. */
+  first_seq: number;
   /** Whether there are further ones in this direction. */
   more: boolean;
 }
@@ -67,6 +76,7 @@ export interface ConversationRow {
   peer?: string;
   open?: boolean;
   role?: MemberRole;
+  first_seq: number;
   head: number;
   delivered: number;
   read: number;

@@ -694,7 +694,7 @@ components:
       payload: { $ref: "#/components/schemas/MsgPinReply" }
     command.msg.history:
       name: msg.history
-      title: Reads a page of the log
+      title: Reads a page of messages
       summary: "Without `before` and `after`, returns the newest page. With `seen`, the page is at least that new. With `linearizable`, it has everything that any node confirmed before the question."
       correlationId: { $ref: "#/components/correlationIds/rid" }
       payload: { $ref: "#/components/schemas/MsgHistoryCommand" }
@@ -1333,9 +1333,17 @@ components:
         - $ref: "#/components/schemas/ConvMemberRemovedEvent"
         - $ref: "#/components/schemas/ConvUpdatedEvent"
     Entries:
-      description: Entries of the log, in rising seq.
+      description: Messages as they are now, and notices, in rising seq. With `entries`, also edits, deletions, reactions and pins.
       type: array
       items: { $ref: "#/components/schemas/Entry" }
+    ChangedMessages:
+      description: Only when catching up. Messages before `from_seq` that changed in the page's range, as they are now, in rising seq.
+      type: array
+      items: { $ref: "#/components/schemas/Message" }
+    FirstSeq:
+      description: The conversation has no entry before this seq.
+      type: integer
+      minimum: 1
     Message:
       type: object
       required: [conv, seq, id, ts, from, cid]
@@ -1352,15 +1360,16 @@ components:
         edited: { $ref: "#/components/schemas/Time" }
         deleted: { $ref: "#/components/schemas/Time" }
         reactions: { $ref: "#/components/schemas/Reactions" }
+        pinned: { const: true }
       allOf:
         - $ref: "#/components/schemas/BodyOrDeleted"
     Imported:
       description: "From `msg.import`. Such a message is never unread."
       const: true
     BodyOrDeleted:
-      description: "A deleted message has no body, mentions or reactions. Every other message has a body."
+      description: "A deleted message has no body, mentions, reactions or pin. Every other message has a body."
       if: { required: [deleted] }
-      then: { not: { anyOf: [{ required: [body] }, { required: [edited] }, { required: [mentions] }, { required: [reactions] }] } }
+      then: { not: { anyOf: [{ required: [body] }, { required: [edited] }, { required: [mentions] }, { required: [reactions] }, { required: [pinned] }] } }
       else: { required: [body] }
     Reactions:
       description: Who put each reaction on the message.
@@ -1392,7 +1401,7 @@ components:
     ConvInfo:
       description: A conversation as the caller sees it.
       type: object
-      required: [conv, kind, title, head, delivered, read, unread, members, created]
+      required: [conv, kind, title, first_seq, head, delivered, read, unread, members, created]
       properties:
         conv: { $ref: "#/components/schemas/Conv" }
         kind: { $ref: "#/components/schemas/Kind" }
@@ -1400,6 +1409,7 @@ components:
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean, description: "Everyone who knows the group's id may join." }
         role: { $ref: "#/components/schemas/Role" }
+        first_seq: { $ref: "#/components/schemas/FirstSeq" }
         head: { $ref: "#/components/schemas/Head" }
         delivered: { $ref: "#/components/schemas/Head" }
         read: { $ref: "#/components/schemas/Head" }
@@ -1412,7 +1422,7 @@ components:
     ConvRow:
       description: A row of `conv.list`.
       type: object
-      required: [conv, kind, title, head, delivered, read, unread, members, created]
+      required: [conv, kind, title, first_seq, head, delivered, read, unread, members, created]
       properties:
         conv: { $ref: "#/components/schemas/Conv" }
         kind: { $ref: "#/components/schemas/Kind" }
@@ -1420,6 +1430,7 @@ components:
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean }
         role: { $ref: "#/components/schemas/Role" }
+        first_seq: { $ref: "#/components/schemas/FirstSeq" }
         head: { $ref: "#/components/schemas/Head" }
         delivered: { $ref: "#/components/schemas/Head" }
         read: { $ref: "#/components/schemas/Head" }
@@ -1432,11 +1443,11 @@ components:
         - $ref: "#/components/schemas/DirectOrGroup"
     SyncRow:
       description: |
-        A conversation that changed. `complete` is true if `messages` has everything
-        after `since` up to `head`.
+        A conversation that changed. It covers the entries from `from_seq` to `to_seq`.
+        `complete` is true if these are all after `since` up to `head`.
       type: object
-      required: [conv, kind, title, head, delivered, read, unread, members, created,
-                 messages, complete]
+      required: [conv, kind, title, first_seq, head, delivered, read, unread, members, created,
+                 messages, from_seq, to_seq, complete]
       properties:
         conv: { $ref: "#/components/schemas/Conv" }
         kind: { $ref: "#/components/schemas/Kind" }
@@ -1444,6 +1455,7 @@ components:
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean }
         role: { $ref: "#/components/schemas/Role" }
+        first_seq: { $ref: "#/components/schemas/FirstSeq" }
         head: { $ref: "#/components/schemas/Head" }
         delivered: { $ref: "#/components/schemas/Head" }
         read: { $ref: "#/components/schemas/Head" }
@@ -1452,6 +1464,9 @@ components:
         created: { $ref: "#/components/schemas/Time" }
         data: { $ref: "#/components/schemas/Data" }
         messages: { $ref: "#/components/schemas/Entries" }
+        changed: { $ref: "#/components/schemas/ChangedMessages" }
+        from_seq: { $ref: "#/components/schemas/Seq" }
+        to_seq: { $ref: "#/components/schemas/Head" }
         complete: { type: boolean }
       allOf:
         - $ref: "#/components/schemas/DirectOrGroup"
@@ -1672,6 +1687,7 @@ components:
         after: { $ref: "#/components/schemas/Head" }
         limit: { $ref: "#/components/schemas/Limit" }
         seen: { $ref: "#/components/schemas/Head" }
+        entries: { type: boolean, description: "Returns the log itself, with each edit, reaction and pin." }
         linearizable: { type: boolean }
       not: { required: [before, after] }
     MarkDeliveredCommand:
@@ -2117,13 +2133,17 @@ components:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/EntryMade" }
     MsgHistoryResult:
-      description: The answer to `msg.history`.
+      description: The answer to `msg.history`. It covers the entries from `from_seq` to `to_seq`.
       type: object
-      required: [conv, messages, more]
+      required: [conv, messages, from_seq, to_seq, first_seq, more]
       properties:
         conv: { $ref: "#/components/schemas/Conv" }
         messages: { $ref: "#/components/schemas/Entries" }
-        more: { type: boolean, description: There are further entries in the direction asked for. }
+        changed: { $ref: "#/components/schemas/ChangedMessages" }
+        from_seq: { $ref: "#/components/schemas/Seq" }
+        to_seq: { $ref: "#/components/schemas/Head" }
+        first_seq: { $ref: "#/components/schemas/FirstSeq" }
+        more: { type: boolean, description: There are further pages in the direction asked for. }
     MsgHistoryReply:
       description: A frame with the answer to `msg.history`.
       type: object
@@ -2505,6 +2525,7 @@ components:
         edited: { $ref: "#/components/schemas/Time" }
         deleted: { $ref: "#/components/schemas/Time" }
         reactions: { $ref: "#/components/schemas/Reactions" }
+        pinned: { const: true }
       allOf:
         - $ref: "#/components/schemas/BodyOrDeleted"
     MessageEditedEvent:

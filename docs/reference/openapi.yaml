@@ -547,6 +547,10 @@ paths:
         - name: seen
           in: query
           schema: { $ref: "#/components/schemas/Number" }
+        - name: entries
+          description: Returns the log itself, with each edit, reaction and pin.
+          in: query
+          schema: { type: boolean }
         - name: linearizable
           in: query
           schema: { type: boolean }

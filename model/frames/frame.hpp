@@ -64,12 +64,27 @@ struct entry_made {
   unix_ms ts = 0; // 0: the id's time
 };
 
+/// The entries that a page covers, with both ends. None: `from` is `to` + 1.
+struct seq_range {
+  message_seq from{1};
+  message_seq to{};
+
+  [[nodiscard]] std::uint64_t size() const noexcept {
+    return to.value() + 1 - from.value();
+  }
+  bool operator==(const seq_range&) const = default;
+};
+
 struct history_page {
   static constexpr unsigned wire_id = 4;
 
   conv_id conv;
   std::vector<conv_entry> messages; // rising seq; pins: the newest first
   bool more = false;                // further messages in the asked direction
+  std::optional<seq_range> range{}; // empty for pins
+  message_seq first_seq{1};         // of the conversation; unused for pins
+  /// Only when catching up: messages before the range that changed in it.
+  std::optional<std::vector<conv_entry>> changed{};
 };
 
 /// A row of `conv.list`.
@@ -128,11 +143,13 @@ struct member_page {
   std::string next;
 };
 
-/// A row of `sync`. `complete`: `messages` has everything in (since, head].
+/// A row of `sync`. `complete`: it covers everything in (since, head].
 struct sync_row {
   conv_summary summary; // `last` unused
   std::vector<conv_entry> messages;
   bool complete = false;
+  seq_range range{};
+  std::optional<std::vector<conv_entry>> changed{}; // as in history_page
 };
 
 struct sync_page {

@@ -173,6 +173,8 @@ struct msg_history {
   std::optional<message_seq> seen{};
   /// The page must have everything that was acknowledged before this command.
   bool linearizable = false;
+  /// The log itself, with each edit, deletion, reaction and pin.
+  bool entries = false;
 
   static constexpr declaration declared{
     "msg.history",        runs_at::conversation,  user_role::member,

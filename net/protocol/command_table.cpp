@@ -194,6 +194,7 @@ constexpr command_entry commands[] = {
        .limit = in.page("limit", limits::history_page_max),
        .seen = in.optional_seq("seen"),
        .linearizable = in.flag("linearizable", false),
+       .entries = in.flag("entries", false),
      };
    }},
   {"hello",

@@ -74,6 +74,8 @@ void write(json_fields& put, const message_entry& message) {
       for (const auto& reaction : message.reactions)
         put.entry(reaction.text, reaction.users);
     });
+  if (message.pinned)
+    put("pinned", true);
 }
 
 void write(json_fields& put, const tombstone_entry& tombstone) {
@@ -153,6 +155,18 @@ void write_entries(json_fields& put, const conv_id& conv,
            });
 }
 
+/// What a page covers, and the older messages that changed there.
+void write_range(json_fields& put, const conv_id& conv, frame::seq_range range,
+                 const std::optional<std::vector<conv_entry>>& changed) {
+  if (changed)
+    put.list("changed", *changed,
+             [&conv](json_fields& put, const conv_entry& entry) {
+               write_entry(put, conv, entry, false);
+             });
+  put("from_seq", range.from);
+  put("to_seq", range.to);
+}
+
 // -- parts of several replies and events --------------------------------------
 
 void write_presence(json_fields& put, const frame::presence_row& row) {
@@ -185,6 +199,7 @@ void write(json_fields& put, const frame::conv_summary& row) {
     put("open", row.conv.open);
     put("role", to_string(row.role));
   }
+  put("first_seq", row.conv.first_seq);
   put("head", row.conv.head);
   put("delivered", row.delivered);
   put("read", row.read);
@@ -204,6 +219,7 @@ void write_list_row(json_fields& put, const frame::conv_summary& row) {
 void write_sync_row(json_fields& put, const frame::sync_row& row) {
   write(put, row.summary);
   write_entries(put, row.summary.conv.conv, row.messages);
+  write_range(put, row.summary.conv.conv, row.range, row.changed);
   put("complete", row.complete);
 }
 
@@ -270,6 +286,10 @@ void write(json_fields& put, const frame::entry_made& reply) {
 void write(json_fields& put, const frame::history_page& reply) {
   put("conv", reply.conv);
   write_entries(put, reply.conv, reply.messages);
+  if (reply.range) {
+    write_range(put, reply.conv, *reply.range, reply.changed);
+    put("first_seq", reply.first_seq);
+  }
   put("more", reply.more);
 }
 

@@ -96,6 +96,7 @@ struct conversation_commands : state_machine {
       fresh->row.last_id = before.last_id;
       fresh->row.start = message_seq{before.head.value() + 1};
       fresh->row.head = fresh->row.start;
+      fresh->row.first_seq = next_seq(fresh->row.start);
       view_.changed(*fresh);
     }
   }
@@ -194,9 +195,10 @@ struct conversation_commands : state_machine {
     view_.put(keys_.former(command.conv), former_row{end, conv->row.last_id});
     note_event(feed_kind::conv_removed, command.conv.value(), {},
                command.now_ms);
-    start_job({.work = delete_entries_job{command.conv, conv->row.start},
+    const auto start = previous_seq(conv->row.first_seq);
+    start_job({.work = delete_entries_job{command.conv, start},
                .started_ms = command.now_ms,
-               .total = conv->row.head.value() - conv->row.start.value()});
+               .total = conv->row.head.value() - start.value()});
     view_.erase(*conv);
     view_.erase(keys_.unpushed(command.conv.value()));
     for (const auto table : {data_table::member, data_table::dedupe,

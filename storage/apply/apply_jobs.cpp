@@ -16,13 +16,14 @@ struct job_commands : state_machine {
   // keep its position in `work`. `is_first`: no older job is left.
 
   void step(delete_entries_job& work, job_row& job, bool /*is_first*/) {
-    const auto key_after = [&](std::uint64_t count) {
-      return keys_.message(work.conv,
-                           message_seq{work.start.value() + count + 1});
+    const auto key_after = [&](data_table table, std::uint64_t count) {
+      return keys_.entry(table, work.conv,
+                         message_seq{work.start.value() + count + 1});
     };
     const auto end = std::min(job.done + limits::job_step_entries, job.total);
     if (end > job.done)
-      view_.erase_range(key_after(job.done), key_after(end));
+      for (const auto table : entry_tables)
+        view_.erase_range(key_after(table, job.done), key_after(table, end));
     job.done = end;
     note_removed_text(job.started_ms);
   }

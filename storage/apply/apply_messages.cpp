@@ -246,8 +246,9 @@ struct message_commands : state_machine {
     if (seq >= conv.last_message)
       return conv.ordinal;
     conv_entry entry;
-    if (seq > conv.start)
-      view_.read(keys_.message(conv.conv, seq), entry); // no row: 0
+    if (seq >= conv.first_seq
+        && !view_.read(keys_.message(conv.conv, seq), entry))
+      view_.read(keys_.change(conv.conv, seq), entry); // no row: 0
     return entry.ordinal;
   }
 
@@ -378,7 +379,8 @@ struct message_commands : state_machine {
         errc::forbidden,
         "only owners and admins may change the pins, unless the group is open");
     conv_entry target;
-    if (find_message(at.conv->row, command.target, target) == nullptr)
+    auto* message = find_message(at.conv->row, command.target, target);
+    if (message == nullptr)
       return {.error = errc::message_not_found};
     auto& pins = at.conv->row.pins;
     const auto found = std::find(pins.begin(), pins.end(), command.target);
@@ -390,13 +392,16 @@ struct message_commands : state_machine {
       pins.push_back(command.target);
     else
       return too_many(limits::pins_max, "pins in a conversation");
-    return put_entry(at, entry_of(command, pin_entry{target.seq, command.on}));
+    message->pinned = command.on;
+    view_.put(keys_.message(command.conv, target.seq), target);
+    return charge_target(
+      put_entry(at, entry_of(command, pin_entry{target.seq, command.on})));
   }
 
-  /// Finds deleted messages too, but none of a deleted conversation.
+  /// Finds deleted messages too, but none before `first_seq`.
   bool find_target(const conversation_row& conv, message_seq seq,
                    conv_entry& out) {
-    if (seq <= conv.start)
+    if (seq < conv.first_seq)
       return false;
     target_bytes = view_.read_bytes(keys_.message(conv.conv, seq), out);
     out.seq = seq;

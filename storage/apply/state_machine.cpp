@@ -52,7 +52,7 @@ void state_machine::append_entry(apply_view::cached_conversation& conv,
   view_.changed(conv);
   entry.seq = row.head;
   entry.ordinal = row.ordinal;
-  view_.put(keys_.message(row.conv, entry.seq), entry);
+  view_.put(keys_.entry(table_for(entry), row.conv, entry.seq), entry);
 }
 
 std::uint32_t state_machine::log_seconds(unix_ms at_ms) {

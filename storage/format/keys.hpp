@@ -74,7 +74,13 @@ enum class data_table : std::uint8_t {
   // More tables of users:
   left_conversation = 30,
   adder = 31,
+  // More tables of conversations:
+  change = 32,
 };
+
+/// Each entry of a conversation's log is in one of these (`table_for`).
+inline constexpr data_table entry_tables[]
+  = {data_table::message, data_table::change};
 
 /// Tables of the column family `node`. On disk: never renumber.
 enum class node_table : std::uint8_t { schema = 1, fact = 2, purge_mark = 3 };
@@ -128,8 +134,16 @@ public:
   std::string member(const conv_id& conv, std::string_view user) const {
     return key(data_table::member, {conv.value(), user});
   }
+  /// `table`: one of `entry_tables`.
+  std::string entry(data_table table, const conv_id& conv,
+                    message_seq seq) const {
+    return key(table, {conv.value(), {}}, seq.value());
+  }
   std::string message(const conv_id& conv, message_seq seq) const {
-    return key(data_table::message, {conv.value(), {}}, seq.value());
+    return entry(data_table::message, conv, seq);
+  }
+  std::string change(const conv_id& conv, message_seq seq) const {
+    return entry(data_table::change, conv, seq);
   }
   /// `run` is explained at `deleted_row`.
   std::string deleted(const conv_id& conv, std::uint64_t run) const {

@@ -166,6 +166,12 @@ struct deleted_row {
   }
 };
 
+/// Changes of messages have a table of their own, so that a page of messages
+/// never steps over them.
+[[nodiscard]] inline data_table table_for(const conv_entry& entry) {
+  return entry.target() ? data_table::change : data_table::message;
+}
+
 /// Hashes the content, to tell apart two messages with the same `cid`.
 [[nodiscard]] std::uint64_t message_hash(std::string_view body,
                                          const std::vector<user_id>& mentions);

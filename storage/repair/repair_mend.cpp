@@ -174,7 +174,8 @@ private:
     const bool is_damaged = !unseal(value);
     if (is_damaged)
       changes_.Delete(handles_.data, {key.data(), key.size()});
-    if (table == data_table::message) { // `fill` reports missing messages
+    // `fill` reports missing entries.
+    if (table == data_table::message || table == data_table::change) {
       const conv_id conv{std::string{name_in(key)}};
       if (conv != conv_
           && !find<conversation_row>(handles_, handles_.data,
@@ -196,24 +197,54 @@ private:
   /// `conv` has messages, but no row of its own. If it was deleted, its
   /// messages have come back, because the deletion of their range was damaged.
   void check_leftovers(const conv_id& conv) {
-    const auto begin = keys_.begin_of(data_table::message, conv);
     if (find<former_row>(handles_, handles_.data, keys_.former(conv)))
-      changes_.DeleteRange(handles_.data, begin, end_of(begin));
+      erase_entries(conv, message_seq{UINT64_MAX});
     else
       report_.gone.push_back(
         in_shard(shard_, "conversation " + conv.value() + " itself"));
   }
 
+  void erase_entries(const conv_id& conv, message_seq before) {
+    for (const auto table : entry_tables)
+      changes_.DeleteRange(handles_.data, keys_.entry(table, conv, {}),
+                           keys_.entry(table, conv, before));
+  }
+
+  /// Visits the entries of both tables that are not damaged, in order.
+  template <class Visit>
+  void visit_entries(const conversation_row& conv, Visit visit) {
+    auto next = conv.first_seq;
+    const auto take = [&](std::string_view key, std::string_view value) {
+      conv_entry entry;
+      const message_seq seq{last_number_of(key)};
+      next = next_seq(seq);
+      if (!decode(value, entry))
+        return;
+      entry.seq = seq;
+      visit(std::move(entry));
+    };
+    const auto take_changes = [&](message_seq end) {
+      if (next < end)
+        visit_all(handles_, handles_.data, keys_.change(conv.conv, next),
+                  keys_.change(conv.conv, end), take);
+    };
+    visit_all(handles_, handles_.data, keys_.message(conv.conv, next),
+              keys_.message(conv.conv, next_seq(conv.head)),
+              [&](std::string_view key, std::string_view value) {
+                take_changes(message_seq{last_number_of(key)});
+                take(key, value);
+              });
+    take_changes(next_seq(conv.head));
+  }
+
   /// Fills gaps with harmless entries. Clients would wait for ever for an entry
   /// that does not exist.
   void fill(const conversation_row& conv) {
-    const auto begin
-      = keys_.message(conv.conv, message_seq{conv.start.value() + 1});
-    if (conv.start != message_seq{}) // leftovers of a deleted one with this id
-      changes_.DeleteRange(handles_.data,
-                           keys_.message(conv.conv, message_seq{}), begin);
-    conv_entry before{.seq = conv.start}; // the last one seen or filled in
-    message_seq target;                   // the newest message so far
+    if (conv.first_seq > message_seq{1}) // leftovers, such as of a deleted one
+      erase_entries(conv.conv, conv.first_seq);
+    // The last one seen or filled in.
+    conv_entry before{.seq = previous_seq(conv.first_seq)};
+    message_seq target; // the newest message so far
     const auto fill_up_to = [&](std::uint64_t end, std::uint64_t messages) {
       if (before.seq.value() + 1 < end)
         report_.gone.push_back(
@@ -221,23 +252,18 @@ private:
                              + span_text(before.seq.value() + 1, end - 1)));
       while (before.seq.value() + 1 < end) {
         before = filler(conv, before, messages, target);
-        changes_.Put(handles_.data, keys_.message(conv.conv, before.seq),
+        changes_.Put(handles_.data,
+                     keys_.entry(table_for(before), conv.conv, before.seq),
                      encode(before));
       }
     };
-    visit_all(handles_, handles_.data, begin,
-              keys_.message(conv.conv, message_seq{conv.head.value() + 1}),
-              [&](std::string_view key, std::string_view value) {
-                conv_entry entry;
-                if (!decode(value, entry))
-                  return;
-                entry.seq = message_seq{last_number_of(key)};
-                fill_up_to(entry.seq.value(),
-                           entry.ordinal - (entry.is_counted() ? 1 : 0));
-                if (entry.is_message())
-                  target = entry.seq;
-                before = std::move(entry);
-              });
+    visit_entries(conv, [&](conv_entry entry) {
+      fill_up_to(entry.seq.value(),
+                 entry.ordinal - (entry.is_counted() ? 1 : 0));
+      if (entry.is_message())
+        target = entry.seq;
+      before = std::move(entry);
+    });
     fill_up_to(conv.head.value() + 1, conv.ordinal);
   }
 

@@ -57,25 +57,65 @@ std::optional<user_id> name_only(std::string name, const Row&) {
   return user_id{std::move(name)};
 }
 
-/// Reads from `at` on, and stops after `limit` messages or after the one that
-/// exceeds `bytes_max`.
-std::vector<conv_entry> read_messages(const rocks_handles& handles,
-                                      rocksdb::Iterator& at, std::size_t limit,
-                                      std::size_t bytes_max, bool backwards) {
-  std::vector<conv_entry> found;
-  std::size_t bytes = 0;
-  for (; at.Valid() && found.size() < limit && bytes <= bytes_max;
-       backwards ? at.Prev() : at.Next()) {
-    auto& row = found.emplace_back();
-    decode_or_end(at.value().ToStringView(), row);
-    row.seq = message_seq{last_number_of(at.key().ToStringView())};
-    bytes += at.value().size();
+/// Reads one conversation's rows in one of the `entry_tables`.
+struct entry_scan {
+  const rocks_handles& handles;
+  const data_keys& keys;
+  data_table table;
+  const conv_id& conv;
+  std::size_t limit;
+  std::size_t bytes_max = SIZE_MAX;
+  std::vector<conv_entry> found{};
+  std::size_t bytes = 0; // of `found`
+
+  /// Adds the rows with a seq in [begin, end). Stops at `limit` rows, or after
+  /// the one that exceeds `bytes_max`.
+  void read(message_seq begin, message_seq end, bool backwards) {
+    if (begin >= end || found.size() >= limit)
+      return;
+    const auto begin_key = keys.entry(table, conv, begin);
+    const auto end_key = keys.entry(table, conv, end);
+    const rocksdb::Slice lower{begin_key};
+    const rocksdb::Slice upper{end_key};
+    rocksdb::ReadOptions options;
+    options.iterate_lower_bound = &lower;
+    options.iterate_upper_bound = &upper;
+    const std::unique_ptr<rocksdb::Iterator> at{
+      handles.db->NewIterator(options, handles.data)};
+    const auto rows_before = found.size();
+    const auto bytes_before = bytes;
+    for (backwards ? at->SeekToLast() : at->Seek(lower);
+         at->Valid() && found.size() < limit && bytes <= bytes_max;
+         backwards ? at->Prev() : at->Next()) {
+      auto& row = found.emplace_back();
+      decode_or_end(at->value().ToStringView(), row);
+      row.seq = message_seq{last_number_of(at->key().ToStringView())};
+      bytes += at->value().size();
+    }
+    if (!at->status().ok())
+      fatal("cannot read: " + at->status().ToString());
+    handles.counts.add_read(found.size() - rows_before, bytes - bytes_before);
   }
-  if (!at.status().ok())
-    fatal("cannot read: " + at.status().ToString());
-  handles.counts.add_read(found.size(), bytes);
-  return found;
-}
+
+  /// Finds the last rows of [begin, end), ascending. Stepping back is slow,
+  /// because each step in a memtable is a new search. So this reads the last
+  /// `limit` seqs forwards, and steps back only for those that are no rows
+  /// here.
+  void read_newest(message_seq begin, message_seq end) {
+    message_seq middle{
+      end.value()
+      - std::min<std::uint64_t>(limit, end.value() - begin.value())};
+    read(middle, end, false);
+    if (bytes > bytes_max) { // the newest ones may be missing
+      found.clear();
+      bytes = 0;
+      middle = end;
+    }
+    std::ranges::reverse(found);
+    read(begin, middle, true);
+    std::ranges::reverse(found);
+  }
+};
 
 } // namespace
 
@@ -248,35 +288,49 @@ std::vector<conv_entry> state_store::messages(const conv_id& conv,
   const auto owner = conversation(conv);
   if (!owner)
     return {};
-  after = std::max(after, owner->start);
-  if (after >= before || after.value() + 1 == before.value())
+  const auto end = std::min(before, next_seq(owner->head));
+  if (after >= end || owner->first_seq >= end)
+    return {};
+  const auto begin = std::max(next_seq(after), owner->first_seq);
+  return table_.stable(shard_of(conv), [&](const data_keys& keys) {
+    entry_scan scan{handles_, keys,  data_table::message,
+                    conv,     limit, bytes_max};
+    newest ? scan.read_newest(begin, end) : scan.read(begin, end, false);
+    return std::move(scan.found);
+  });
+}
+
+std::vector<conv_entry> state_store::changes(const conv_id& conv,
+                                             message_seq after,
+                                             message_seq before,
+                                             std::size_t limit) {
+  const auto owner = conversation(conv);
+  if (!owner || after >= before)
     return {};
   return table_.stable(shard_of(conv), [&](const data_keys& keys) {
-    const auto begin = keys.message(conv, message_seq{after.value() + 1});
-    const auto end = keys.message(conv, before);
-    const rocksdb::Slice lower{begin};
-    const rocksdb::Slice upper{end};
-    rocksdb::ReadOptions options;
-    options.iterate_lower_bound = &lower;
-    options.iterate_upper_bound = &upper;
-    std::unique_ptr<rocksdb::Iterator> at{
-      handles_.db->NewIterator(options, handles_.data)};
-    newest ? at->SeekToLast() : at->Seek(begin);
-    if (newest && at->Valid()) {
-      // Seek to the first message of the page: seqs have no gaps. Stepping back
-      // is slow, because each step in a memtable is a new search.
-      const auto last = last_number_of(at->key().ToStringView());
-      const auto first = last + 1 - std::min(last, limit);
-      at->Seek(
-        keys.message(conv, message_seq{std::max(after.value() + 1, first)}));
-    }
-    auto found = read_messages(handles_, *at, limit, bytes_max, false);
-    if (newest && found.size() < limit && at->Valid()) { // too many bytes
-      at->SeekToLast();
-      found = read_messages(handles_, *at, limit, bytes_max, true);
-      std::ranges::reverse(found);
-    }
+    entry_scan scan{handles_, keys, data_table::change, conv, limit};
+    scan.read(std::max(next_seq(after), owner->first_seq), before, false);
+    return std::move(scan.found);
+  });
+}
+
+std::optional<conv_entry> state_store::message(const conversation_row& conv,
+                                               message_seq seq) {
+  if (seq < conv.first_seq)
+    return std::nullopt;
+  return table_.stable(shard_of(conv.conv), [&](const data_keys& keys) {
+    return find_row(handles_, keys.message(conv.conv, seq), &conv_entry::seq,
+                    seq);
+  });
+}
+
+std::optional<conv_entry> state_store::entry(const conversation_row& conv,
+                                             message_seq seq) {
+  if (auto found = message(conv, seq); found || seq < conv.first_seq)
     return found;
+  return table_.stable(shard_of(conv.conv), [&](const data_keys& keys) {
+    return find_row(handles_, keys.change(conv.conv, seq), &conv_entry::seq,
+                    seq);
   });
 }
 

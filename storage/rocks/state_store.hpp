@@ -77,14 +77,23 @@ public:
   /// Members sorted by name, starting after `after`, at most `limit`.
   std::vector<member_row> members(const conv_id& conv, std::string_view after,
                                   std::size_t limit);
-  /// Messages with a seq in (after, before), ascending, at most `limit`: the
-  /// last ones of the range if `newest`, otherwise the first ones. Stops after
-  /// the message with which the rows have more than `bytes_max`.
-  /// Never those of a deleted conversation, which a job has yet to delete.
+  /// Messages and notices with a seq in (after, before), ascending, at most
+  /// `limit`: the last ones of the range if `newest`, otherwise the first ones.
+  /// Stops after the one with which the rows have more than `bytes_max`. This
+  /// and the next three never return an entry before `first_seq`.
   std::vector<conv_entry> messages(const conv_id& conv, message_seq after,
                                    message_seq before, std::size_t limit,
                                    bool newest,
                                    std::size_t bytes_max = SIZE_MAX);
+  /// The first `limit` edits, deletions, reactions and pins in (after, before).
+  std::vector<conv_entry> changes(const conv_id& conv, message_seq after,
+                                  message_seq before, std::size_t limit);
+  /// A message or a notice.
+  std::optional<conv_entry> message(const conversation_row& conv,
+                                    message_seq seq);
+  /// An entry of any kind.
+  std::optional<conv_entry> entry(const conversation_row& conv,
+                                  message_seq seq);
   /// How many of the messages whose `ordinal` is in (after, last] were deleted.
   std::uint64_t deleted_between(const conv_id& conv, std::uint64_t after,
                                 std::uint64_t last);

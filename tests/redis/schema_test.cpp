@@ -89,6 +89,13 @@ TEST_CASE("a page says whether there is more in its direction") {
   CHECK(back.more);
   CHECK_FALSE(read_page(conv, page_of(5, 1, {"a"}), false).more);
   CHECK(read_page(conv, middle, true).more);
+  CHECK(read_page(conv, middle, true).changed);
+  CHECK_FALSE(back.changed);
+  CHECK(
+    back.range
+    == frame::seq_range{back.messages.front().seq, back.messages.back().seq});
+  CHECK(read_page(conv, page_of(5, 9, {}), true).range
+        == frame::seq_range{message_seq{6}, message_seq{5}});
   CHECK_FALSE(read_page(conv, page_of(5, 5, {"e"}), true).more);
   CHECK_FALSE(read_page(conv, page_of(0, 1, {}), false).more);
 }

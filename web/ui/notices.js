@@ -1,4 +1,4 @@
-// Describes pins and changes to a group in words. Plain functions.
+// Describes changes to a group in words. Plain functions.
 
 import { listNames } from "./format.js";
 
@@ -36,8 +36,6 @@ function groupText({ title, open }, who, earlier) {
 /** `earlier`: the previous entry with title and openness, if it is known. */
 export function noticeText(entry, me, earlier) {
   const who = entry.from === me ? "You" : entry.from;
-  if (entry.ev === "message.pinned")
-    return `${who} pinned a message`;
   if (entry.ev !== "conv.updated")
     return peopleText(entry, who, me);
   if (entry.role === undefined)

@@ -113,7 +113,7 @@ export class MessageList {
       nodeTime: at => store.client.nodeTime(at),
       me: store.me,
       readUpTo: store.dividerOf(one.conv),
-      base: one.log.base,
+      base: one.log.hasOlder ? one.log.base : 0,
     });
     const members = one.members > RECEIPTS_MEMBERS_MAX ? undefined
       : store.membersOf(one.conv);
@@ -183,10 +183,10 @@ export class MessageList {
     const { log } = one;
     const loading = this.#store.isLoading(one.conv);
     this.#start.classList.toggle("loading", loading);
-    this.#start.textContent = log.base > 0 ? ""
+    this.#start.textContent = log.hasOlder ? ""
       : log.lines.length > 0 ? "The beginning of the conversation"
       : "No messages yet. Say hello.";
-    this.#start.classList.toggle("alone", log.head === 0);
+    this.#start.classList.toggle("alone", log.head < log.firstSeq);
     const users = this.#store.typingIn(one.conv);
     this.#typing.hidden = users.length === 0;
     if (users.length > 0)
@@ -237,7 +237,7 @@ export class MessageList {
     if (this.#follows && this.#store.isPrepared(one.conv)
         && !document.hidden)
       this.#store.markSeen();
-    const wantsOlder = one.log.base > 0 && this.#hasScrolled
+    const wantsOlder = one.log.hasOlder && this.#hasScrolled
       && this.scroller.scrollTop < NEAR_START
       && this.#store.client.state === "online";
     if (wantsOlder && !this.#store.isLoading(one.conv))

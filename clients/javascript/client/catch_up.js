@@ -66,19 +66,12 @@ export async function catchUp(connection, handlers, first = null) {
   }
 }
 
-/** Loads up to `limit` entries older than the run. Returns the lines that they
- * add. */
-export async function loadOlder(connection, { conv, log }, limit) {
-  if (log.base === 0)
-    return [];
-  const page = await connection.request("msg.history", {
+/** Loads a page of up to `limit` messages and notices before the run. */
+export function loadOlder(connection, { conv, log }, limit) {
+  return connection.request("msg.history", {
     conv,
     before: log.base + 1,
     limit: Math.min(limit, PAGE),
     seen: log.head, // another node may have told us more
   });
-  const lines = log.prepend(page.messages);
-  if (page.messages.length === 0 && page.more === false)
-    log.reachedStart();
-  return lines;
 }

@@ -43,10 +43,10 @@ export class Commands extends Emitter {
     return this.persist("conv.pins", { conv, ...given({ before, seen }) });
   }
 
-  /** Returns one page, {messages, more}. The client does not keep it. Options:
-   * before, after, limit, seen, linearizable. */
+  /** Returns one page of `msg.history`. The client does not keep it. */
   async history(conv, options = {}) {
-    checkedOptions(options, "before", "after", "limit", "seen", "linearizable");
+    checkedOptions(options, "before", "after", "limit", "entries", "seen",
+                   "linearizable");
     return this.request("msg.history", { conv, ...given(options) });
   }
 

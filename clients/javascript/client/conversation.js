@@ -125,6 +125,27 @@ export class Conversation {
     }
   }
 
+  /** Updates the fields after a page has joined the run. It has the outcome of
+   * edits and deletions, but not these entries themselves. */
+  followPage({ messages, changed: older = [], to_seq }) {
+    const { head } = this.#counted;
+    for (const message of [...older, ...messages]) {
+      if (message.seq === this.#listed?.seq)
+        this.#listed = changed(this.#listed, message);
+      // Only the node knows whether it counted before or after the deletion.
+      this.#unsure ||= message.deleted !== undefined && to_seq > head
+        && message.seq > this.read && message.seq <= head;
+    }
+  }
+
+  /** Forgets the messages that the node no longer has. */
+  dropBefore(firstSeq) {
+    this.log.dropBefore(firstSeq);
+    if (this.#listed?.seq < firstSeq)
+      this.#listed = null;
+    this.#unsure = true;
+  }
+
   /** Raises the user's marks. Returns whether one of them rose. */
   raiseMarks(marks) {
     const { read } = this;
@@ -171,6 +192,6 @@ export class Conversation {
   }
 
   get #readIsHeld() {
-    return this.read >= this.log.base;
+    return this.read >= this.log.base || !this.log.hasOlder;
   }
 }

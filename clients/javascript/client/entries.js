@@ -1,7 +1,7 @@
 // Plain functions for the entries of a conversation's log: messages,
-// changes to a message (edit, deletion, reaction), and changes to the group. An
-// entry has the form of docs/reference/protocol.md. It is never modified, only
-// replaced.
+// changes to a message (edit, deletion, reaction, pin), and notices about the
+// group. An entry has the form of docs/reference/protocol.md. It is never
+// modified, only replaced.
 
 /** Whether an entry is a message. All others have the event's name in `ev`. */
 export function isMessage(entry) {
@@ -15,11 +15,9 @@ export function isChange(entry) {
 
 const NOTICES = ["conv.member_added", "conv.member_removed", "conv.updated"];
 
-/** Whether an entry changes the group or pins a message. Kinds of newer nodes
- * are not known. */
+/** Whether an entry changes the group. Kinds of newer nodes are not known. */
 export function isNotice(entry) {
-  return NOTICES.includes(entry.ev)
-    || (entry.ev === "message.pinned" && entry.on);
+  return NOTICES.includes(entry.ev);
 }
 
 /** Whether people see the entry as a line of the conversation. */
@@ -46,13 +44,16 @@ function withReaction({ reactions = {}, ...message }, change) {
 }
 
 /**
- * Returns the message after a change. Messages from a page are up to date, so
- * they may include the change already: an older edit does not undo a newer one,
- * and nothing restores a deleted message.
+ * Returns the message after a change, or after a page has brought it again.
+ * Messages from a page are up to date, so they may include a later change
+ * already: an older edit does not undo a newer one, and nothing restores a
+ * deleted message.
  */
 export function changed(message, change) {
   if (message.deleted !== undefined)
     return message;
+  if (isMessage(change))
+    return change;
   switch (change.ev) {
     case "message.edited":
       // No body: the message was deleted later, and that entry comes too.
@@ -60,11 +61,15 @@ export function changed(message, change) {
         return message;
       return { ...message, body: change.body, edited: change.ts };
     case "message.deleted": {
-      const { body, mentions, reactions, edited, ...rest } = message;
+      const { body, mentions, reactions, edited, pinned, ...rest } = message;
       return { ...rest, deleted: change.ts };
     }
     case "message.reaction":
       return withReaction(message, change);
+    case "message.pinned": {
+      const { pinned, ...rest } = message;
+      return change.on ? { ...rest, pinned: true } : rest;
+    }
     default:
       return message;
   }

@@ -12,7 +12,7 @@ export class Holes {
   #longest;
   #handlers;
 
-  /** `deliver(one, entries)` takes a page. `restart(one)` is called if more
+  /** `deliver(one, page)` takes a page. `restart(one)` is called if more
    * than `longest` entries are missing, `onRefused(one)` if the node refuses
    * to send them. */
   constructor({ socket, timers, longest, deliver, restart, onRefused }) {
@@ -61,13 +61,7 @@ export class Holes {
       const before = log.seen;
       const page = await this.#socket.request("msg.history", {
         conv, after: before, limit: PAGE, seen: log.head });
-      this.#handlers.deliver(one, page.messages);
-      // The missing ones will never come: a conversation with this id was
-      // deleted, and the new one begins after them.
-      if (page.messages[0]?.seq > before + 1) {
-        this.#handlers.restart(one);
-        return true;
-      }
+      this.#handlers.deliver(one, page);
       if (log.seen === before)
         return false;
     }

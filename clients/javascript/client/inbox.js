@@ -10,6 +10,12 @@ import { Holes } from "./holes.js";
 const ROW_RETRY_MS = 1500;
 const RESYNC_AGAIN_MS = 4000;
 
+/** The seq after which a conversation begins for a client that has only this
+ * row. */
+function startOf({ from_seq, head }) {
+  return from_seq === undefined ? head : from_seq - 1;
+}
+
 export class Inbox {
   /** The user's own id; null before the first `hello` succeeds. */
   me = null;
@@ -33,8 +39,8 @@ export class Inbox {
     this.#emit = emit;
     this.#holes = new Holes({
       socket, timers, longest: longestHole,
-      deliver: (one, entries) => this.deliver(one, entries),
-      restart: one => this.#restart(one),
+      deliver: (one, page) => this.#takePage(one, page),
+      restart: one => this.#restart(one, one.log.head),
       // The user may have left or been removed: the row tells.
       onRefused: ({ conv }) => this.loadRow(conv).catch(() => {}),
     });
@@ -103,8 +109,8 @@ export class Inbox {
     const one = this.conversations.get(row.conv);
     const restored = one && row.head < (before?.head ?? 0);
     if (restored)
-      one.forget((row.messages?.[0]?.seq ?? row.head + 1) - 1);
-    this.takeRow(row);
+      one.forget(startOf(row));
+    this.takeRow(row, restored);
     if (restored)
       this.#emit("restarted", one);
   }
@@ -148,14 +154,17 @@ export class Inbox {
     return this.conversations.get(conv);
   }
 
-  /** Takes a row of `conv.list`, `conv.info` or `sync`. */
-  takeRow(row) {
-    const { conv, head, messages = [] } = row;
+  /** Takes a row of `conv.list`, `conv.info` or `sync`. `isFirst`: the client
+   * has nothing of this conversation. */
+  takeRow(row, isFirst = false) {
+    const { conv, head } = row;
     let one = this.conversations.get(conv);
     if (!one) {
-      one = new Conversation(conv, messages[0] ? messages[0].seq - 1 : head);
+      one = new Conversation(conv, startOf(row));
       this.conversations.set(conv, one);
+      isFirst = true;
     }
+    this.#takeFirstSeq(one, row);
     one.absorb(row);
     // Marks are sent without asking for a reply. Send a lost one again.
     if (one.read > row.read)
@@ -163,7 +172,12 @@ export class Inbox {
     if (one.delivered > Math.max(one.read, row.delivered))
       this.#socket.tell("mark.delivered", { conv, seq: one.delivered });
     one.log.noteHead(head);
-    this.deliver(one, messages);
+    // The newest page does not say what happened to older messages, so it cannot
+    // continue a run. Holes asks for a page that does.
+    if (row.messages && (isFirst || row.changed))
+      this.#takePage(one, row);
+    else
+      this.#announce(one, []);
     this.#emit("conversation", one);
   }
 
@@ -241,7 +255,35 @@ export class Inbox {
   }
 
   deliver(one, offered) {
-    const joined = offered.flatMap(entry => one.log.offer(entry));
+    this.#announce(one, offered.flatMap(entry => one.log.offer(entry)));
+  }
+
+  /** Takes a page that continues the run. */
+  #takePage(one, page) {
+    this.#takeFirstSeq(one, page);
+    const { seen } = one.log;
+    const { joined, older } = one.log.append(page);
+    if (one.log.seen > seen)
+      one.followPage(page);
+    this.#announce(one, joined, older);
+    if (one.wantsRow && one.log.seen > seen)
+      this.loadRow(one.conv).catch(() => {});
+  }
+
+  /** Takes the `first_seq` of a row or a page. Older entries will never come,
+   * so they are no hole. */
+  #takeFirstSeq(one, { first_seq }) {
+    if (!(first_seq > one.log.firstSeq))
+      return;
+    one.dropBefore(first_seq);
+    if (one.log.seen < first_seq - 1)
+      this.#restart(one, first_seq - 1);
+    else if (!one.unknown)
+      this.#emit("conversation", one);
+  }
+
+  /** Acts on entries that have joined the run, and tells the listeners. */
+  #announce(one, joined, changed = []) {
     // Reads them again: a change may have arrived together with the message.
     const messages = joined.filter(isMessage)
       .map(({ seq }) => one.log.at(seq)).filter(Boolean);
@@ -254,8 +296,8 @@ export class Inbox {
     this.raiseMarks(one, { read: own, delivered: own });
     if (messages.length > 0)
       this.#emit("messages", { conversation: one, messages });
-    if (joined.length > 0)
-      this.#emit("entries", { conversation: one, entries: joined });
+    if (joined.length > 0 || changed.length > 0)
+      this.#emit("entries", { conversation: one, entries: joined, changed });
     this.#holes.lookAt(one);
     this.#tellDelivered(one);
   }
@@ -269,7 +311,14 @@ export class Inbox {
 
   /** Loads older entries. Returns the lines that they add. */
   async loadOlder(one, limit) {
-    const lines = await loadOlder(this.#socket, one, limit);
+    const { log } = one;
+    if (!log.hasOlder)
+      return [];
+    const page = await loadOlder(this.#socket, one, limit);
+    if (log !== one.log)
+      return []; // the operator has restored an older backup
+    this.#takeFirstSeq(one, page);
+    const lines = log.prepend(page);
     this.#settle(lines.filter(isMessage));
     return lines;
   }
@@ -291,12 +340,13 @@ export class Inbox {
     }
   }
 
-  #restart(one) {
-    this.#settle(one.restart(one.log.head).filter(isMessage));
+  #restart(one, start) {
+    const joined = one.restart(start);
     for (const { cid, state, outcome } of this.#outbox.of(one.conv))
       if (state === "acked" && outcome.seq <= one.log.base)
         this.#outbox.settle(cid, outcome);
     this.loadRow(one.conv).catch(() => {});
     this.#emit("restarted", one);
+    this.#announce(one, joined);
   }
 }

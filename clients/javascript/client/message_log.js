@@ -16,11 +16,13 @@ const EARLY_MAX = 1000;
 const LINES_MAX = 10_000;
 
 export class MessageLog {
-  /** The run is (base, seen]. Entries up to `base` exist but are not loaded. */
+  /** The run is (base, seen]. Entries up to `base` are not loaded. */
   base;
   seen;
   /** The newest seq that is known to exist. */
   head;
+  /** The node has no entry before this seq. */
+  firstSeq = 1;
   /** Messages and notices of the run, in rising seq. */
   lines = [];
   #held = new Map();
@@ -35,6 +37,11 @@ export class MessageLog {
   /** How many entries are known to exist after the run. */
   get missing() {
     return this.head - this.seen;
+  }
+
+  /** Whether the node has entries before the run. */
+  get hasOlder() {
+    return this.base >= this.firstSeq;
   }
 
   /** The newest message of the run, or null. */
@@ -63,8 +70,32 @@ export class MessageLog {
         this.#held.set(seq, entry);
       return [];
     }
-    const joined = [entry];
-    this.seen = seq;
+    return this.#join([entry], seq);
+  }
+
+  /**
+   * Takes a page that continues the run. Returns `joined`, the entries that now
+   * join the run, and `older`, messages from before that may have changed.
+   */
+  append(page) {
+    if (page.from_seq > this.seen + 1 || page.to_seq <= this.seen)
+      return { joined: [], older: [] };
+    // Events may have extended the run while the page was under way.
+    const older = [...page.changed ?? [], ...page.messages]
+      .filter(entry => entry.seq <= this.seen && isMessage(entry));
+    older.forEach(message => this.#change(message));
+    this.noteHead(page.to_seq);
+    for (const seq of this.#held.keys())
+      if (seq <= page.to_seq)
+        this.#held.delete(seq);
+    const fresh = page.messages.filter(({ seq }) => seq > this.seen);
+    return { joined: this.#join(fresh, page.to_seq), older };
+  }
+
+  /** Extends the run to `last` with these entries, and then with those that
+   * were waiting for them. Returns both. */
+  #join(joined, last) {
+    this.seen = last;
     for (let next; (next = this.#held.get(this.seen + 1));) {
       this.#held.delete(++this.seen);
       joined.push(next);
@@ -82,13 +113,15 @@ export class MessageLog {
       this.#change(entry);
   }
 
-  /** Applies a change to its message. If the message is older than the run,
-   * keeps the change: a page that was requested before it may lack it. */
+  /** Applies a change to its message, or replaces a message. If the message is
+   * older than the run, keeps the change: a page that was requested before it
+   * may lack it. */
   #change(entry) {
-    const index = this.#indexOf(entry.target);
+    const target = entry.target ?? entry.seq;
+    const index = this.#indexOf(target);
     if (index >= 0)
       this.lines[index] = changed(this.lines[index], entry);
-    else if (entry.target <= this.base)
+    else if (target <= this.base)
       this.#early = [...this.#early.slice(1 - EARLY_MAX), entry];
   }
 
@@ -112,19 +145,13 @@ export class MessageLog {
     this.base = this.lines[0].seq - 1;
   }
 
-  /** Adds a page of older entries before the run. Returns the lines that they
-   * add. Messages of a page are up to date, so changes in it are skipped. */
+  /** Adds an older page before the run. Returns the lines that it adds. */
   prepend(page) {
-    const older = [];
-    let next = this.base;
-    for (const entry of [...page].sort((a, b) => b.seq - a.seq)) {
-      if (entry.seq !== next)
-        continue;
-      if (isLine(entry))
-        older.unshift(entry);
-      next--;
-    }
-    this.base = next;
+    if (page.to_seq < this.base || page.from_seq > this.base)
+      return [];
+    const older = page.messages.filter(entry => isLine(entry)
+      && entry.seq <= this.base && entry.seq >= this.firstSeq);
+    this.base = Math.max(page.from_seq, this.firstSeq) - 1;
     this.lines.unshift(...older);
     const early = this.#early;
     this.#early = [];
@@ -132,13 +159,16 @@ export class MessageLog {
     return this.lines.slice(0, older.length);
   }
 
-  /** Call this when the node says that nothing older exists. */
-  reachedStart() {
-    this.base = 0;
+  /** Drops the lines that the node no longer has. If that includes entries
+   * after the run, call `restart` next. */
+  dropBefore(firstSeq) {
+    this.firstSeq = firstSeq;
+    this.lines = this.lines.filter(({ seq }) => seq >= firstSeq);
+    this.base = Math.max(this.base, Math.min(firstSeq - 1, this.seen));
   }
 
-  /** Starts a new run at `start`, because the hole is too long to fill. Returns
-   * the entries that were waiting behind it and now join the run. */
+  /** Starts a new run at `start`, because the hole is too long or its entries
+   * are gone. Returns the entries that were waiting and now join the run. */
   restart(start) {
     this.lines = [];
     this.#early = [];

@@ -87,6 +87,8 @@ class Order(unittest.IsolatedAsyncioTestCase):
 
     async def asyncSetUp(self) -> None:
         self.head = 250
+        self.first = 1
+        self.edits: set[int] = set()
         self.asked: list[str] = []
         self.inbox = Inbox(self.ask, {"g": 3})
         self.task = asyncio.create_task(self.inbox.run())
@@ -95,7 +97,8 @@ class Order(unittest.IsolatedAsyncioTestCase):
         self.task.cancel()
 
     def entry(self, seq: int) -> Any:
-        return {"conv": "g", "seq": seq, "body": {}}
+        edit = {"ev": "message.edited"} if seq in self.edits else {}
+        return {"conv": "g", "seq": seq, "body": {}, **edit}
 
     async def ask(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
         self.asked.append(op)
@@ -106,12 +109,15 @@ class Order(unittest.IsolatedAsyncioTestCase):
                 return {"messages": [{"conv": "d", "seq": 1}, {"conv": "d", "seq": 2}]}
             if fields["conv"] != "g":
                 raise CaucusError("conv_not_found")
-            first = fields["after"] + 1
-            last = min(fields["after"] + fields["limit"], self.head)
+            self.assertIs(fields["entries"], True)
+            first = max(fields["after"] + 1, self.first)
+            last = min(first + fields["limit"] - 1, self.head)
             return {"messages": [self.entry(seq) for seq in range(first, last + 1)]}
-        since = fields["since"].get("g", 0)
-        shown = [self.entry(seq) for seq in range(since + 1, self.head + 1)][:50]
-        return {"conversations": [{"conv": "g", "head": self.head, "messages": shown}],
+        first = min(max(fields["since"].get("g", 0) + 1, self.first), self.head + 1)
+        shown = [self.entry(seq) for seq in range(first, self.head + 1)
+                 if seq not in self.edits][:50]
+        return {"conversations": [{"conv": "g", "head": self.head, "messages": shown,
+                                   "first_seq": self.first, "from_seq": first}],
                 "gone": [conv for conv in fields["since"] if conv != "g"]}
 
     async def seqs(self, count: int) -> list[int]:
@@ -126,6 +132,25 @@ class Order(unittest.IsolatedAsyncioTestCase):
     async def test_catches_up(self) -> None:
         self.inbox.take({"ev": "heads"})
         self.assertEqual(await self.seqs(247), list(range(4, 251)))
+
+    async def test_catches_up_with_each_edit_that_a_row_leaves_out(self) -> None:
+        self.edits = {5, 250}
+        self.inbox.catch_up()
+        events = [await self.inbox.next() for _ in range(247)]
+        self.assertEqual([event["seq"] for event in events], list(range(4, 251)))
+        self.assertEqual([event["seq"] for event in events if event["ev"] != "message"],
+                         [5, 250])
+
+    async def test_catches_up_from_first_seq(self) -> None:
+        self.first = 240
+        self.inbox.catch_up()
+        self.assertEqual(await self.seqs(11), list(range(240, 251)))
+        self.assertEqual(self.asked, ["sync"])
+
+    async def test_fills_a_hole_from_first_seq(self) -> None:
+        self.first = 249
+        self.inbox.take({"ev": "message", **self.entry(251)})
+        self.assertEqual(await self.seqs(3), [249, 250, 251])
 
     async def test_begins_again_after_a_restored_backup(self) -> None:
         self.head = 2

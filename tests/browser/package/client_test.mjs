@@ -26,7 +26,7 @@ describe("a client that starts", () => {
   it("can load older messages up to the first one", async () => {
     const { client } = await connected(oneConversation(120));
     const { log } = client.conversations.get("c");
-    while (log.base > 0)
+    while (log.hasOlder)
       await client.loadOlder("c", 50);
     assert.deepEqual(log.lines.map(({ seq }) => seq),
                      Array.from({ length: 120 }, (_, i) => i + 1));
@@ -105,8 +105,9 @@ describe("messages that come in", () => {
     const node = oneConversation();
     const { shown, timers } = await connected(node);
     node.intercept = ({ op, rid, conv }, socket) => op === "msg.history"
-      && (socket.say({ re: rid, ok: { conv, messages: [], more: false } }),
-          true);
+      && (socket.say({ re: rid, ok: {
+        conv, messages: [], changed: [], from_seq: 1, to_seq: 0, first_seq: 1,
+        more: false } }), true);
     node.append("c", "ben", "late");
     node.tell({ ev: "heads", heads: { c: 1 } });
     await timers.advance(1000);
@@ -161,18 +162,12 @@ describe("messages that come in", () => {
     const { client, timers } = await connected(node);
     let restarted = 0;
     client.on("restarted", () => ++restarted);
-    const messages = [8, 9].map(seq => (
-      { conv: "c", seq, id: `${seq}`, ts: seq, from: "ben", cid: `new ${seq}`,
-        body: { text: `new ${seq}` } }));
-    node.intercept = ({ op, rid }, socket) => op === "msg.history"
-      && (socket.say({ re: rid, ok: { conv: "c", messages, more: false } }),
-          true);
+    node.addConversation("c", 9, { first_seq: 8 });
     node.tell({ ev: "heads", heads: { c: 9 } });
     await timers.advance(LONG_MS);
     assert.deepEqual([restarted, node.count("msg.history")], [1, 1]);
     const { log } = client.conversations.get("c");
-    assert.deepEqual([log.missing, log.lines], [0, []]);
-    await client.loadOlder("c", 50);
+    assert.deepEqual([log.missing, log.hasOlder], [0, false]);
     assert.deepEqual(log.lines.map(({ seq }) => seq), [8, 9]);
   });
 

@@ -23,16 +23,17 @@ function chance(seed) {
 /** Does something that a user might do: writes, edits, deletes, reacts. */
 function act(group, pick) {
   const from = USERS[pick(USERS.length)];
-  const messages = group.page(0).filter(
+  const messages = group.lines().filter(
     ({ ev, deleted }) => ev === undefined && deleted === undefined);
   const target = messages[pick(messages.length || 1)]?.seq;
-  switch (target === undefined ? 0 : pick(9)) {
+  switch (target === undefined ? 0 : pick(10)) {
     case 1: return group.edit(from, target, `edit ${pick(1000)}`);
     case 2: return group.erase(from, target);
     case 3:
     case 4: return group.react(from, target, "👍", pick(3) > 0);
     case 5: return group.add("ben", [`u${pick(1000)}`]);
     case 6: return group.update("ben", { title: `title ${pick(1000)}` });
+    case 7: return group.pin(from, target, pick(2) > 0);
     default: return group.say(from, `text ${pick(1000)}`);
   }
 }
@@ -61,16 +62,18 @@ it("a client has the same data as its node in the end", async () => {
     const waiting = [];
     for (let step = 0; step < STEPS; ++step) {
       waiting.push(act(group, pick));
+      if (seed % 3 === 0 && pick(20) === 0) // old entries go away
+        group.row.first_seq += pick(group.log.length + 2 - group.row.first_seq);
       await meddle({ node, client, timers, waiting, pick });
     }
     node.tell({ ev: "heads", heads: { c: group.log.length } });
+    if (group.row.first_seq > 1)
+      node.tell({ ev: "resync", within_ms: 0 });
     await timers.advance(LONG_MS);
     const one = client.conversations.get("c");
-    while (one.log.base > 0)
+    while (one.log.hasOlder)
       await client.loadOlder("c");
-    const expected = group.page(0).filter(
-      ({ ev }) => !ev?.startsWith("message."));
-    assert.deepEqual(one.log.lines.map(plain), expected.map(plain),
+    assert.deepEqual(one.log.lines.map(plain), group.lines().map(plain),
                      `seed ${seed}`);
     assert.equal(one.title, group.row.title, `seed ${seed}`);
     assert.equal(one.members, group.people.size, `seed ${seed}`);

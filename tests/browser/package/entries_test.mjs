@@ -9,6 +9,92 @@ import { settled } from "../support/fake_timers.mjs";
 
 const linesOf = client => client.conversations.get("c").log.lines;
 
+describe("pages", () => {
+  it("count messages, however many edits follow them", async () => {
+    const { node, group } = oneGroup(3);
+    for (let i = 1; i <= 300; ++i)
+      group.edit("ben", 3, `edit ${i}`);
+    const { client } = await connected(node);
+    assert.equal(await client.loadOlder("c"), 3);
+    assert.equal(linesOf(client)[2].body.text, "edit 300");
+    assert.equal(client.conversations.get("c").log.hasOlder, false);
+  });
+
+  it("bring older messages that changed while the client was away", async () => {
+    const { node, group } = oneGroup(3);
+    const { client, timers, shown } = await connected(node);
+    await client.loadOlder("c");
+    const heard = [];
+    client.on("entries", ({ changed }) => heard.push(...changed));
+    group.edit("ben", 1, "first");
+    group.edit("ben", 1, "second");
+    group.pin("ben", 2);
+    group.say("ben", "new");
+    await reconnect(node, timers);
+    assert.deepEqual(heard.map(({ seq }) => seq), [1, 2]);
+    assert.deepEqual(shown, ["new"], "older messages are not new");
+    assert.equal(linesOf(client)[0].body.text, "second");
+    assert.equal(linesOf(client)[1].pinned, true);
+    assert.equal(node.count("msg.history"), 1, "sync has left no hole");
+  });
+
+  it("do not continue a run unless they say what changed", async () => {
+    const { node, group } = oneGroup(25);
+    const { client, timers } = await connected(node);
+    await client.loadOlder("c");
+    group.edit("ben", 1, "edited");
+    const { firstPage } = node;
+    node.firstPage = () => firstPage.call(node, { since: {} });
+    await reconnect(node, timers);
+    assert.equal(linesOf(client)[0].body.text, "edited");
+  });
+
+  it("correct the unread count if a message that is not loaded was deleted",
+     async () => {
+    const { node, group } = oneGroup(5);
+    const { client, timers } = await connected(node);
+    group.erase("ben", 2);
+    node.tell({ ev: "heads", heads: { c: 6 } });
+    await timers.advance(1000);
+    assert.equal(client.conversations.get("c").unread, 4);
+  });
+});
+
+describe("entries before first_seq", () => {
+  const seqsOf = client => linesOf(client).map(({ seq }) => seq);
+
+  it("are never requested", async () => {
+    const { node } = oneGroup(9, { first_seq: 7 });
+    const { client } = await connected(node);
+    await client.loadOlder("c");
+    assert.equal(await client.loadOlder("c"), 0);
+    assert.deepEqual(seqsOf(client), [7, 8, 9]);
+    assert.equal(node.count("msg.history"), 1);
+  });
+
+  it("leave the client when the node no longer has them", async () => {
+    const { node, group } = oneGroup(5);
+    const { client, timers } = await connected(node);
+    await client.loadOlder("c");
+    group.row.first_seq = 4;
+    await reconnect(node, timers);
+    assert.deepEqual(seqsOf(client), [4, 5]);
+    assert.equal(client.conversations.get("c").log.hasOlder, false);
+  });
+
+  it("are no hole: the client says that it starts again", async () => {
+    const { node, group } = oneGroup(2);
+    const { client, timers, shown } = await connected(node);
+    let restarted = 0;
+    client.on("restarted", () => ++restarted);
+    ["gone", "gone too", "kept"].forEach(text => group.say("ben", text));
+    group.row.first_seq = 5;
+    await reconnect(node, timers);
+    assert.deepEqual([restarted, shown, seqsOf(client)], [1, ["kept"], [5]]);
+    assert.equal(node.count("msg.history"), 0);
+  });
+});
+
 describe("changes of messages", () => {
   it("apply to their message, and fill their place in the log",
      async () => {
@@ -47,10 +133,10 @@ describe("changes of messages", () => {
     const group = node.conversations.get("c");
     const { client } = await connected(node);
     let answer = null;
-    node.intercept = ({ op, rid, conv }, socket) => {
+    node.intercept = ({ op, rid }, socket) => {
       if (op !== "msg.history")
         return false;
-      const ok = { conv, messages: group.page(0), more: false };
+      const ok = group.pageBefore(4, 50);
       answer = () => socket.say({ re: rid, ok });
       return true;
     };

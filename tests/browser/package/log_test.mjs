@@ -10,6 +10,8 @@ import { MessageLog } from "../../../clients/javascript/client/message_log.js";
 const seqs = messages => messages.map(({ seq }) => seq);
 const range = (from, to) =>
   Array.from({ length: to - from + 1 }, (_, i) => ({ seq: from + i }));
+const page = (from, to) =>
+  ({ messages: range(from, to), from_seq: from, to_seq: to });
 
 /** A small random generator with a seed, so that a failure can be repeated. */
 function chance(seed) {
@@ -46,9 +48,9 @@ describe("a message log", () => {
   it("accepts older messages only if they join the known ones", () => {
     const log = new MessageLog(10);
     log.offer({ seq: 11 });
-    assert.deepEqual(log.prepend(range(2, 8)), []);
-    assert.deepEqual(seqs(log.prepend(range(6, 12))), seqs(range(6, 10)));
-    assert.deepEqual(seqs(log.prepend(range(1, 5))), seqs(range(1, 5)));
+    assert.deepEqual(log.prepend(page(2, 8)), []);
+    assert.deepEqual(seqs(log.prepend(page(6, 12))), seqs(range(6, 10)));
+    assert.deepEqual(seqs(log.prepend(page(1, 5))), seqs(range(1, 5)));
     assert.deepEqual(seqs(log.lines), seqs(range(1, 11)));
     assert.equal(log.base, 0);
   });
@@ -68,7 +70,7 @@ describe("a message log", () => {
     range(1, 10_002).forEach(message => log.offer(message));
     assert.equal(log.lines.length, 10_000);
     assert.deepEqual([log.base, log.seen], [2, 10_002]);
-    assert.deepEqual(seqs(log.prepend(range(1, 2))), [1, 2]);
+    assert.deepEqual(seqs(log.prepend(page(1, 2))), [1, 2]);
   });
 
   it("ignores messages without a valid seq", () => {

@@ -87,7 +87,7 @@ describe("a client that reconnects", () => {
       if (op !== "sync" || answer)
         return false;
       const one = node.conversations.get("c");
-      const row = { ...one.rowFor("anna"), messages: one.page(since.c) };
+      const row = { ...one.rowFor("anna"), ...one.pageAfter(since.c, 20) };
       answer = () => socket.say({ re: rid, ok: { conversations: [row] } });
       return true;
     };

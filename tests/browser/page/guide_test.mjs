@@ -14,6 +14,7 @@ import { createInterface } from "node:readline";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 
+import { CaucusServer } from "../../../clients/javascript/server.js";
 import { Caucusd, freePort } from "../support/caucusd.mjs";
 import { launchBrowser, Person } from "../support/person.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
@@ -77,7 +78,7 @@ describe("docs/guides/embed.md", {
     browser = await launchBrowser();
     mkdirSync(join(folder, "node_modules"));
     symlinkSync(here("../../../clients/javascript"),
-                join(folder, "../node_modules/caucus-chat"));
+                join(folder, "node_modules/caucus-chat"));
     set("CAUCUS_KEY");
     set("HOOK_SECRET");
   });
@@ -112,6 +113,20 @@ describe("docs/guides/embed.md", {
     for (const line of ["shop: Your parcel has left.", "ann: Thank you!"])
       for (const lines of [heard, hooked])
         assert.equal((await lines.next()).value, `a:order-1234: ${line}`);
+    await ann.leave();
+  });
+
+  it("has a page that shows the messages after 300 edits of one", async () => {
+    const shop = new CaucusServer({ url: `http://127.0.0.1:${node.port}`,
+                                    key: secrets.CAUCUS_KEY });
+    for (let i = 1; i <= 300; ++i)
+      await shop.command("msg.edit", { conv: "a:order-1234", seq: 1,
+                                       body: { text: `${i} km to go` } });
+    const ann = await Person.arrive(browser, `http://localhost:${port}/chat.html`,
+                                    "ann");
+    await ann.page.locator("li").first().waitFor();
+    assert.deepEqual(await ann.page.locator("li").allTextContents(),
+                     ["shop: 300 km to go", "ann: Thank you!"]);
     await ann.leave();
   });
 });

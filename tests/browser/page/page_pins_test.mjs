@@ -39,7 +39,6 @@ describe("pinned messages", {
     const anna = await annaInGroup();
     await barOf(anna, "ben: When?").waitFor();
     await anna.act("At noon", "Pin");
-    await anna.seesNotice("You pinned a message");
     await barOf(anna, "anna: At noon").click();
     const list = anna.page.getByRole("dialog", { name: "Pinned messages" });
     assert.deepEqual(await list.locator(".text").allTextContents(),
@@ -52,11 +51,20 @@ describe("pinned messages", {
     await anna.leave();
   });
 
+  it("follow what happened while the page was offline", { timeout: LIMIT_MS },
+     async () => {
+    const anna = await annaInGroup();
+    await anna.sees("At noon");
+    group.pin("ben", 1);
+    node.tell({ ev: "heads", heads: { g: group.log.length } });
+    await barOf(anna, "ben: When?").waitFor();
+    await anna.leave();
+  });
+
   it("follow what others do", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     node.tellEntry(group.pin("ben", 2));
     await barOf(anna, "anna: At noon").waitFor();
-    await anna.seesNotice("ben pinned a message");
     node.tellEntry(group.edit("anna", 2, "At one"));
     await barOf(anna, "anna: At one").waitFor();
     node.tellEntry(group.erase("anna", 2));

@@ -28,7 +28,7 @@ const boxOf = ({ page }) => page.getByRole("textbox", { name: "Message" });
 const boxHas = ({ page }, text) => page.waitForFunction(
   wanted => document.getElementById("composer")?.value === wanted, text);
 
-const texts = () => group.page(0).filter(({ ev }) => ev === undefined)
+const texts = () => group.lines().filter(({ ev }) => ev === undefined)
   .map(({ body }) => body.text);
 
 /** Makes the node unreachable until the test changes that. */

@@ -13,7 +13,7 @@ export class FakeConversation {
 
   constructor(conv, fields = {}) {
     this.row = { conv, kind: "direct", title: "", peer: "ben", created: 1,
-                 delivered: 0, read: 0, ...fields };
+                 first_seq: 1, delivered: 0, read: 0, ...fields };
   }
 
   /** Stores an entry without sending an event. Returns the entry. */
@@ -73,16 +73,33 @@ export class FakeConversation {
     return this.put(from, { ev: "conv.updated", title, open });
   }
 
-  /** Entries with a seq above `after`, up to `upto`. Messages have all later
-   * changes. */
-  page(after, upto = this.log.length) {
-    return this.log.slice(after, upto).map(entry => this.#now(entry));
+  /** Messages and notices as they are now, with a seq in (after, upto]. */
+  lines(after = 0, upto = this.log.length) {
+    return this.log.slice(Math.max(after, this.row.first_seq - 1), upto)
+      .filter(({ target }) => target === undefined)
+      .map(entry => entry.ev === undefined ? this.#message(entry.seq) : entry);
   }
 
-  #now(entry) {
-    if (entry.ev === "message.edited")
-      return { ...entry, body: this.#message(entry.target).body };
-    return entry.ev === undefined ? this.#message(entry.seq) : entry;
+  pageBefore(before, limit) {
+    const { conv, first_seq } = this.row;
+    const to_seq = Math.max(first_seq - 1, Math.min(before - 1, this.log.length));
+    const all = this.lines(0, to_seq);
+    const messages = all.slice(-limit);
+    const more = all.length > limit;
+    return { conv, messages, from_seq: more ? messages[0].seq : first_seq,
+             to_seq, first_seq, more };
+  }
+
+  /** Covers up to `limit` entries. A real node covers more if it can. */
+  pageAfter(after, limit) {
+    const { conv, first_seq } = this.row;
+    const start = Math.max(after, first_seq - 1);
+    const to_seq = Math.min(start + limit, this.log.length);
+    const targets = new Set(this.log.slice(start, to_seq).map(e => e.target));
+    return { conv, messages: this.lines(start, to_seq),
+             changed: this.lines(0, start).filter(({ seq }) => targets.has(seq)),
+             from_seq: start + 1, to_seq, first_seq,
+             more: to_seq < this.log.length };
   }
 
   #message(seq) {
@@ -93,7 +110,9 @@ export class FakeConversation {
         message = { ...message, body: change.body, edited: change.ts };
       if (change.ev === "message.deleted")
         return { ...message, body: undefined, edited: undefined,
-                 deleted: change.ts };
+                 pinned: undefined, deleted: change.ts };
+      if (change.ev === "message.pinned")
+        message = { ...message, pinned: change.on || undefined };
       if (change.ev === "message.reaction") {
         const { reaction, from, on } = change;
         const users = (reactions[reaction] ?? []).filter(u => u !== from);
@@ -106,7 +125,7 @@ export class FakeConversation {
   }
 
   rowFor(user) {
-    const messages = this.page(0).filter(
+    const messages = this.lines().filter(
       ({ ev, deleted }) => ev === undefined && deleted === undefined);
     return {
       role: this.people.get(user) ?? "member",
@@ -118,7 +137,7 @@ export class FakeConversation {
   }
 
   last() {
-    const last = this.log.findLast(({ ev }) => ev === undefined);
-    return last ? { last: this.#message(last.seq) } : {};
+    const last = this.lines().findLast(({ ev }) => ev === undefined);
+    return last ? { last } : {};
   }
 }

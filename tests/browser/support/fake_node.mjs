@@ -217,13 +217,9 @@ export class FakeNode {
     return { conv, changed: true, seq: entry.seq, id: entry.id, ts: entry.ts };
   }
 
-  #history(one, { conv, before, after, limit = 50 }) {
-    if (after !== undefined)
-      return { conv, messages: one.page(after, after + limit),
-               more: one.log.length > after + limit };
-    const upto = before - 1;
-    return { conv, messages: one.page(Math.max(0, upto - limit), upto),
-             more: upto > limit };
+  #history(one, { before = Infinity, after, limit = 50 }) {
+    return after === undefined ? one.pageBefore(before, limit)
+      : one.pageAfter(after, limit);
   }
 
   /** Returns rows in the order of their ids. A full page names its last row in
@@ -244,13 +240,11 @@ export class FakeNode {
       const head = one.log.length;
       // A seq beyond the head comes from another log, so it is ignored.
       const known = since[conv] <= head ? since[conv] : undefined;
-      const from = known ?? Math.max(0, head - SYNC_ENTRIES);
-      const messages = one.page(from, from + SYNC_ENTRIES);
+      const { more, ...page } = known === undefined
+        ? one.pageBefore(Infinity, SYNC_ENTRIES)
+        : one.pageAfter(known, SYNC_ENTRIES);
       if (since[conv] !== head)
-        conversations.push({
-          ...one.rowFor(this.user), messages,
-          complete: known === undefined ? from === 0
-            : from + messages.length === head });
+        conversations.push({ ...one.rowFor(this.user), ...page, complete: !more });
     }
     return { conversations, more: false, ...(gone.length ? { gone } : {}) };
   }

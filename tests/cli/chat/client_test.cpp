@@ -130,6 +130,43 @@ TEST_CASE("a resync event is followed, also after a refusal") {
   CHECK(rig.next("sync")["since"] == json{{"a", 1}});
 }
 
+TEST_CASE("an edit that a row of sync leaves out is read from the log") {
+  chat_rig rig;
+  rig.begin(json::array({chat_rig::row("a", 1)}));
+  rig.lose();
+  auto row = chat_rig::row("a", 3);
+  row.update(
+    {{"messages", json::array({chat_rig::message("a", 3, "bob", "three")})},
+     {"from_seq", 2},
+     {"to_seq", 3}});
+  rig.answer(come_back(rig), {{"conversations", json::array({row})}});
+  rig.wait(1ms);
+  const auto ask = rig.next("msg.history");
+  CHECK(ask["after"] == 1);
+  CHECK(ask["entries"] == true);
+  auto edit = chat_rig::message("a", 2, "bob", "better");
+  edit.update({{"ev", "message.edited"}, {"target", 1}});
+  rig.answer(ask, {{"messages", json::array({edit})}});
+  CHECK(seen(rig, "a") == 3);
+  CHECK(rig.printed().find("edited #1: better") != std::string::npos);
+}
+
+TEST_CASE("a gap that ends before first_seq is reported and skipped") {
+  chat_rig rig;
+  rig.begin(json::array({chat_rig::row("a", 1)}));
+  rig.hear({{"ev", "heads"}, {"heads", json{{"a", 7}}}});
+  rig.wait(1ms);
+  rig.answer(
+    rig.next("msg.history"),
+    {{"messages", json::array({chat_rig::message("a", 7, "bob", "seven")})},
+     {"first_seq", 7}});
+  CHECK(seen(rig, "a") == 7);
+  const auto text = rig.printed();
+  CHECK(text.find("no longer has the entries of a before #7")
+        < text.find("seven"));
+  CHECK_FALSE(rig.user.client().registry().at("a")->log.has_older());
+}
+
 TEST_CASE("a gap is filled from history after a short wait") {
   chat_rig rig;
   rig.begin(json::array({chat_rig::row("a", 1)}));

@@ -24,6 +24,10 @@ std::vector<std::uint64_t> seqs(const std::vector<entry>& entries) {
   return result;
 }
 
+row page(std::uint64_t from, std::uint64_t to, std::vector<entry> messages) {
+  return {.messages = std::move(messages), .from_seq = from, .to_seq = to};
+}
+
 using list = std::vector<std::uint64_t>;
 
 } // namespace
@@ -86,23 +90,37 @@ TEST_CASE("an older edit does not undo a newer one") {
 TEST_CASE("a page of older entries is added before the known ones") {
   message_log log{5};
   log.offer(message(6));
-  log.prepend({message(3), change(entry_kind::deleted, 4, 3), message(5)});
+  log.prepend(page(3, 5, {message(3), message(5)}));
   CHECK(log.lines().size() == 3);
   CHECK(log.base() == 2);
   CHECK(log.lines().front().seq == 3);
-  // A page with a gap joins only down to the gap.
-  log.prepend({message(1)});
+  // A page with a gap does not join.
+  log.prepend(page(1, 1, {message(1)}));
   CHECK(log.lines().size() == 3);
   CHECK(log.base() == 2);
-  log.prepend({message(1), message(2)});
+  log.prepend(page(1, 2, {message(1), message(2)}));
   CHECK(log.lines().size() == 5);
   CHECK(log.base() == 0);
+}
+
+TEST_CASE("entries before first_seq are dropped, and are not missing") {
+  message_log log{2};
+  log.offer(message(3));
+  log.offer(message(4));
+  CHECK(log.has_older());
+  CHECK(log.drop_before(4) == 0);
+  CHECK(log.lines().size() == 1);
+  CHECK_FALSE(log.has_older());
+  log.offer(message(9));
+  CHECK(log.drop_before(8) == 3);
+  CHECK(seqs(log.offer(message(8))) == list{8, 9});
+  CHECK(log.lines().size() == 2);
 }
 
 TEST_CASE("a change is applied when the page with its message arrives") {
   message_log log{2};
   log.offer(change(entry_kind::deleted, 3, 1));
-  log.prepend({message(1), message(2)});
+  log.prepend(page(1, 2, {message(1), message(2)}));
   CHECK(log.lines()[0].removed == 50);
   CHECK(log.lines()[1].removed == 0);
 }

@@ -26,7 +26,11 @@ json page(std::uint64_t from, std::uint64_t to) {
   for (auto seq = from; seq <= to; ++seq)
     messages.push_back(
       chat_rig::message("a", seq, "bob", "text " + std::to_string(seq)));
-  return {{"conv", "a"}, {"messages", messages}, {"more", from > 1}};
+  return {{"conv", "a"},
+          {"messages", messages},
+          {"from_seq", from},
+          {"to_seq", to},
+          {"more", from > 1}};
 }
 
 /// Opens conversation `a`, of which 130 messages exist.

@@ -163,10 +163,10 @@ TEST_CASE(
   row.read = message_seq{3};
   row.unread = 2;
   row.last = sample(5);
-  json want{{"conv", "g:1"},  {"kind", "direct"}, {"title", "T"},
-            {"peer", "bob"},  {"head", 5},        {"delivered", 4},
-            {"read", 3},      {"unread", 2},      {"members", 2},
-            {"created", when}};
+  json want{{"conv", "g:1"},   {"kind", "direct"}, {"title", "T"},
+            {"peer", "bob"},   {"head", 5},        {"delivered", 4},
+            {"read", 3},       {"unread", 2},      {"members", 2},
+            {"created", when}, {"first_seq", 1}};
   auto listed = want;
   listed["last"] = message_json(5);
   CHECK(reply(frame::conv_page{{row}, "g:1"})
@@ -176,7 +176,10 @@ TEST_CASE(
   auto synced = want;
   synced["messages"] = json::array({message_json(5)});
   synced["complete"] = true;
-  CHECK(reply(frame::sync_page{{{row, {sample(5)}, true}}, true, "g:7"})
+  synced["from_seq"] = 5;
+  synced["to_seq"] = 5;
+  const frame::seq_range range{message_seq{5}, message_seq{5}};
+  CHECK(reply(frame::sync_page{{{row, {sample(5)}, true, range}}, true, "g:7"})
         == json{{"conversations", {synced}}, {"more", true}, {"next", "g:7"}});
   CHECK(reply(frame::sync_page{})
         == json{{"conversations", json::array()}, {"more", false}});

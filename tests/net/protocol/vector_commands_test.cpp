@@ -139,6 +139,7 @@ struct meaning {
         result[name] = seq->value();
     put(result, "limit", request.limit);
     put(result, "linearizable", request.linearizable);
+    put(result, "entries", request.entries);
     return result;
   }
 

@@ -46,7 +46,8 @@ entry_content message_content(const json& from) {
     return tombstone_entry{text(from, "cid"), imported, from["deleted"]};
   message_entry result{.cid = text(from, "cid"),
                        .body = from.at("body").dump(),
-                       .imported = imported};
+                       .imported = imported,
+                       .pinned = from.value("pinned", false)};
   if (from.contains("mentions"))
     result.mentions = users(from["mentions"]);
   if (from.contains("edited"))
@@ -101,6 +102,7 @@ conversation_row conversation(const json& from) {
   result.created_ms = from.at("created");
   result.open = from.value("open", false);
   result.head = seq(from, "head");
+  result.first_seq = seq(from, "first_seq");
   result.data = data(from);
   return result;
 }
@@ -120,11 +122,25 @@ frame::conv_summary summary(const json& from) {
   return result;
 }
 
+frame::history_page history_page(const json& from) {
+  frame::history_page result{conv(from), entries(from.at("messages")),
+                             from.value("more", false)};
+  if (from.contains("from_seq"))
+    result.range = frame::seq_range{seq(from, "from_seq"), seq(from, "to_seq")};
+  result.first_seq = seq(from, "first_seq");
+  if (from.contains("changed"))
+    result.changed = entries(from["changed"]);
+  return result;
+}
+
 frame::sync_page sync_page(const json& from) {
   frame::sync_page result;
-  for (const auto& row : from.at("conversations"))
-    result.conversations.push_back(
-      {summary(row), entries(row.at("messages")), row.at("complete")});
+  for (const auto& row : from.at("conversations")) {
+    const auto page = history_page(row);
+    result.conversations.push_back({summary(row), page.messages,
+                                    row.at("complete"), page.range.value(),
+                                    page.changed});
+  }
   result.more = from.at("more");
   result.next = text(from, "next");
   for (const auto& gone : from.value("gone", json::array()))
@@ -283,8 +299,7 @@ frame::reply reply_of(const std::string& op, const json& from) {
   if (op == "msg.send")
     return frame::msg_sent{conv(from), seq(from), id(from)};
   if (op == "msg.history" || op == "conv.pins")
-    return frame::history_page{conv(from), entries(from.at("messages")),
-                               from.at("more")};
+    return history_page(from);
   if (op == "conv.create" || op == "conv.put")
     return frame::conv_created{conv(from), from.at("created")};
   if (op == "conv.info")

@@ -89,9 +89,9 @@ async function write({ conv, writer }, random, pause, over) {
 /// acknowledgement.
 async function headsOf(convs) {
   return new Map(await parallel(convs, 8, async ({ conv, writer }) => {
-    const { messages } = await writer.ask("msg.history",
+    const { to_seq } = await writer.ask("msg.history",
       { conv, limit: 1, linearizable: true });
-    return [conv, messages.at(-1).seq];
+    return [conv, to_seq];
   }));
 }
 

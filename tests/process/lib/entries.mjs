@@ -22,7 +22,7 @@ export async function group(owner, members, more = {}) {
 /// Returns all entries, oldest first.
 export async function history(client, conv) {
   const { messages, more } =
-    await client.ask("msg.history", { conv, after: 0, limit: 100 });
+    await client.ask("msg.history", { conv, after: 0, limit: 100, entries: true });
   assert.equal(more, false);
   return messages;
 }

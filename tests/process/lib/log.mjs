@@ -63,7 +63,7 @@ export async function readAll(client, conv) {
   const log = new Log(conv);
   for (let more = true; more;) {
     const page = await client.ask("msg.history",
-      { conv, after: log.contiguous, limit: 100 });
+      { conv, after: log.contiguous, limit: 100, entries: true });
     log.addAll(page.messages);
     more = page.more;
     assert(!more || page.messages.length > 0, "an empty page with more");

@@ -44,7 +44,7 @@ describe("on one node", () => {
       const page = await late.ask("sync", { since });
       const [row] = page.conversations.filter((one) => one.conv === conv);
       assert.equal(row.complete, true);
-      assert.deepEqual(row.messages, events.slice(2));
+      assert.deepEqual([row.messages, row.from_seq, row.to_seq], [[], 3, 7]);
       // Does not count the deleted message, nor edits and reactions.
       assert.equal(row.unread, 1);
       const all = await history(late, conv);
@@ -54,7 +54,49 @@ describe("on one node", () => {
       assert.deepEqual(all[0].reactions, { "👍": ["cat"] });
       assert.equal(all[1].body, undefined);
       assert.equal(all[1].deleted, all[3].ts);
+      assert.deepEqual(all.slice(2), events.slice(2));
+      assert.deepEqual(row.changed, all.slice(0, 2));
       await late.close();
+    });
+
+  test("after 300 edits of one message, a page has the messages, each once",
+    async () => {
+      const conv = await group(ann, ["bob"]);
+      for (const text of ["first", "question", "answer"])
+        await ann.send(conv, text);
+      let text = "";
+      for (let i = 0; i < 300; ++i)
+        await ann.ask("msg.edit", { conv, seq: 3, body: { text: text += "a word. " } });
+      await bob.ask("msg.react", { conv, seq: 1, reaction: "👍" });
+      await ann.ask("msg.pin", { conv, seq: 1 });
+      const ask = (fields) => bob.ask("msg.history", { conv, ...fields });
+      const outline = ({ messages, changed, from_seq, to_seq, more }) => [
+        messages.map((m) => m.seq), changed?.map((m) => m.seq), from_seq, to_seq, more];
+
+      const newest = await ask({});
+      assert.deepEqual(outline(newest), [[1, 2, 3], undefined, 1, 305, false]);
+      const [first, , answer] = newest.messages;
+      assert.deepEqual([first.pinned, first.reactions, answer.body],
+        [true, { "👍": ["bob"] }, { text }]);
+      assert(JSON.stringify(newest).length < 2 * text.length);
+      assert.deepEqual(outline(await ask({ limit: 2 })), [[2, 3], undefined, 2, 305, true]);
+
+      const missed = await ask({ after: 3 });
+      assert.deepEqual(outline(missed), [[], [1, 3], 4, 305, false]);
+      assert.deepEqual(missed.changed, [first, answer]);
+      const { conversations } = await bob.ask("sync", { since: { [conv]: 3 } });
+      const row = conversations.find((one) => one.conv === conv);
+      assert.deepEqual([row.changed, row.to_seq, row.complete], [[first, answer], 305, true]);
+
+      const overHttp = (query) => fetch(
+        `${node.http}/api/v1/conversations/${conv}/messages?${query}`,
+        { headers: { Authorization: `Bearer ${accounts[1].token}` } })
+        .then((response) => response.json());
+      assert.deepEqual(await overHttp("after=3"), missed);
+      const log = await overHttp("entries=true&limit=3");
+      assert.deepEqual(outline(log), [[303, 304, 305], undefined, 303, 305, true]);
+      assert.deepEqual(log.messages.map((e) => e.ev),
+        ["message.edited", "message.reaction", "message.pinned"]);
     });
 
   test("an emoji is the same reaction with and without U+FE0F; "

@@ -67,7 +67,7 @@ describe("the examples in tests/vectors", () => {
     const free = new Set(["body", "data", "heads", "reactions"]); // objects with any keys
     const optional = new Set(["mentions", "edited", "reactions", "last",
       "next", "gone", "url", "members", "body", "presence", "data", "is_new",
-      "cursor", "imported", "origin"]);
+      "cursor", "imported", "origin", "changed", "pinned"]);
     let lacking = 0;
     for (const { name, value, op } of [...events, ...replies])
       for (const [node, path] of nodes(value)) {

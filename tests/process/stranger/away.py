@@ -131,8 +131,5 @@ async def slow(url):
     assert bob.log(busy).now()[first]["body"] == {"text": "edited"}
     assert (await bob.call("conv.info", conv=direct))["peer"] == "slow.ann"
     await dee.knows(busy, last)  # the same as who read all the time
-    for seq, entry in dee.log(busy).entries.items():
-        mine = bob.log(busy).entries[seq]
-        assert [entry.get(name) for name in ("id", "from", "cid", "target")] == \
-            [mine.get(name) for name in ("id", "from", "cid", "target")], (entry, mine)
+    assert dee.log(busy).now() == bob.log(busy).now()
     print(f"left out: {len(missed)} of {head}")

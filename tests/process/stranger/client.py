@@ -159,9 +159,8 @@ class Client:
         log = self.log(conv)
         while log.through < head:
             page = await self.call("msg.history", conv=conv, after=log.through, limit=100)
-            assert page["messages"], f"nothing after {log.through} of {head}"
-            for entry in page["messages"]:
-                log.take(entry)
+            assert page["to_seq"] > log.through, f"nothing after {log.through} of {head}"
+            log.take_page(page)
 
     async def meet(self, conv):
         """A conversation that no page had yet: it is told with `conv.added`."""
@@ -172,18 +171,15 @@ class Client:
 
     async def take_rows(self, page, since):
         for row in page["conversations"]:
-            conv, named = row["conv"], row["conv"] in since
-            for entry in row["messages"]:
-                self.log(conv).take(entry)
-            seqs = [entry["seq"] for entry in row["messages"]]
-            more = not row["complete"]
+            conv, found, more = row["conv"], row, not row["complete"]
+            assert ("changed" in row) == (conv in since), row
+            self.log(conv).take_page(row)
             while more:
-                edge = {"after": seqs[-1] if seqs else since[conv]} if named else \
-                    {"before": seqs[0]} if seqs else {}
+                edge = {"after": found["to_seq"]} if "changed" in row else \
+                    {"before": found["from_seq"]}
                 found = await self.call("msg.history", conv=conv, limit=100, **edge)
-                for entry in found["messages"]:
-                    self.log(conv).take(entry)
-                seqs, more = [entry["seq"] for entry in found["messages"]], found["more"]
+                self.log(conv).take_page(found)
+                more = found["more"]
             self.log(conv).head = row["head"]
 
     async def take_pages(self, page, since):

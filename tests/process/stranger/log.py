@@ -4,24 +4,40 @@
 class Log:
     def __init__(self, conv):
         self.conv, self.entries, self.through = conv, {}, 0
+        self.covered = set()  # each seq whose outcome is in `entries`
         self.head = None  # as the last page of `sync` had it
 
     def take(self, entry):
-        """Takes an entry once per seq, from an event, a page of history or of `sync`."""
-        seq = entry["seq"]
+        """Takes an event, once per seq."""
         assert entry["conv"] == self.conv, entry
-        if seq not in self.entries:
-            self.entries[seq] = entry
-        while self.through + 1 in self.entries:
+        if entry["seq"] not in self.covered:
+            self.entries[entry["seq"]] = entry
+        self.cover(entry["seq"], entry["seq"])
+
+    def take_page(self, page):
+        """Takes a page of history or a row of `sync`. Its messages are as they are now."""
+        first, last = page["from_seq"], page["to_seq"]
+        assert all(first <= entry["seq"] <= last for entry in page["messages"]), page
+        assert all(entry["seq"] < first for entry in page.get("changed", [])), page
+        fresh = {entry["seq"]: entry for entry in page.get("changed", []) + page["messages"]}
+        self.entries = {seq: entry for seq, entry in self.entries.items()
+                        if seq > last or entry.get("target") not in fresh} | fresh
+        self.cover(1, page["first_seq"] - 1)
+        self.cover(first, last)
+
+    def cover(self, first, last):
+        self.covered.update(range(first, last + 1))
+        while self.through + 1 in self.covered:
             self.through += 1
 
     def copy(self):
         other = Log(self.conv)
         other.entries, other.through = dict(self.entries), self.through
+        other.covered = set(self.covered)
         return other
 
     def holes(self, head):
-        return [seq for seq in range(1, head + 1) if seq not in self.entries]
+        return [seq for seq in range(1, head + 1) if seq not in self.covered]
 
     def now(self):
         """The messages as they are now, from the entries in their order."""

@@ -20,9 +20,8 @@ async def read_all(client, conv):
     log, edge, more = Log(conv), {}, True
     while more:
         page = await client.call("msg.history", conv=conv, limit=3, **edge)
-        for entry in page["messages"]:
-            log.take(entry)
-        edge, more = {"before": page["messages"][0]["seq"]}, page["more"]
+        log.take_page(page)
+        edge, more = {"before": page["from_seq"]}, page["more"]
     return log
 
 

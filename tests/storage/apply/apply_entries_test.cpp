@@ -44,7 +44,12 @@ struct talk : test::machine_fixture {
     return run(pin_message{group, user, message_seq{target}, on, next()});
   }
   conv_entry entry(std::uint64_t seq) {
-    return row<conv_entry>(keys.message(group, message_seq{seq})).value();
+    const auto message = row<conv_entry>(keys.message(group, message_seq{seq}));
+    const auto change = row<conv_entry>(keys.change(group, message_seq{seq}));
+    REQUIRE(message.has_value() != change.has_value());
+    const auto entry = message ? *message : *change;
+    REQUIRE(entry.target().has_value() == change.has_value());
+    return entry;
   }
   template <class Kind>
   Kind content(std::uint64_t seq) {

@@ -57,9 +57,12 @@ struct busy_shard : test::machine_fixture {
 } // namespace
 
 TEST_CASE_FIXTURE(busy_shard, "a small conversation is deleted without a job") {
-  fill(step);
+  fill(step - 1);
+  edit("{\"a\":1}");
+  CHECK(count(data_table::change) == 1);
   remove();
   CHECK(count(data_table::message) == 0);
+  CHECK(count(data_table::change) == 0);
   CHECK(queue().size() == 0);
   CHECK(has_just_removed_text());
   CHECK_FALSE(run(advance_job{}).fresh);

@@ -178,7 +178,7 @@ TEST_CASE_FIXTURE(chat,
   REQUIRE(edited);
   CHECK(edited->ts == start);
   CHECK(edited->as<message_entry>()->edited_ms == start + 1);
-  CHECK(row<conv_entry>(keys.message(group, message_seq{2}))->ts == start + 1);
+  CHECK(row<conv_entry>(keys.change(group, message_seq{2}))->ts == start + 1);
 }
 
 TEST_CASE_FIXTURE(chat,

@@ -222,6 +222,31 @@ TEST_CASE_FIXTURE(damaged_node,
   CHECK(messages(*opened.db).empty());
 }
 
+TEST_CASE_FIXTURE(damaged_node,
+                  "an edit is no gap between messages, but a lost edit is") {
+  {
+    const auto db = open_good();
+    for (const std::uint64_t i : {count + 1, count + 2})
+      write(*db, i + 2,
+            edit_message{group, ann, message_seq{1}, body(i), id(i)});
+    write(*db, count + 5,
+          append_message{group, ann, "last", "{}", {}, id(count + 3)});
+    const auto& rocks = handles_of(*db);
+    const auto lost = data_keys{shard}.change(group, message_seq{count + 2});
+    REQUIRE(rocks.db->Delete({}, rocks.data, lost).ok());
+  }
+  const auto to = dir.path() / "new";
+  const auto report = repair(dir.path(), to);
+  CHECK_MESSAGE(report.error.empty(), report.error);
+  CHECK(report.gone.size() == 1);
+  CHECK(says(report.gone, "messages " + std::to_string(count + 2)));
+  const auto opened = database::open({.dir = to});
+  REQUIRE_MESSAGE(opened.db, opened.text);
+  CHECK(messages(*opened.db).size() == count + 1);
+  CHECK(opened.db->state().changes(group, {}, message_seq{~0ULL}, 9).size()
+        == 2);
+}
+
 TEST_CASE_FIXTURE(damaged_node, "a complete log replaces a damaged table") {
   {
     const auto db = open_good();

@@ -149,7 +149,7 @@ class CaucusClient:
 
     async def history(self, conv: str, **options: Any) -> Page:
         """Returns a page of messages, by default the newest. Options: before,
-        after, limit, seen, linearizable."""
+        after, limit, entries, seen, linearizable."""
         return cast(Page, await self.command(
             "msg.history", repeat=True, conv=conv, **options))
 

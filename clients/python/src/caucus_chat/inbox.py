@@ -127,12 +127,13 @@ class Inbox:
             await self._put(entry)
 
     async def _fill(self, conv: str, head: int) -> None:
-        """Loads the entries up to `head` that are missing."""
+        """Loads the entries up to `head` that are missing. Those before the
+        conversation's `first_seq` are gone, and the node skips them."""
         while self._seen[conv] < head:
             try:
                 page = await self._ask("msg.history", {
                     "conv": conv, "after": self._seen[conv], "seen": head,
-                    "limit": 100})
+                    "limit": 100, "entries": True})
             except CaucusError:  # the user is no longer in it
                 page = {"messages": []}
             for entry in page["messages"]:
@@ -167,12 +168,13 @@ class Inbox:
         return since
 
     async def _take_row(self, row: dict[str, Any]) -> None:
-        conv, head, messages = row["conv"], row["head"], row["messages"]
-        first = messages[0]["seq"] if messages else head + 1
+        conv, head = row["conv"], row["head"]
         # Unknown, or the operator has restored an older copy: begin with the row.
         if conv not in self._seen or head < self._seen[conv]:
-            self._seen[conv] = first - 1
-        await self._fill(conv, first - 1)
-        for entry in messages:
+            self._seen[conv] = row["from_seq"] - 1
+        self._seen[conv] = max(self._seen[conv], row["first_seq"] - 1)
+        for entry in row["messages"]:
+            if entry["seq"] > self._seen[conv] + 1:
+                break  # a row leaves out edits, reactions and pins: read the log
             await self._put_entry(entry)
         await self._fill(conv, head)

@@ -181,11 +181,14 @@ class CaucusServer:
              "mentions": checked_list(mentions, "mentions"), **named}))
 
     async def messages(self, conv: str, *, before: int | None = None,
-                       after: int | None = None, limit: int | None = None) -> Page:
-        """Returns a page of messages, by default the newest."""
+                       after: int | None = None, limit: int | None = None,
+                       entries: bool = False) -> Page:
+        """Returns a page of messages, by default the newest. With `entries`, it
+        has the log itself: also each edit, reaction and pin."""
         return cast(Page, await self._ask(
             "GET", _path("conversations", conv, "messages"),
-            _given(before=before, after=after, limit=limit)))
+            _given(before=before, after=after, limit=limit,
+                   entries="true" if entries else None)))
 
     async def import_messages(self, conv: str,
                               messages: Iterable[ImportedMessage]) -> int:

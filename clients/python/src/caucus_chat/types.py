@@ -16,6 +16,7 @@ Event = TypedDict("Event", {
     "edited": int,
     "deleted": int,
     "reactions": dict[str, list[str]],
+    "pinned": bool,
     "imported": bool,
     "target": int,
     "reaction": str,
@@ -56,9 +57,17 @@ class Ack(TypedDict):
 
 
 class Page(TypedDict):
-    """A page of a conversation. `more`: there are further entries."""
+    """The messages and notices from `from_seq` to `to_seq`, as they are now.
+
+    `changed`, with `after`: older messages that changed in this range.
+    `first_seq`: where the conversation begins. `more`: there are further pages.
+    """
 
     messages: list[Event]
+    changed: NotRequired[list[Event]]
+    from_seq: int
+    to_seq: int
+    first_seq: int
     more: bool
 
 

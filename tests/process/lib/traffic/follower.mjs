@@ -200,15 +200,16 @@ export class Follower {
   }
 
   async #page(client, { conversations }) {
-    for (const { conv, messages, head, complete } of conversations) {
+    for (const { conv, messages, head, complete, from_seq, to_seq } of conversations) {
       messages.forEach(({ seq }, i) => assert(
         i === 0 || seq > messages[i - 1].seq, `${conv}: a page out of order`));
       this.#found.add(conv);
       for (const entry of messages) this.log(conv).add(entry);
       this.#told(conv, head);
-      if (complete && this.log(conv).contiguous < head)
-        assert.fail(`${conv}: complete, but ${
-          this.log(conv).contiguous} of ${head}`);
+      // A row leaves out edits and reactions, which `#fill` then reads.
+      assert(!complete || (to_seq === head
+        && from_seq <= this.log(conv).contiguous + 1),
+      `${conv}: complete, but covers ${from_seq} to ${to_seq} of ${head}`);
       await this.#fill(client, conv);
     }
   }
@@ -217,7 +218,8 @@ export class Follower {
     const log = this.log(conv);
     while (log.contiguous < (this.#heads.get(conv) ?? 0)) {
       const { messages } = await client.ask("msg.history", { conv,
-        after: log.contiguous, limit: 100, seen: this.#heads.get(conv) });
+        after: log.contiguous, limit: 100, entries: true,
+        seen: this.#heads.get(conv) });
       assert(messages.length > 0, `${conv}: an empty page below its head`);
       messages.forEach((entry) => log.add(entry));
     }

@@ -147,7 +147,7 @@ export class Traffic {
       await parallel(this.convs, 4, async (conv) => {
         const page = await client.ask("msg.history",
           { conv, limit: 1, linearizable: true });
-        const head = page.messages.at(-1).seq;
+        const head = page.to_seq;
         assert.equal(heads.get(conv) ?? head, head, "two truths of a head");
         heads.set(conv, head);
       });

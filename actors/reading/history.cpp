@@ -1,0 +1,210 @@
+// Reads pages of a conversation. The reads share no snapshot, and need none:
+// the conversation's row is older than all of them, so each entry up to its
+// head exists, and each message has at least the changes up to there.
+#include "actors/reading/history.hpp"
+
+#include "model/limits.hpp"
+#include "net/protocol/frame_codec.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+namespace caucus {
+
+namespace {
+
+/// Gives an `edit_entry` the current body of the edited message.
+void fill_edit_body(storage::state_store& store, const conversation_row& conv,
+                    conv_entry& entry) {
+  auto* edit = entry.as<edit_entry>();
+  if (edit == nullptr)
+    return;
+  if (auto target = store.message(conv, edit->target))
+    if (auto* message = target->as<message_entry>())
+      edit->body = std::move(message->body);
+}
+
+} // namespace
+
+frame::history_page history_reader::read(const frame::msg_history& request) {
+  const auto limit = request.limit == 0 ? limits::history_page_default
+                                        : std::min(std::size_t{request.limit},
+                                                   limits::history_page_max);
+  const auto before = request.before.value_or(next_seq(conv_.head));
+  if (request.entries)
+    return request.after ? read_log(range_after(*request.after), limit, false)
+                         : read_log(range_before(before), limit, true);
+  return request.after ? read_after(*request.after, limit)
+                       : read_before(before, limit);
+}
+
+frame::history_page history_reader::read(const frame::conv_pins& request) {
+  frame::history_page page{.conv = conv_.conv, .messages = {}};
+  auto pins = conv_.pins;
+  if (request.before)
+    pins.erase(std::ranges::find(pins, *request.before), pins.end());
+  for (auto seq = pins.rbegin(); seq != pins.rend() && !page.more; ++seq) {
+    auto message = store_.message(conv_, *seq);
+    ++work_.messages;
+    if (!message)
+      continue;
+    page.more = !fits(page, *message, limits::pins_max);
+    if (!page.more)
+      page.messages.push_back(std::move(*message));
+  }
+  return page;
+}
+
+frame::history_page history_reader::read_before(message_seq before,
+                                                std::size_t limit) {
+  auto page = empty_page(range_before(before));
+  fill(page, load_messages(*page.range, limit + 1, true), limit, true);
+  return page;
+}
+
+frame::history_page history_reader::read_after(message_seq after,
+                                               std::size_t limit) {
+  auto page = empty_page(range_after(after));
+  auto entries = load_messages(*page.range, limit + 1, false);
+  auto reach = *page.range; // the page cannot get beyond it
+  if (entries.size() > limit)
+    reach.to = entries.back().seq;
+  merge_changes(entries, reach, budget_.changes() + 1);
+  page.changed.emplace();
+  for (auto& entry : entries) {
+    const auto target = entry.target();
+    page.more = target
+                  ? !(budget_.take_change() && add_target(page, *target, limit))
+                  : !fits(page, entry, limit);
+    if (page.more) {
+      page.range->to = previous_seq(entry.seq);
+      break;
+    }
+    if (!target)
+      page.messages.push_back(std::move(entry));
+  }
+  return page;
+}
+
+/// The log has no gaps, so `limit` tells which part of the range to read.
+frame::history_page history_reader::read_log(frame::seq_range range,
+                                             std::size_t limit, bool newest) {
+  const bool is_cut = range.size() > limit;
+  if (is_cut && newest)
+    range.from = message_seq{range.to.value() - limit + 1};
+  else if (is_cut)
+    range.to = message_seq{range.from.value() + limit - 1};
+  auto page = empty_page(range);
+  auto entries = load_messages(range, limit, newest);
+  merge_changes(entries, range, limit);
+  fill(page, std::move(entries), limit, newest);
+  page.more = page.more || is_cut;
+  return page;
+}
+
+frame::seq_range history_reader::range_before(message_seq before) const {
+  const auto end = std::clamp(before, conv_.first_seq, next_seq(conv_.head));
+  return {conv_.first_seq, previous_seq(end)};
+}
+
+frame::seq_range history_reader::range_after(message_seq after) const {
+  const auto last
+    = std::clamp(after, previous_seq(conv_.first_seq), conv_.head);
+  return {next_seq(last), conv_.head};
+}
+
+frame::history_page history_reader::empty_page(frame::seq_range range) const {
+  return {.conv = conv_.conv,
+          .messages = {},
+          .range = range,
+          .first_seq = conv_.first_seq};
+}
+
+/// A row has fewer bytes than its JSON. So if the store stops at the bytes, its
+/// last row does not fit into the page, and the page ends before any row that
+/// was not read.
+std::vector<conv_entry> history_reader::load_messages(frame::seq_range range,
+                                                      std::size_t limit,
+                                                      bool newest) {
+  auto found
+    = store_.messages(conv_.conv, previous_seq(range.from), next_seq(range.to),
+                      limit, newest, budget_.bytes());
+  work_.messages += found.size();
+  return found;
+}
+
+/// Puts the first `limit` changes of the range between its messages.
+void history_reader::merge_changes(std::vector<conv_entry>& messages,
+                                   frame::seq_range range, std::size_t limit) {
+  if (messages.size() == range.size())
+    return;
+  auto changes = store_.changes(conv_.conv, previous_seq(range.from),
+                                next_seq(range.to), limit);
+  work_.messages += changes.size();
+  std::ranges::move(changes, std::back_inserter(messages));
+  std::ranges::sort(messages, {}, &conv_entry::seq);
+}
+
+/// Takes the newest or the oldest `entries` that fit, and narrows the page's
+/// range if there are more.
+void history_reader::fill(frame::history_page& page,
+                          std::vector<conv_entry> entries, std::size_t limit,
+                          bool newest) {
+  if (newest)
+    std::ranges::reverse(entries);
+  for (auto& entry : entries) {
+    work_.rows += entry.as<edit_entry>() != nullptr ? 1 : 0;
+    fill_edit_body(store_, conv_, entry);
+    page.more = !fits(page, entry, limit);
+    if (page.more)
+      break;
+    page.messages.push_back(std::move(entry));
+  }
+  auto& range = *page.range;
+  if (page.more && page.messages.empty())
+    range.from = next_seq(range.to);
+  else if (page.more)
+    (newest ? range.from : range.to) = page.messages.back().seq;
+  if (newest)
+    std::ranges::reverse(page.messages);
+}
+
+/// Adds the message that a change names, unless the page has it. False: it does
+/// not fit.
+bool history_reader::add_target(frame::history_page& page, message_seq target,
+                                std::size_t limit) {
+  auto& changed = *page.changed;
+  const auto at
+    = std::ranges::lower_bound(changed, target, {}, &conv_entry::seq);
+  if (target >= page.range->from || (at != changed.end() && at->seq == target))
+    return true;
+  auto message = store_.message(conv_, target);
+  if (!message)
+    return true; // it is before `first_seq`
+  ++work_.rows;
+  if (!fits(page, *message, limit))
+    return false;
+  changed.insert(at, std::move(*message));
+  return true;
+}
+
+/// Takes room for one more entry from the budget.
+bool history_reader::fits(const frame::history_page& page,
+                          const conv_entry& entry, std::size_t limit) {
+  return page.messages.size() + (page.changed ? page.changed->size() : 0)
+           < limit
+         && budget_.take(net::encoded_size(conv_.conv, entry), 1);
+}
+
+std::optional<conv_entry> load_entry(storage::state_store& store,
+                                     const conv_id& conv, message_seq seq) {
+  const auto row = store.conversation(conv);
+  if (!row)
+    return std::nullopt;
+  auto entry = store.entry(*row, seq);
+  if (entry)
+    fill_edit_body(store, *row, *entry);
+  return entry;
+}
+
+} // namespace caucus

@@ -1,0 +1,66 @@
+// Reads pages of a conversation, for `msg.history`, `conv.pins` and `sync`
+// (docs/internals/decisions/0043-history-counts-messages.md).
+#pragma once
+
+#include "actors/reading/page_budget.hpp"
+#include "model/frames/cost.hpp"
+#include "model/frames/frame.hpp"
+#include "storage/rocks/state_store.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace caucus {
+
+/// Reads one conversation. Pages cover only entries from the row's `first_seq`
+/// to its `head`, and end early when the budget is used up.
+class history_reader {
+public:
+  /// All three must outlive the reader.
+  history_reader(storage::state_store& store, const conversation_row& conv,
+                 page_budget& budget)
+    : store_(store), conv_(conv), budget_(budget) {}
+
+  [[nodiscard]] frame::history_page read(const frame::msg_history& request);
+  [[nodiscard]] frame::history_page read(const frame::conv_pins& request);
+
+  /// The newest `limit` messages and notices below `before`.
+  [[nodiscard]] frame::history_page read_before(message_seq before,
+                                                std::size_t limit);
+
+  /// The oldest messages and notices above `after`, and the older messages that
+  /// changed in the same range: together at most `limit`.
+  [[nodiscard]] frame::history_page read_after(message_seq after,
+                                               std::size_t limit);
+
+  /// What the pages so far have read.
+  [[nodiscard]] const reading& work() const noexcept { return work_; }
+
+private:
+  [[nodiscard]] frame::seq_range range_before(message_seq before) const;
+  [[nodiscard]] frame::seq_range range_after(message_seq after) const;
+  [[nodiscard]] frame::history_page empty_page(frame::seq_range range) const;
+  [[nodiscard]] frame::history_page read_log(frame::seq_range range,
+                                             std::size_t limit, bool newest);
+  [[nodiscard]] std::vector<conv_entry>
+  load_messages(frame::seq_range range, std::size_t limit, bool newest);
+  void merge_changes(std::vector<conv_entry>& messages, frame::seq_range range,
+                     std::size_t limit);
+  void fill(frame::history_page& page, std::vector<conv_entry> entries,
+            std::size_t limit, bool newest);
+  [[nodiscard]] bool add_target(frame::history_page& page, message_seq target,
+                                std::size_t limit);
+  [[nodiscard]] bool fits(const frame::history_page& page,
+                          const conv_entry& entry, std::size_t limit);
+
+  storage::state_store& store_;
+  const conversation_row& conv_;
+  page_budget& budget_;
+  reading work_;
+};
+
+/// The entry at `seq`, as clients get it. Empty: there is none.
+[[nodiscard]] std::optional<conv_entry>
+load_entry(storage::state_store& store, const conv_id& conv, message_seq seq);
+
+} // namespace caucus
