@@ -50,10 +50,10 @@ public:
   void start() {
     resolver_.async_resolve(
       where_.host, where_.port,
-      [self = this->shared_from_this()](error_code ec, const auto& places) {
+      [self = this->shared_from_this()](error_code ec, const auto& found) {
         if (ec || self->ended_)
           return self->end("look-up", ec);
-        asio::async_connect(self->socket(), places,
+        asio::async_connect(self->socket(), found,
                             self->then("connect", &ws_session::connected));
       });
   }

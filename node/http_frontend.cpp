@@ -153,7 +153,7 @@ std::string pushes_json(const push_stats& stats) {
                     {"user", one.user.value()},
                     {"conv", one.conv.value()},
                     {"device", one.device},
-                    {"why", one.why}});
+                    {"reason", one.why}});
   return to_text({{"given_up", std::move(rows)}});
 }
 

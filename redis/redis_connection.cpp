@@ -240,9 +240,10 @@ private:
 } // namespace
 
 std::string shared_secret(const address& where) {
-  wire link{where};
-  link.open({"SET", secret_key, auth::hash_of_key(auth::new_key()), "NX"});
-  return link ? link.open({"GET", secret_key}).text : std::string{};
+  wire connection{where};
+  connection.open(
+    {"SET", secret_key, auth::hash_of_key(auth::new_key()), "NX"});
+  return connection ? connection.open({"GET", secret_key}).text : std::string{};
 }
 
 data_actor spawn_redis_connection(caf::actor_system& sys, const address& where,
@@ -260,13 +261,15 @@ void spawn_subscriber(caf::actor_system& sys, const address& where,
   command subscribe{"SUBSCRIBE"};
   subscribe.insert(subscribe.end(), topics.begin(), topics.end());
   sys.spawn([=](caf::blocking_actor*) { // lives as long as the process
-    for (wire link{where};; std::this_thread::sleep_for(link.pause())) {
+    for (wire connection{where};;
+         std::this_thread::sleep_for(connection.pause())) {
       const auto known = reconnects.load();
-      link.open(subscribe);
-      if (link)
+      connection.open(subscribe);
+      if (connection)
         caf::anon_send(hub, publication{});
-      while (link && known == reconnects) {
-        const auto got = link.await_input() ? link.read() : answer{};
+      while (connection && known == reconnects) {
+        const auto got
+          = connection.await_input() ? connection.read() : answer{};
         if (got.items.size() == 3 && got.items[0].text == "message")
           caf::anon_send(hub,
                          publication{got.items[1].text, got.items[2].text});

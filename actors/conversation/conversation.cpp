@@ -317,8 +317,8 @@ private:
 
   /// Updates the caller's own list of conversations, and then answers. If that
   /// fails, the outbox does it later.
-  void link_caller(const user_id& caller, membership_row membership,
-                   reply_promise promise, frame::reply reply) {
+  void list_for_caller(const user_id& caller, membership_row membership,
+                       reply_promise promise, frame::reply reply) {
     propose_command(self_, *services_, shard_of(caller),
                     put_membership{caller, std::move(membership)},
                     [this, promise, reply = std::move(reply)](
@@ -595,7 +595,7 @@ private:
     };
     const auto* adds = std::get_if<add_people>(&made.command);
     if (adds != nullptr ? is_caller(newcomers) : is_caller(changes.removed))
-      link_caller(
+      list_for_caller(
         entry.from,
         membership_after(conv_, entry,
                          adds != nullptr ? adder_of(*adds) : user_id{}),
@@ -716,8 +716,9 @@ private:
       return finish(promise, frame::conv_created{conv_, fresh});
     const auto& row = cached_->row();
     const auto since_ms = fresh ? command.now_ms : row.created_ms;
-    link_caller(caller, first_membership(row, caller, since_ms, command.adder),
-                promise, frame::conv_created{conv_, fresh});
+    list_for_caller(caller,
+                    first_membership(row, caller, since_ms, command.adder),
+                    promise, frame::conv_created{conv_, fresh});
   }
 
   conversation_actor::pointer self_;

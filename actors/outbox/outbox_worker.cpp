@@ -280,8 +280,8 @@ private:
     auto* shard = find(at);
     if (shard == nullptr)
       return;
-    const bool linked = result.error == errc::none;
-    if (linked && row.membership.gone) {
+    const bool is_stored = result.error == errc::none;
+    if (is_stored && row.membership.gone) {
       if (const auto i = shard->fresh.find(row.membership.conv);
           i != shard->fresh.end())
         std::erase(i->second, row.user); // added and removed at once

@@ -194,7 +194,7 @@ private:
 
   /// The conversation's index in `rooms`. Adds it if it is new.
   std::size_t find_room(old_room room) {
-    const auto [position, is_new] = places_.emplace(room.name, rooms.size());
+    const auto [position, is_new] = positions_.emplace(room.name, rooms.size());
     if (is_new) {
       rooms.push_back(std::move(room));
       threads_.emplace_back();
@@ -298,7 +298,7 @@ private:
   std::istream& file_;
   id_source id_source_;
   std::map<std::string, std::string> teams_;         // their titles, by name
-  std::map<std::string, std::size_t> places_;        // in `rooms`, by name
+  std::map<std::string, std::size_t> positions_;     // in `rooms`, by name
   std::vector<std::vector<std::streamoff>> threads_; // lines of each room
 };
 

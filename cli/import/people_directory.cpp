@@ -63,7 +63,7 @@ std::string make_origin(std::string_view system, std::string_view key) {
 }
 
 void people_directory::add(old_person person) {
-  if (places_.emplace(person.key, people_.size()).second)
+  if (positions_.emplace(person.key, people_.size()).second)
     people_.push_back(std::move(person));
 }
 
@@ -101,8 +101,8 @@ std::vector<std::string> people_directory::assign_ids(
 }
 
 const old_person* people_directory::find(const std::string& key) const {
-  const auto position = places_.find(key);
-  return position == places_.end() ? nullptr : &people_[position->second];
+  const auto position = positions_.find(key);
+  return position == positions_.end() ? nullptr : &people_[position->second];
 }
 
 } // namespace caucus::cli

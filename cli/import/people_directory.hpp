@@ -77,7 +77,7 @@ public:
 
 private:
   std::vector<old_person> people_;
-  std::map<std::string, std::size_t> places_; // in `people_`, by key
+  std::map<std::string, std::size_t> positions_; // in `people_`, by key
 };
 
 } // namespace caucus::cli

@@ -208,7 +208,7 @@ private:
 
   /// The conversation's index in `rooms`. Adds it if it is new.
   std::size_t find_room(const std::string& name) {
-    const auto [position, is_new] = places_.emplace(name, rooms.size());
+    const auto [position, is_new] = positions_.emplace(name, rooms.size());
     if (is_new) {
       rooms.push_back({.kind = room_kind::unlisted, .name = name});
       days_.emplace_back();
@@ -304,7 +304,7 @@ private:
   file_source files_;
   id_source id_source_;
   bool has_users_ = false;
-  std::map<std::string, std::size_t> places_;            // in `rooms`, by name
+  std::map<std::string, std::size_t> positions_;         // in `rooms`, by name
   std::map<std::string, std::set<std::size_t>> folders_; // who claims each
   std::vector<std::vector<std::size_t>> days_;           // files of each room
   /// The first words of the threads of the room that is read, by `thread_ts`.
@@ -318,8 +318,8 @@ private:
     // Slack shows the name of a private channel only to its members.
     .channel =
       [this](const std::string& id) {
-        const auto position = places_.find(slack_prefix + id);
-        return position != places_.end()
+        const auto position = positions_.find(slack_prefix + id);
+        return position != positions_.end()
                    && rooms[position->second].kind == room_kind::public_channel
                  ? rooms[position->second].title
                  : "";

@@ -692,13 +692,13 @@ paths:
                     maxItems: 100
                     items:
                       type: object
-                      required: [ts, user, conv, device, why]
+                      required: [ts, user, conv, device, reason]
                       properties:
                         ts: { type: integer }
                         user: { $ref: "#/components/schemas/User" }
                         conv: { type: string }
                         device: { type: string }
-                        why: { type: string }
+                        reason: { type: string }
         "401": { $ref: "#/components/responses/Unauthorized" }
         "403": { $ref: "#/components/responses/Problem" }
         "503": { $ref: "#/components/responses/TryAgain" }

@@ -95,17 +95,17 @@ address_key address_rules::key_of(std::string_view peer) const {
 
 address_key address_rules::key_of(std::string_view peer,
                                   std::string_view forwarded) const {
-  return key_of(asker_of(peer, forwarded));
+  return key_of(client_of(peer, forwarded));
 }
 
 address_key address_rules::origin_of(std::string_view peer,
                                      std::string_view forwarded) const {
-  const auto address = parse_address(asker_of(peer, forwarded));
+  const auto address = parse_address(client_of(peer, forwarded));
   return address ? key_of_bytes(*address) : 0;
 }
 
-std::string_view address_rules::asker_of(std::string_view peer,
-                                         std::string_view forwarded) const {
+std::string_view address_rules::client_of(std::string_view peer,
+                                          std::string_view forwarded) const {
   while (is_proxy(peer) && !forwarded.empty()) {
     const auto comma = forwarded.rfind(',');
     const bool last = comma == std::string_view::npos;

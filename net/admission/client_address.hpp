@@ -67,8 +67,8 @@ struct address_rules {
   [[nodiscard]] bool is_proxy(std::string_view peer) const;
 
 private:
-  [[nodiscard]] std::string_view asker_of(std::string_view peer,
-                                          std::string_view forwarded) const;
+  [[nodiscard]] std::string_view client_of(std::string_view peer,
+                                           std::string_view forwarded) const;
 };
 
 /// Who sent a request, so that queues can be fair to addresses.

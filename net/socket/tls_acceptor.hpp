@@ -29,31 +29,35 @@ public:
   void take(tcp_socket socket, connection_slot slot) {
     if (io_.stopping())
       return; // `socket` is closed when it is destroyed
-    if (guests_.size() >= limits::tls_handshakes_max)
-      guests_.front()->on_shutdown();
+    if (handshakes_.size() >= limits::tls_handshakes_max)
+      handshakes_.front()->on_shutdown();
     const auto keys = keys_.get();
-    auto newest = std::make_shared<guest>(
+    auto newest = std::make_shared<handshake>(
       *this, client_socket{std::move(socket), keys.get()}, std::move(slot));
-    guests_.push_back(newest);
-    newest->start(std::prev(guests_.end()));
+    handshakes_.push_back(newest);
+    newest->start(std::prev(handshakes_.end()));
   }
 
-  [[nodiscard]] std::size_t waiting() const noexcept { return guests_.size(); }
+  [[nodiscard]] std::size_t waiting() const noexcept {
+    return handshakes_.size();
+  }
 
 private:
-  class guest;
-  using guest_list = std::list<std::shared_ptr<guest>>;
+  class handshake;
+  using handshake_list = std::list<std::shared_ptr<handshake>>;
 
   /// One handshake. The pending operation keeps this object alive.
-  class guest final : public timer_entry,
-                      public std::enable_shared_from_this<guest> {
+  class handshake final : public timer_entry,
+                          public std::enable_shared_from_this<handshake> {
   public:
-    guest(tls_acceptor& door, client_socket stream, connection_slot slot)
-      : door_(door), stream_(std::move(stream)), slot_(std::move(slot)) {}
+    handshake(tls_acceptor& acceptor, client_socket stream,
+              connection_slot slot)
+      : acceptor_(acceptor), stream_(std::move(stream)),
+        slot_(std::move(slot)) {}
 
-    void start(guest_list::iterator position) {
+    void start(handshake_list::iterator position) {
       position_ = position;
-      auto& io = door_.io_;
+      auto& io = acceptor_.io_;
       io.wheel().schedule(*this,
                           io.now() + in_ms(limits::tls_handshake_timeout));
       stream_.async_handshake(
@@ -70,28 +74,28 @@ private:
       if (std::exchange(over_, true))
         return;
       auto self = this->shared_from_this();
-      auto& io = door_.io_;
+      auto& io = acceptor_.io_;
       io.wheel().cancel(*this);
-      door_.guests_.erase(position_);
+      acceptor_.handshakes_.erase(position_);
       auto& counters = io.counters();
       (error ? counters.tls_failed : counters.tls_handshakes).add();
       if (!error)
-        return door_.ready_(std::move(stream_), std::move(slot_));
+        return acceptor_.ready_(std::move(stream_), std::move(slot_));
       stream_.cut();
       slot_ = {};
     }
 
-    tls_acceptor& door_;
+    tls_acceptor& acceptor_;
     client_socket stream_;
     connection_slot slot_;
-    guest_list::iterator position_;
+    handshake_list::iterator position_;
     bool over_ = false;
   };
 
   io_thread& io_;
   const tls_keys& keys_;
   on_ready ready_;
-  guest_list guests_; // the oldest first
+  handshake_list handshakes_; // the oldest first
 };
 
 } // namespace caucus::net

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-namespace conversation_doors_test {
+namespace conversation_joining_test {
 
 using namespace caucus;
 using namespace caucus::test;
@@ -160,4 +160,4 @@ TEST_CASE_FIXTURE(
   CHECK(page.members[1].member.user == user_id{"bob"});
 }
 
-} // namespace conversation_doors_test
+} // namespace conversation_joining_test

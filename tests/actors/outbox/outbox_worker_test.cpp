@@ -48,7 +48,7 @@ struct fixture : replica_node {
   }
 
   /// Like a leader that ends before it sends events and deletes the rows.
-  void link_all() {
+  void put_all_memberships() {
     for (const auto& row : disk.db->state().outbox(home, 0, 10))
       CHECK(ask<apply_result>(
         replicas->at(shard_of(row.user)),
@@ -123,7 +123,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(
   fixture, "members are told even if an earlier try has updated their lists") {
   converse({ann, bob});
-  link_all();
+  put_all_memberships();
   auto outbox_worker = start_outbox_worker();
   lead(outbox_worker);
   CHECK(rows_left() == 0);
@@ -154,7 +154,7 @@ TEST_CASE_FIXTURE(
   };
   converse({ann, bob});
   change(false, 1);
-  link_all();
+  put_all_memberships();
   auto outbox_worker = start_outbox_worker();
   lead(outbox_worker);
   REQUIRE(frames->size() == 2);

@@ -7,10 +7,10 @@ import { it } from "node:test";
 
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-withNode("what is done to a message", world => {
+withNode("what is done to a message", scene => {
   it("both users see an edit, even after a reload",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
+    const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("Helo");
     await ben.sees("Helo");
     await anna.edit("Helo", "Hello");
@@ -24,12 +24,12 @@ withNode("what is done to a message", world => {
     await ben.connected();
     await ben.sees("Hello");
     await ben.page.getByText("(edited)").waitFor();
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 
   it("a deleted text disappears for everybody",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
+    const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("Too much said");
     await anna.write("This stays");
     await ben.sees("This stays");
@@ -44,12 +44,12 @@ withNode("what is done to a message", world => {
     await ben.sees("This stays");
     await ben.seesExactly(left);
     assert.ok(!(await ben.page.content()).includes("Too much"));
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 
   it("reactions are counted, and a click removes one's own",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
+    const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("Cake?");
     await ben.sees("Cake?");
     await ben.react("Cake?", "Heart");
@@ -64,12 +64,12 @@ withNode("what is done to a message", world => {
     await ben.page.reload();
     await ben.connected();
     await ben.seesReaction("Cake?", `❤️ 1: ${anna.name}`);
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 
   it("changes are not unread, and users who were away see them",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
+    const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("one");
     await anna.write("two");
     await ben.sees("two");
@@ -78,7 +78,7 @@ withNode("what is done to a message", world => {
     await anna.edit("one", "ONE");
     await anna.react("two", "Party");
     await anna.seesReaction("two", `🎉 1: ${anna.name}`);
-    await ben.page.goto(world.node.url);
+    await ben.page.goto(scene.node.url);
     await ben.connected();
     await ben.row(anna.name).getByText("two").waitFor();
     assert.equal(await ben.row(anna.name).locator(".badge").count(), 0);
@@ -87,22 +87,22 @@ withNode("what is done to a message", world => {
     await ben.open(anna.name);
     await ben.seesExactly(["ONE", "two", "three"]);
     await ben.seesReaction("two", `🎉 1: ${anna.name}`);
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 
   it("an edit survives a kill of the node at that moment",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
+    const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("before");
     await ben.sees("before");
-    await world.node.kill();
+    await scene.node.kill();
     await anna.disconnected();
     await anna.edit("before", "after");
-    await world.node.start();
+    await scene.node.start();
     await anna.connected();
     await ben.sees("after");
     await anna.seesExactly(["after"]);
     await ben.seesExactly(["after"]);
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 });

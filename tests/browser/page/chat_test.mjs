@@ -8,9 +8,9 @@ import { it } from "node:test";
 import { pairByForms, PHONE } from "../support/person.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-withNode("two people in two browsers", world => {
+withNode("two people in two browsers", scene => {
   it("register, find each other and talk", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await pairByForms(world.browser, world.node.url,
+    const [anna, ben] = await pairByForms(scene.browser, scene.node.url,
                                           "anna", "ben");
     await anna.write("Hello Ben");
     await ben.sees("Hello Ben");
@@ -23,12 +23,12 @@ withNode("two people in two browsers", world => {
                  "<b>not bold</b> & https://example.org/"];
     await anna.seesExactly(all);
     await ben.seesExactly(all);
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 
   it("see who is online, who types and what was read",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
+    const [anna, ben] = await scene.pair("anna", "ben");
     await anna.seesStatus("Online");
     await Promise.all([ // it is shown only for some seconds
       ben.begin("I am about to"), anna.seesStatus("typing"),
@@ -46,10 +46,10 @@ withNode("two people in two browsers", world => {
 
   it("see how many messages are unread and where they begin",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
+    const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("first");
     await ben.sees("first");
-    await ben.page.goto(`${world.node.url}#/`);
+    await ben.page.goto(`${scene.node.url}#/`);
     await anna.write("second");
     await anna.write("third");
     await ben.row(anna.name).locator(".badge", { hasText: "2" }).waitFor();
@@ -59,11 +59,11 @@ withNode("two people in two browsers", world => {
     await ben.page.locator(".divider").waitFor();
     await ben.row(anna.name).locator(".badge").waitFor({ state: "detached" });
     await anna.seesTick("third", "read");
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 
   it("can create a group of three with a title", { timeout: LIMIT_MS }, async () => {
-    const people = await world.people("anna", "ben", "clara");
+    const people = await scene.people("anna", "ben", "clara");
     const [anna, ben, clara] = people;
     await anna.startConversation([ben.name, clara.name], "Lisbon trip");
     await anna.write("Who is in?");
@@ -75,19 +75,19 @@ withNode("two people in two browsers", world => {
     }
     await anna.seesStatus("3 members, 3 online");
     await anna.seesTick("Who is in?", "read");
-    await world.leave(...people);
+    await scene.leave(...people);
   });
 
   it("lose no message and see none twice when the node is killed",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
+    const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("before");
     await ben.sees("before");
-    await world.node.kill();
+    await scene.node.kill();
     await anna.disconnected();
     await anna.write("written while it was down");
     await anna.seesTick("written while it was down", "waiting");
-    await world.node.start();
+    await scene.node.start();
     await anna.connected();
     await ben.sees("written while it was down");
     await ben.write("after");
@@ -98,30 +98,30 @@ withNode("two people in two browsers", world => {
     await ben.page.reload();
     await ben.connected();
     await ben.seesExactly(all);
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 
   it("can send while the node is killed, and each message arrives once",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
+    const [anna, ben] = await scene.pair("anna", "ben");
     const all = [];
     for (let i = 0; i < 40; ++i) {
       all.push(`message ${i} of a burst`);
       await anna.write(all[i]);
       if (i === 20) {
-        await world.node.kill();
-        await world.node.start();
+        await scene.node.kill();
+        await scene.node.start();
       }
     }
     await ben.sees(all.at(-1));
     await anna.seesExactly(all);
     await ben.seesExactly(all);
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 
   it("get all messages that were sent while they were offline",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
+    const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("one");
     await ben.sees("one");
     await cutOff(ben);
@@ -133,12 +133,12 @@ withNode("two people in two browsers", world => {
     await ben.sees("missed 11");
     await ben.seesExactly(["one", ...missed]);
     await anna.seesTick("missed 11", "read");
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 
   it("can scroll up to older messages without losing their place",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben", { viewport: PHONE });
+    const [anna, ben] = await scene.pair("anna", "ben", { viewport: PHONE });
     const total = 180;
     await fill(anna, total);
     await ben.sees(`line ${total}`);
@@ -151,12 +151,12 @@ withNode("two people in two browsers", world => {
     await ben.seesExactly(expected);
     await ben.page.getByLabel("Go to the newest message").click();
     await ben.page.locator(".jump:not(.shown)").waitFor({ state: "attached" });
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 
   it("can log in again after a logout and a wrong password",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
+    const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("still here?");
     await ben.sees("still here?");
     await anna.choose("Log out");
@@ -167,7 +167,7 @@ withNode("two people in two browsers", world => {
     await anna.connected();
     await anna.open(ben.name);
     await anna.seesExactly(["still here?"]);
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 });
 

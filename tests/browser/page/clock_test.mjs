@@ -20,15 +20,15 @@ it("no file of the page reads the browser's date, except for its drafts", () => 
   assert.deepEqual(readers, ["written.js"]); // use `client.nodeTime()`
 });
 
-withNode("a browser whose clock is wrong", world => {
+withNode("a browser whose clock is wrong", scene => {
   for (const days of [8, -8])
     it(`by ${days} days stays logged in, and shows the node's times`,
        { timeout: LIMIT_MS }, async () => {
-      const [anna, ben] = await world.pair("anna", "ben");
+      const [anna, ben] = await scene.pair("anna", "ben");
       await ben.write("Hello");
       await anna.sees("Hello");
-      await world.leave(ben);
-      const wrong = await Person.arrive(world.browser, anna.page.url(), anna.name, {
+      await scene.leave(ben);
+      const wrong = await Person.arrive(scene.browser, anna.page.url(), anna.name, {
         before: page => page.addInitScript(offset => {
           const { now } = Date;
           Date.now = () => now() + offset;
@@ -40,6 +40,6 @@ withNode("a browser whose clock is wrong", world => {
       await wrong.page.getByText(/Last seen (just now|\d min ago)/).waitFor();
       // The test may run at midnight.
       await wrong.page.getByText(/^(Today|Yesterday)$/).first().waitFor();
-      await world.leave(anna, wrong);
+      await scene.leave(anna, wrong);
     });
 });

@@ -7,10 +7,10 @@ import { it } from "node:test";
 
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-withNode("users who know each other", world => {
+withNode("users who know each other", scene => {
   it("can mention each other, and users who were away see it",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await world.people("anna", "ben", "clara");
+    const [anna, ben, clara] = await scene.people("anna", "ben", "clara");
     await anna.startConversation([ben.name, clara.name], "Lunch");
     await ben.open("Lunch");
     await clara.page.goto("about:blank");
@@ -25,7 +25,7 @@ withNode("users who know each other", world => {
                  `@${clara.name}`);
     await anna.write("I do");
     await ben.sees("I do");
-    await clara.page.goto(world.node.url);
+    await clara.page.goto(scene.node.url);
     await clara.connected();
     const mark = person => person.row("Lunch")
       .getByRole("img", { name: "You are mentioned" });
@@ -40,12 +40,12 @@ withNode("users who know each other", world => {
     await clara.connected();
     await clara.page.locator(".mention.mine").waitFor();
     assert.equal(await mark(clara).count(), 0);
-    await world.leave(anna, ben, clara);
+    await scene.leave(anna, ben, clara);
   });
 
   it("can keep contacts and see their status, without asking them",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.people("anna", "ben");
+    const [anna, ben] = await scene.people("anna", "ben");
     await anna.page.getByRole("button", { name: "Contacts" }).click();
     const row = anna.page.locator(`.contacts-dialog [data-user="${ben.name}"]`);
     const field = anna.page.getByLabel("Add a contact");
@@ -61,7 +61,7 @@ withNode("users who know each other", world => {
     await row.getByText("Last seen").waitFor();
     await anna.page.reload();
     await anna.connected();
-    await ben.page.goto(world.node.url);
+    await ben.page.goto(scene.node.url);
     await ben.connected();
     await anna.page.getByRole("button", { name: "Contacts" }).click();
     await row.getByText("Away").waitFor(); // the node keeps the chosen status
@@ -76,6 +76,6 @@ withNode("users who know each other", world => {
     await anna.page.locator(".contacts-dialog")
       .getByText("No contacts yet.").waitFor();
     assert.equal(await row.count(), 0);
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 });

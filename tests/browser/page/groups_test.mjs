@@ -14,8 +14,8 @@ function wasTold({ page }, text) {
 }
 
 /** Anna and Ben have a group, and both have it open. Clara is not a member. */
-async function groupOfTwo(world) {
-  const [anna, ben, clara] = await world.people("anna", "ben", "clara");
+async function groupOfTwo(scene) {
+  const [anna, ben, clara] = await scene.people("anna", "ben", "clara");
   await anna.startConversation([ben.name], "Lunch");
   await anna.write("Where?");
   await ben.open("Lunch");
@@ -23,10 +23,10 @@ async function groupOfTwo(world) {
   return [anna, ben, clara];
 }
 
-withNode("a group", world => {
+withNode("a group", scene => {
   it("can have new members, who can read the earlier messages",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await groupOfTwo(world);
+    const [anna, ben, clara] = await groupOfTwo(scene);
     await (await anna.openGroup()).getByLabel("Add people").fill(clara.name);
     await anna.page.getByRole("button", { name: "Add", exact: true }).click();
     await anna.member(clara.name).waitFor();
@@ -41,12 +41,12 @@ withNode("a group", world => {
     await ben.sees("Hi all");
     await anna.seesStatus("3 members");
     await anna.seesTick("Where?", "read");
-    await world.leave(anna, ben, clara);
+    await scene.leave(anna, ben, clara);
   });
 
   it("can remove members, who then see nothing of it",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await groupOfTwo(world);
+    const [anna, ben, clara] = await groupOfTwo(scene);
     const dialog = await anna.openGroup();
     await dialog.getByRole("button", { name: `Remove ${ben.name}` }).click();
     await anna.confirm("Remove");
@@ -64,12 +64,12 @@ withNode("a group", world => {
     await ben.page.getByRole("button", { name: "Join" })
       .filter({ visible: true }).click();
     await wasTold(ben, /\w/);
-    await world.leave(anna, ben, clara);
+    await scene.leave(anna, ben, clara);
   });
 
   it("needs an owner, who can make another one and leave",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await groupOfTwo(world);
+    const [anna, ben, clara] = await groupOfTwo(scene);
     const dialog = await anna.openGroup();
     const leaveGroup = async () => {
       await dialog.getByRole("button", { name: "Leave group" }).click();
@@ -89,11 +89,11 @@ withNode("a group", world => {
     await ben.page.getByRole("button", { name: "Save" }).click();
     await ben.closeGroup();
     await ben.row("Dinner").waitFor();
-    await world.leave(anna, ben, clara);
+    await scene.leave(anna, ben, clara);
   });
 
   it("lets an admin do what the role allows", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await groupOfTwo(world);
+    const [anna, ben, clara] = await groupOfTwo(scene);
     await ben.openGroup();
     assert.equal(await ben.page.getByLabel("Add people")
       .filter({ visible: true }).count(), 0);
@@ -111,12 +111,12 @@ withNode("a group", world => {
     await ben.sees("not for long");
     await ben.delete("not for long");
     await anna.sees("Message deleted");
-    await world.leave(anna, ben, clara);
+    await scene.leave(anna, ben, clara);
   });
 
   it("can be joined by its link if it is open, and can get a new title",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await groupOfTwo(world);
+    const [anna, ben, clara] = await groupOfTwo(scene);
     const link = anna.page.url();
     await clara.page.goto(link);
     const join = clara.page.getByRole("button", { name: "Join" })
@@ -142,11 +142,11 @@ withNode("a group", world => {
     await clara.page.keyboard.press("Enter");
     await clara.page.locator("#new-dialog").waitFor({ state: "hidden" });
     await clara.sees("Where?");
-    await world.leave(anna, ben, clara);
+    await scene.leave(anna, ben, clara);
   });
 
   it("shows the status that each member has chosen", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await groupOfTwo(world);
+    const [anna, ben, clara] = await groupOfTwo(scene);
     await anna.seesStatus("2 members, 2 online");
     await ben.chooseStatus("Do not disturb");
     await anna.seesStatus("2 members, 1 online");
@@ -154,6 +154,6 @@ withNode("a group", world => {
     await anna.member(ben.name).getByText("Do not disturb").waitFor();
     await ben.chooseStatus("Invisible");
     await anna.member(ben.name).getByText(/Last seen|Offline/).waitFor();
-    await world.leave(anna, ben, clara);
+    await scene.leave(anna, ben, clara);
   });
 });

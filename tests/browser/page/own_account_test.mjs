@@ -12,17 +12,17 @@ const NEW_PASSWORD = "battery staple 8";
 const ENDED = "Your session has ended. Please log in again.";
 
 /** Logs the same user in on another device. */
-async function anotherDevice(world, person) {
-  const other = await Person.arrive(world.browser, world.node.url, person.name);
+async function anotherDevice(scene, person) {
+  const other = await Person.arrive(scene.browser, scene.node.url, person.name);
   await other.logIn();
   return other;
 }
 
-withNode("the user's own account", world => {
+withNode("the user's own account", scene => {
   it("can get a new password: this page stays logged in, other devices do not",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await world.pair("anna", "ben");
-    const phone = await anotherDevice(world, anna);
+    const [anna, ben] = await scene.pair("anna", "ben");
+    const phone = await anotherDevice(scene, anna);
     const tab = await anna.context.newPage();
     await tab.goto(anna.page.url());
     await tab.locator("#composer").waitFor();
@@ -48,15 +48,15 @@ withNode("the user's own account", world => {
     await phone.page.getByText("Unknown name or wrong password.").waitFor();
     await phone.logIn(NEW_PASSWORD);
     await tab.close();
-    await world.leave(anna, ben, phone);
+    await scene.leave(anna, ben, phone);
   });
 
   it("may have any id that the API accepts", { timeout: LIMIT_MS }, async () => {
     const arrive = (name, hash = "") =>
-      Person.arrive(world.browser, world.node.url + hash, name);
+      Person.arrive(scene.browser, scene.node.url + hash, name);
     const ids = ["Bob", "bob", "dora@shop.example", "_a|b+c=d~"];
     for (const id of ids) {
-      const { text } = await caucus("admin", "invite", id, "--data", world.node.folder);
+      const { text } = await caucus("admin", "invite", id, "--data", scene.node.folder);
       const invited = await arrive(id, `#invitation=${text.trim()}`);
       await invited.logIn(`the password of ${id}`);
       await invited.leave();
@@ -71,13 +71,13 @@ withNode("the user's own account", world => {
     const phone = await arrive("Bob"); // its keyboard has made the capital
     await phone.logIn("the password of bob");
     await phone.startConversation(["Dora@shop.example"]);
-    await world.leave(bob, dora, phone);
+    await scene.leave(bob, dora, phone);
   });
 
   it("can be logged out everywhere, after a question",
      { timeout: LIMIT_MS }, async () => {
-    const [anna] = await world.people("anna");
-    const phone = await anotherDevice(world, anna);
+    const [anna] = await scene.people("anna");
+    const phone = await anotherDevice(scene, anna);
     await anna.choose("Log out everywhere");
     await anna.confirm("Cancel");
     await anna.connected();
@@ -87,6 +87,6 @@ withNode("the user's own account", world => {
     await phone.page.getByText(ENDED).waitFor();
     await anna.page.reload();
     await anna.logIn();
-    await world.leave(anna, phone);
+    await scene.leave(anna, phone);
   });
 });

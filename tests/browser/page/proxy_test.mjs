@@ -8,15 +8,15 @@ import { Person } from "../support/person.mjs";
 import { Proxy } from "../support/proxy.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-withNode("behind a proxy that serves the node in a folder", world => {
+withNode("behind a proxy that serves the node in a folder", scene => {
   let proxy;
-  before(async () => { proxy = await Proxy.start(world.node, "/chat/"); });
+  before(async () => { proxy = await Proxy.start(scene.node, "/chat/"); });
   after(() => proxy?.stop());
 
   it("two users register and talk, and no request leaves the folder",
      { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await Promise.all(["anna", "ben"].map(
-      name => Person.arrive(world.browser, proxy.url, world.name(name))));
+      name => Person.arrive(scene.browser, proxy.url, scene.name(name))));
     await anna.register();
     await ben.register();
     await anna.startConversation([ben.name]);
@@ -26,13 +26,13 @@ withNode("behind a proxy that serves the node in a folder", world => {
     await anna.page.reload();
     await anna.sees("Hello Ben");
     assert.deepEqual(proxy.strays.filter(path => path !== "/favicon.ico"), []);
-    await world.leave(anna, ben);
+    await scene.leave(anna, ben);
   });
 
   it("the page installs itself and its push worker for that folder only",
      { timeout: LIMIT_MS }, async () => {
-    const anna = await Person.arrive(world.browser, proxy.url,
-                                     world.name("anna"));
+    const anna = await Person.arrive(scene.browser, proxy.url,
+                                     scene.name("anna"));
     const { start, scope } = await anna.page.evaluate(async () => {
       const link = document.querySelector("link[rel=manifest]").href;
       const manifest = await (await fetch(link)).json();

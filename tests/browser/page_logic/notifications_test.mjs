@@ -126,9 +126,9 @@ test("the worker shows one notification for each conversation", async () => {
   const shown = [];
   const handlers = workerHandlers({
     showNotification: async (...what) => shown.push(what) });
-  const push = async news => {
+  const push = async notification => {
     let done;
-    handlers.push({ data: { json: () => news },
+    handlers.push({ data: { json: () => notification },
                     waitUntil: promise => { done = promise; } });
     await done;
     return shown.at(-1);

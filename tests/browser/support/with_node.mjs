@@ -21,7 +21,7 @@ function storeSessionOnce(session) {
   sessionStorage.hasArrived = true;
 }
 
-class World {
+class Scene {
   node;
   browser;
   #round = 0;
@@ -100,15 +100,15 @@ class World {
   }
 }
 
-/** Like `describe`, for `tests(world)` that need a node and a browser. */
+/** Like `describe`, for `tests(scene)` that need a node and a browser. */
 export function withNode(title, tests) {
-  const world = new World();
+  const scene = new Scene();
   describe(title, {
     skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
   }, () => {
-    before(() => world.begin());
-    after(() => world.end());
-    beforeEach(() => world.nextRound());
-    tests(world);
+    before(() => scene.begin());
+    after(() => scene.end());
+    beforeEach(() => scene.nextRound());
+    tests(scene);
   });
 }

@@ -128,7 +128,7 @@ test("400 reconnects under load lose and double nothing", async () => {
   let over = false;
   const load = [...groups, ...directs].map((one, i) =>
     write(one, random.fork(), i < GROUPS ? 60 : 300, () => over));
-  load.forEach((lane) => lane.catch(() => {})); // awaited below
+  load.forEach((worker) => worker.catch(() => {})); // awaited below
   const begin = performance.now();
   let usual = 100; // average ms of a sync, which is longer on a busy machine
   const stay = (mine) => Math.round(mine.next() * (STAY + 3 * usual));

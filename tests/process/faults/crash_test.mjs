@@ -40,7 +40,7 @@ function acknowledge(message, ack) {
 
 /// One of `inFlight` loops that send messages of the session's user, until the
 /// queue is empty or the node dies.
-async function lane(client, queue) {
+async function worker(client, queue) {
   for (let message; (message = queue.shift());) {
     try {
       ++message.tried;
@@ -66,7 +66,7 @@ async function sendAll() {
     Client.open(node, accounts[i % 2])));
   await Promise.all(open.flatMap((client, i) =>
     Array.from({ length: inFlight / sessions }, () =>
-      lane(client, queues[i % 2]))));
+      worker(client, queues[i % 2]))));
   open.forEach((client) => client.terminate());
 }
 

@@ -7,7 +7,7 @@ import { Log, readAll } from "../lib/log.mjs";
 import { Node } from "../lib/node.mjs";
 import { rest } from "../lib/wait.mjs";
 
-const lanes = 32;
+const workers = 32;
 const pauses = [0, 16000]; // how many ms the node is frozen; commands time out after 15 s
 
 let node, accounts, conv;
@@ -30,7 +30,7 @@ for (const pause of pauses)
       const before = await readAll(ann, conv);
       const sent = new Map(); // cid -> ack
       let stop = false, timeouts = 0, next = 0;
-      const lane = async () => {
+      const worker = async () => {
         while (!stop) {
           const cid = `${pause}-${next++}`;
           const message = { conv, cid, body: { text: cid } };
@@ -45,7 +45,7 @@ for (const pause of pauses)
             }
         }
       };
-      const all = Array.from({ length: lanes }, lane);
+      const all = Array.from({ length: workers }, worker);
       await rest(300);
       process.kill(node.pid, "SIGSTOP");
       try {

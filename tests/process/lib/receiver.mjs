@@ -15,7 +15,7 @@ export class Receiver {
   #keys = createECDH("prime256v1");
   #auth = randomBytes(16);
 
-  /// All requests, oldest first: { path, status, news }. `news` is the content.
+  /// All requests, oldest first: { path, status, notification }. `notification` is the content.
   got = [];
   /// Chooses the answer: (path) => a status, or a promise of one.
   answer = () => 201;
@@ -46,7 +46,7 @@ export class Receiver {
   /// The notifications for one device that were answered with success.
   taken(device = "hook") {
     return this.got.filter((one) => one.path === `/${device}`
-      && one.status < 300).map((one) => one.news);
+      && one.status < 300).map((one) => one.notification);
   }
 
   /// Returns the first notification that `fits`. Waits if there is none yet.
@@ -65,17 +65,17 @@ export class Receiver {
     const parts = [];
     for await (const part of request) parts.push(part);
     const body = Buffer.concat(parts);
-    let news;
+    let notification;
     try {
       assert.equal(request.method, "POST");
-      news = request.headers["content-encoding"] === "aes128gcm"
+      notification = request.headers["content-encoding"] === "aes128gcm"
         ? this.#open(request.headers, body) : this.#check(request.headers, body);
     } catch (error) {
-      news = { fault: String(error) }; // shown by a test that waits for a notification
+      notification = { fault: String(error) }; // shown by a test that waits for a notification
     }
-    const entry = { path: request.url, status: 0, news };
+    const entry = { path: request.url, status: 0, notification };
     this.got.push(entry);
-    entry.status = news.fault ? 400 : await this.answer(request.url);
+    entry.status = notification.fault ? 400 : await this.answer(request.url);
     response.writeHead(entry.status).end();
   }
 

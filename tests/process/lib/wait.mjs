@@ -44,12 +44,12 @@ export async function until(what, probe, { ms = longMs, pause = 20 } = {}) {
 export async function parallel(items, width, work) {
   const results = new Array(items.length);
   let next = 0;
-  const lane = async () => {
+  const worker = async () => {
     while (next < items.length) {
       const mine = next++;
       results[mine] = await work(items[mine], mine);
     }
   };
-  await Promise.all(Array.from({ length: width }, lane));
+  await Promise.all(Array.from({ length: width }, worker));
   return results;
 }

@@ -53,9 +53,9 @@ test("many messages are one notification, and later ones are another",
     const { user, conv } = await away(receiver.webhook("many"));
     const begin = performance.now();
     await ann.sendMany(conv, 20, (i) => `text ${i}`);
-    const news = await receiver.hears("20 unread", (one) => one.unread === 20,
+    const notification = await receiver.hears("20 unread", (one) => one.unread === 20,
       "many");
-    assert.deepEqual(news, { user, conv, kind: "direct", seq: 20, from: "ann",
+    assert.deepEqual(notification, { user, conv, kind: "direct", seq: 20, from: "ann",
       unread: 20 });
     // There is at most one in a second (limits::push_delay).
     const seconds = (performance.now() - begin) / 1000;
@@ -69,8 +69,8 @@ test("a browser can decrypt its notification, which is signed with the published
   async () => {
     const { conv } = await away(receiver.browser("browser"));
     await ann.send(conv, "hi");
-    const news = await receiver.hears("a sealed message", () => true, "browser");
-    assert.equal(news.conv, conv);
+    const notification = await receiver.hears("a sealed message", () => true, "browser");
+    assert.equal(notification.conv, conv);
     const reply = await fetch(`${node.http}/api/v1/push/key`);
     assert.equal((await reply.json()).key, receiver.vapid);
   });

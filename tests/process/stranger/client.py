@@ -30,7 +30,7 @@ class Client:
         self.socket, self.token = socket, token
         self.rids, self.waiting, self.events, self.logs = itertools.count(1), {}, [], {}
         self.heads = {}  # what events `heads` told
-        self.news, self.reading, self.close_code = asyncio.Event(), asyncio.Event(), None
+        self.arrived, self.reading, self.close_code = asyncio.Event(), asyncio.Event(), None
         self.in_flight, self.pages = asyncio.Semaphore(64), asyncio.Semaphore(4)
         self.reading.set()
         self.reader = asyncio.create_task(self.read())
@@ -63,7 +63,7 @@ class Client:
         for future in self.waiting.values():
             if not future.done():
                 future.set_exception(Closed(self.close_code))
-        self.news.set()
+        self.arrived.set()
 
     def hear(self, one):
         if "re" in one:
@@ -76,7 +76,7 @@ class Client:
             self.heads.update(one["heads"])
         if "seq" in one:
             self.log(one["conv"]).take(one)
-        self.news.set()
+        self.arrived.set()
 
     async def ask(self, op, **fields):
         """One command and its answer."""
@@ -133,8 +133,8 @@ class Client:
             while not (result := found()):
                 if self.close_code is not None:
                     raise Closed(self.close_code)
-                self.news.clear()
-                await self.news.wait()
+                self.arrived.clear()
+                await self.arrived.wait()
             return result
         return await within(look(), what)
 

@@ -69,10 +69,10 @@ export class Traffic {
     }, { ms });
   }
 
-  async #write(conv, lane) {
-    const i = lane % this.writers.length;
+  async #write(conv, worker) {
+    const i = worker % this.writers.length;
     for (let n = 0; !this.#over; ++n) {
-      const cid = `${lane}-${n}`;
+      const cid = `${worker}-${n}`;
       const body = { text: cid, ...this.more };
       const record = this.history.invoked(this.accounts[i].user, conv, cid,
         body);
