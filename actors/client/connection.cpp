@@ -72,6 +72,7 @@ private:
   using ticket = command_order<waiting_command>::ticket;
 
   void on_frame(const frame_in& input) {
+    advance(); // commands that a `hello` has just released come first
     for (auto& item : net::decode_frame(input.text)) {
       if (client_.closing)
         return; // an earlier command has closed the connection
