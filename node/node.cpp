@@ -5,7 +5,7 @@
 // their CAF units (`io_unit`), the actor system, and last what they used.
 #include "node/node.hpp"
 
-#include "actors/client/accounts.hpp"
+#include "actors/client/accounts/accounts.hpp"
 #include "actors/client/connection.hpp"
 #include "actors/control/backup.hpp"
 #include "actors/control/controller.hpp"

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/client/client_commands.hpp"
-#include "actors/client/pending_calls.hpp"
+#include "actors/client/retries/pending_calls.hpp"
 
 #include <map>
 

@@ -1,4 +1,4 @@
-#include "actors/client/wrong_passwords.hpp"
+#include "actors/client/accounts/wrong_passwords.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Tests the order in which passwords are checked.
-#include "actors/client/accounts.hpp"
+#include "actors/client/accounts/accounts.hpp"
 #include "tests/fixtures/actors/connection_fixture.hpp"
 
 #include <map>

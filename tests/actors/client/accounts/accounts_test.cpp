@@ -1,5 +1,5 @@
 // Tests who may register.
-#include "actors/client/accounts.hpp"
+#include "actors/client/accounts/accounts.hpp"
 #include "auth/password.hpp"
 #include "model/log/command.hpp"
 #include "tests/fixtures/actors/connection_fixture.hpp"

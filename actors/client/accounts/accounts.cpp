@@ -1,8 +1,8 @@
 // Registers users and logs them in, and issues and revokes their tokens.
-#include "actors/client/accounts.hpp"
+#include "actors/client/accounts/accounts.hpp"
 
-#include "actors/client/retry_policy.hpp"
-#include "actors/client/wrong_passwords.hpp"
+#include "actors/client/accounts/wrong_passwords.hpp"
+#include "actors/client/retries/retry_policy.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"

@@ -2,7 +2,7 @@
 // retries.
 #pragma once
 
-#include "actors/client/retry_policy.hpp"
+#include "actors/client/retries/retry_policy.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,4 +1,4 @@
-#include "actors/client/retry_policy.hpp"
+#include "actors/client/retries/retry_policy.hpp"
 
 #include <doctest/doctest.h>
 

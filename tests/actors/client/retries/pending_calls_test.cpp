@@ -1,4 +1,4 @@
-#include "actors/client/pending_calls.hpp"
+#include "actors/client/retries/pending_calls.hpp"
 
 #include <doctest/doctest.h>
 
