@@ -34,8 +34,8 @@ async function install() {
   await writeFile(join(folder, "bot.mjs"), example);
   await mkdir(join(folder, "node_modules"));
   await symlink(here("../../../clients/javascript"),
-                join(folder, "../node_modules/caucus-chat"));
-  await symlink(here("../node_modules/ws"), join(folder, "../node_modules/ws"));
+                join(folder, "node_modules/caucus-chat"));
+  await symlink(here("../node_modules/ws"), join(folder, "node_modules/ws"));
   return folder;
 }
 

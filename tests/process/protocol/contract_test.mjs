@@ -33,10 +33,10 @@ const fieldsOf = (() => {
     .map(([body, name]) => [name, body]));
   const names = (code) => [
     ...[...code.matchAll(/\bin\.\w+\(\s*"(\w+)"/g)].map(([, name]) => name),
-    ...[...code.matchAll(/(read_\w+$|\w+(?=\(in[,)]))/g)]
+    ...[...code.matchAll(/(read_\w+(?=<|$)|\w+(?=\(in[,)]))/g)]
       .flatMap(([, name]) => names(bodies.get(name))),
   ];
-  return new Map([...table.matchAll(/^ {2}\{"([a-z.]+)",( \w+|.*?\})\},$/gms)]
+  return new Map([...table.matchAll(/^ {2}\{"([a-z.]+)",( \w+(?:<[\w:]+>)?|.*?\})\},$/gms)]
     .map(([, op, code]) => [op, [...new Set(names(code))]]));
 })();
 
@@ -64,8 +64,8 @@ describe("docs/reference/asyncapi.yaml", () => {
 
   test("has the events of the node", () => {
     const written = found(/put\("ev", "([a-z._]+)"\)/g, "net/protocol/encode_frame.cpp");
-    const entries = [...part("net/protocol/encode_frame.cpp", "event_name(", "\n}\n")
-      .matchAll(/return "([a-z._]+)"/g)].map((match) => match[1]);
+    const entries = found(/event_name\(const \w+&\) \{\s+return "([a-z._]+)"/g,
+      "net/protocol/encode_frame.cpp");
     assert.deepEqual(named("event"),
       [...new Set([...written, ...entries])].toSorted());
     for (const ev of named("event"))
