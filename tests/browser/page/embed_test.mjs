@@ -198,7 +198,7 @@ describe("pages of other sites", {
     const isRenewed = new Promise(resolve => { renew = resolve; });
     const start = Date.now();
     const ann = await Person.arrive(browser, friend.origin, "ann", {
-      before: page => page.exposeFunction("fetch_chat_token", () => {
+      before: page => page.exposeFunction("fetchChatToken", () => {
         if (Date.now() - start > TOKEN_S * 1000)
           renew();
         return tokenFor("ann");
@@ -231,7 +231,7 @@ describe("pages of other sites", {
     await publish(conv);
     let user = "ada";
     const person = await Person.arrive(browser, friend.origin, user, {
-      before: page => page.exposeFunction("fetch_chat_token",
+      before: page => page.exposeFunction("fetchChatToken",
                                           () => tokenFor(user)) });
     const frame = person.page.frameLocator("#chat");
     const composer = frame.locator("#composer");
@@ -277,7 +277,7 @@ describe("pages of other sites", {
     const admitted = new Promise(resolve => { admit = resolve; });
     let asked;
     const isAsked = new Promise(resolve => { asked = resolve; });
-    await page.exposeFunction("fetch_chat_token", async () => {
+    await page.exposeFunction("fetchChatToken", async () => {
       asked();
       await admitted;
       good.push(tokenFor("ann"));
