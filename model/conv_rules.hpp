@@ -10,6 +10,19 @@
 
 namespace caucus {
 
+/// Whether somebody who is no member may join. The id is the key to an open
+/// group, so it must be one that nobody can guess.
+[[nodiscard]] inline bool may_be_joined(const conversation_row& conv) {
+  return conv.open && is_secret(conv.conv);
+}
+
+/// Whether `user`, who is no member yet, may write first in a direct
+/// conversation that the other person has created.
+[[nodiscard]] inline bool may_write_first(const conversation_row& conv,
+                                          const user_id& user) {
+  return conv.unannounced && !peer_in(conv.conv, user).value().empty();
+}
+
 /// Moves the marks forward, at most to `head`, and returns whether the row has
 /// changed. A read mark moves the delivered mark too. Others see `hidden` marks
 /// only together with the next one that is not hidden.

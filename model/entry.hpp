@@ -9,6 +9,8 @@
 #include "support/large_variant.hpp"
 #include "support/version_marks.hpp"
 
+#include <concepts>
+
 namespace caucus {
 
 /// Who put the same reaction on a message, in name order.
@@ -131,6 +133,13 @@ using entry_content = large_variant<
                reaction_entry, pin_entry, members_added_entry,
                members_removed_entry, roles_entry, settings_entry>>;
 
+/// The kinds that change a message, their `target`. Pages fold them into it.
+template <class Kind>
+concept is_change
+  = std::same_as<Kind, edit_entry> || std::same_as<Kind,
+                                                   deletion_entry> || std::
+    same_as<Kind, reaction_entry> || std::same_as<Kind, pin_entry>;
+
 /// An entry of a conversation's log.
 struct conv_entry {
   message_seq seq{};
@@ -162,8 +171,8 @@ struct conv_entry {
   /// for messages and notices.
   [[nodiscard]] std::optional<message_seq> target() const {
     return std::visit(
-      [](const auto& kind) -> std::optional<message_seq> {
-        if constexpr (requires { kind.target; })
+      []<class Kind>(const Kind& kind) -> std::optional<message_seq> {
+        if constexpr (is_change<Kind>)
           return kind.target;
         return std::nullopt;
       },

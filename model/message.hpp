@@ -9,6 +9,7 @@
 
 #include <memory>
 #include <optional>
+#include <variant>
 
 namespace caucus {
 
@@ -149,6 +150,8 @@ struct conversation_row {
 
 /// A row of a user's list of conversations, kept in the user's shard.
 struct membership_row {
+  static constexpr unsigned wire_id = 0; // in outbox_row
+
   conv_id conv{};
   conv_kind kind = conv_kind::group;
   /// The other person of a direct conversation; else empty.
@@ -212,6 +215,8 @@ struct user_row {
 
 /// Somebody who is told about a user's presence, kept in that user's shard.
 struct watcher_row {
+  static constexpr unsigned wire_id = 1; // in outbox_row
+
   user_id watcher{};
   /// Rises with each change by the watcher. The row with the higher version
   /// wins, in whatever order they arrive.
@@ -256,6 +261,8 @@ struct push_device {
 
 /// Tells a conversation whether a member can be reached by push.
 struct push_reach {
+  static constexpr unsigned wire_id = 2; // in outbox_row
+
   /// Empty: all conversations of the user.
   conv_id conv{};
   bool on = false;
@@ -267,14 +274,16 @@ struct push_reach {
 struct outbox_row {
   std::uint64_t row = 0;
   user_id user{};
-  /// A change of the user's list of conversations.
-  membership_row membership{};
-  /// In place of `membership`: somebody starts or stops watching the user. The
-  /// change has the version `row`.
-  std::optional<watcher_row> watcher{};
-  /// In place of `membership`: pushes can reach the user, or no longer. The
-  /// shards of the user's conversations must know this.
-  std::optional<push_reach> reach{};
+  /// The user's list of conversations changes. Or somebody starts or stops
+  /// watching the user, with the version `row`. Or pushes can reach the user,
+  /// or no longer, which the shards of the user's conversations must know.
+  std::variant<membership_row, watcher_row, push_reach> work{};
+
+  /// Null: the work is of another kind.
+  template <class Kind>
+  [[nodiscard]] const Kind* as() const noexcept {
+    return std::get_if<Kind>(&work);
+  }
 
   bool operator==(const outbox_row&) const = default;
 };

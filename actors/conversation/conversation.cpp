@@ -3,7 +3,7 @@
 #include "actors/conversation/conversation.hpp"
 
 #include "actors/conversation/call_deadlines.hpp"
-#include "actors/conversation/conversation_log.hpp"
+#include "actors/conversation/conversation_cache.hpp"
 #include "actors/conversation/entries.hpp"
 #include "actors/conversation/id_pool.hpp"
 #include "actors/messages/type_ids.hpp"
@@ -78,7 +78,7 @@ public:
 
 private:
   using reply_promise = caf::typed_response_promise<frame::reply>;
-  using audience = std::vector<conversation_log::people>;
+  using audience = std::vector<conversation_cache::people>;
   enum class phase { unloaded, loading, loaded };
 
   /// An entry on its way to the log. The id and the time come last.
@@ -164,17 +164,15 @@ private:
   // -- calls ------------------------------------------------------------------
   // Commands of members, and the few that others may send.
 
-  /// Services and admins need not be members. Others may join an open group if
-  /// they know its secret id. They may also write first in a direct
-  /// conversation that the other person has created.
+  /// Services and admins need not be members. Apply checks again.
   [[nodiscard]] bool lets_in(const conv_call& call) const {
     if (call.privileged || cached_->member(call.user) != nullptr)
       return true;
     const auto& about = cached_->row();
     if (std::holds_alternative<frame::conv_join>(call.op))
-      return about.open && is_secret(conv_);
-    return about.unannounced && std::holds_alternative<frame::msg_send>(call.op)
-           && !peer_in(conv_, call.user).value().empty();
+      return may_be_joined(about);
+    return std::holds_alternative<frame::msg_send>(call.op)
+           && may_write_first(about, call.user);
   }
 
   /// Outsiders get errc::conv_not_found, so they do not learn that it exists.
@@ -437,7 +435,7 @@ private:
     if (!is_committed(result, promise))
       return;
     finish(promise, frame::done{});
-    const auto* changes = result.as<conv_changes>();
+    const auto* changes = result.as<written_rows>();
     if (changes == nullptr)
       return;
     cached_->update(*changes);
@@ -685,7 +683,7 @@ private:
   /// has not found on disk, the next try starts an actor that does.
   void cache_created(const create_conversation& command,
                      const apply_result& result, reply_promise promise) {
-    const auto* changes = result.as<conv_changes>();
+    const auto* changes = result.as<written_rows>();
     if (changes != nullptr && changes->row)
       cached_.emplace(*changes->row, changes->members);
     if (!cached_) {
@@ -730,7 +728,7 @@ private:
   /// Calls that wait until the conversation is loaded.
   std::vector<std::pair<conv_call, reply_promise>> queued_;
   /// Empty if the conversation is not loaded yet, or does not exist.
-  std::optional<conversation_log> cached_;
+  std::optional<conversation_cache> cached_;
   id_pool ids_;
   /// Entries without an id, in the order of the calls.
   std::deque<std::shared_ptr<draft>> drafts_;

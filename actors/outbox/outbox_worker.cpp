@@ -222,7 +222,8 @@ private:
   /// counts.
   void work_on_all(shard_epoch at, const std::vector<outbox_row>& rows) {
     const auto concerns_all = [](const outbox_row& row) {
-      return row.reach && row.reach->conv.value().empty();
+      const auto* reach = row.as<push_reach>();
+      return reach != nullptr && reach->conv.value().empty();
     };
     std::unordered_map<user_id, std::uint64_t> newest;
     for (const auto& row : rows)
@@ -236,26 +237,26 @@ private:
   }
 
   void work_on(shard_epoch at, const outbox_row& row) {
-    if (row.watcher)
-      return put_watcher(at, row);
-    if (row.reach)
-      return put_reach(at, row);
+    std::visit([&](const auto& work) { put(at, row, work); }, row.work);
+  }
+
+  void put(shard_epoch at, const outbox_row& row,
+           const membership_row& membership) {
     ask(at, row, services_->router,
-        make_proposal(shard_of(row.user),
-                      put_membership{row.user, row.membership}),
+        make_proposal(shard_of(row.user), put_membership{row.user, membership}),
         [this, at, row](const apply_result& result) {
           membership_done(at, row, result);
         });
   }
 
-  void put_watcher(shard_epoch at, const outbox_row& row) {
-    watcher_row watcher = *row.watcher;
+  void put(shard_epoch at, const outbox_row& row, watcher_row watcher) {
     watcher.version = row.row;
     ask(at, row, services_->router,
         make_proposal(shard_of(row.user),
                       note_watcher{row.user, std::move(watcher)}),
         [this, at, row](const apply_result& result) {
-          if (row.watcher->gone || result.error != errc::none)
+          if (std::get<watcher_row>(row.work).gone
+              || result.error != errc::none)
             row_done(at, row.row, true);
           else
             show_presence(at, row);
@@ -267,7 +268,7 @@ private:
     ask(at, row, services_->router, presence_query{{row.user}},
         [this, at, row](const std::vector<frame::presence_row>& found) {
           const auto watcher = std::make_shared<const std::vector<user_id>>(
-            1, row.watcher->watcher);
+            1, std::get<watcher_row>(row.work).watcher);
           for (const auto& one : found)
             send_to_users(self_, *services_,
                           fan_out{watcher, {presence_frame(one)}, {}});
@@ -277,12 +278,13 @@ private:
 
   void membership_done(shard_epoch at, const outbox_row& row,
                        const apply_result& result) {
+    const auto& membership = std::get<membership_row>(row.work);
     auto* shard = find(at);
     if (shard == nullptr)
       return;
     const bool is_stored = result.error == errc::none;
-    if (is_stored && row.membership.gone) {
-      if (const auto i = shard->fresh.find(row.membership.conv);
+    if (is_stored && membership.gone) {
+      if (const auto i = shard->fresh.find(membership.conv);
           i != shard->fresh.end())
         std::erase(i->second, row.user); // added and removed at once
       return tell_gone(at, row);
@@ -291,8 +293,8 @@ private:
     // whose `sync` came before that does not know the conversation.
     const auto* kept = result.as<kept_result>();
     if (result.fresh
-        || (kept != nullptr && kept->version == row.membership.version))
-      shard->fresh[row.membership.conv].push_back(row.user);
+        || (kept != nullptr && kept->version == membership.version))
+      shard->fresh[membership.conv].push_back(row.user);
     // A refusal by apply is final: another try would be refused as well.
     row_done(at, row.row, true);
   }
@@ -347,8 +349,9 @@ private:
   /// may have crashed before it told the user. Skips a user who has joined
   /// again.
   void tell_gone(shard_epoch at, const outbox_row& row) {
+    const auto& membership = std::get<membership_row>(row.work);
     ask(at, row, services_->background(),
-        read_summaries{row.user, {row.membership}},
+        read_summaries{row.user, {membership}},
         [this, at, row](const std::vector<frame::conv_summary>& found) {
           if (find(at) == nullptr)
             return; // the next leader does it
@@ -359,9 +362,9 @@ private:
   }
 
   void tell_removed(const outbox_row& row) {
-    const frame::conv_removed_event event{row.membership.conv};
-    auto frame
-      = ordered_frame(event, row.membership.conv, row.membership.version);
+    const auto& membership = std::get<membership_row>(row.work);
+    const frame::conv_removed_event event{membership.conv};
+    auto frame = ordered_frame(event, membership.conv, membership.version);
     fan_out broadcast{std::make_shared<const std::vector<user_id>>(1, row.user),
                       {std::move(frame)},
                       {}};
@@ -394,12 +397,12 @@ private:
     bool failed = false;
   };
 
-  void put_reach(shard_epoch at, const outbox_row& row) {
+  void put(shard_epoch at, const outbox_row& row, const push_reach& reach) {
     auto job = std::make_shared<reach_job>(at, row);
-    if (row.reach->conv.value().empty())
+    if (reach.conv.value().empty())
       return read_reached(job);
     job->last = true;
-    tell_reached(job, {{.conv = row.reach->conv}});
+    tell_reached(job, {{.conv = reach.conv}});
   }
 
   void read_reached(const std::shared_ptr<reach_job>& job) {
@@ -420,7 +423,7 @@ private:
       ++job->open;
       propose_command(self_, *services_, shard_of(membership.conv),
                       note_reach{membership.conv, job->row.user, job->row.row,
-                                 job->row.reach->on},
+                                 std::get<push_reach>(job->row.work).on},
                       [this, job](const apply_result& result) {
                         count_reach_answer(job, result.error == errc::none);
                       });

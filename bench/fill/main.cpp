@@ -232,7 +232,8 @@ private:
         return source.flush();
       finish_outbox done;
       for (const auto& row : rows) {
-        shard(shard_of(row.user)).add(put_membership{row.user, row.membership});
+        shard(shard_of(row.user))
+          .add(put_membership{row.user, std::get<membership_row>(row.work)});
         done.rows.push_back(row.row);
       }
       after = rows.back().row;

@@ -18,7 +18,7 @@ struct no_result {
 
 /// The rows of a conversation that a command wrote, as they are now. The
 /// conversation's actor copies them into its cache.
-struct conv_changes {
+struct written_rows {
   static constexpr unsigned wire_id = 1;
 
   /// Absent after marks and ordinary messages, which are too frequent to copy
@@ -27,7 +27,7 @@ struct conv_changes {
   std::vector<member_row> members{}; // new or changed, in name order
   std::vector<user_id> removed{};    // in name order
 
-  bool operator==(const conv_changes&) const = default;
+  bool operator==(const written_rows&) const = default;
 };
 
 /// The command added this entry. Its event is made from it.
@@ -35,7 +35,7 @@ struct entry_result {
   static constexpr unsigned wire_id = 2;
 
   conv_entry entry{};
-  conv_changes changes{};
+  written_rows changes{};
 
   bool operator==(const entry_result&) const = default;
 };
@@ -56,7 +56,7 @@ struct import_result {
   static constexpr unsigned wire_id = 4;
 
   std::uint32_t added = 0; // messages that were new
-  conv_changes changes{};  // always with the row
+  written_rows changes{};  // always with the row
 
   bool operator==(const import_result&) const = default;
 };
@@ -102,7 +102,7 @@ struct admission_result {
 };
 
 using result_content = large_variant<std::variant<
-  no_result, conv_changes, entry_result, duplicate_result, import_result,
+  no_result, written_rows, entry_result, duplicate_result, import_result,
   kept_result, new_user_result, grant_result, purge_result, admission_result>>;
 
 /// The result of applying one command. It is the same on every replica.

@@ -81,7 +81,7 @@ struct put_membership {
 /// it exists, `fresh` is false and the other fields are ignored. A direct
 /// conversation starts with its creator only. The other user joins with the
 /// first message, or by creating it too (then `fresh` is true again).
-/// Result: `conv_changes`, which have the row only if it is new.
+/// Result: `written_rows`, which have the row only if it is new.
 struct create_conversation {
   static constexpr unsigned wire_id = 3;
 
@@ -126,7 +126,7 @@ struct append_message {
   std::optional<message_key> follows{};
 };
 
-/// Moves a member's marks, as `advance_marks` says. Result: `conv_changes` with
+/// Moves a member's marks, as `advance_marks` says. Result: `written_rows` with
 /// this member, if anything has changed.
 struct advance_mark {
   static constexpr unsigned wire_id = 5;

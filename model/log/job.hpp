@@ -19,14 +19,14 @@ namespace caucus {
 // -- the kinds of jobs. Each has a function `step` in
 // storage/apply/apply_jobs.cpp.
 
-/// Deletes the entries of a deleted conversation. They begin after `start`, and
+/// Deletes the entries of a deleted conversation. They follow `after`, and
 /// the job's `total` says how many there are.
 struct delete_entries_job {
   static constexpr unsigned wire_id = 0;
   static constexpr std::string_view name = "conv.delete";
 
   conv_id conv{};
-  message_seq start{};
+  message_seq after{};
 
   bool operator==(const delete_entries_job&) const = default;
 };

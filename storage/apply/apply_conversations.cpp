@@ -79,7 +79,7 @@ struct conversation_commands : state_machine {
     note_event(feed_kind::conv_added, command.conv.value(), {}, command.now_ms);
     continue_former(command.conv);
     auto result = put_members(command);
-    if (auto* changes = std::get_if<conv_changes>(&result.content))
+    if (auto* changes = std::get_if<written_rows>(&result.content))
       changes->row = view_.conversation(keys_, command.conv)->row;
     return result;
   }
@@ -106,7 +106,7 @@ struct conversation_commands : state_machine {
     const auto* conv = view_.conversation(keys_, command.conv);
     if (conv == nullptr)
       return {.error = errc::internal}; // cannot be read
-    conv_changes changes;
+    written_rows changes;
     std::vector<outbox_row> memberships;
     for (const auto& user : command.members) {
       member_row row{.user = user};
@@ -117,7 +117,7 @@ struct conversation_commands : state_machine {
       changes.members.push_back(std::move(row));
       memberships.push_back(
         {.user = user,
-         .membership
+         .work
          = first_membership(conv->row, user, command.now_ms, command.adder)});
     }
     return {.fresh = true,
@@ -188,10 +188,10 @@ struct conversation_commands : state_machine {
     for (const auto& key : view_.keys_in(members, end_of(members)))
       memberships.push_back(
         {.user = user_id{std::string{rest_of(key, members)}},
-         .membership = {.conv = command.conv,
-                        .kind = conv->row.kind,
-                        .version = end,
-                        .gone = true}});
+         .work = membership_row{.conv = command.conv,
+                                .kind = conv->row.kind,
+                                .version = end,
+                                .gone = true}});
     view_.put(keys_.former(command.conv), former_row{end, conv->row.last_id});
     note_event(feed_kind::conv_removed, command.conv.value(), {},
                command.now_ms);
@@ -256,7 +256,7 @@ struct conversation_commands : state_machine {
     const auto row = membership_after(changes.row->conv, entry, adder);
     std::vector<outbox_row> memberships;
     for (const auto& user : users)
-      memberships.push_back({.user = user, .membership = row});
+      memberships.push_back({.user = user, .work = row});
     result.outbox_rows = put_outbox(std::move(memberships));
     return result;
   }
@@ -267,7 +267,7 @@ struct conversation_commands : state_machine {
     if (!at.is_group())
       return at.error == errc::none ? not_a_group()
                                     : apply_result{errc::conv_not_found};
-    if (at.error != errc::none && !(joins && at.conv->row.open))
+    if (at.error != errc::none && !(joins && may_be_joined(at.conv->row)))
       return {.error = errc::conv_not_found};
     if (at.error == errc::none && !at.is_admin() && !at.conv->row.open)
       return refused(

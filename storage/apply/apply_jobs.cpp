@@ -18,7 +18,7 @@ struct job_commands : state_machine {
   void step(delete_entries_job& work, job_row& job, bool /*is_first*/) {
     const auto key_after = [&](data_table table, std::uint64_t count) {
       return keys_.entry(table, work.conv,
-                         message_seq{work.start.value() + count + 1});
+                         message_seq{work.after.value() + count + 1});
     };
     const auto end = std::min(job.done + limits::job_step_entries, job.total);
     if (end > job.done)

@@ -79,11 +79,10 @@ struct message_commands : state_machine {
         && !view_.exists(
           keys_.dedupe(command.conv, earlier->from, earlier->cid)))
       return refused(errc::unavailable, "an earlier message is not stored yet");
-    conv_changes changes;
+    written_rows changes;
     std::uint32_t outbox_rows = 0;
-    if (conv->row.unannounced
-        && (command.privileged
-            || !peer_in(command.conv, command.from).value().empty()))
+    if (command.privileged ? conv->row.unannounced
+                           : may_write_first(conv->row, command.from))
       outbox_rows = announce(*conv, changes);
     auto* sender = view_.member(keys_, command.conv, command.from);
     if (sender == nullptr && !command.privileged)
@@ -158,21 +157,23 @@ struct message_commands : state_machine {
   }
 
   /// A late retry has put a message's text into the log again. If the message
-  /// was edited or deleted since, that copy must go too.
+  /// was edited, deleted or removed since, that copy must go too.
   void note_retry(const conv_id& conv, const apply_result& retry,
                   unix_ms at_ms) {
     const auto* first = retry.as<duplicate_result>();
     conv_entry entry;
-    if (first == nullptr || !view_.read(keys_.message(conv, first->seq), entry))
+    if (first == nullptr)
       return;
-    const auto* message = entry.as<message_entry>();
+    const auto* message = view_.read(keys_.message(conv, first->seq), entry)
+                            ? entry.as<message_entry>()
+                            : nullptr;
     if (message == nullptr || message->edited_ms)
       note_removed_text(at_ms);
   }
 
   /// Writing implies having read.
   void mark_own(apply_view::cached_member& sender, const conv_entry& entry,
-                conv_changes& changes) {
+                written_rows& changes) {
     advance_marks(sender.row, {entry.seq, entry.seq}, entry.seq, false);
     sender.row.read_ordinal = entry.ordinal;
     view_.changed(sender);
@@ -189,7 +190,7 @@ struct message_commands : state_machine {
   /// Somebody writes the first message. Makes both users members, and adds the
   /// conversation to their lists. Returns the number of outbox rows.
   std::uint32_t announce(apply_view::cached_conversation& conv,
-                         conv_changes& changes) {
+                         written_rows& changes) {
     auto& row = conv.row;
     std::vector<outbox_row> memberships;
     for (const auto& user : sorted_unique(people_in(row.conv))) {
@@ -198,11 +199,11 @@ struct message_commands : state_machine {
                   changes.members.emplace_back(member_row{.user = user}));
       memberships.push_back(
         {.user = user,
-         .membership = {.conv = row.conv,
-                        .kind = row.kind,
-                        .peer = peer_in(row.conv, user),
-                        .since_ms = row.created_ms,
-                        .version = message_seq{row.head.value() + 1}}});
+         .work = membership_row{.conv = row.conv,
+                                .kind = row.kind,
+                                .peer = peer_in(row.conv, user),
+                                .since_ms = row.created_ms,
+                                .version = message_seq{row.head.value() + 1}}});
     }
     row.unannounced = false;
     view_.changed(conv);
@@ -238,7 +239,7 @@ struct message_commands : state_machine {
       row.read_ordinal
         = std::max(row.read_ordinal, ordinal_at(at.conv->row, row.read));
     view_.changed(*at.self);
-    return {.fresh = true, .content = conv_changes{.members = {row}}};
+    return {.fresh = true, .content = written_rows{.members = {row}}};
   }
 
   /// Counts the messages up to `seq`. At the head it needs no read from disk.
@@ -383,6 +384,8 @@ struct message_commands : state_machine {
     if (message == nullptr)
       return {.error = errc::message_not_found};
     auto& pins = at.conv->row.pins;
+    std::erase_if(
+      pins, [&](message_seq seq) { return seq < at.conv->row.first_seq; });
     const auto found = std::find(pins.begin(), pins.end(), command.target);
     if (command.on == (found != pins.end()))
       return charge_target({});

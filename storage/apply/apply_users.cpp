@@ -181,7 +181,7 @@ struct user_commands : state_machine {
     }
     view_.put(self, row);
     const watcher_row watcher{.watcher = user, .gone = !is_wanted};
-    outbox_row work{.user = contact, .watcher = watcher};
+    outbox_row work{.user = contact, .work = watcher};
     return {.fresh = true, .outbox_rows = put_outbox({std::move(work)})};
   }
 

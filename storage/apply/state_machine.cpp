@@ -63,7 +63,7 @@ std::uint32_t state_machine::log_seconds(unix_ms at_ms) {
 }
 
 apply_result state_machine::put_entry(const context& at, conv_entry entry,
-                                      conv_changes changes) {
+                                      written_rows changes) {
   append_entry(*at.conv, entry);
   note_event(feed_kind::entry, at.conv->row.conv.value(), entry.seq,
              snowflake::told_time(entry.id, entry.ts));

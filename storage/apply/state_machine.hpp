@@ -81,7 +81,7 @@ protected:
   /// Stores an entry that is no message, with its event in the feed. `changes`
   /// has the members that the command has changed.
   apply_result put_entry(const context& at, conv_entry entry,
-                         conv_changes changes = {});
+                         written_rows changes = {});
 
   /// Advances the shard's log time to this entry's time, and returns it.
   std::uint32_t log_seconds(unix_ms at_ms);
@@ -97,7 +97,7 @@ protected:
   /// Tells `conv`, or all of the user's conversations, whether pushes reach the
   /// user.
   std::uint32_t put_reach(const user_id& user, const conv_id& conv, bool on) {
-    return put_outbox({{.user = user, .reach = push_reach{conv, on}}});
+    return put_outbox({{.user = user, .work = push_reach{conv, on}}});
   }
   /// Stores one unpushed row for the conversation, however many messages wait.
   /// Returns 1 if the row is new. Otherwise returns 0: the pusher notices by

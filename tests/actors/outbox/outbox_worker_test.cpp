@@ -52,7 +52,8 @@ struct fixture : replica_node {
     for (const auto& row : disk.db->state().outbox(home, 0, 10))
       CHECK(ask<apply_result>(
         replicas->at(shard_of(row.user)),
-        to(shard_of(row.user), put_membership{row.user, row.membership})));
+        to(shard_of(row.user),
+           put_membership{row.user, std::get<membership_row>(row.work)})));
   }
 
   bool listed(const user_id& user) {
@@ -346,7 +347,7 @@ TEST_CASE_FIXTURE(contacts,
   work();
   CHECK(watchers().empty());
   // A former leader may send the first note again.
-  watcher_row late = *rows_of[0].watcher;
+  watcher_row late = std::get<watcher_row>(rows_of[0].work);
   late.version = rows_of[0].row;
   const auto done = ask<apply_result>(
     replicas->at(shard_of(bob)), to(shard_of(bob), note_watcher{bob, late}));

@@ -61,7 +61,7 @@ TEST_CASE_FIXTURE(
     const auto work = row<outbox_row>(keys.outbox(i));
     REQUIRE(work);
     CHECK(work->user == bob);
-    CHECK(work->watcher == watcher_row{ann, 0, i == 2});
+    CHECK(std::get<watcher_row>(work->work) == watcher_row{ann, 0, i == 2});
   }
   CHECK_FALSE(row<outbox_row>(keys.outbox(3)));
 }

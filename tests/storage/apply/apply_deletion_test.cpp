@@ -87,8 +87,8 @@ TEST_CASE_FIXTURE(club, "a deletion removes all rows and updates the members' "
   CHECK(row<former_row>(keys.former(group))->head == message_seq{6});
   CHECK(work(before + 1).user == ann);
   CHECK(work(before + 2).user == bob);
-  CHECK(work(before + 2).membership.gone);
-  CHECK(work(before + 2).membership.version == message_seq{6});
+  CHECK(work(before + 2).as<membership_row>()->gone);
+  CHECK(work(before + 2).as<membership_row>()->version == message_seq{6});
   CHECK(remove().error == errc::conv_not_found);
   CHECK(say("four").error == errc::conv_not_found);
   CHECK(run(note_reach{group, bob, 8, true}) == apply_result{});
@@ -115,9 +115,9 @@ TEST_CASE_FIXTURE(club, "a new conversation continues the numbers of the "
   CHECK(conv().last_id == last_id);
   CHECK(conv().ordinal == 0);
   CHECK(conv().reachable == 0);
-  CHECK(work(works()).membership.version
+  CHECK(work(works()).as<membership_row>()->version
         == message_seq{7}); // above the deletion
-  CHECK_FALSE(work(works()).membership.gone);
+  CHECK_FALSE(work(works()).as<membership_row>()->gone);
   CHECK_FALSE(row<former_row>(keys.former(group)));
   // Late commands for the old messages find nothing.
   CHECK(run(edit_message{group, ann, message_seq{1}, "{}", next(), "e2"}).error
@@ -130,7 +130,7 @@ TEST_CASE_FIXTURE(club, "a new conversation continues the numbers of the "
   // A member who leaves at once has a newer version than the creation.
   const auto gone = run(remove_people{group, bob, {bob}, next()});
   CHECK(test::position_in(gone).seq == message_seq{9});
-  CHECK(work(works()).membership.version == message_seq{9});
+  CHECK(work(works()).as<membership_row>()->version == message_seq{9});
 }
 
 TEST_CASE("a deletion writes one outbox row for each of the most members") {

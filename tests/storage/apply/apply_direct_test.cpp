@@ -52,7 +52,8 @@ TEST_CASE_FIXTURE(
   CHECK(is_member(ann));
   CHECK_FALSE(is_member(bob));
   CHECK(work(1).user == ann);
-  CHECK(work(1).membership.peer == ann); // so bob does not learn ann's presence
+  CHECK(work(1).as<membership_row>()->peer
+        == ann); // so bob does not learn ann's presence
   CHECK(create(ann) == apply_result{});
 }
 
@@ -65,7 +66,7 @@ TEST_CASE_FIXTURE(of_two, "the first message adds the other user") {
   CHECK_FALSE(conv().unannounced);
   CHECK(is_member(bob));
   for (const auto number : {2, 3}) { // both lists now name the other user
-    const auto& membership = work(number).membership;
+    const auto membership = std::get<membership_row>(work(number).work);
     CHECK(membership.peer == (work(number).user == ann ? bob : ann));
     CHECK(membership.version == message_seq{1});
     CHECK(membership.since_ms == 7);
@@ -91,8 +92,8 @@ TEST_CASE_FIXTURE(of_two,
   CHECK(created.outbox_rows == 1);
   CHECK(test::members_in(created) == std::vector{bob});
   CHECK(work(2).user == bob);
-  CHECK(work(2).membership.peer == bob);
-  CHECK(work(2).membership.since_ms == 9);
+  CHECK(work(2).as<membership_row>()->peer == bob);
+  CHECK(work(2).as<membership_row>()->since_ms == 9);
   CHECK(conv().unannounced);
   CHECK(create(bob) == apply_result{});
   const auto first = say(ann, "c1");

@@ -76,10 +76,10 @@ TEST_CASE_FIXTURE(club,
   const auto work = row<outbox_row>(keys.outbox(4));
   REQUIRE(work);
   CHECK(work->user == dan);
-  CHECK(work->membership.conv == group);
-  CHECK(work->membership.version == message_seq{2});
-  CHECK(work->membership.since_ms == snowflake::epoch_ms + last);
-  CHECK_FALSE(work->membership.gone);
+  CHECK(work->as<membership_row>()->conv == group);
+  CHECK(work->as<membership_row>()->version == message_seq{2});
+  CHECK(work->as<membership_row>()->since_ms == snowflake::epoch_ms + last);
+  CHECK_FALSE(work->as<membership_row>()->gone);
   CHECK(add(ann, {dan}) == apply_result{});
 }
 
@@ -100,7 +100,7 @@ TEST_CASE_FIXTURE(club,
   CHECK(test::changes_in(left).removed == people{bob});
   CHECK_FALSE(member(bob));
   CHECK(conv().member_count == 2);
-  CHECK(row<outbox_row>(keys.outbox(4))->membership.gone);
+  CHECK(row<outbox_row>(keys.outbox(4))->as<membership_row>()->gone);
   CHECK(run(append_message{group, bob, "c1", "{}", {}, next()}).error
         == errc::conv_not_found);
   CHECK(remove(cat, {ann}).error == errc::forbidden);

@@ -73,13 +73,14 @@ TEST_CASE_FIXTURE(
   auto work = row<outbox_row>(keys.outbox(1));
   REQUIRE(work);
   CHECK(work->user == ann);
-  CHECK(work->reach == push_reach{{}, true});
+  CHECK(std::get<push_reach>(work->work) == push_reach{{}, true});
   CHECK(set(device("b")) == apply_result{.fresh = true});
   CHECK(set(device("a"), false) == apply_result{.fresh = true});
   CHECK(set(device("a"), false) == apply_result{});
   CHECK(set(device("b"), false)
         == apply_result{.fresh = true, .outbox_rows = 1});
-  CHECK(row<outbox_row>(keys.outbox(2))->reach == push_reach{{}, false});
+  CHECK(std::get<push_reach>(row<outbox_row>(keys.outbox(2))->work)
+        == push_reach{{}, false});
   CHECK(devices() == 0);
 }
 
@@ -118,7 +119,8 @@ TEST_CASE_FIXTURE(person,
   set(device("a"));
   membership_row membership{.conv = tea, .version = message_seq{2}};
   CHECK(run(put_membership{ann, membership}).outbox_rows == 1);
-  CHECK(row<outbox_row>(keys.outbox(2))->reach == push_reach{tea, true});
+  CHECK(std::get<push_reach>(row<outbox_row>(keys.outbox(2))->work)
+        == push_reach{tea, true});
   membership.version = message_seq{3};
   membership.gone = true;
   CHECK(run(put_membership{ann, membership}).outbox_rows == 0);

@@ -177,7 +177,8 @@ TEST_CASE("a conversation with oneself has one member, who is also the peer") {
   CHECK(at.run(create_conversation{notes, conv_kind::direct, ann, "", {ann}, 7})
           .outbox_rows
         == 1);
-  CHECK(at.row<outbox_row>(at.keys.outbox(1))->membership.peer == ann);
+  CHECK(at.row<outbox_row>(at.keys.outbox(1))->as<membership_row>()->peer
+        == ann);
 }
 
 TEST_CASE_FIXTURE(of_group, "creating a conversation again changes nothing") {
@@ -224,7 +225,8 @@ TEST_CASE_FIXTURE(of_group, "the numbers of outbox rows are never reused") {
     other.conv = conv_id{"g:" + std::to_string(i)};
   run(other);
   CHECK_FALSE(row<outbox_row>(keys.outbox(3)));
-  CHECK(row<outbox_row>(keys.outbox(4))->membership.conv == other.conv);
+  CHECK(row<outbox_row>(keys.outbox(4))->as<membership_row>()->conv
+        == other.conv);
   CHECK(row<outbox_row>(keys.outbox(6)));
 }
 

@@ -96,10 +96,9 @@ std::vector<sample> samples() {
     {encode(dedupe_row{message_seq{1}, message_id{2}, 3, 4, 5}),
      readable<dedupe_row>},
     {encode(log_clock{7, 8}), readable<log_clock>},
-    {encode(outbox_row{0, user_id{"ann"}, to_bob, {}}), readable<outbox_row>},
-    {encode(outbox_row{0, user_id{"ann"}, {}, watched}), readable<outbox_row>},
-    {encode(outbox_row{0, user_id{"ann"}, {}, {}, reached}),
-     readable<outbox_row>},
+    {encode(outbox_row{0, user_id{"ann"}, to_bob}), readable<outbox_row>},
+    {encode(outbox_row{0, user_id{"ann"}, watched}), readable<outbox_row>},
+    {encode(outbox_row{0, user_id{"ann"}, reached}), readable<outbox_row>},
     {encode(devices_row{{phone}}), readable<devices_row>},
     {encode(reach_row{7, true}), readable<reach_row>},
     {encode(unpushed_row{message_seq{7}}), readable<unpushed_row>},
@@ -163,12 +162,12 @@ TEST_CASE("rows are the same after encoding and decoding, except for the key's "
   CHECK(back_from<member_row>(encode(member)) == member);
   member.shown = mark_pair{message_seq{2}, message_seq{1}};
   CHECK(back_from<member_row>(encode(member)) == member);
-  outbox_row work{0, user_id{"ann"}, to_bob, {}};
-  work.membership.conv = conv_id{"d:ann:bob"};
+  outbox_row work{0, user_id{"ann"}, to_bob};
+  std::get<membership_row>(work.work).conv = conv_id{"d:ann:bob"};
   CHECK(back_from<outbox_row>(encode(work)) == work);
-  work = {0, user_id{"ann"}, {}, watched};
+  work = {0, user_id{"ann"}, watched};
   CHECK(back_from<outbox_row>(encode(work)) == work);
-  work = {0, user_id{"ann"}, {}, {}, reached};
+  work = {0, user_id{"ann"}, reached};
   CHECK(back_from<outbox_row>(encode(work)) == work);
   const devices_row devices{
     {phone, {"hook", push_kind::webhook, "u", "s", ""}}};

@@ -26,7 +26,7 @@ TEST_CASE("contacts are listed in pages, and watchers while they watch") {
   const auto rows = store.outbox(shard_of(ann), 0, 9);
   REQUIRE(rows.size() == 3);
   CHECK(rows[1].user == bob);
-  CHECK(rows[1].watcher == watcher_row{ann, 0, false});
+  CHECK(std::get<watcher_row>(rows[1].work) == watcher_row{ann, 0, false});
   for (const auto* name : {"zoe", "ann", "dan"})
     apply(bob, note_watcher{bob, {user_id{name}, 3, false}});
   apply(bob, note_watcher{bob, {ann, 4, true}});

@@ -173,7 +173,7 @@ TEST_CASE_FIXTURE(ten_messages, "outbox rows stay until they are finished") {
   REQUIRE(rows.size() == 2);
   CHECK(rows[0].row == 1);
   CHECK(rows[0].user == ann);
-  CHECK(rows[0].membership.conv == group);
+  CHECK(rows[0].as<membership_row>()->conv == group);
   CHECK(rows[1].user == bob);
   CHECK(store.outbox(shard, 1, 10).size() == 1);
   apply(shard, {finish_outbox{{1}}});

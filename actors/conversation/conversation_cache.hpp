@@ -13,12 +13,12 @@ namespace caucus {
 
 /// A conversation as of the last commit that its actor has seen. It copies the
 /// rows that apply returns, and knows no rule of its own. Plain class.
-class conversation_log {
+class conversation_cache {
 public:
   using people = std::shared_ptr<const std::vector<user_id>>;
 
   /// `members` must be sorted by name.
-  conversation_log(conversation_row row, std::vector<member_row> members)
+  conversation_cache(conversation_row row, std::vector<member_row> members)
     : row_(std::move(row)), members_(std::move(members)), floor_(row_.last_id) {
     list_people();
   }
@@ -99,7 +99,7 @@ public:
   // -- what was committed -----------------------------------------------------
   // Call these in the order of the log. They return who is a new member.
 
-  std::vector<user_id> update(const conv_changes& changes) {
+  std::vector<user_id> update(const written_rows& changes) {
     if (changes.row)
       row_ = *changes.row;
     std::vector<user_id> newcomers;

@@ -1,15 +1,15 @@
-#include "actors/conversation/conversation_log.hpp"
+#include "actors/conversation/conversation_cache.hpp"
 #include "model/limits.hpp"
 
 #include <doctest/doctest.h>
 
-namespace conversation_log_test {
+namespace conversation_cache_test {
 
 using namespace caucus;
 
 namespace {
 
-conversation_log group_of(std::size_t count, std::uint64_t head = 0) {
+conversation_cache group_of(std::size_t count, std::uint64_t head = 0) {
   conversation_row row{.conv = conv_id{"g:1"}, .head = message_seq{head}};
   std::vector<member_row> members;
   for (std::size_t i = 0; i < count; ++i)
@@ -65,14 +65,14 @@ TEST_CASE("an issued id stays below the floor even if its message fails") {
 namespace {
 
 /// The users `from` to `to` are new members.
-conv_changes joined(int from, int to) {
-  conv_changes changes;
+written_rows joined(int from, int to) {
+  written_rows changes;
   for (int i = from; i < to; ++i)
     changes.members.push_back({user_id{"u" + std::to_string(1000 + i)}});
   return changes;
 }
 
-std::size_t people_in(const std::vector<conversation_log::people>& audience) {
+std::size_t people_in(const std::vector<conversation_cache::people>& audience) {
   std::size_t count = 0;
   for (const auto& list : audience)
     count += list->size();
@@ -105,9 +105,9 @@ TEST_CASE("the lists are merged after many frames, or when a member leaves") {
   CHECK(log.audience().size() == 1);
   CHECK(log.everyone()->size() == std::size_t(size + 1));
   log.update(joined(size + 1, size + 2));
-  log.update(conv_changes{.removed = {first}});
+  log.update(written_rows{.removed = {first}});
   CHECK(log.audience().size() == 1);
   CHECK(people_in(log.audience()) == std::size_t(size + 1));
 }
 
-} // namespace conversation_log_test
+} // namespace conversation_cache_test
