@@ -24,6 +24,7 @@ export class Conversation {
   delivered = 0;
   /** Set until the node has sent the row. Entries may arrive before it. */
   unknown = true;
+  #early = []; // notices that came while it was unknown
   filling = false;
   /** The newest message according to a row. The run may not have it. */
   #listed = null;
@@ -76,7 +77,7 @@ export class Conversation {
 
   /** Takes over a row of `conv.list`, `conv.info` or `sync`. */
   absorb(row) {
-    if (row.head >= this.#asOf) {
+    if (row.head >= this.#asOf || this.unknown) {
       for (const field of ROW_FIELDS)
         if (row[field] !== undefined)
           this[field] = row[field];
@@ -85,6 +86,9 @@ export class Conversation {
     if (row.last && row.last.seq >= (this.#listed?.seq ?? 0))
       this.#listed = row.last;
     this.unknown = false;
+    // Notices may have overtaken the first row.
+    for (const [notice, me] of this.#early.splice(0))
+      this.follow(notice, me);
     this.#count(row);
     this.#raise(row);
   }
@@ -103,7 +107,11 @@ export class Conversation {
       this.#listed = changed(this.#listed, entry);
     if (entry.seq <= this.#asOf)
       return;
-    this.#asOf = entry.seq;
+    if (entry.ev?.startsWith("conv.")) {
+      this.#asOf = entry.seq;
+      if (this.unknown)
+        this.#early.push([entry, me]);
+    }
     switch (entry.ev) {
       case "message.deleted":
         if (entry.target > this.read && entry.target <= this.#counted.head)

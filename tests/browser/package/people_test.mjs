@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
+import { Conversation } from "../../../clients/javascript/client/conversation.js";
 import { connected, LONG_MS, oneConversation, oneGroup }
   from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
@@ -202,4 +203,12 @@ describe("the number of unread messages", () => {
     await settled();
     assert.equal(client.conversations.get("c").unread, 15);
   });
+});
+
+it("a new group gets its first row, even if entries have overtaken it", () => {
+  const one = new Conversation("c", 0);
+  one.follow({ seq: 1, ev: "message" }, "anna");
+  one.follow({ seq: 2, ev: "conv.member_added", members: ["clara"] }, "anna");
+  one.absorb({ title: "Lunch", members: 2, head: 0, read: 0, delivered: 0, unread: 0 });
+  assert.deepEqual([one.title, one.members], ["Lunch", 3]);
 });
