@@ -143,9 +143,8 @@ frame::failure refusal_by_role(user_role role, const frame::op& op) {
 frame::failure refusal_by_version(version_number cluster_version,
                                   const frame::op& op) {
   // Outside an upgrade this saves encoding each command.
-  const auto needed = cluster_version >= this_program().highest
-                        ? first_version
-                        : frame::version_of(op);
+  const auto needed
+    = cluster_version >= newest_version ? first_version : frame::version_of(op);
   if (needed <= cluster_version)
     return {errc::none, {}};
   return {errc::upgrade_pending,

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 #include <utility>
 
 namespace caucus::net {
@@ -53,9 +54,31 @@ field_reader field_reader::of_body(std::string_view body) {
 
 const json_value* field_reader::find_any(std::string_view name) const {
   for (auto i = count_; i > 0; --i)
-    if (json_key_is(fields_[i - 1].key, name))
+    if (json_key_is(fields_[i - 1].key, name)) {
+      fields_[i - 1].is_known = true;
       return &fields_[i - 1].value;
+    }
   return nullptr;
+}
+
+void field_reader::refuse_unknown() {
+  const std::span all{fields_.data(), count_};
+  for (const auto& one : all) {
+    if (one.is_known || one.value.kind == json_kind::null || !ok())
+      continue;
+    const auto name = json_unescape(one.key);
+    const auto is_known_twin = [&](const field& other) {
+      return other.is_known && json_key_is(other.key, name);
+    };
+    if (std::ranges::any_of(all, is_known_twin))
+      continue;
+    const bool can_be_shown = name.size() <= limits::cid_bytes_max
+                              && std::ranges::all_of(name, [](char c) {
+                                   return c > ' ' && c <= '~';
+                                 });
+    wrong(can_be_shown ? name : "?",
+          "is not a field that this node knows here");
+  }
 }
 
 const json_value* field_reader::find(std::string_view name) const {
@@ -310,6 +333,7 @@ void field_reader::objects(std::string_view name, std::size_t max,
       return wrong(name, "has too many objects");
     field_reader object{walk.value()};
     read(object);
+    object.refuse_unknown();
     if (!object.ok())
       fail(object.code(), std::move(object.why()));
   }

@@ -18,8 +18,9 @@
 
 namespace caucus::net {
 
-/// Ignores unknown fields. If a name occurs twice, the last value counts.
-/// `null` counts as absent, but is an error in fields that give rights.
+/// Ignores unknown fields, unless told otherwise. If a name occurs twice, the
+/// last value counts. `null` counts as absent, but is an error in fields that
+/// give rights.
 class field_reader {
 public:
   enum class need : bool { optional, required };
@@ -114,6 +115,9 @@ public:
   /// Exactly `count` bytes, decoded from base64url without padding.
   std::string base64url(std::string_view name, std::size_t count);
 
+  /// Fails if there is a field that nobody has asked for. Call it last.
+  void refuse_unknown();
+
   void fail(errc code, std::string text);
 
   [[nodiscard]] bool ok() const noexcept { return code_ == errc::none; }
@@ -124,6 +128,7 @@ private:
   struct field {
     std::string_view key;
     json_value value;
+    mutable bool is_known = false; // somebody has asked for it
   };
 
   /// Null if the field is absent. `find` and `find_or_fail` treat a JSON `null`

@@ -133,10 +133,25 @@ TEST_CASE("sync can continue after a conversation") {
         == errc::bad_request);
 }
 
-TEST_CASE("unknown fields are ignored, also between known ones") {
-  auto op = good<frame::typing_set>(
-    R"({"x":{"on":false},"op":"typing","y":[1],"conv":"g:1","on":true,"z":1})");
-  CHECK(op.on);
+TEST_CASE("a read ignores unknown fields, also between known ones") {
+  auto op = good<frame::conv_list>(
+    R"({"x":{"limit":1},"op":"conv.list","y":[1],"limit":2,"z":1})");
+  CHECK(op.limit == 2);
+}
+
+TEST_CASE("a command that changes something refuses unknown fields") {
+  const std::string send
+    = R"({"op":"msg.send","conv":"g:1","cid":"a","body":{})";
+  good<frame::msg_send>(send + R"(,"cid":"b","thread":null})");
+  for (const auto& text :
+       {send + R"(,"thread":3})", send + R"(,"\ud800":3})",
+        std::string{
+          R"({"op":"msg.import","conv":"a:1","messages":[)"
+          R"({"from":"ann","cid":"a","body":{},"ts":1,"thread":3}]})"}}) {
+    const auto got = decode_frame(text);
+    CHECK(std::get<frame::bad_command>(got.at(0)).text.ends_with(
+      "is not a field that this node knows here"));
+  }
 }
 
 TEST_CASE("keys may contain escapes") {
