@@ -113,6 +113,9 @@ private:
       ended_ = true;
       return deps_.on_incompatible("this program " + why);
     }
+    if (map_.format.version != 0 && heard.format.version > map_.format.version)
+      deps_.services->events.add(log_level::info, "cluster_version_raised",
+                                 {"version", heard.format.version});
     map_ = heard;
     take_keys();
     if (auto why = deps_.keep(map_); !why.empty()) {

@@ -129,10 +129,19 @@ int change(const admin_options& options, const char* verb, const char* done) {
 }
 
 int finish_upgrade(const admin_options& options) {
-  const auto cluster
-    = json::parse(ask(options, "POST", "/api/v1/admin/upgrade/finish"));
-  std::cout << "the cluster is at version " << cluster.at("cluster_version")
-            << '\n';
+  const auto version_after = [&](const char* method, const char* path) {
+    return json::parse(ask(options, method, path))
+      .at("cluster_version")
+      .get<unsigned>();
+  };
+  const auto before = version_after("GET", "/api/v1/admin/cluster");
+  const auto after = version_after("POST", "/api/v1/admin/upgrade/finish");
+  if (after == before)
+    std::cout << "the cluster stays at version " << after
+              << ": its nodes know no newer one\n";
+  else
+    std::cout << "the cluster went from version " << before << " to " << after
+              << '\n';
   return 0;
 }
 

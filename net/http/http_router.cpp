@@ -151,7 +151,7 @@ std::string audit_text(const operation& found, const admin_request& asked) {
   auto line = "op=" + std::string{found.name};
   if (found.path.starts_with("nodes/"))
     add_field(line, "node", std::to_string(asked.node.value()));
-  if (!asked.key.empty())
+  if (!asked.key.empty() && asked.action != admin_action::finish_upgrade)
     add_field(line, "key", asked.key);
   if (asked.action == admin_action::add_key)
     add_field(line, "new_role", to_string(asked.role));

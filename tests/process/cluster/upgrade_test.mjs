@@ -116,7 +116,9 @@ test("a node can go back, even after all nodes were upgraded", async () => {
 
 test("after `upgrade finish`, every node takes what is new", async () => {
   assert.deepEqual(await finish(),
-    { code: 0, text: "the cluster is at version 2\n" });
+    { code: 0, text: "the cluster went from version 1 to 2\n" });
+  await until("each node to log it", () => cluster.nodes.every((node) =>
+    /msg=cluster_version_raised version=2/.test(node.said)));
   await until("all nodes to hear of it", async () => `${await pin()}` === "ok");
   assert.deepEqual(await setData(), ["ok"]);
   assert.equal(await registerDevices(), "ok");
