@@ -2516,7 +2516,7 @@ components:
         conv: { $ref: "#/components/schemas/Conv" }
         seq: { $ref: "#/components/schemas/Seq" }
         id: { $ref: "#/components/schemas/Id" }
-        ts: { $ref: "#/components/schemas/Time" }
+        ts: { $ref: "#/components/schemas/SentTime" }
         from: { $ref: "#/components/schemas/User" }
         cid: { $ref: "#/components/schemas/Cid" }
         body: { $ref: "#/components/schemas/Body" }

@@ -274,8 +274,9 @@ test("law 7: the line about a push device says where pushes go", async () => {
 test("law 5: sending a command twice stores the same as sending it once", async () => {
   forgetEvents();
   await parallel(commands.filter((one) => !one.cannotRepeat), 1, async (command) => {
-    const [once, twice] = await Promise.all([[command], [command, command]]
-      .map((list) => play(list, { together: false })));
+    // One after the other: a session takes only one `token.renew` at a time.
+    const once = await play([command], { together: false });
+    const twice = await play([command, command], { together: false });
     assert.deepEqual(twice.state, once.state, command.name);
     if (command.op !== "conv.leave") // which finds no conversation any more
       assert.equal(typeof twice.answers[1], "object", command.name);
