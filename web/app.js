@@ -8,7 +8,7 @@ import { hideUseless } from "./hidden.js";
 import { Notifications } from "./notifications.js";
 import { BASE } from "./base_url.js";
 import { Session } from "./session.js";
-import { Store } from "./store.js";
+import { Store } from "./state/store.js";
 import { ask } from "./ui/ask.js";
 import { h } from "./ui/dom.js";
 import { nameOf } from "./ui/format.js";
@@ -23,7 +23,7 @@ import { NewConversation } from "./views/new_conversation.js";
 import { PasswordDialog } from "./views/password.js";
 import { sidebarView } from "./views/sidebar.js";
 import { toastView } from "./views/toast.js";
-import { Written } from "./written.js";
+import { Written } from "./state/written.js";
 
 /** If more entries than this are missing, the client skips them. They are
  * loaded when the user scrolls up. */

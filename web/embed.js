@@ -10,7 +10,7 @@
 import { CaucusClient } from "./caucus.js";
 import { followDevice } from "./device.js";
 import { BASE } from "./base_url.js";
-import { Store } from "./store.js";
+import { Store } from "./state/store.js";
 import { h } from "./ui/dom.js";
 import { userIn } from "./ui/names.js";
 import { announcer } from "./views/announcer.js";
@@ -18,7 +18,7 @@ import { bannerView } from "./views/banner.js";
 import { chatView } from "./views/chat.js";
 import { GroupDialog } from "./views/group.js";
 import { toastView } from "./views/toast.js";
-import { Written } from "./written.js";
+import { Written } from "./state/written.js";
 
 /** If more entries than this are missing, the client skips them. */
 const LONGEST_HOLE = 500;

@@ -1,6 +1,6 @@
 // The box to write and edit messages. Enter sends, and Shift+Enter
 // makes a new line; on touch screens a button sends. Every change is saved as a
-// draft, see written.js.
+// draft, see state/written.js.
 
 import { isMessage } from "../client/entries.js";
 import { h, icon, iconButton } from "../ui/dom.js";

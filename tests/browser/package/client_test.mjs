@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { CaucusClient } from "../../../clients/javascript/caucus.js";
-import { Store } from "../../../web/store.js";
+import { Store } from "../../../web/state/store.js";
 import { tickOf } from "../../../web/ui/rows.js";
 import { connected, LONG_MS, oneConversation, reconnect }
   from "../support/client.mjs";

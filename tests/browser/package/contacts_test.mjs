@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { beforeEach, describe, it } from "node:test";
 
-import { Contacts } from "../../../web/contacts.js";
-import { Store } from "../../../web/store.js";
-import { Watching } from "../../../web/watching.js";
+import { Contacts } from "../../../web/state/contacts.js";
+import { Store } from "../../../web/state/store.js";
+import { Watching } from "../../../web/state/watching.js";
 import { connected, oneConversation, reconnect } from "../support/client.mjs";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { Store } from "../../../web/store.js";
+import { Store } from "../../../web/state/store.js";
 import { connected, LONG_MS, oneConversation, oneGroup, reconnect }
   from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";

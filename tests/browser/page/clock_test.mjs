@@ -13,11 +13,11 @@ const DAY_MS = 24 * 3600 * 1000;
 const WEB = new URL("../../../web/", import.meta.url);
 
 it("no file of the page reads the browser's date, except for its drafts", () => {
-  const readers = ["", "ui/", "views/"]
+  const readers = ["", "ui/", "state/", "views/"]
     .flatMap(folder => readdirSync(new URL(folder, WEB)).map(name => folder + name))
     .filter(path => path.endsWith(".js")
       && /Date\.now|new Date\(\)/.test(readFileSync(new URL(path, WEB), "utf8")));
-  assert.deepEqual(readers, ["written.js"]); // use `client.nodeTime()`
+  assert.deepEqual(readers, ["state/written.js"]); // use `client.nodeTime()`
 });
 
 withNode("a browser whose clock is wrong", scene => {

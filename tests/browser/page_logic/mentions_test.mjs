@@ -4,8 +4,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { lookBack } from "../../../web/look_back.js";
-import { Store } from "../../../web/store.js";
+import { lookBack } from "../../../web/state/look_back.js";
+import { Store } from "../../../web/state/store.js";
 import { begunAt, mentionParts, mentionsIn, suggestions }
   from "../../../web/ui/mentions.js";
 import { connected, oneGroup, reconnect } from "../support/client.mjs";

@@ -5,8 +5,8 @@ import { usersOf } from "./client/entries.js";
 import { lookBack } from "./look_back.js";
 import { People } from "./people.js";
 import { Pins } from "./pins.js";
-import { nameOf } from "./ui/format.js";
-import { mentionsIn } from "./ui/mentions.js";
+import { nameOf } from "../ui/format.js";
+import { mentionsIn } from "../ui/mentions.js";
 
 const PAGE = 50;
 const RETRY_MS = 1000;

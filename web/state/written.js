@@ -2,7 +2,7 @@
 // drafts and unsent messages. The browser stores them over reloads, closed tabs
 // and expired sessions, until the user logs out.
 
-import { keyOf } from "./base_url.js";
+import { keyOf } from "../base_url.js";
 
 /** In characters. Browsers store about 5 million for a site. Beyond this limit
  * the page accepts no further messages. */
