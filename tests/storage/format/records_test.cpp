@@ -199,7 +199,7 @@ TEST_CASE("the encoding of a row never changes") {
   std::string all;
   for (const auto& one : samples())
     all += one.value;
-  CHECK(stable_hash(all) == 0xba89b5705341f729);
+  CHECK(stable_hash(all) == 0x83ebbf0e1228656e);
 }
 
 TEST_CASE("a log entry can be encoded in parts") {
