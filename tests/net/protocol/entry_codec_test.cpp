@@ -55,9 +55,11 @@ TEST_CASE("an edit has a body, a deletion does not") {
   CHECK(edit.conv == group);
   CHECK(edit.seq == message_seq{3});
   CHECK(edit.body == R"({"t":1})");
-  const auto gone = good<frame::msg_delete>(
-    R"({"op":"msg.delete","conv":"g:1","seq":3,"body":{"t":1}})");
+  const auto gone
+    = good<frame::msg_delete>(R"({"op":"msg.delete","conv":"g:1","seq":3})");
   CHECK(gone.seq == message_seq{3});
+  CHECK(bad(R"({"op":"msg.delete","conv":"g:1","seq":3,"body":{"t":1}})")
+        == errc::bad_request);
   CHECK(bad(R"({"op":"msg.edit","conv":"g:1","seq":3})") == errc::bad_request);
   CHECK(bad(R"({"op":"msg.edit","conv":"g:1","seq":0,"body":{}})")
         == errc::bad_request);
