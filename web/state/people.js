@@ -1,9 +1,9 @@
 // What the page knows about people: their presence, the members of
 // conversations and how far they have read, and who is typing.
 
-import { Emitter } from "./client/emitter.js";
-import { isMessage } from "./client/entries.js";
-import { realTimers } from "./client/timers.js";
+import { Emitter } from "../client/emitter.js";
+import { isMessage } from "../client/entries.js";
+import { realTimers } from "../client/timers.js";
 import { Contacts } from "./contacts.js";
 import { Watching } from "./watching.js";
 

@@ -1,7 +1,7 @@
 // The state of the page beyond that of the client: the open
 // conversation, where the new messages begin, and what the user does.
 
-import { usersOf } from "./client/entries.js";
+import { usersOf } from "../client/entries.js";
 import { lookBack } from "./look_back.js";
 import { People } from "./people.js";
 import { Pins } from "./pins.js";
