@@ -137,10 +137,14 @@ test("400 reconnects under load lose and double nothing", async () => {
       const mine = random.fork();
       follower.syncTook = (ms) => (usual += (ms - usual) / 50);
       await rest(mine.below(STAY)); // spreads the first connections
-      for (let i = 0; i < RECONNECTS / FOLLOWERS; ++i)
+      for (let i = 0; i < RECONNECTS / FOLLOWERS; ++i) {
+        const before = follower.counts.synced;
         await follower.visit({ node: mine.pick(cluster.nodes),
           stay: stay(mine), resume: i % 2 ? "hello" : "sync",
           word: mine.chance(0.3) });
+        // Only fast syncs live to their end, so their average is too low.
+        if (follower.counts.synced === before) usual *= 1.01;
+      }
     }));
   } finally {
     over = true;
