@@ -1,6 +1,8 @@
 // The messages of the readers.
 #pragma once
 
+#include "actors/messages/client_messages.hpp"
+#include "actors/messages/cluster_messages.hpp"
 #include "actors/messages/disk_messages.hpp"
 
 #include <caf/all.hpp>
