@@ -2,6 +2,7 @@
 // its shard, and putting it into a log entry.
 #include "actors/replica/proposal_batch.hpp"
 #include "actors/services/leader_table.hpp"
+#include "model/version.hpp"
 
 #include <benchmark/benchmark.h>
 
@@ -40,7 +41,7 @@ void batch_commands(benchmark::State& state) {
     for (std::size_t i = 0; i < count; ++i)
       batch.add(command, i);
     const auto first = index + 1;
-    while (const auto payload = batch.take()) {
+    while (const auto payload = batch.take(newest_version)) {
       benchmark::DoNotOptimize(payload->get());
       batch.submitted(log_index{++index});
       batch.committed(log_index{index});
