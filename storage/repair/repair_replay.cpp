@@ -7,6 +7,7 @@
 #include "storage/rocks/log_store.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
+#include "storage/rocks/state_store.hpp"
 #include "storage/rocks/sync_mark.hpp"
 #include "support/bytes.hpp"
 #include "support/file.hpp"

@@ -27,17 +27,17 @@ void ask(http_method method, std::string_view target, std::string_view body) {
   request.target = target;
   request.body = body;
   request.authorization = "Bearer operator";
-  const auto asked = read_http_command(request);
+  auto asked = read_http_command(request);
   if (asked.command && asked.refusal)
     std::abort();
   if (asked.command && decode_frame(asked.command->text).size() != 1)
     std::abort();
   if (asked.command && asked.command->batch)
-    for (const auto& one : decode_frame(asked.command->batch->frame()))
-      if (const auto* bad = std::get_if<frame::bad_command>(&one);
-          bad != nullptr && bad->whole_frame
-          && !asked.command->batch->complete())
-        std::abort(); // nobody would get an answer
+    if (const auto text = asked.command->batch->next_frame(); !text.empty())
+      for (const auto& one : decode_frame(text))
+        if (const auto* bad = std::get_if<frame::bad_command>(&one);
+            bad != nullptr && bad->whole_frame)
+          std::abort(); // nobody would get an answer
   static test::fake_service service;
   static test::fake_admin admin;
   static const http_router router{service, admin, test::fake_files()};

@@ -1,4 +1,5 @@
 #include "actors/conversation/sequencer.hpp"
+#include "actors/outbox/interface.hpp"
 #include "model/limits.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
 #include "tests/fixtures/actors/shard_disk.hpp"
