@@ -1,4 +1,5 @@
 // Tests two nodes that can reach each other only through a third one.
+#include "actors/link/link_items.hpp"
 #include "actors/link/link_session.hpp"
 #include "tests/fixtures/cluster/link_pair.hpp"
 
