@@ -51,7 +51,7 @@ const listOf = (client, count) => until(`${count} conversations`, async () => {
 });
 
 test("slack-login: a JWT or an invitation opens an imported account", async (t) => {
-  const secret = randomBytes(32);
+  const secret = randomBytes(16).toString("hex"); // raw bytes may end with a newline
   const file = join(dir, "secret");
   writeFileSync(file, secret, { mode: 0o600 });
   const importer = await emptyNode(t, { args: ["--registration", "invite",
