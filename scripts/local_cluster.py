@@ -1,0 +1,337 @@
+#!/usr/bin/env python3
+"""Runs a cluster on this machine, and shows how it is. This is ./dev cluster.
+
+Usage: local_cluster.py PROGRAMS [ARGS]. PROGRAMS is the folder of caucusd and
+caucus. The nodes find each other by multicast.
+
+`start` and `add` run in another terminal. They write the node's number to a
+named pipe in the cluster's folder, and the running cluster starts the node.
+"""
+import argparse
+import fcntl
+import hashlib
+import http.client
+import json
+import os
+import pathlib
+import random
+import re
+import select
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import time
+
+NODES_MAX = 9
+# With fewer nodes, the death of one leaves no majority.
+NODES_FOR_A_FAULT = 3
+START_TIMEOUT_S = 300
+ANSWER_TIMEOUT_S = 2
+START_POLL_S = 0.2
+TABLE_POLL_S = 1
+SAFE = "any one node may be killed"
+PROBLEM = re.compile(r"^caucusd:| (warning|error|critical) ")
+
+
+def fail(text):
+    sys.exit(f"error: {text}")
+
+
+def pick_port(taken):
+    """Returns a free port. See free_ports in lib.sh for the range."""
+    while True:
+        port = random.randrange(10100, 30000)
+        with socket.socket() as probe:
+            try:
+                probe.bind(("127.0.0.1", port))
+            except OSError:
+                continue
+        if port not in taken:
+            return port
+
+
+class Node:
+    """One folder. Its ports never change, so that open pages reconnect."""
+
+    def __init__(self, folder):
+        self.folder = folder
+        self.number = int(folder.name.removeprefix("node-"))
+        self.port, self.link_port = map(int, (folder / "ports").read_text().split())
+        self.url = f"http://127.0.0.1:{self.port}"
+        self.process = None
+        self.log = None
+
+    def start(self, programs, cluster_name):
+        data = self.folder / "data"
+        line = [programs / "caucusd", "--data", data, "--cluster-name", cluster_name,
+                "--listen", f"127.0.0.1:{self.port}",
+                "--cluster-listen", f"127.0.0.1:{self.link_port}"]
+        if not (data / "token.key").exists():  # it has never been in the cluster
+            line += ["--node", str(self.number)] + ["--bootstrap"] * (self.number == 1)
+        with open(self.folder / "log", "ab") as log:
+            self.log = open(log.name, errors="replace")
+            self.log.seek(0, os.SEEK_END)
+            # In a session of its own, Ctrl-C reaches only this script. A second
+            # signal would end the node at once.
+            self.process = subprocess.Popen(line, stdin=subprocess.DEVNULL, stderr=log,
+                                            start_new_session=True)
+
+    def read_news(self):
+        """Returns a line for each new problem in the log, and one if the process has ended."""
+        if not self.process:
+            return []
+        code = self.process.poll()
+        news = [f"node {self.number}: {line.rstrip()}"
+                for line in self.log.readlines() if PROBLEM.search(line)]
+        if code is not None:
+            how = f"signal {-code}" if code < 0 else f"exit code {code}"
+            news.append(f"==> node {self.number} ended with {how}; its log is {self.log.name}")
+            self.process = None
+            self.log.close()
+        return news
+
+    def answers(self, path):
+        connection = http.client.HTTPConnection("127.0.0.1", self.port,
+                                                timeout=ANSWER_TIMEOUT_S)
+        try:
+            connection.request("GET", path)
+            return connection.getresponse().status == 200
+        except (OSError, http.client.HTTPException):
+            return False
+        finally:
+            connection.close()
+
+    def ask_status(self, programs):
+        """Returns the status of the whole cluster, or None."""
+        try:
+            return json.loads(subprocess.run(
+                [programs / "caucus", "admin", "status", "--json", "--url", self.url,
+                 "--data", self.folder / "data"],
+                capture_output=True, check=True, timeout=ANSWER_TIMEOUT_S).stdout)
+        except subprocess.SubprocessError:
+            return None
+
+
+def find_nodes(data):
+    nodes = [Node(ports.parent) for ports in data.glob("node-*/ports")]
+    return sorted(nodes, key=lambda node: node.number)
+
+
+def create_node(data):
+    """The folder of a removed node stays, because its number is never used again."""
+    nodes = find_nodes(data)
+    if len(nodes) >= NODES_MAX:
+        fail(f"the cluster has {NODES_MAX} nodes already")
+    ports = [port for node in nodes for port in (node.port, node.link_port)]
+    for _ in range(2):
+        ports.append(pick_port(ports))
+    last = max((int(one.name.removeprefix("node-")) for one in data.glob("node-*")), default=0)
+    folder = data / f"node-{last + 1}"
+    folder.mkdir()
+    (folder / "ports").write_text(f"{ports[-2]} {ports[-1]}\n")
+    return Node(folder)
+
+
+def judge(nodes, status):
+    """Says in one line whether a node may be killed now."""
+    dead = [node.number for node in nodes if not node.process]
+    if dead:
+        return f"node {dead[0]} is dead; this starts it again: ./dev cluster start {dead[0]}"
+    if not status:
+        return "no node knows the state of the cluster"
+    rows = [row for row in status["nodes"] if row["state"] != "removed"]
+    if len(rows) < len(nodes) or not all(row["up"] for row in rows):
+        return "not all nodes have found each other yet"
+    # A group is settled when its leader has made all its replicas voters.
+    if status["unsettled"] or any(
+            row["replicas"] != row["placed"] or (row["state"] == "active" and not row["placed"])
+            for row in rows):
+        return "replicas or leaders are moving"
+    if not all(node.answers("/readyz") for node in nodes):
+        return "not all shards have a leader yet"
+    return SAFE
+
+
+def format_table(nodes, status):
+    rows = {row["client_url"]: row for row in status["nodes"]} if status else {}
+    layout = "{:<6}{:<9}{:<24}{:<7}{:<10}{:<7}{}".format
+    lines = [layout("NODE", "PROCESS", "PAGE", "LEADS", "REPLICAS", "LAG", "CLIENTS")]
+    for node in nodes:
+        row = rows.get(node.url)
+        figures = ["-"] * 4 if not (node.process and row and row["up"]) else [
+            row["leaders"], f"{row['replicas']}/{row['placed']}", row["lag"], row["connections"]]
+        lines.append(layout(node.number, node.process.pid if node.process else "dead",
+                            node.url, *figures))
+    return lines
+
+
+class Screen:
+    """Keeps the table below all other lines of a terminal. A file or a pipe gets
+    the table again whenever it has changed."""
+
+    def __init__(self):
+        self.is_terminal = sys.stdout.isatty() and os.environ.get("TERM") != "dumb"
+        self.table = []
+
+    def show(self, news, table=()):
+        lines = list(news)
+        if self.is_terminal:
+            if self.table:  # moves up to its first line, and erases from there
+                print(f"\r\x1b[{len(self.table)}A\x1b[J", end="")
+            width = shutil.get_terminal_size().columns
+            lines += [line[:width] for line in table]
+        elif table != self.table:
+            lines += table
+        self.table = table
+        print("".join(f"{line}\n" for line in lines), end="", flush=True)
+
+
+class Cluster:
+    def __init__(self, programs, data):
+        self.programs = programs
+        self.data = data
+        # The name is unique on this machine, so other clusters do not join.
+        self.name = "dev-" + hashlib.sha256(bytes(data)).hexdigest()[:16]
+        self.nodes = []
+        self.screen = Screen()
+        self.must_stop = False
+
+    def run(self, count):
+        for name in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+            signal.signal(name, lambda *_: setattr(self, "must_stop", True))
+        while len(find_nodes(self.data)) < count:
+            create_node(self.data)
+        pipe = self.data / "requests"
+        pipe.unlink(missing_ok=True)
+        os.mkfifo(pipe, 0o600)
+        requests = os.open(pipe, os.O_RDWR)  # with a writer, it has no end of file
+        try:
+            for node in find_nodes(self.data):
+                self.start_node(node.number)
+            self.await_safety()
+            while not self.must_stop:
+                self.show_table()
+                if select.select([requests], [], [], TABLE_POLL_S)[0]:
+                    for number in os.read(requests, 4096).split():
+                        self.start_node(int(number))
+        finally:
+            self.stop_nodes()
+
+    def start_node(self, number):
+        node = next((node for node in self.nodes if node.number == number), None)
+        if not node:
+            node = Node(self.data / f"node-{number}")
+            self.nodes.append(node)
+        if node.process:
+            try:
+                node.process.wait(ANSWER_TIMEOUT_S)  # it may have been killed just now
+            except subprocess.TimeoutExpired:
+                return
+            self.screen.show(node.read_news())
+        node.start(self.programs, self.name)
+
+    def read_news(self):
+        return [line for node in self.nodes for line in node.read_news()]
+
+    def ask_status(self):
+        answers = (node.ask_status(self.programs) for node in self.nodes
+                   if node.process and node.answers("/healthz"))
+        return next(filter(None, answers), None)
+
+    def await_safety(self):
+        self.screen.show([f"==> starting {len(self.nodes)} nodes; data and logs are in {self.data}"])
+        began = time.monotonic()
+        while not self.must_stop:
+            self.screen.show(self.read_news())
+            if not all(node.process for node in self.nodes):
+                fail("the cluster has not started")
+            verdict = judge(self.nodes, self.ask_status())
+            waited = time.monotonic() - began
+            if verdict == SAFE:
+                return self.screen.show([
+                    *(f"==> node {node.number} is at {node.url}, process {node.process.pid}"
+                      for node in self.nodes),
+                    f"==> ready after {waited:.1f} s; Ctrl-C stops all nodes",
+                    "==> in another terminal, try: kill -9 PROCESS, "
+                    "./dev cluster start NODE, ./dev cluster add"])
+            if waited > START_TIMEOUT_S:
+                fail(f"after {START_TIMEOUT_S} s, {verdict}")
+            time.sleep(START_POLL_S)
+
+    def show_table(self):
+        status = self.ask_status()
+        news = self.read_news()
+        removed = [row["client_url"] for row in (status or {}).get("nodes", [])
+                   if row["state"] == "removed"]
+        for node in [node for node in self.nodes if node.url in removed and not node.process]:
+            (node.folder / "ports").unlink()  # it would refuse to start
+            self.nodes.remove(node)
+        verdict = judge(self.nodes, status)
+        if verdict == SAFE and len(self.nodes) < NODES_FOR_A_FAULT:
+            verdict = f"the cluster needs {NODES_FOR_A_FAULT} nodes to survive the death of one"
+        self.screen.show(news, ["", *format_table(self.nodes, status), verdict])
+
+    def stop_nodes(self):
+        running = [node.process for node in self.nodes if node.process]
+        for process in running:
+            process.terminate()
+        for process in running:
+            process.wait()
+
+
+def run_cluster(programs, data, count):
+    data.mkdir(parents=True, exist_ok=True)
+    with open(data / "lock", "w") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            fail(f"another cluster uses {data}; stop it, or choose another folder with --data")
+        Cluster(programs, data).run(count)
+
+
+def request_start(data, number):
+    """Has the running cluster start this node. None: a new one."""
+    try:
+        requests = os.open(data / "requests", os.O_WRONLY | os.O_NONBLOCK)
+    except OSError:
+        fail(f"no cluster runs in {data}; start ./dev cluster, or name its folder with --data")
+    node = create_node(data) if number is None else next(
+        (node for node in find_nodes(data) if node.number == number), None)
+    if not node:
+        fail(f"there is no node {number}; this makes a new one: ./dev cluster add")
+    if node.answers("/healthz"):
+        fail(f"node {number} is running")
+    os.write(requests, f"{node.number}\n".encode())
+    deadline = time.monotonic() + START_TIMEOUT_S
+    while not node.answers("/healthz"):
+        if time.monotonic() > deadline:
+            fail(f"node {node.number} does not answer; its log is {node.folder}/log")
+        time.sleep(START_POLL_S)
+    print(f"==> node {node.number} is at {node.url}")
+
+
+def main():
+    home = pathlib.Path(os.environ.get("XDG_DATA_HOME") or pathlib.Path.home() / ".local/share")
+    parser = argparse.ArgumentParser(
+        prog="./dev cluster",
+        usage="%(prog)s [--release] [--nodes N] [--data DIR] [start NODE | add]")
+    parser.add_argument("--nodes", type=int, choices=range(1, NODES_MAX + 1), default=3,
+                        metavar="N", help=f"at least so many nodes, 1 to {NODES_MAX} (default: 3)")
+    parser.add_argument("--data", type=pathlib.Path, default=home / "caucus-cluster",
+                        metavar="DIR", help="the cluster's folder (default: %(default)s)")
+    parser.add_argument("action", nargs="?", choices=["start", "add"], metavar="start NODE | add",
+                        help="in a running cluster: start a dead node again, or add a new one")
+    parser.add_argument("node", nargs="?", type=int, help=argparse.SUPPRESS)
+    args = parser.parse_intermixed_args(sys.argv[2:])
+    if (args.action == "start") != (args.node is not None):
+        parser.error("start needs the number of a node, and add takes none")
+    if args.action:
+        request_start(args.data.resolve(), args.node)
+    else:
+        run_cluster(pathlib.Path(sys.argv[1]), args.data.resolve(), args.nodes)
+
+
+if __name__ == "__main__":
+    main()

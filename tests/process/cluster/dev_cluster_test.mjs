@@ -1,0 +1,109 @@
+// ./dev cluster: a node may be killed as soon as the addresses are printed, and
+// nodes start and join while the others run.
+import assert from "node:assert/strict";
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { rmSync } from "node:fs";
+import { dirname } from "node:path";
+import { after, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { moveMs } from "../lib/cluster.mjs";
+import { binary, Node, tempDir } from "../lib/node.mjs";
+import { longMs, until, within } from "../lib/wait.mjs";
+
+const pathOf = (relative) => fileURLToPath(new URL(relative, import.meta.url));
+const script = [pathOf("../../../scripts/local_cluster.py"), dirname(binary)];
+
+class DevCluster {
+  output = "";
+  data = tempDir();
+  #child;
+  #gone;
+
+  /// `wrap`: a Python program that runs the script.
+  launch(args, wrap = []) {
+    this.output = "";
+    this.#child = spawn("python3", [...wrap, ...script, "--data", this.data, ...args],
+      { env: { ...process.env, TERM: "xterm" } });
+    this.#gone = once(this.#child, "close");
+    for (const stream of [this.#child.stdout, this.#child.stderr])
+      stream.on("data", (bytes) => (this.output += bytes));
+  }
+
+  /// Runs the script a second time, as in another terminal.
+  run(...args) {
+    return new Promise((resolve) =>
+      execFile("python3", [...script, ...args, "--data", this.data], { timeout: longMs },
+        (error, stdout, stderr) => resolve({ code: error ? error.code : 0, text: stdout + stderr })));
+  }
+
+  /// Waits until the output after position `from` matches. Returns the match.
+  says(pattern, from = 0) {
+    return until(() => `${pattern} in:\n${this.output}`, () => {
+      assert.equal(this.#child.exitCode, null, this.output);
+      return pattern.exec(this.output.slice(from));
+    }, { ms: moveMs });
+  }
+
+  /// Returns the node with this number, and its process, as they were printed.
+  async node(number) {
+    const [, port, pid] = await this.says(
+      new RegExp(`node ${number} is at http://127.0.0.1:(\\d+), process (\\d+)\\s`));
+    return { node: new Node({ port: Number(port) }), pid: Number(pid) };
+  }
+
+  /// Returns the exit code.
+  async stop() {
+    this.#child.kill("SIGTERM");
+    return (await within(longMs, "./dev cluster to end", this.#gone))[0];
+  }
+
+  async remove() {
+    await this.stop();
+    rmSync(this.data, { recursive: true });
+  }
+}
+
+const clusters = [new DevCluster(), new DevCluster()];
+after(() => Promise.all(clusters.map((cluster) => cluster.remove())));
+
+test("the first node is killed at once, starts again, and a fourth one joins", async () => {
+  const [cluster] = clusters;
+  cluster.launch([]);
+  const first = await cluster.node(1);
+  process.kill(first.pid, "SIGKILL");
+  const others = await Promise.all([2, 3].map((number) => cluster.node(number)));
+  // The two others can elect 65 leaders only if they were voters of every group.
+  const leads = (table) => [...table.matchAll(/^[23] +\d+ +http\S+ +(\d+) +65\/65 +\d+/gm)]
+    .reduce((sum, [, count]) => sum + Number(count), 0);
+  await until(() => `65 new leaders in:\n${cluster.output}`, () => cluster.output
+    .split("\nNODE").some((table) => /^1 +dead /m.test(table) && leads(table) === 65));
+  await cluster.says(/node 1 ended with signal 9/);
+  await others[0].node.register("ann");
+
+  assert.match((await cluster.run("start", "2")).text, /node 2 is running/);
+  assert.match((await cluster.run("start", "7")).text, /there is no node 7/);
+  assert.match((await cluster.run()).text, /another cluster uses/);
+  assert.deepEqual(await cluster.run("start", "1"),
+    { code: 0, text: `==> node 1 is at ${first.node.http}\n` });
+  await first.node.login("ann");
+
+  const added = await cluster.run("add");
+  const [, port] = /^==> node 4 is at http:\S+:(\d+)$/m.exec(added.text) ?? assert.fail(added.text);
+  await new Node({ port: Number(port) }).login("ann");
+  await cluster.says(/^4 +\d+ +http\S+ +\d+ +[1-9]\d*\/\d+ /m);
+  assert.doesNotMatch(cluster.output, /node [234] ended|\x1b/);
+
+  assert.equal(await cluster.stop(), 0);
+  for (const { pid } of others)
+    assert.throws(() => process.kill(pid, 0), { code: "ESRCH" });
+  assert.match((await cluster.run("add")).text, /no cluster runs/);
+});
+
+test("a terminal has one table, which is drawn over and over", async () => {
+  const [, cluster] = clusters;
+  cluster.launch(["--nodes", "1"], [pathOf("../lib/terminal.py"), "24", "80", "python3"]);
+  // The cursor moves up by the four lines of the table.
+  await cluster.says(/\r\n\r\nNODE.*\r\n1 .*\r\n.*needs 3 nodes.*\r\n\r\x1b\[4A\x1b\[J\r\nNODE/);
+  assert.equal(await cluster.stop(), 0);
+});
