@@ -96,6 +96,8 @@ export type Entered = ({ changed: true } & Ack) | { changed: false; conv: string
 export class CaucusClient {
   constructor(options: ClientOptions);
   readonly state: ClientEvents["state"]["state"];
+  /** The address of the current connection, or of the next attempt. */
+  readonly url: string;
   readonly status: Status;
   readonly me: string | null;
   /** The commands that the server knows; undefined: all of them. */

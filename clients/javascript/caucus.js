@@ -112,7 +112,7 @@ export class CaucusClient extends Commands {
   #makeSocket() {
     const { url, WebSocket, random, roams } = this.#options;
     return new ReconnectingSocket({
-      urls: [url].flat(), roams, timers: this.#timers, random,
+      urls: [...new Set([url].flat())], roams, timers: this.#timers, random,
       WebSocket: WebSocket ?? globalThis.WebSocket,
       greet: connection => this.#greet(connection),
       onEvent: event => this.#onEvent(event),
@@ -130,6 +130,11 @@ export class CaucusClient extends Commands {
 
   get state() {
     return this.#socket.state;
+  }
+
+  /** The address of the current connection, or of the next attempt. */
+  get url() {
+    return this.#socket.url;
   }
 
   get status() {

@@ -167,7 +167,7 @@ export class ReconnectingSocket {
       return;
     this.#connection = null;
     this.#timers.clear(this.#silenceTimer);
-    const goaway = this.#goaway ?? {};
+    const goaway = this.#goaway;
     this.#goaway = null;
     if (this.online && this.#timers.now() - this.#onlineAt >= STEADY_MS)
       this.#attempt = 0;
@@ -183,7 +183,7 @@ export class ReconnectingSocket {
 
   /** Chooses the next address. A socket that has worked never gives up: a bad
    * certificate, for example, may be that of a hotel's login page. */
-  #onLoss(error, { delayMs = 0, url } = {}) {
+  #onLoss(error, goaway = null) {
     const { roams, urls } = this.#options;
     if (error?.retry === false && !this.#hasWorked)
       this.#useless.add(this.#url);
@@ -191,11 +191,11 @@ export class ReconnectingSocket {
       this.failure = error;
       return this.close();
     }
-    if (url && roams)
-      this.#url = socketUrl(url);
-    else if (!this.online)
-      this.#url = urls[(this.#attempt + 1) % urls.length];
-    this.#retryLater(delayMs, error);
+    if (goaway?.url && roams)
+      this.#url = socketUrl(goaway.url);
+    else if (goaway || !this.online)
+      this.#url = urls[(urls.indexOf(this.#url) + 1) % urls.length];
+    this.#retryLater(goaway?.delayMs ?? 0, error);
   }
 
   #retryLater(delayMs, error) {

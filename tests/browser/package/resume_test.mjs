@@ -350,6 +350,27 @@ describe("the address of the next attempt", () => {
     assert.deepEqual(urlsOf(node), ["node", "node"]);
   });
 
+  it("is the next given one after a goaway, if the client may not follow it",
+     async () => {
+    const node = oneConversation();
+    const { client, timers } = await connected(
+      node, { url: ["ws://a/ws", "ws://b/ws"], roams: false });
+    node.tell({ ev: "goaway", delay_ms: 100, url: "http://other:8080" });
+    node.drop(4000);
+    await timers.advance(LONG_MS);
+    assert.deepEqual(urlsOf(node), ["a", "b"]);
+    assert.equal(client.url, "ws://b/ws");
+  });
+
+  it("is another one as soon as the lost node has refused once", async () => {
+    const node = oneConversation();
+    const { timers } = await connected(node, { url: ["ws://a/ws", "ws://b/ws"] });
+    node.dead = ["a"];
+    node.drop(1006);
+    await timers.advance(LONG_MS);
+    assert.deepEqual(urlsOf(node), ["a", "a", "b"]);
+  });
+
   it("is taken from all given addresses in turn", async () => {
     const node = oneConversation();
     node.dead = ["a", "b"];
