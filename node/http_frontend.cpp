@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -345,6 +346,27 @@ errc http_frontend::check_admin(std::string_view token) const {
 std::string http_frontend::push_key() const {
   const auto now = parts();
   return now ? now->push_key : std::string{};
+}
+
+/// Goes round the map from this node on, so that the pages of different nodes
+/// fall back to different ones.
+std::vector<std::string> http_frontend::client_urls() const {
+  const auto now = parts();
+  const auto map = now ? now->services->map.get() : nullptr;
+  if (!map)
+    return {};
+  const auto own
+    = std::ranges::find(map->nodes, now->services->node, &node_row::node);
+  if (own == map->nodes.end())
+    return {};
+  std::vector<std::string> urls;
+  const auto add = [&urls](const node_row& row) {
+    if (row.state != node_state::removed)
+      urls.push_back(row.client_url);
+  };
+  std::for_each(own, map->nodes.end(), add);
+  std::for_each(map->nodes.begin(), own, add);
+  return urls;
 }
 
 registration http_frontend::registration_mode() const {

@@ -10,6 +10,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 namespace caucus::node {
 
@@ -43,6 +44,7 @@ public:
   [[nodiscard]] std::string limitation() const override;
   [[nodiscard]] std::string metrics() override;
   [[nodiscard]] std::string push_key() const override;
+  [[nodiscard]] std::vector<std::string> client_urls() const override;
   [[nodiscard]] registration registration_mode() const override;
 
   [[nodiscard]] errc check_admin(std::string_view token) const override;

@@ -2,7 +2,8 @@
 // browser, and turns error codes into texts for people.
 
 import * as account from "./client/account.js";
-import { BASE, keyOf } from "./base_url.js";
+import { keyOf } from "./base_url.js";
+import { atAnyNode } from "./nodes.js";
 
 const SESSION_KEY = keyOf("session");
 
@@ -28,7 +29,7 @@ function textOf({ code, message }) {
  * `words`: {code: text} for codes that mean something special here. */
 async function ask(request, fields, words = {}) {
   try {
-    return await request(BASE, fields);
+    return await atAnyNode(base => request(base, fields));
   } catch (error) {
     throw Object.assign(new Error(words[error.code] ?? textOf(error)),
                         { code: error.code });
@@ -48,7 +49,7 @@ export async function register(user, password, invitation) {
 /** Who may register: "open" (everyone), "invite" (only with an invitation) or
  * "closed" (nobody). */
 export async function registrationMode() {
-  const answer = await account.registration(BASE).catch(() => ({}));
+  const answer = await atAnyNode(account.registration).catch(() => ({}));
   return answer.registration ?? "open";
 }
 
@@ -105,7 +106,7 @@ export function forgetUser({ user }) {
 /** Revokes the token. If the node cannot be reached, the token stays valid
  * until it expires. */
 export async function logOut({ token }) {
-  await account.logout(BASE, { token }).catch(() => {});
+  await ask(account.logout, { token }).catch(() => {});
 }
 
 /** Revokes all tokens that the user has now. */

@@ -3,8 +3,10 @@
 
 import { followSession, rememberedSession } from "./api.js";
 import { CaucusClient } from "./caucus.js";
+import { baseOf } from "./client/account.js";
 import { followDevice } from "./device.js";
 import { hideUseless } from "./hidden.js";
+import { findNodes, socketUrls, useNode } from "./nodes.js";
 import { Notifications } from "./notifications.js";
 import { BASE } from "./base_url.js";
 import { Session } from "./session.js";
@@ -72,9 +74,9 @@ function showLogin(expired = null) {
 
 function makeClient(session, written) {
   return new CaucusClient({
-    url: `${BASE.replace(/^http/, "ws")}/ws`, token: session.token,
+    url: socketUrls(), token: session.token,
     device: "web", outboxStore: written, longestHole: LONGEST_HOLE,
-    // Other origins are closed to this page, and do not have its session.
+    // A `goaway` may name a node that this page may not use.
     roams: false,
   });
 }
@@ -119,6 +121,7 @@ function showConversations(remembered) {
   const written = new Written(remembered.user);
   const client = makeClient(remembered, written);
   client.on("ready", () => hideUseless(client.commands));
+  client.on("ready", () => useNode(baseOf(client.url)));
   const store = new Store(client);
   const ended = new AbortController();
   const notifications = new Notifications(client);
@@ -187,6 +190,7 @@ function showConversations(remembered) {
   client.connect();
 }
 
+await findNodes();
 const session = rememberedSession();
 if (session)
   showConversations(session);

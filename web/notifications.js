@@ -1,8 +1,9 @@
 // Notifications while the page is closed, by Web Push. The browser's
 // push service wakes `push_worker.js`.
 
-import { CaucusError } from "./client/errors.js";
+import { fetchJson } from "./client/http.js";
 import { BASE, keyOf } from "./base_url.js";
+import { atAnyNode } from "./nodes.js";
 
 const DEVICE_KEY = keyOf("device");
 const WORKER = `${BASE}/push_worker.js`;
@@ -18,10 +19,9 @@ function deviceName(storage) {
 }
 
 async function nodeKey() {
-  const response = await fetch(`${BASE}/api/v1/push/key`);
-  if (!response.ok)
-    throw CaucusError.disconnected();
-  return (await response.json()).key;
+  const { key } = await atAnyNode(
+    base => fetchJson(fetch, `${base}/api/v1/push/key`));
+  return key;
 }
 
 export class Notifications {

@@ -215,6 +215,21 @@ paths:
                   url: { type: string, minLength: 1 }
         "400": { $ref: "#/components/responses/Problem" }
         "503": { $ref: "#/components/responses/TryAgain" }
+  /api/v1/nodes:
+    get:
+      operationId: nodes
+      tags: [accounts]
+      summary: "Returns other nodes that a page of this node may use"
+      responses:
+        "200":
+          description: "Their addresses. Empty unless the request went to this node's own `--client-url`."
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [urls]
+                properties:
+                  urls: { type: array, maxItems: 4, items: { type: string, minLength: 1 } }
   /api/v1/push/key:
     get:
       operationId: pushKey

@@ -97,6 +97,8 @@ inline constexpr std::size_t counted_max = 500'000;
 inline constexpr std::size_t counted_sweep_min = 1024;
 /// Networks or origins in one option. Beyond: the node does not start.
 inline constexpr std::size_t option_values_max = 64;
+/// Other nodes that a page tries when its own is dead. It never hears of more.
+inline constexpr std::size_t page_other_nodes_max = 4;
 
 } // namespace caucus::limits
 

@@ -38,8 +38,14 @@ bool is_host(std::string_view text) noexcept {
          && (colon == text.size() || is_port(text.substr(colon + 1)));
 }
 
-/// The origin as browsers write it: in lower case, without the default port.
-/// Empty if `text` is none.
+bool is_for_operators(std::string_view target) noexcept {
+  return target.starts_with(admin_prefix)
+         || target.starts_with("/api/v1/webhooks")
+         || path_of(target) == "/metrics";
+}
+
+} // namespace
+
 std::string origin_in(std::string_view text) {
   std::string origin{text};
   for (auto& c : origin)
@@ -52,14 +58,6 @@ std::string origin_in(std::string_view text) {
     origin.resize(origin.rfind(':'));
   return origin;
 }
-
-bool is_for_operators(std::string_view target) noexcept {
-  return target.starts_with(admin_prefix)
-         || target.starts_with("/api/v1/webhooks")
-         || path_of(target) == "/metrics";
-}
-
-} // namespace
 
 bool allowed_origins::add(std::string_view text) {
   auto origin = text == "*" ? "*" : origin_in(text);

@@ -10,6 +10,10 @@
 
 namespace caucus::net {
 
+/// The origin as browsers write it: in lower case, without the default port.
+/// Empty if `text` is none.
+[[nodiscard]] std::string origin_in(std::string_view text);
+
 /// The origins that the operator has allowed. With none, only the node's own
 /// page may use it. Operators' endpoints are closed to all other origins.
 class allowed_origins {

@@ -4,6 +4,7 @@
 #include "model/limits.hpp"
 #include "model/limits/feed.hpp"
 #include "net/encoding/json_writer.hpp"
+#include "net/http/other_nodes.hpp"
 #include "net/protocol/field_reader.hpp"
 #include "support/host_port.hpp"
 #include "support/text.hpp"
@@ -298,6 +299,23 @@ http_router::http_router(http_service& service, admin_service& admin,
   : service_(service), admin_(admin), files_(std::move(files)),
     origins_(std::move(origins)) {}
 
+allowed_origins http_router::origins_for(std::string_view origin,
+                                         std::string_view host) const {
+  auto result = origins_;
+  if (!same_origin(origin, host)
+      && other_nodes{service_.client_urls(), host}.has_origin(origin))
+    (void)result.add(origin); // `has_origin` knows only well-formed ones
+  return result;
+}
+
+std::string http_router::content_policy(std::string_view target,
+                                        std::string_view host) const {
+  std::string policy{origins_.content_policy(target)};
+  if (const auto path = path_of(target); path == "/" || path == "/index.html")
+    policy += other_nodes{service_.client_urls(), host}.connect_policy();
+  return policy;
+}
+
 void http_router::route(const http_request& request, on_response done) const {
   const auto path = path_of(request.target);
   if (path.starts_with("/api/"))
@@ -330,6 +348,8 @@ void http_router::route_api(std::string_view path, const http_request& request,
     return manage_webhooks(path, request, std::move(done));
   if (path == "/api/v1/route")
     return find_route(request, std::move(done));
+  if (path == "/api/v1/nodes")
+    return done(list_nodes(request));
   if (path == "/api/v1/push/key")
     return done(reads(request)
                   ? http_json(R"({"key":")" + service_.push_key() + "\"}")
@@ -345,7 +365,8 @@ void http_router::route_api(std::string_view path, const http_request& request,
   if (request.method != http_method::post)
     return done(http_bad_method(fresh ? "GET, HEAD, POST" : "POST"));
   // Another site's page must not log its visitor in here (login CSRF).
-  if (!origins_.may_use(request.origin, request.host))
+  if (!origins_for(request.origin, request.host)
+         .may_use(request.origin, request.host))
     return done(http_error(errc::forbidden, "another site's page"));
   if (with)
     use_token(*with, request, std::move(done));
@@ -482,6 +503,16 @@ http_response http_router::page(std::string_view path,
   else
     result.file = found->bytes;
   return result;
+}
+
+http_response http_router::list_nodes(const http_request& request) const {
+  if (request.method != http_method::get)
+    return http_bad_method("GET");
+  std::string list;
+  for (const auto& url :
+       other_nodes{service_.client_urls(), request.host}.fallback_urls())
+    append_string(list.append(list.empty() ? "" : ","), url);
+  return http_json(R"({"urls":[)" + list + "]}");
 }
 
 http_response http_router::readiness() const {

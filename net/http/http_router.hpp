@@ -6,6 +6,7 @@
 #include "net/http/http_service.hpp"
 
 #include <functional>
+#include <string>
 #include <string_view>
 
 namespace caucus::net {
@@ -28,9 +29,14 @@ public:
   http_router(http_service& service, admin_service& admin, static_files files,
               allowed_origins origins = {});
 
-  [[nodiscard]] const allowed_origins& origins() const noexcept {
-    return origins_;
-  }
+  /// The origins that are allowed for a request with these headers: those of
+  /// the operator, and `origin` if it is that of another node.
+  [[nodiscard]] allowed_origins origins_for(std::string_view origin,
+                                            std::string_view host) const;
+
+  /// The Content-Security-Policy of the answer from `target` at `host`.
+  [[nodiscard]] std::string content_policy(std::string_view target,
+                                           std::string_view host) const;
 
   /// Calls `done` exactly once, perhaps later and on another thread. `request`
   /// need not live longer than the call.
@@ -49,6 +55,7 @@ private:
   void find_route(const http_request& request, on_response done) const;
   [[nodiscard]] http_response page(std::string_view path,
                                    const http_request& request) const;
+  [[nodiscard]] http_response list_nodes(const http_request& request) const;
   [[nodiscard]] http_response readiness() const;
 
   http_service& service_;

@@ -16,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace caucus::net {
 
@@ -88,6 +89,12 @@ public:
   /// The public key (VAPID, base64url) with which browsers subscribe to pushes.
   /// Thread safe.
   [[nodiscard]] virtual std::string push_key() const { return {}; }
+
+  /// Where the clients of the cluster's nodes connect, this node first. Thread
+  /// safe.
+  [[nodiscard]] virtual std::vector<std::string> client_urls() const {
+    return {};
+  }
 
   /// All metrics in Prometheus' text format. Thread safe.
   [[nodiscard]] virtual std::string metrics() = 0;

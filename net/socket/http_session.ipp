@@ -176,7 +176,10 @@ private:
     return parser_->get()[name];
   }
 
-  const allowed_origins& origins() const { return context_.router.origins(); }
+  allowed_origins origins() const {
+    return context_.router.origins_for(header(http::field::origin),
+                                       header(http::field::host));
+  }
 
   void route() {
     const auto& message = parser_->get();
@@ -327,8 +330,9 @@ private:
     const auto target = request.target();
     auto headers = origins().headers(header(http::field::origin), target,
                                      request.method() == http::verb::options);
-    headers.emplace_back("Content-Security-Policy",
-                         origins().content_policy(target));
+    const auto policy
+      = context_.router.content_policy(target, header(http::field::host));
+    headers.emplace_back("Content-Security-Policy", policy);
     head_ = head_of(answer_, keep_alive_, headers);
     const auto body = is_head_ ? std::string_view{} : answer_.bytes();
     wake_after(limits::http_timeout);

@@ -1,7 +1,7 @@
 // The dialog of a group: its title, who may join, its members, and the
 // button to leave.
 
-import { BASE } from "../base_url.js";
+import { currentNode } from "../nodes.js";
 import { ask } from "../ui/ask.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { nameOf } from "../ui/format.js";
@@ -171,7 +171,7 @@ export class GroupDialog {
   }
 
   async #copyLink() {
-    const link = linkOf(this.#conv, BASE);
+    const link = linkOf(this.#conv, currentNode());
     let text = "Copied";
     try {
       await navigator.clipboard.writeText(link);

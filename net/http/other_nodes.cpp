@@ -1,0 +1,64 @@
+// Picks the client URLs that a browser may use, and writes their policy.
+#include "net/http/other_nodes.hpp"
+
+#include "model/limits.hpp"
+#include "net/http/allowed_origins.hpp"
+#include "net/http/http_message.hpp"
+
+#include <algorithm>
+
+namespace caucus::net {
+
+namespace {
+
+/// Empty if the URL has no origin that a policy can name, such as one with an
+/// IPv6 address.
+std::string origin_of_url(std::string_view url) {
+  const auto slashes = url.find("//");
+  return slashes == std::string_view::npos
+           ? std::string{}
+           : origin_in(url.substr(0, url.find('/', slashes + 2)));
+}
+
+} // namespace
+
+other_nodes::other_nodes(const std::vector<std::string>& client_urls,
+                         std::string_view host) {
+  if (client_urls.empty())
+    return;
+  const auto own = origin_of_url(client_urls.front());
+  if (own.empty() || !same_origin(own, host))
+    return;
+  // With the same scheme, no token of a page with TLS travels without it.
+  const auto scheme = own.substr(0, own.find("//"));
+  for (const auto& url : client_urls)
+    if (url != client_urls.front() && origin_of_url(url).starts_with(scheme))
+      urls_.push_back(url);
+}
+
+bool other_nodes::has_origin(std::string_view origin) const {
+  return std::ranges::any_of(urls_, [origin](const std::string& url) {
+    return origin_of_url(url) == origin;
+  });
+}
+
+std::vector<std::string> other_nodes::fallback_urls() const {
+  std::vector<std::string> found;
+  for (const auto& url : urls_)
+    if (found.size() < limits::page_other_nodes_max
+        && std::ranges::count(found, url) == 0)
+      found.push_back(url);
+  return found;
+}
+
+std::string other_nodes::connect_policy() const {
+  std::string sources;
+  for (const auto& url : fallback_urls()) {
+    const auto origin = origin_of_url(url);
+    const auto behind_http = origin.substr(std::string_view{"http"}.size());
+    sources += ' ' + origin + " ws" + behind_http;
+  }
+  return sources.empty() ? sources : "; connect-src 'self'" + sources;
+}
+
+} // namespace caucus::net

@@ -1,0 +1,80 @@
+// The page moves to another node when its own one is dead (decision 0051).
+
+import assert from "node:assert/strict";
+import { after, before, describe, it } from "node:test";
+
+import { Client } from "../../process/lib/client.mjs";
+import { Cluster } from "../../process/lib/cluster.mjs";
+import { fetch } from "../../process/lib/contract/contract_http.mjs";
+import { password } from "../../process/lib/node.mjs";
+import { launchBrowser, Person } from "../support/person.mjs";
+import { Proxy } from "../support/proxy.mjs";
+import { LIMIT_MS } from "../support/with_node.mjs";
+
+describe("the page in a cluster of three nodes", { timeout: LIMIT_MS }, () => {
+  const cluster = new Cluster();
+  let browser;
+  before(async () => {
+    for (let i = 0; i < 3; ++i)
+      await cluster.launch({ begins: i === 0 });
+    browser = await launchBrowser();
+    await cluster.ready();
+    await cluster.settled();
+  });
+  after(async () => {
+    await browser?.close();
+    await cluster.remove();
+  });
+
+  it("hears of no other node behind a proxy", async () => {
+    const [first, ...others] = cluster.nodes;
+    const proxy = await Proxy.start(first, "/");
+    const told = async url => ({
+      urls: (await (await fetch(`${url}api/v1/nodes`)).json()).urls.toSorted(),
+      policy: (await globalThis.fetch(url)).headers.get("Content-Security-Policy") });
+    const [direct, proxied] = await Promise.all([`${first.http}/`, proxy.url].map(told))
+      .finally(() => proxy.stop());
+    assert.deepEqual(direct.urls, others.map(node => node.http).toSorted());
+    assert.match(direct.policy, /connect-src/);
+    assert.deepEqual(proxied.urls, []);
+    assert.doesNotMatch(proxied.policy, /connect-src/);
+  });
+
+  it("is the only other origin that a node accepts, and not for operators", async () => {
+    const [first, second] = cluster.nodes;
+    await assert.rejects(
+      Client.connect(second, { headers: { origin: "http://127.0.0.1:1" } }), /403/);
+    const { status } = await globalThis.fetch(`${second.http}/api/v1/admin/cluster`,
+                                              { headers: { origin: first.http } });
+    assert.equal(status, 403);
+  });
+
+  it("goes on talking, logs out and logs in after its node is killed", async () => {
+    const [own, , other] = cluster.nodes;
+    const [, benAccount] = await own.accounts("anna", "ben");
+    const anna = await Person.arrive(browser, own.http, "anna");
+    await anna.logIn(password);
+    await anna.startConversation(["ben"]);
+    await anna.write("before");
+    await anna.seesTick("before", "sent");
+
+    await own.kill();
+    await anna.write("after");
+    await anna.seesTick("after", "sent");
+    await Promise.all(cluster.alive.map(node => node.ready()));
+    const ben = await Client.open(other, benAccount);
+    const { conv } = await ben.ask("conv.create", { kind: "direct", members: ["anna"] });
+    await ben.send(conv, "answer");
+    await ben.close();
+    await anna.seesExactly(["before", "after", "answer"]);
+
+    const revoked = anna.page.waitForResponse(response =>
+      response.url().endsWith("/logout") && response.request().method() === "POST");
+    await anna.choose("Log out");
+    assert.equal((await revoked).status(), 200);
+    await anna.logIn(password);
+    await anna.open("ben");
+    await anna.sees("answer");
+    await anna.leave();
+  });
+});
