@@ -75,15 +75,16 @@ trap 'rm -f "$log" "$log.failed"' EXIT
 export root log
 export -f run_file
 code=0
+# Tests often wait for a timeout, so more of them run than there are cores.
+# overload_test takes all cores and limits a time, so it runs alone.
+jobs=6 alone=overload
 if grep -q __asan_init "$CAUCUSD"; then
   # Nodes with sanitizers are slow, and partition_test limits how long five of
-  # them may take. So it runs alone.
-  test_files "$@" | sed /partition_test/d | run_files 4 || code=1
-  test_files "$@" | sed -n /partition_test/p | run_files 1 || code=1
-else
-  # Tests often wait for a timeout, so more of them run than there are cores.
-  test_files "$@" | run_files 6 || code=1
+  # them may take.
+  jobs=4 alone='overload|partition'
 fi
+test_files "$@" | sed -E "/\/($alone)_test/d" | run_files "$jobs" || code=1
+test_files "$@" | sed -En "/\/($alone)_test/p" | run_files 1 || code=1
 # Repeats the failures, because CI shows only the end of the output. The counts
 # are left out, so that they are not added twice.
 [ ! -f "$log.failed" ] || grep -v '^ℹ' "$log.failed"

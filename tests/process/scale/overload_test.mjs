@@ -1,0 +1,180 @@
+// Overload hurts only those who cause it. Heavy senders write as fast as the
+// node answers, and each message reaches so many sessions that no machine keeps
+// up. A quiet pair on the same node must hardly notice.
+//
+// This file runs alone, because it takes all cores and limits a time.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { after, before, test } from "node:test";
+import { Client, Gone, Refused } from "../lib/client.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { Node, binary } from "../lib/node.mjs";
+import { mint } from "../lib/token.mjs";
+import { Chatters } from "../lib/traffic/chatters.mjs";
+import { rest, until } from "../lib/wait.mjs";
+
+const LISTENERS = 2000; // sessions that only read
+const LOAD_MS = 4000;
+const QUIET_MS = 1000; // for a message of the quiet pair
+const BACKLOG_MS = 2000; // from the answer to a heavy sender until its frame
+const GROWTH = 64 << 20; // of memory in the second half of the load
+
+// Without these limits, only overload can cause `rate_limited`.
+const args = ["--connections-per-user", "0", "--commands-per-second", "0",
+  "--user-commands-per-second", "0"];
+
+const pairs = { users: 32, senders: ["--scenario", "send", "--connections", "32",
+  "--window", "2048"] };
+const room = { users: 120, senders: ["--scenario", "fanout", "--connections", "120",
+  "--members", "120", "--window", "512"] };
+
+let single, startingCluster;
+let runs = 0;
+
+before(async () => {
+  // Mostly waits, so the tests of one node run in the meantime.
+  startingCluster = Cluster.start(2, { args });
+  startingCluster.catch(() => {}); // its test reports the error
+  single = await Node.start({ args });
+});
+after(() => Promise.all([single?.remove(),
+  startingCluster.then((cluster) => cluster.remove(), () => {})]));
+
+/// Sanitizers make every step several times slower.
+const slowness = (node) =>
+  (/lib[at]san/.test(readFileSync(`/proc/${node.pid}/maps`, "utf8")) ? 5 : 1);
+
+/// Runs `caucus load` until the test stops it.
+function startLoad(node, ...options) {
+  const child = spawn(join(dirname(binary), "caucus"), ["load", "--url",
+    node.http.replace("http", "ws"), "--seconds", "600", ...options],
+  { stdio: ["ignore", "ignore", "pipe"] });
+  const ended = once(child, "close");
+  const load = { said: "", stop: () => (child.kill("SIGKILL"), ended) };
+  child.stderr.on("data", (bytes) => (load.said += bytes));
+  return load;
+}
+
+/// One of the heavy senders. Unlike `caucus load`, it shows its errors, and how
+/// long its confirmed messages wait for their delivery.
+class HeavySender {
+  refusals = [];
+  #longest = 0;
+  #waiting = []; // [{ seq, confirmed }]: messages whose frame has not arrived
+
+  /// `sender` writes to `conv`, and `listener` is a session of the same user.
+  constructor(sender, listener, conv) {
+    Object.assign(this, { sender, listener, conv });
+    this.running = Promise.all([this.#listen(),
+      ...Array.from({ length: 100 }, () => this.#send())]);
+    this.running.catch(() => {}); // `stop` reports the error
+  }
+
+  get backlogMs() {
+    const oldest = this.#waiting[0]?.confirmed ?? Infinity;
+    return Math.round(Math.max(this.#longest, performance.now() - oldest));
+  }
+
+  async #send() {
+    for (;;) {
+      this.sender.events.length = 0;
+      try {
+        const { seq } = await this.sender.send(this.conv, "more");
+        this.#waiting.push({ seq, confirmed: performance.now() });
+      } catch (error) {
+        if (!(error instanceof Refused)) throw error;
+        this.refusals.push(error);
+        await rest(error.retryAfterMs);
+      }
+    }
+  }
+
+  async #listen() {
+    let head = 0;
+    return this.listener.when("the end of the session", () => {
+      for (const event of this.listener.events.splice(0))
+        head = Math.max(head, event.heads?.[this.conv] ?? event.seq ?? 0);
+      this.#longest = this.backlogMs;
+      while (this.#waiting[0]?.seq <= head) this.#waiting.shift();
+    }, 600000);
+  }
+
+  async stop() {
+    this.sender.terminate();
+    this.listener.terminate();
+    await this.running.catch((error) => {
+      if (!(error instanceof Gone)) throw error;
+    });
+  }
+}
+
+/// Heavy senders at the node `from` write to listeners at the node `to`, where
+/// the quiet pair is too. Returns what was measured.
+async function overload(from, to, { users, senders }) {
+  const prefix = `run${++runs}`;
+  const accounts = ["--users", `${users}`, "--user-prefix", prefix];
+  const quiet = await to.accounts(`${prefix}-ann`, `${prefix}-bob`);
+  const parts = [startLoad(to, ...accounts, "--scenario", "idle",
+    "--connections", `${LISTENERS}`)];
+  try {
+    await until(() => `the listeners: ${parts[0].said}`,
+      () => parts[0].said.includes(`${LISTENERS} sessions, `), { ms: 120000 });
+    const [sender, listener] = await Promise.all([from, to].map((node) =>
+      Client.open(node, mint(node, `${prefix}-0`))));
+    const pair = await Chatters.begin(to, ...quiet);
+    parts.push(startLoad(from, ...accounts, ...senders));
+    const { conv } = await sender.event("the first message of the load",
+      (event) => event.ev === "message");
+    const heavy = new HeavySender(sender, listener, conv);
+    parts.push(heavy);
+    const halfMs = slowness(to) * LOAD_MS / 2;
+    await rest(halfMs);
+    const memory = [from, to].map((node) => node.rss());
+    await rest(halfMs);
+    const growth = Math.max(...[from, to].map((node, i) => node.rss() - memory[i]));
+    const { backlogMs, refusals } = heavy;
+    await Promise.all(parts.splice(0).map((part) => part.stop()));
+    return { quiet: await pair.end(), backlogMs, growth, refusals };
+  } finally {
+    await Promise.all(parts.map((part) => part.stop()));
+  }
+}
+
+/// The sum of a metric over these nodes.
+async function sumOf(name, nodes) {
+  let sum = 0;
+  for (const node of new Set(nodes)) {
+    const text = await (await fetch(`${node.http}/metrics`)).text();
+    sum += Number(new RegExp(`^caucus_${name} (\\d+)`, "m").exec(text)?.[1]);
+  }
+  return sum;
+}
+
+async function expectFairness(t, from, to, shape) {
+  const { quiet, backlogMs, growth, refusals } = await overload(from, to, shape);
+  t.diagnostic(`quiet pair, ms: ${JSON.stringify(quiet)}; backlog: ${backlogMs
+  } ms; memory: ${growth >> 20} MiB more; ${refusals.length} refusals`);
+  assert(quiet.max < slowness(to) * QUIET_MS, `the quiet pair waited ${quiet.max} ms`);
+  assert(backlogMs < slowness(to) * BACKLOG_MS, `deliveries waited ${backlogMs} ms`);
+  assert(growth < GROWTH, `memory grew by ${growth >> 20} MiB`);
+  assert(refusals.length > 0, "the heavy sender was never refused");
+  for (const { code, retry, retryAfterMs } of refusals)
+    assert.deepEqual([code, retry, retryAfterMs > 0], ["rate_limited", true, true]);
+  for (const name of ["sends_delayed_total", "sends_refused_total",
+    "fan_out_delay_seconds_count"])
+    assert(await sumOf(name, [from, to]) > 0, `caucus_${name} shows nothing`);
+}
+
+test("many small conversations overload a node, and only their senders suffer",
+  (t) => expectFairness(t, single, single, pairs));
+
+test("one large room overloads a node, and only its senders suffer",
+  (t) => expectFairness(t, single, single, room));
+
+test("back-pressure reaches senders on another node", async (t) => {
+  const { nodes: [from, to] } = await startingCluster;
+  await expectFairness(t, from, to, room);
+});
