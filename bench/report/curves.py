@@ -39,6 +39,23 @@ def by_nodes(run):
         "bytes between nodes per send": sent})
 
 
+def by_spread(run):
+    many = "spread-2000x100"
+    yield ("Bytes between nodes, each person on a random node", "nodes",
+           "bytes between nodes per send", {
+               "128 pairs, 1,000 bytes": run.curve("spread-128x1000",
+                                                   "link_bytes_per_send"),
+               "2,000 pairs, 100 bytes": run.curve(many, "link_bytes_per_send")})
+    yield ("2,000 pairs on random nodes, all on this machine", "nodes",
+           "2,000 pairs", {
+               "sends per second": run.curve(many, "acks_per_s"),
+               "CPU of all nodes per send, us": run.curve(many, "server",
+                                                          "cpu_us_per_unit"),
+               "delivery p99, ms": run.curve(many, "delivery_ms", "p99")})
+    yield ("An idle cluster", "nodes", "% of a core", {
+        "CPU of an idle node": run.curve("spread-idle", "cpu_percent_per_node")})
+
+
 def by_store(run):
     ready = [(n, sorted(times)[len(times) // 2])
              for n, times in run.curve("start", "ready_ms")]
@@ -52,5 +69,5 @@ def by_store(run):
 
 def all_curves(run):
     """(title, name of x, name of y, {series: [(x, y), ...]})"""
-    for part in (by_members, by_load, by_nodes, by_store):
+    for part in (by_members, by_load, by_nodes, by_spread, by_store):
         yield from part(run)

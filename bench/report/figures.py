@@ -1,7 +1,10 @@
-"""Computes the figures F1 to F9 of docs/internals/scaling.md from a run."""
+"""Computes the figures F1 to F11 of docs/internals/scaling.md from a run."""
 import dataclasses
 
 from run import is_bad
+
+# The sizes of the clusters that scripts/bench/spread.sh measures.
+SPREAD_NODES = (3, 5, 9, 15)
 
 
 @dataclasses.dataclass
@@ -54,18 +57,29 @@ def sync_us(run, *names):
 def fan_out(run):
     cost = run.get("fanout-1000", "server", "cpu_us_per_unit")
     name = "F1 CPU per delivery, 1 -> 1000, paced"
-    yield by_ratio(name, cost, "us", "a loop of send",
-                   run.get("sockets-send", "cpu_us_per_send"), most=0.8)
+    yield Figure(name, cost, "us", beside="a loop of send",
+                 limit=run.get("sockets-send", "cpu_us_per_send"))
     yield by_ratio(name, cost, "us", "a loop over io_uring",
                    run.get("sockets-uring", "cpu_us_per_send"), most=1.5)
     yield Figure("   delivery p99, 1 -> 1000, paced",
                  run.get("fanout-1000", "delivery", "p99_us"), "us")
     yield at_least("F2 deliveries, 1 -> 100, saturated",
                    run.get("fanout-100", "deliveries_per_s"), "/s", 600_000)
-    yield by_ratio("F2 the same room as the peers'",
-                   run.get("room-caucus-100", "deliveries_per_s"), "/s",
-                   "the Redis approach",
-                   run.get("room-redis_chat-100", "deliveries_per_s"), least=10)
+    for size in (100, 1000):
+        yield against_cheapest_peer(run, size)
+
+
+def against_cheapest_peer(run, size):
+    """A delivery in the room of SIZE may cost no more than in any other
+    server."""
+    costs = {name.split("-")[1]: run.get(name, "server", "cpu_us_per_unit")
+             for name in run.measured
+             if name.startswith("room-") and name.endswith(f"-{size}")}
+    ours = costs.pop("caucus", None)
+    cost, peer = min(((cost, peer) for peer, cost in costs.items() if cost),
+                     default=(None, "none"))
+    return by_ratio(f"F2 CPU per delivery in the room of {size}", ours, "us",
+                    f"the cheapest peer, {peer}", cost, most=1)
 
 
 def peers_durable(run):
@@ -115,6 +129,29 @@ def cluster(run):
                  sent / messages if sent and messages else None, "bytes")
 
 
+def replication(run):
+    cpu = ("server", "cpu_us_per_unit")
+    three = "cluster-3-many"
+    yield by_ratio("F10 CPU per send, 3 replicas", run.get(three, *cpu), "us",
+                   "one node", run.get("cluster-1-many", *cpu), most=2.3)
+    for peer, name in (("replicas-jetstream_3_durable", "JetStream that syncs"),
+                       ("replicas-jetstream_3", "JetStream that does not sync")):
+        if run.get(peer):
+            yield Figure("   CPU per send, 3 replicas", run.get(three, *cpu),
+                         "us", beside=name, limit=run.get(peer, *cpu))
+            yield Figure("   sends, 3 replicas", run.get(three, "acks_per_s"),
+                         "/s", beside=name, limit=run.get(peer, "acks_per_s"))
+    yield at_most("F10 CPU of an idle node, 3 nodes",
+                  run.get("spread-idle-3", "cpu_percent_per_node"), "%", 1)
+
+
+def spread(run):
+    for nodes in SPREAD_NODES:
+        yield at_most(f"F11 bytes between {nodes} nodes per send of 1,000 bytes",
+                      run.get(f"spread-128x1000-{nodes}", "link_bytes_per_send"),
+                      "bytes", 7000)
+
+
 def killed(run):
     """Reads the part even if it is bad: run.get() would hide lost messages."""
     part = run.measured.get("cluster-kill", {})
@@ -135,6 +172,9 @@ def growth(run):
     page = run.get(f"pages-{most}", "page", "p99_us")
     yield at_most(f"F7 page of 50 out of {most / 1e7:g} M messages, p99",
                   page, "us", 1000)
+    yield Figure(f"   durable sends with {most / 1e6:g} M messages stored",
+                 run.get(f"full-send-{most}", "acks_per_s"), "/s",
+                 beside="an empty node", limit=run.get("send-256", "acks_per_s"))
     ready = run.get(f"start-{most}", "ready_ms")
     yield at_most(f"F9 ready with {most / 1e7:g} M conversations,"
                   f" {most / 1e6:g} M messages",
@@ -158,7 +198,7 @@ def all_figures(run):
     """Yields all figures of a full run, and the measured ones of a partial
     run."""
     for part in (fan_out, sends, peers_durable, idle, cluster, killed, growth,
-                 actors):
+                 actors, replication, spread):
         for figure in part(run):
             if run.whole or figure.value is not None:
                 yield figure

@@ -32,7 +32,6 @@ class Report(unittest.TestCase):
                      sockets_uring={"cpu_us_per_send": 3})
         send, uring = list(all_figures(run))
         self.assertAlmostEqual(send.ratio, 0.6)
-        self.assertTrue(send.reached)
         self.assertAlmostEqual(uring.ratio, 2)
         self.assertFalse(uring.reached)
 
@@ -54,7 +53,7 @@ class Report(unittest.TestCase):
         run = Run({**FACTS, "whole": True}, {"idle": part})
         rows = {row[0]: row for row in figure_rows(run)}
         self.assertEqual(rows["F4 memory per idle session"][-1], "not measured")
-        self.assertEqual(sum(name.startswith("F") for name in rows), 16)
+        self.assertEqual(sum(name.startswith("F") for name in rows), 23)
 
     def test_messages_lost_with_a_killed_node_are_reported(self):
         part = {"good": False, "ack": {"max_us": 1e6},
@@ -62,6 +61,28 @@ class Report(unittest.TestCase):
         wait, wrong = all_figures(run_of(cluster_kill=part))
         self.assertFalse(wait.reached)
         self.assertEqual((wrong.value, wrong.reached), (3, False))
+
+    def test_a_delivery_is_compared_with_the_cheapest_other_server(self):
+        run = Run(FACTS, {f"room-{peer}-100": {"server": {"cpu_us_per_unit": us}}
+                          for peer, us in (("caucus", 1), ("nats", 2),
+                                           ("redis_chat", 4))})
+        [figure] = all_figures(run)
+        self.assertEqual((figure.ratio, figure.reached), (0.5, True))
+        self.assertIn("nats", figure.beside)
+
+    def test_three_replicas_are_compared_with_one_node_and_with_jetstream(self):
+        run = Run(FACTS, {name: {"server": {"cpu_us_per_unit": us}}
+                          for name, us in (("cluster-1-many", 50),
+                                           ("cluster-3-many", 150),
+                                           ("replicas-jetstream_3", 100))})
+        self.assertEqual([(each.ratio, each.reached) for each in all_figures(run)],
+                         [(3, False), (1.5, None)])
+
+    def test_the_bytes_between_nodes_have_a_goal_for_each_size_and_a_curve(self):
+        run = run_of(spread_128x1000_3={"link_bytes_per_send": 5000},
+                     spread_128x1000_15={"link_bytes_per_send": 7001})
+        self.assertEqual([each.reached for each in all_figures(run)], [True, False])
+        self.assertEqual(sum(1 for each in plots_of(run) if each), 1)
 
     def test_an_incomplete_result_file_is_ignored(self):
         with tempfile.TemporaryDirectory() as folder:

@@ -39,6 +39,7 @@ if [ "${1:-}" = --full ]; then
     --benchmark_out="$CAUCUS_BENCH_RESULTS/actors.json"
   part "one node" "$root/scripts/bench/load.sh" "$root/build/release" full
   part "clusters" "$root/scripts/bench/cluster.sh" "$root/build/release" full
+  part "people on all nodes" "$root/scripts/bench/spread.sh" "$root/build/release" full
   part "peers" "$root/scripts/bench/peers.sh"
   part "a node that is full" "$root/scripts/bench/growth.sh"
   python3 "$root/bench/report" write "$CAUCUS_BENCH_RESULTS" \

@@ -114,6 +114,17 @@ export class Cluster {
     }, { ms: moveMs, pause: 200 });
   }
 
+  /// Like `balanced`, and every node leads its whole share of the shards, so that
+  /// no more leaders move. One node also leads the control group.
+  leadersPlaced() {
+    return until("every node to lead its share", async () => {
+      const { nodes, shards } = await this.settled();
+      const share = shards / nodes.length;
+      return nodes.every(({ leaders }) =>
+        leaders >= Math.floor(share) && leaders <= Math.ceil(share) + 1);
+    }, { ms: moveMs, pause: 200 });
+  }
+
   /// Takes a dead node out of the list, but keeps its folder.
   leaveOut(node) {
     assert(!node.alive);

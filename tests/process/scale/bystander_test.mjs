@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, backEnd, call } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
-import { Cluster, moveMs } from "../lib/cluster.mjs";
+import { Cluster } from "../lib/cluster.mjs";
 import { readEvents } from "../lib/feed.mjs";
 import { oneOfEachShard, shardOf } from "../lib/shards.mjs";
 import { mint } from "../lib/token.mjs";
@@ -65,10 +65,7 @@ async function startCluster() {
   await cluster.ready();
   others = cluster.others(bystander);
   assert(others.every((node) => node.number > bystander.number));
-  await until("the leaders to stop moving", async () => {
-    const { nodes } = await cluster.settled();
-    return nodes.every(({ leaders }) => leaders >= 64 / NODES);
-  }, { ms: moveMs, pause: 200 });
+  await cluster.leadersPlaced();
 }
 
 /// A node that has read a history in its own tables has a replica of the shard.

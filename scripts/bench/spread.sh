@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# Measures clusters in which each person is on a random node. Prints the bytes
+# between nodes for one send: 128 pairs of people, messages of 1,000 bytes.
+# Most of the time goes into moving replicas to the new nodes.
+#
+# Usage: spread.sh [BUILD_DIR [full | NODES...]]   (default: build/release, 3)
+# full: 3, 5, 9 and 15 nodes, also idle and with 2,000 pairs.
+set -euo pipefail
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
+. "$root/scripts/lib.sh"
+. "$root/scripts/bench/common.sh"
+. "$root/scripts/deps/node.sh"
+trap 'rm -rf "$work"' EXIT
+trap 'exit 130' INT TERM
+
+counts=("${@:2}")
+shapes=(128x1000)
+[ "${#counts[@]}" != 0 ] || counts=(3)
+if [ "${counts[0]}" = full ]; then
+  counts=(3 5 9 15)
+  shapes=(idle 128x1000 2000x100)
+fi
+
+use_node
+install_test_packages "$root/tests/process"
+code=0
+for count in "${counts[@]}"; do
+  CAUCUSD="$build/caucusd" TMPDIR="$work" \
+    node "$root/bench/spread.mjs" "$results" "$count" 5 "${shapes[@]}" || code=1
+done
+exit "$code"
