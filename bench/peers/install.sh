@@ -9,7 +9,6 @@ set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
 peers="$caucus_cache/peers"
-centrifugo_version=v6.9.1
 mkdir -p "$peers"
 
 # Prints the packages to unpack: the servers, and the dependencies that this
@@ -18,10 +17,10 @@ mkdir -p "$peers"
 # all their parts have the same version.
 packages_to_unpack() {
   apt-get -s -o Dir::State::status=/dev/null install --no-install-recommends \
-    redis-server nats-server ejabberd | awk '/^Inst/ { print $2 }' \
+    redis-server ejabberd | awk '/^Inst/ { print $2 }' \
     | while read -r package; do
       case "$package" in
-        erlang* | ejabberd | redis* | nats-server) echo "$package" ;;
+        erlang* | ejabberd | redis*) echo "$package" ;;
         *)
           dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null \
             | grep -q '^installed' || echo "$package"
@@ -32,7 +31,7 @@ packages_to_unpack() {
 
 install_debian() {
   [ ! -e "$peers/debian/.done" ] || return 0
-  say "fetching redis, nats-server and ejabberd from Debian"
+  say "fetching redis and ejabberd from Debian"
   local work="$peers/tmp" package
   rm -rf "$work" "$peers/debian"
   mkdir -p "$work/root"
@@ -48,24 +47,26 @@ install_debian() {
 install_npm() {
   cp "$root"/bench/peers/*.mjs "$peers/node/"
   ! cmp -s "$root/bench/peers/package.json" "$peers/node/.done" || return 0
-  say "fetching redis and socket.io from npm"
+  say "fetching socket.io and the clients of redis and NATS from npm"
   cp "$root/bench/peers/package.json" "$peers/node/"
   (cd "$peers/node" && npm install --ignore-scripts --no-package-lock --no-audit \
     --no-fund --loglevel=error >/dev/null)
   cp "$root/bench/peers/package.json" "$peers/node/.done"
 }
 
-# Takes about ten minutes on one core, but only the first time.
-install_centrifugo() {
-  [ ! -x "$peers/bin/centrifugo" ] || return 0
-  command -v go >/dev/null || { echo "    skipping Centrifugo: Go is not installed"; return 0; }
-  say "building Centrifugo, only this time: about ten minutes"
-  GOBIN="$peers/bin" go install -trimpath -ldflags '-s -w' \
-    "github.com/centrifugal/centrifugo/v6@$centrifugo_version" >"$peers/go.log" 2>&1 \
-    || { tail -n 5 "$peers/go.log" >&2; return 1; }
+# Builds a server once; Centrifugo takes about ten minutes on one core. Usage:
+# install_go PROGRAM MODULE@VERSION
+install_go() {
+  [ ! -x "$peers/bin/$1" ] || return 0
+  command -v go >/dev/null || { echo "    skipping $1: Go is not installed"; return 0; }
+  say "building $1, only this time: some minutes"
+  GOBIN="$peers/bin" go install -trimpath -ldflags '-s -w' "$2" >"$peers/go.log" 2>&1 \
+    || { tail -n 5 "$peers/go.log" >&2; echo "    skipping $1: it does not build"; }
 }
 
 mkdir -p "$peers/node"
-install_debian || echo "    skipping redis, NATS and ejabberd: apt-get could not fetch them, see $peers/apt.log"
+install_debian || echo "    skipping redis and ejabberd: apt-get could not fetch them, see $peers/apt.log"
 install_npm || echo "    skipping the servers that run on Node: npm could not install their packages"
-install_centrifugo || echo "    skipping Centrifugo: it does not build, see $peers/go.log"
+install_go centrifugo github.com/centrifugal/centrifugo/v6@v6.9.1
+# Debian's NATS is too old for `sync_interval`.
+install_go nats-server github.com/nats-io/nats-server/v2@v2.14.5

@@ -81,17 +81,41 @@ start_centrifugo() {
 start_nats() {
   local plain
   dialect="${2:-nats}"
-  [ -x "$debian/usr/sbin/nats-server" ] || return 1
+  [ -x "$peers/bin/nats-server" ] || return 1
   read -r port plain < <(free_ports 2)
   cat >"$1/nats.conf" <<CONF
 listen: "127.0.0.1:$plain"
 websocket { listen: "127.0.0.1:$port", no_tls: true }
 jetstream { store_dir: "$1/streams" }
 CONF
-  run_peer "$1/nats.log" "$debian/usr/sbin/nats-server" -c "$1/nats.conf"
+  run_peer "$1/nats.log" "$peers/bin/nats-server" -c "$1/nats.conf"
   await_port "$port"
 }
 start_jetstream() { start_nats "$1" jetstream; }
+
+# Starts three servers. Usage: start_jetstream_cluster DIR SYNC_INTERVAL
+start_jetstream_cluster() {
+  local ports i
+  [ -x "$peers/bin/nats-server" ] && [ -e "$peers/node/.done" ] || return 1
+  read -ra ports < <(free_ports 6)
+  for i in 0 1 2; do
+    port="${ports[i]}"
+    cat >"$1/nats-$i.conf" <<CONF
+server_name: "n$i"
+listen: "127.0.0.1:$port"
+jetstream { store_dir: "$1/streams-$i", sync_interval: "$2" }
+cluster {
+  name: "bench"
+  listen: "127.0.0.1:${ports[i + 3]}"
+  routes: [$(printf '"nats://127.0.0.1:%s", ' "${ports[@]:3}")]
+}
+CONF
+    run_peer "$1/nats-$i.log" "$peers/bin/nats-server" -c "$1/nats-$i.conf"
+    await_port "$port" || return 1
+  done
+}
+start_jetstream_3() { start_jetstream_cluster "$1" 2m; }
+start_jetstream_3_durable() { start_jetstream_cluster "$1" always; }
 
 start_ejabberd() {
   local erlang="$debian/usr/lib/erlang"

@@ -2,8 +2,9 @@
 # Compares Caucus with other chat servers: the same generator drives the same
 # room in each of them, one after the other. With 2 people, one message at a
 # time shows the cost of an acknowledgement. 16 and 100 people send as fast as
-# possible; 1000 people send 20 messages a second. The first run installs the
-# other servers outside the tree. Takes about 3 minutes after that.
+# possible; 1000 people send 20 messages a second. JetStream with three replicas
+# gets the load that cluster.sh gives to three nodes instead. The first run
+# installs the other servers outside the tree. Takes about 4 minutes after that.
 #
 # Usage: peers.sh [BUILD_DIR [PEER]...]    (default: build/release, all)
 set -euo pipefail
@@ -39,19 +40,29 @@ room() {
     }
 }
 
+# Usage: measure PEER
+measure() {
+  if [[ "$1" = jetstream_3* ]]; then
+    node "$peers/node/jetstream.mjs" "$port" 5 "${pids[@]}" \
+      | tee "$results/replicas-$1.json" || echo "    $1: the load failed"
+    return 0
+  fi
+  # The largest room comes last: some servers stay busy for long after it.
+  room "$1" 2 --connections 2 --window 1 --seconds 2
+  room "$1" 16 --connections 16 --window 256 --seconds 3
+  room "$1" 100 --connections 100 --window 256 --seconds 4
+  room "$1" 1000 --connections 1000 --rate 20 --seconds 4
+}
+
 "$root/bench/peers/install.sh"
 peers_wanted=("${@:2}")
 [ "${#peers_wanted[@]}" != 0 ] || peers_wanted=(caucus redis_chat redis_chat_durable
-  socketio centrifugo nats jetstream ejabberd)
+  socketio centrifugo nats jetstream jetstream_3 jetstream_3_durable ejabberd)
 for peer in "${peers_wanted[@]}"; do
   say "$peer"
   mkdir -p "$work/$peer"
   if "start_$peer" "$work/$peer"; then
-    # The largest room comes last: some servers stay busy for long after it.
-    room "$peer" 2 --connections 2 --window 1 --seconds 2
-    room "$peer" 16 --connections 16 --window 256 --seconds 3
-    room "$peer" 100 --connections 100 --window 256 --seconds 4
-    room "$peer" 1000 --connections 1000 --rate 20 --seconds 4
+    measure "$peer"
   else
     echo "    $peer: skipped, because it is not installed or does not start; its log ends with:"
     tail -n 3 "$work/$peer"/*.log 2>/dev/null || true
