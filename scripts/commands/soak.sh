@@ -1,7 +1,8 @@
 # shellcheck shell=bash
-# ./dev soak: disturbs a cluster of three nodes at random while clients write
-# and read, then checks that no acknowledged message is lost. CAUCUSD names the
-# program to test; without it, the release build is made and tested.
+# ./dev soak: disturbs a cluster of five nodes at random while clients write,
+# read, come and go. Checks that no acknowledged message is lost, and that every
+# session knows its messages and who is online. CAUCUSD names the program to
+# test; without it, the release build is made and tested.
 
 minutes=10
 seed=

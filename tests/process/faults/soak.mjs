@@ -1,5 +1,7 @@
-// ./dev soak: random faults in a cluster of three nodes while clients write,
-// change and read. After every few faults, checks that nothing is lost.
+// ./dev soak: random faults in a cluster of five nodes while clients write,
+// change and read, and sessions come and go. Before and after each fault, checks
+// that every session knows its messages and who is online. After every few
+// faults, checks that nothing is lost.
 // Usage: node soak.mjs MINUTES [SEED]; CAUCUSD is the path of the program.
 import { existsSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -9,19 +11,21 @@ import { Network } from "../lib/faults/network.mjs";
 import { binary } from "../lib/node.mjs";
 import { Random } from "../lib/traffic/random.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
+import { Visitors } from "../lib/traffic/visitors.mjs";
 import { parallel, rest } from "../lib/wait.mjs";
 
-const count = 3;
+const count = 5;
 const faultsPerRound = 4; // few, so that the checks after each round stay fast
 const linkPort = 7685;
 const writableMs = 30000; // ms after a fault, on a busy machine
+const calmMs = 2000; // before a fault, whose `resync` would hide an earlier loss
 
 const minutes = Number(process.argv[2]);
 const random = new Random(process.argv[3] && Number(process.argv[3]));
 const begin = Date.now();
 const end = begin + minutes * 60000;
 
-let cluster, network, certs;
+let cluster, network, certs, visitors;
 
 function say(text) {
   const seconds = Math.round((Date.now() - begin) / 1000);
@@ -80,9 +84,10 @@ const faults = {
     const spared = random.below(count);
     const victims = cluster.nodes.filter((_, i) => i !== spared);
     await Promise.all(victims.map((node) => node.kill()));
-    await victims[0].up();
-    return [`kill -9 of all but ${name(spared)}, and the start of one`,
-      () => victims[1].up()];
+    // A shard has three replicas, so only one node may stay away.
+    await parallel(victims.slice(1), count, (node) => node.up());
+    return [`kill -9 of all but ${name(spared)}, and the start of all but one`,
+      () => victims[0].up()];
   },
   async freeze() {
     const i = random.below(count);
@@ -117,6 +122,8 @@ async function round() {
     for (let i = 0; i < faultsPerRound && Date.now() < end; ++i) {
       const kind = random.pick(kinds);
       const stay = random.below(8000);
+      await rest(calmMs);
+      await visitors.check();
       const from = performance.now();
       const [what, heal] = await faults[kind]();
       const took = await traffic.everyoneWrites(from, writableMs);
@@ -126,6 +133,7 @@ async function round() {
       await cluster.settled();
       await traffic.everyoneWrites(healed, writableMs);
       say(`${what}: clients could write again after ${Math.round(took)} ms`);
+      await visitors.check();
     }
     say(await traffic.end(cluster));
   } finally {
@@ -141,8 +149,10 @@ let code = 0;
 try {
   await start();
   say(`${count} nodes are ready`);
+  visitors = await Visitors.begin(cluster, random.fork());
   do await round(); while (Date.now() < end);
-  say("passed: nothing that was acknowledged is lost, doubled or out of order");
+  say(`passed: nothing that was acknowledged is lost, doubled or out of order; ${
+    await visitors.close()} sessions came and went, and missed nothing silently`);
 } catch (error) {
   say(`FAILED with seed ${random.seed}: ${error.stack}`);
   code = 1;
