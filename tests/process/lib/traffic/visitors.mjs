@@ -18,8 +18,7 @@ class Session {
   #heardAt = new Map(); // user -> the number of the last presence event
   #presenceEvents = 0;
   #mustSync = true;
-  /// user -> status. Everybody else is offline.
-  statuses = new Map();
+  #told = new Map(); // user -> [{ status, source, ms }], the newest last
   resyncs = 0;
 
   /// `known` maps each conversation to the seq up to which nothing is missing.
@@ -34,6 +33,14 @@ class Session {
     const { user, node } = this.client.session;
     return `${user} (at node ${node} for ${Date.now() - this.began} ms, ${
       this.resyncs} resyncs)`;
+  }
+
+  statusOf(user) { return this.#told.get(user)?.at(-1).status ?? "offline"; }
+
+  /// Describes how the session has come to its status of this user.
+  trailOf(user) {
+    return (this.#told.get(user) ?? []).map(({ status, source, ms }) =>
+      `${status} by ${source} at ${ms} ms`).join(", ") || "nothing";
   }
 
   /// Describes the messages of `acked` that the session has not been told of.
@@ -70,7 +77,7 @@ class Session {
   async #askPresence(op, fields, list) {
     const asked = this.#presenceEvents;
     for (const { user, status } of (await this.client.ask(op, fields))[list])
-      if (!(this.#heardAt.get(user) > asked)) this.statuses.set(user, status);
+      if (!(this.#heardAt.get(user) > asked)) this.#note(user, status, op);
   }
 
   #take(event) {
@@ -80,12 +87,17 @@ class Session {
     } else if (event.ev === "heads") {
       for (const [conv, head] of Object.entries(event.heads)) this.#learn(conv, head);
     } else if (event.ev === "presence") {
-      this.statuses.set(event.user, event.status);
+      this.#note(event.user, event.status, "event");
       this.#heardAt.set(event.user, ++this.#presenceEvents);
     } else if (event.ev === "resync") {
       ++this.resyncs;
       this.#mustSync = true;
     }
+  }
+
+  #note(user, status, source) {
+    this.#told.set(user, [...this.#told.get(user)?.slice(-3) ?? [],
+      { status, source, ms: Date.now() - this.began }]);
   }
 
   #learn(conv, head) {
@@ -224,12 +236,10 @@ export class Visitors {
       const found = (truth.get(user) === "offline") === !session ? []
         : [`${session ?? `${user} (no session)`} is ${truth.get(user)} in its shard`];
       if (!session) return found;
-      for (const [other, why] of sees) {
-        const status = session.statuses.get(other) ?? "offline";
-        if (status !== truth.get(other))
-          found.push(`${session} shows ${other} (${why}) as ${status}, not ${
-            truth.get(other)}`);
-      }
+      for (const [other, why] of sees)
+        if (session.statusOf(other) !== truth.get(other))
+          found.push(`${session} does not show ${other} (${why}) as ${
+            truth.get(other)}; it heard ${session.trailOf(other)}`);
       return [...found, ...session.lacks(this.#acked)];
     });
   }
