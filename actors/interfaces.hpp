@@ -37,6 +37,9 @@
 // RELAY passes each event to the connections of one I/O thread.
 #include "actors/fanout/interface.hpp"
 
+// BROKER sends it to the other nodes that have sessions for it.
+#include "actors/pubsub/interface.hpp"
+
 // -- the other actors ---------------------------------------------------------
 
 // PRESENCE knows the status and the sessions of one user.

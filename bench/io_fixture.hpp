@@ -76,6 +76,7 @@ public:
       [](const user_call&) { return frame::reply{frame::done{}}; },
       [](const session_up&) {},
       [](const session_down&) {},
+      [](const slow_down&) {},
       [](const propose&) { return apply_result{}; },
       [](const find_users&) { return std::vector<user_id>{}; },
       [](const list_users&) { return frame::reply{frame::user_page{}}; },

@@ -61,7 +61,8 @@ endfunction()
 function(caucus_sim_program)
   add_executable(caucus_sim EXCLUDE_FROM_ALL
                  "${PROJECT_SOURCE_DIR}/tests/sim/main.cpp")
-  target_link_libraries(caucus_sim PRIVATE caucus_replication Threads::Threads)
+  target_link_libraries(caucus_sim PRIVATE caucus_cluster caucus_replication
+                                           Threads::Threads)
 endfunction()
 
 # Programs NAME_fuzz from tests/fuzz/NAME_fuzz.cpp, for ./dev check fuzz.

@@ -12,19 +12,23 @@ namespace caucus::node {
 
 namespace {
 
+/// Divides the values by `unit`.
 void append_histogram(std::string& out, const std::string& name,
-                      std::string_view help, const power_histogram& histogram) {
+                      std::string_view help, const power_histogram& histogram,
+                      double unit = 1) {
+  const auto scaled
+    = [unit](std::uint64_t value) { return static_cast<double>(value) / unit; };
   auto to = std::back_inserter(out);
   fmt::format_to(to, "# HELP {0} {1}\n# TYPE {0} histogram\n", name, help);
   std::uint64_t below = 0;
   for (std::size_t i = 0; i + 1 < power_histogram::bucket_count; ++i) {
     below += histogram.bucket(i);
     fmt::format_to(to, "{}_bucket{{le=\"{}\"}} {}\n", name,
-                   power_histogram::upper_bound(i), below);
+                   scaled(power_histogram::upper_bound(i)), below);
   }
   fmt::format_to(to,
                  "{0}_bucket{{le=\"+Inf\"}} {1}\n{0}_sum {2}\n{0}_count {1}\n",
-                 name, histogram.count(), histogram.sum());
+                 name, histogram.count(), scaled(histogram.sum()));
 }
 
 } // namespace
@@ -78,6 +82,23 @@ void append_server_metrics(std::string& out, const net::server_counts& counts) {
       "Times a slow reader fell back to heads.", counts.degraded},
      {"caucus_write_queue_dropped_total",
       "Ephemeral frames that a slow reader missed.", counts.dropped}});
+}
+
+void append_frame_metrics(std::string& out, const frame_counts& counts) {
+  append_numbers(
+    out,
+    {{"caucus_link_frames_received_total",
+      "Frames and revocations for clients that came from other nodes.",
+      counts.from_links},
+     {"caucus_sends_delayed_total",
+      "Entries that waited, because their conversation's fan-out was behind.",
+      counts.sends_delayed},
+     {"caucus_sends_refused_total",
+      "Entries that got rate_limited for the same reason.",
+      counts.sends_refused}});
+  append_histogram(out, "caucus_fan_out_delay_seconds",
+                   "Time that a frame waited for its conversation's turn.",
+                   counts.delay_ms, 1000);
 }
 
 void append_push_metrics(std::string& out, const push_stats& stats) {

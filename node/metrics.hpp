@@ -27,6 +27,8 @@ void append_server_metrics(std::string& out, const net::server_counts& counts);
 void append_token_metrics(std::string& out,
                           const auth::token_refusals& refusals);
 
+void append_frame_metrics(std::string& out, const frame_counts& counts);
+
 void append_push_metrics(std::string& out, const push_stats& stats);
 
 void append_webhook_metrics(std::string& out, const webhook_counts& counts,

@@ -18,6 +18,7 @@
 #include "actors/link/link_keeper.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/outbox/outbox_worker.hpp"
+#include "actors/pubsub/broker.hpp"
 #include "actors/push/pusher.hpp"
 #include "actors/push/webhooks.hpp"
 #include "actors/reading/reader.hpp"
@@ -69,6 +70,12 @@ caf::actor_system_config& configure(caf::actor_system_config& cfg,
   cfg.set("caf.scheduler.policy", "sharing");
   cfg.set("caf.scheduler.max-threads", settings.worker_threads);
   cfg.set("caf.scheduler.max-throughput", limits::actor_messages_per_turn);
+  // Not connections: a clock and three counters would add to each delivery.
+  cfg.set("caf.metrics-filters.actors.includes",
+          std::vector<std::string>{
+            "router", "shard", "conversation", "presence", "sequencer",
+            "replica", "log_writer", "applier", "reader", "relay", "broker",
+            "link", "accounts", "outbox_worker", "pusher"});
   if (settings.cluster.listen)
     problem = configure_remoting(cfg, remoting);
   return cfg;
@@ -408,11 +415,13 @@ void node::start_cluster() {
     = keep(spawn_rebalancer(*system_, services_, identity_.map, random_seed()));
   controller_deps deps;
   if (settings_.cluster.listen) {
+    const boot_id boot{random_number()};
+    services_->broker = keep(spawn_broker(*system_, services_, boot));
     keeper_ = keep(spawn_link_keeper(
       *system_,
       link_keeper_deps{.self = services_->node,
                        .cluster = identity_.cluster,
-                       .boot = boot_id{random_number()},
+                       .boot = boot,
                        .services = services_,
                        .new_dialer = [this] { return spawn_dialer(*system_); },
                        .on_report = link_log{},
@@ -556,6 +565,7 @@ std::string node::metrics_text() {
      {"caucus_work_units_total", "Units of work that clients have paid for.",
       services_->units_paid}});
   append_token_metrics(out, *refusals_);
+  append_frame_metrics(out, services_->frames);
   append_push_metrics(out, *push_stats_);
   append_webhook_metrics(out, services_->hooks, services_->now());
   append_job_metrics(out, services_->jobs);

@@ -35,7 +35,8 @@ void client_commands::fail(command_ref ref, frame::failure why) {
     why.text = describe(why.code);
   if (why.code == errc::overloaded)
     why.code = errc::unavailable;
-  if (why.code == errc::unavailable && why.retry_after_ms == 0) {
+  if ((why.code == errc::unavailable || why.code == errc::rate_limited)
+      && why.retry_after_ms == 0) {
     std::uniform_int_distribution wait{in_ms(limits::unavailable_wait_min),
                                        in_ms(limits::unavailable_wait_max)};
     why.retry_after_ms = static_cast<std::uint32_t>(wait(client_.rng));

@@ -65,6 +65,33 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
                   .quiet = hello.quiet,
                   .since = hello.since,
                   .status = hello.status});
+  if (client_.node().broker && client_.out && client_.out->wants_events())
+    return subscribe_first();
+  check_first_token();
+}
+
+/// Before the token is checked, so that no later revocation passes this node
+/// by. And before the reply, so that frames begin where the client's `sync`
+/// ends.
+void client_session::subscribe_first() {
+  const auto go_on = [this] {
+    client_.self->send(connection_actor{client_.self}, caf::tick_atom_v);
+  };
+  client_.self
+    ->request(client_.services->relay, caf::infinite,
+              expect_session{hello_->user}, connection_actor{client_.self})
+    .then(
+      [this, go_on] {
+        check_first_token();
+        go_on();
+      },
+      [this, go_on](const caf::error&) {
+        on_hello_check_failed(errc::shutting_down);
+        go_on();
+      });
+}
+
+void client_session::check_first_token() {
   if (client_.has_key) // this node knows all keys
     return begin_session();
   check_hello(caf::make_message(check_token{hello_->user, token_}));

@@ -45,6 +45,8 @@ public:
 private:
   struct pending_hello;
 
+  void subscribe_first();
+  void check_first_token();
   void check_hello(caf::message question);
   void learn_user_row(const frame::reply& reply);
   bool admit_user();

@@ -430,9 +430,19 @@ private:
     if (users.size() > limits::watches_max)
       return commands_.fail(
         ref, {errc::too_large, "more users than a session may watch"});
-    watch_users(std::move(users));
-    calls_.call_user(ref, client_.user,
-                     std::move(request)); // answers their presence
+    // Their presence is read when no later change can pass this node by.
+    client_.self
+      ->request(client_.services->relay, caf::infinite,
+                set_watched(std::move(users)), connection_actor{client_.self})
+      .then(
+        [this, ref, request] {
+          calls_.call_user(ref, client_.user, request);
+          advance();
+        },
+        [this, ref](const caf::error& why) {
+          commands_.pass_error(ref, why);
+          advance();
+        });
   }
 
   void on(command_ref ref, const person&, frame::presence_unwatch& request) {
@@ -443,20 +453,19 @@ private:
       if (watched_ && !request.users.empty())
         std::ranges::set_difference(*watched_, sorted_unique(request.users),
                                     std::back_inserter(rest));
-      watch_users(std::move(rest));
+      client_.self->send(client_.services->relay, set_watched(std::move(rest)),
+                         connection_actor{client_.self});
     }
     commands_.answer(ref, frame::done{});
   }
 
-  /// Replaces the watched users. The relay of this thread sees all presence
-  /// events anyway, so no shard needs to know who watches.
-  void watch_users(std::vector<user_id> users) {
+  /// Replaces the watched users. Returns the message for the relay.
+  watch_list set_watched(std::vector<user_id> users) {
     watched_
       = users.empty()
           ? nullptr
           : std::make_shared<const std::vector<user_id>>(std::move(users));
-    client_.self->send(client_.services->relay, watch_list{watched_},
-                       connection_actor{client_.self});
+    return {watched_};
   }
 
   /// Asks the relay first. If the user is removed from the group while the

@@ -6,6 +6,7 @@
 #include "actors/conversation/conversation_cache.hpp"
 #include "actors/conversation/entries.hpp"
 #include "actors/conversation/id_pool.hpp"
+#include "actors/conversation/pacer.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
@@ -71,6 +72,9 @@ public:
   conversation_actor::behavior_type make_behavior() {
     return {
       [this](const conv_call& call) { return on_call(call); },
+      [this](const slow_down& report) {
+        pacer_.on_report(report, mono_now(self_));
+      },
       [this](caf::tick_atom) { retire_if_quiet(); },
       [this](caf::timeout_atom) { on_deadline(); },
     };
@@ -85,6 +89,7 @@ private:
   struct draft {
     caucus::command command{};
     reply_promise promise{};
+    user_id caller{};
   };
 
   caf::result<frame::reply> on_call(const conv_call& call) {
@@ -246,7 +251,7 @@ private:
   [[nodiscard]] net::outgoing ephemeral(std::string_view kind,
                                         const user_id& user) const {
     const auto topic = net::topic_of(kind, conv_.value(), user.value());
-    return {{}, net::traffic::ephemeral, {}, {}, topic};
+    return {{}, net::traffic::ephemeral, conv_, {}, topic};
   }
 
   void send_event(const audience& receivers, const frame::event& event,
@@ -455,7 +460,8 @@ private:
   void on(const conv_call& call, const frame::typing_set& request,
           reply_promise promise) {
     finish(promise, frame::done{});
-    if (cached_->is_small() && !call.hidden)
+    if (cached_->is_small() && !call.hidden
+        && pacer_.wait_ms(mono_now(self_)) == 0)
       send_event({cached_->everyone()},
                  frame::typing_event{conv_, call.user, request.on},
                  ephemeral("typing", call.user), call.user);
@@ -481,6 +487,9 @@ private:
 
   void add_entry(caucus::command command, const user_id& caller,
                  reply_promise promise) {
+    if (!admit_entry(caller))
+      return refuse(promise, errc::rate_limited,
+                    "this conversation gets more than can be delivered");
     start_deadline(promise);
     find_users newcomers;
     if (const auto* people = std::get_if<add_people>(&command)) {
@@ -489,18 +498,43 @@ private:
         return cached_->member(user) != nullptr;
       });
     }
-    auto made = std::make_shared<draft>(std::move(command), promise);
+    auto made = std::make_shared<draft>(std::move(command), promise, caller);
     check_users(std::move(newcomers), caller, promise, [this, made] {
       drafts_.push_back(made);
       propose_drafts();
     });
   }
 
+  /// Whoever sends one entry at a time is refused last.
+  [[nodiscard]] bool admit_entry(const user_id& caller) const {
+    const auto wait = pacer_.wait_ms(mono_now(self_), drafts_.size());
+    if (wait == 0)
+      return true;
+    const auto is_own = [&](const auto& one) { return one->caller == caller; };
+    const bool is_refused = wait > in_ms(limits::pacing_wait_max)
+                            || (wait > in_ms(limits::pacing_wait_busy_max)
+                                && std::ranges::any_of(drafts_, is_own));
+    auto& counts = services_->frames;
+    ++(is_refused ? counts.sends_refused : counts.sends_delayed);
+    return !is_refused;
+  }
+
+  void propose_later(std::chrono::milliseconds wait) {
+    if (!std::exchange(is_paused_, true))
+      self_->run_delayed(std::max(wait, limits::pacing_step), [this] {
+        is_paused_ = false;
+        propose_drafts();
+      });
+  }
+
   /// Gives out ids and sends proposals in the order of the calls. No call
   /// overtakes one that waits for a lease.
   void propose_drafts() {
     while (!drafts_.empty()) {
-      const auto id = ids_.take(mono_now(self_), cached_->floor());
+      const auto now = mono_now(self_);
+      if (const auto wait = pacer_.wait_ms(now); wait > 0)
+        return propose_later(std::chrono::milliseconds{wait});
+      const auto id = ids_.take(now, cached_->floor());
       if (!id) {
         lease_more_ids();
         return;
@@ -511,6 +545,7 @@ private:
         continue; // each message needs an id
       const auto next = std::move(drafts_.front());
       drafts_.pop_front();
+      pacer_.count_entry(now);
       propose(next, *id);
     }
   }
@@ -733,6 +768,8 @@ private:
   /// Entries without an id, in the order of the calls.
   std::deque<std::shared_ptr<draft>> drafts_;
   bool leasing_ = false;
+  pacer pacer_;
+  bool is_paused_ = false; // a timer goes on with `drafts_`
   /// Calls that wait for a commit.
   call_deadlines<reply_promise> deadlines_;
   bool timer_armed_ = false;

@@ -13,6 +13,8 @@ namespace caucus {
 using conversation_actor = caf::typed_actor<
   // Answers the command's reply. A command that writes is committed first.
   caf::result<frame::reply>(conv_call),
+  // From a relay: new entries wait, or get errc::rate_limited.
+  caf::result<void>(slow_down),
   // INTERNAL: from the shard, once per second while idle: ends if it may.
   caf::result<void>(caf::tick_atom),
   // INTERNAL: the oldest call has waited limits::command_timeout.

@@ -37,6 +37,12 @@ public:
     return true;
   }
 
+  /// The groups that the session watches, or has asked to.
+  [[nodiscard]] std::vector<conv_id> groups_of(watcher who) const {
+    const auto i = of_watcher_.find(who);
+    return i == of_watcher_.end() ? std::vector<conv_id>{} : i->second;
+  }
+
   /// Allows the watch: it begins now, unless it was dropped since `ask`.
   void grant(watcher who, const conv_id& conv) {
     if (const auto i = groups_.find(conv); i != groups_.end())

@@ -15,14 +15,18 @@ namespace caucus {
 using relay_actor = caf::typed_actor<
   // A new connection, before its `hello`, so that go_away reaches it too.
   caf::result<void>(caf::open_atom, connection_actor),
+  // Subscribes to the user's channel, until the connection ends.
+  caf::result<void>(expect_session, connection_actor),
   // The connection's user is known: from now on it gets the user's frames.
   // Tells the user's shard about the session.
   caf::result<void>(session_up, connection_actor),
-  // A frame for every session of some users.
+  // A frame for every session of some users. If the thread is behind, it waits
+  // for its conversation's turn.
   caf::result<void>(fan_out),
   // Passed to the session that it names, if that is on this thread.
   caf::result<void>(session_greeting),
-  // Replaces the list of users whose presence the connection watches.
+  // Replaces the list of users whose presence the connection watches. This and
+  // the next are answered when the changes reach this node.
   caf::result<void>(watch_list, connection_actor),
   // Starts or stops watching a group. errc::too_large beyond the limit.
   caf::result<void>(watch_group, connection_actor),
@@ -34,6 +38,8 @@ using relay_actor = caf::typed_actor<
   caf::result<void>(resync_clients),
   // INTERNAL: a connection asks to be woken after some time.
   caf::result<void>(wake_me, connection_actor),
+  // INTERNAL: the connections have taken the frames of the last turn.
+  caf::result<void>(caf::flush_atom),
   // INTERNAL: a wake-up, or a batch of presence changes, is due.
   caf::result<void>(caf::tick_atom),
   // Passed to the thread's connections. If `clients` is 0, later ones get it

@@ -1,18 +1,21 @@
 // Passes frames to the sessions of one I/O thread.
 #include "actors/fanout/relay.hpp"
 
+#include "actors/fanout/fan_out_queue.hpp"
 #include "actors/fanout/group_watches.hpp"
 #include "actors/fanout/local_members.hpp"
 #include "actors/fanout/recent_revocations.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/mailbox.hpp"
+#include "cluster/pubsub/channel.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
 
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <iterator>
 #include <map>
 #include <unordered_map>
 #include <unordered_set>
@@ -30,8 +33,8 @@ class relay_state {
 public:
   static inline const char* name = "relay";
 
-  relay_state(relay_actor::pointer self, services_ptr services)
-    : self_(self), services_(std::move(services)) {}
+  relay_state(relay_actor::pointer self, services_ptr services, io_unit* unit)
+    : self_(self), services_(std::move(services)), unit_(*unit) {}
 
   relay_actor::behavior_type make_behavior() {
     self_->set_down_handler([this](caf::down_msg& down) { on_down(down); });
@@ -39,13 +42,16 @@ public:
       [this](caf::exit_msg& message) { on_exit(message); });
     return {
       [this](caf::open_atom, const connection_actor& conn) { on_open(conn); },
+      [this](const expect_session& request, const connection_actor& conn) {
+        return on_expect(request, conn);
+      },
       [this](const session_up& session, const connection_actor& conn) {
         on_session(session, conn);
       },
       [this](const fan_out& broadcast) { on_fan_out(broadcast); },
       [this](const session_greeting& greeting) { on_greeting(greeting); },
       [this](const watch_list& watched, const connection_actor& conn) {
-        on_watch(watched, conn);
+        return on_watch(watched, conn);
       },
       [this](const watch_group& request, const connection_actor& conn) {
         return on_watch_group(request, conn);
@@ -58,6 +64,7 @@ public:
       [this](const wake_me& request, const connection_actor& conn) {
         on_wake_me(request, conn);
       },
+      [this](caf::flush_atom) { take_turn(); },
       [this](caf::tick_atom) { on_tick(); },
       [this](const go_away& request) { on_go_away(request); },
       [this](caf::join_atom) { return on_join(); },
@@ -73,6 +80,8 @@ private:
     session_id session;
     bool told_to_go = false;
     bool quiet = false;
+    std::vector<cluster::channel> channels{}; // sorted; it subscribes to them
+    user_id expected{};                       // see `expect_session`
   };
 
   void on_open(const connection_actor& conn) {
@@ -112,35 +121,78 @@ private:
     return by.term < newest;
   }
 
+  // -- frames -----------------------------------------------------------------
+  // While the thread keeps up, a frame is delivered at once.
+
   void on_fan_out(const fan_out& broadcast) {
     if (is_outdated(broadcast.by))
       return;
-    // All receivers share one message object: nothing is copied for each.
-    const auto msg = caf::make_message(broadcast.content);
-    if (broadcast.is_for_large_group()) {
-      // Not `sessions_of`: most members are absent, and null skips them faster.
-      const auto find = [this](const user_id& user) {
-        const auto found = by_user_.find(user);
-        return found == by_user_.end() ? nullptr : &found->second;
-      };
-      for (const auto& conn : members_.of(broadcast.users, find))
-        post_shared(self_, conn, msg);
-    } else {
-      for (const auto& user : *broadcast.users)
-        if (user != broadcast.except)
-          for (const auto& conn : sessions_of(user))
-            post_shared(self_, conn, msg);
-    }
-    if (broadcast.leaves)
-      end_watches(broadcast);
-    if (!broadcast.about.row.user.value().empty())
-      tell_watchers(broadcast, msg);
     // A relaxed load, because it runs for each frame. It is enough: the frame
     // came after its event, and readers set the flag before they read the feed.
     if (const auto awaited
         = services_->feed_awaited.load(std::memory_order_relaxed);
         awaited != 0)
       tell_feed(broadcast, awaited);
+    if (broadcast.users->empty() && !broadcast.is_about_presence())
+      return;
+    if (budget_.is_spent()) {
+      if (!queue_.push(broadcast, mono_now(self_)))
+        on_resync();
+      return;
+    }
+    deliver(broadcast, 0);
+    if (budget_.is_spent())
+      end_turn();
+  }
+
+  void end_turn() {
+    unit_.after_ready_actors(
+      [self = relay_actor{self_}] { caf::anon_send(self, caf::flush_atom_v); });
+  }
+
+  void take_turn() {
+    const auto now = mono_now(self_);
+    budget_.begin_turn(now);
+    while (!queue_.empty() && !budget_.is_spent())
+      queue_.serve_next([this, now](const auto& next) {
+        return deliver(next.frame, now - next.since);
+      });
+    for (auto& report : queue_.take_reports(now))
+      self_->send(services_->router, std::move(report));
+    if (budget_.is_spent()) {
+      budget_.measure();
+      end_turn();
+    }
+  }
+
+  /// Returns the frame's cost: the sessions that it has reached, plus one.
+  std::size_t deliver(const fan_out& broadcast, mono_ms waited) {
+    services_->frames.delay_ms.add(static_cast<std::uint64_t>(waited));
+    // All receivers share one message object: nothing is copied for each.
+    const auto msg = caf::make_message(broadcast.content);
+    std::size_t cost = 1;
+    const auto post_to = [&](const std::vector<connection_actor>& sessions) {
+      for (const auto& conn : sessions)
+        post_shared(self_, conn, msg);
+      cost += sessions.size();
+    };
+    if (broadcast.is_for_large_group()) {
+      // Not `sessions_of`: most members are absent, and null skips them faster.
+      post_to(members_.of(broadcast.users, [this](const user_id& user) {
+        const auto found = by_user_.find(user);
+        return found == by_user_.end() ? nullptr : &found->second;
+      }));
+    } else {
+      for (const auto& user : *broadcast.users)
+        if (user != broadcast.except)
+          post_to(sessions_of(user));
+    }
+    if (broadcast.leaves)
+      end_watches(broadcast);
+    if (broadcast.is_about_presence())
+      cost += tell_watchers(broadcast, msg);
+    budget_.spend(cost);
+    return cost;
   }
 
   /// Wakes the readers of the event feed once for a stored event. Passes on
@@ -153,11 +205,10 @@ private:
         self_->send(services_->router, broadcast.content);
       return;
     }
-    const bool shown = broadcast.users->size() > 1
-                       || !broadcast.about.row.user.value().empty();
     const bool first = !services_->relays.empty()
                        && services_->relays.front() == relay_actor{self_};
-    if ((awaited & node_services::live_event) != 0 && shown && first)
+    if ((awaited & node_services::live_event) != 0 && first
+        && broadcast.is_live_event())
       self_->send(services_->router, broadcast.content);
   }
 
@@ -212,9 +263,10 @@ private:
                 {},
                 {}}});
     const auto check = caf::make_message(announce_sessions{});
-    for (const auto& [id, client] : clients_) {
+    for (auto& [id, client] : clients_) {
       if (client.user.value().empty())
         continue;
+      update_channels(client);
       post_shared(self_, client.handle, msg);
       post_shared(self_, client.handle, check);
     }
@@ -281,6 +333,8 @@ private:
                               + caf::to_string(down.reason));
     unwatch(i->second.handle);
     group_watches_.drop_all(down.source.id());
+    i->second.expected = {};
+    update_channels(i->second);
     forget(i->second);
     clients_.erase(i);
     if (!clients_.empty())
@@ -310,34 +364,82 @@ private:
                   session_down{gone.user, gone.session, services_->node});
   }
 
-  // -- watching the presence of others ----------------------------------------
-  // All presence events pass here, so no shard has to know who watches.
+  // -- subscriptions ----------------------------------------------------------
+  // Other nodes send only the frames that this node subscribes to.
 
-  void tell_watchers(const fan_out& broadcast, const caf::message& msg) {
+  /// Makes the client's subscriptions equal to what it needs now. If the
+  /// current message is a request, it is answered when they have begun.
+  caf::result<void> update_channels(client& own) {
+    if (!services_->broker)
+      return {};
+    const auto before = std::exchange(own.channels, needed_channels(own));
+    subscribe_channels added;
+    unsubscribe_channels removed;
+    std::ranges::set_difference(own.channels, before,
+                                std::back_inserter(added.names));
+    std::ranges::set_difference(before, own.channels,
+                                std::back_inserter(removed.names));
+    if (!removed.names.empty())
+      self_->send(services_->broker, std::move(removed));
+    if (added.names.empty())
+      return {};
+    return self_->delegate(services_->broker, std::move(added));
+  }
+
+  [[nodiscard]] std::vector<cluster::channel>
+  needed_channels(const client& own) const {
+    std::vector<cluster::channel> names;
+    if (!own.expected.value().empty())
+      names.push_back(own.expected.value());
+    if (const auto i = watching_.find(own.handle.id()); i != watching_.end())
+      for (const auto& user : *i->second)
+        names.push_back(cluster::presence_channel(user));
+    for (const auto& group : group_watches_.groups_of(own.handle.id()))
+      names.push_back(group.value());
+    std::ranges::sort(names);
+    return names;
+  }
+
+  caf::result<void> on_expect(const expect_session& request,
+                              const connection_actor& conn) {
+    const auto i = clients_.find(conn.id());
+    if (i == clients_.end())
+      return {}; // the connection has ended
+    i->second.expected = request.user;
+    return update_channels(i->second);
+  }
+
+  // -- watching the presence of others ----------------------------------------
+
+  /// Returns how many sessions watch the user.
+  std::size_t tell_watchers(const fan_out& broadcast, const caf::message& msg) {
     const auto& about = broadcast.about.row.user;
     group_watches_.changed(broadcast.about.row, broadcast.about.groups,
                            mono_now(self_));
     arm_tick();
     const auto i = watchers_.find(about);
     if (i == watchers_.end())
-      return;
+      return 0;
     for (const auto& conn : i->second) {
       const auto& user = clients_.at(conn.id()).user;
       // Users see their own status in another frame. Nobody gets a frame twice.
       if (user != about && !std::ranges::binary_search(*broadcast.users, user))
         post_shared(self_, conn, msg);
     }
+    return i->second.size();
   }
 
-  void on_watch(const watch_list& watched, const connection_actor& conn) {
+  caf::result<void> on_watch(const watch_list& watched,
+                             const connection_actor& conn) {
     if (!clients_.contains(conn.id()))
-      return; // the connection has ended
+      return {}; // the connection has ended
     unwatch(conn);
-    if (!watched.users)
-      return;
-    for (const auto& user : *watched.users)
-      watchers_[user].push_back(conn);
-    watching_.emplace(conn.id(), watched.users);
+    if (watched.users) {
+      for (const auto& user : *watched.users)
+        watchers_[user].push_back(conn);
+      watching_.emplace(conn.id(), watched.users);
+    }
+    return update_channels(clients_.at(conn.id()));
   }
 
   void unwatch(const connection_actor& conn) {
@@ -373,13 +475,15 @@ private:
         else
           group_watches_.drop(id, request.conv);
     }
-    return {};
+    return update_channels(clients_.at(id));
   }
 
   void end_watches(const fan_out& broadcast) {
     for (const auto& user : *broadcast.users)
-      for (const auto& conn : sessions_of(user))
+      for (const auto& conn : sessions_of(user)) {
         group_watches_.drop(conn.id(), broadcast.content.outgoing.conv);
+        update_channels(clients_.at(conn.id()));
+      }
   }
 
   /// Sent like a message that has no seq: if a slow reader misses some, its
@@ -398,6 +502,9 @@ private:
 
   relay_actor::pointer self_;
   services_ptr services_;
+  io_unit& unit_;
+  fan_out_queue queue_; // empty unless the budget is spent
+  turn_budget budget_;
   std::unordered_map<caf::actor_id, client> clients_;
   std::unordered_map<user_id, std::vector<connection_actor>> by_user_;
   local_members<connection_actor> members_;
@@ -421,7 +528,7 @@ private:
 
 relay_actor spawn_relay(io_unit& unit, services_ptr services) {
   using impl = pinned<relay_actor::stateful_impl<relay_state>>;
-  return spawn_pinned<impl>(unit.system(), unit, std::move(services));
+  return spawn_pinned<impl>(unit.system(), unit, std::move(services), &unit);
 }
 
 } // namespace caucus

@@ -5,7 +5,9 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
+#include "cluster/pubsub/channel.hpp"
 #include "model/limits/feed.hpp"
+#include "model/limits/pubsub.hpp"
 
 #include <map>
 
@@ -72,14 +74,46 @@ bool feed_readers::has_room_for(const user_id& user) {
 
 void feed_readers::add_waiting_reader(const feed_job_ptr& job) {
   waiting_.push_back(job);
-  if (job->wants_live())
+  subscribe(cluster::stored_events_channel);
+  if (job->wants_live()) {
     services_.feed_awaited |= node_services::live_event;
+    subscribe(cluster::live_events_channel);
+  }
   self_->run_delayed(std::chrono::seconds{job->query.request.wait_s},
                      [this, weak = std::weak_ptr{job}] {
                        const auto late = weak.lock();
                        if (late && late->open == 0)
                          answer_reader(late);
                      });
+}
+
+/// Events until the subscription has begun wake nobody, so readers look again.
+void feed_readers::subscribe(std::string_view channel) {
+  if (!services_.broker || !channels_.insert_or_assign(channel, true).second)
+    return;
+  self_
+    ->request(services_.broker, caf::infinite,
+              subscribe_channels{{std::string{channel}}})
+    .then([this] { note_event(); },
+          [](const caf::error&) {
+            // The broker fails only when the node stops.
+          });
+  unsubscribe_when_unused(channel);
+}
+
+/// Not at once, because a reader comes back for its next page.
+void feed_readers::unsubscribe_when_unused(std::string_view channel) {
+  const auto needs = [channel](const feed_job_ptr& job) {
+    return channel == cluster::stored_events_channel || job->wants_live();
+  };
+  const bool is_needed = std::ranges::any_of(waiting_, needs);
+  if (std::exchange(channels_.at(channel), is_needed) || is_needed) {
+    self_->run_delayed(limits::feed_linger,
+                       [this, channel] { unsubscribe_when_unused(channel); });
+    return;
+  }
+  channels_.erase(channel);
+  self_->send(services_.broker, unsubscribe_channels{{std::string{channel}}});
 }
 
 /// Asks a reader actor on each node that leads shards.

@@ -4,11 +4,14 @@
 #include "actors/services/leader_table.hpp"
 #include "actors/services/services.hpp"
 
+#include <map>
+#include <string_view>
+
 namespace caucus {
 
 /// The part of the router that answers `event.list`. A waiting reader costs
-/// nothing until something happens in the cluster. All frames for clients pass
-/// this node's relays, which tell the router.
+/// nothing until something happens in the cluster. While readers wait, this
+/// node subscribes to the feed's channels, and its relays tell the router.
 class feed_readers {
 public:
   /// The arguments must outlive this object.
@@ -30,6 +33,8 @@ private:
 
   bool has_room_for(const user_id& user);
   void add_waiting_reader(const feed_job_ptr& job);
+  void subscribe(std::string_view channel);
+  void unsubscribe_when_unused(std::string_view channel);
   void read_feeds(const feed_job_ptr& job);
   void finish_feeds(const feed_job_ptr& job);
   void answer_reader(feed_job_ptr job);
@@ -40,6 +45,8 @@ private:
   const leader_table& leaders_;
   std::vector<feed_job_ptr> waiting_; // those that may wait for events
   std::uint64_t events_ = 0;          // events noted while readers waited
+  /// The channels subscribed to, and whether a reader has come for them lately.
+  std::map<std::string_view, bool> channels_;
   mono_ms next_wake_ = 0;
   bool wake_planned_ = false;
   bool retry_planned_ = false;

@@ -18,7 +18,7 @@ using link_actor = caf::typed_actor<
   // To the peer's shard.
   caf::result<frame::reply>(conv_call), caf::result<frame::reply>(user_call),
   caf::result<void>(session_up), caf::result<void>(session_down),
-  caf::result<void>(sessions_told),
+  caf::result<void>(sessions_told), caf::result<void>(slow_down),
   caf::result<std::vector<frame::presence_row>>(presence_query),
   // To the peer's replica of the shard.
   caf::result<apply_result>(propose), caf::result<void>(raft_mail),
@@ -43,6 +43,8 @@ using link_actor = caf::typed_actor<
   // To the peer's relays.
   caf::result<void>(fan_out), caf::result<void>(session_greeting),
   caf::result<void>(resync_clients), caf::result<void>(revoke_sessions),
+  // To the peer's broker.
+  caf::result<void>(cluster::pubsub_mail),
   // To the peer's router.
   caf::result<void>(leader_change), caf::result<void>(leader_report),
   // To the peer's webhooks actor.

@@ -1,7 +1,6 @@
 // The link, which carries messages to another node.
 #include "actors/link/link.hpp"
 
-#include "actors/link/link_heads.hpp"
 #include "actors/link/link_items.hpp"
 #include "actors/link/link_session.hpp"
 #include "actors/link/link_target.hpp"
@@ -11,6 +10,7 @@
 #include "actors/runtime/backoff.hpp"
 #include "actors/runtime/fresh_seed.hpp"
 #include "actors/runtime/mailbox.hpp"
+#include "actors/services/dropped_frames.hpp"
 #include "cluster/version_rules.hpp"
 
 #include <caf/all.hpp>
@@ -331,6 +331,9 @@ private:
     const auto to = target_of(*deps_.services, message);
     if (to.one)
       post_shared(self_, to.one, message);
+    if (message.match_elements<fan_out>()
+        || message.match_elements<revoke_sessions>())
+      ++deps_.services->frames.from_links;
     if (to.relays)
       for (const auto& relay : deps_.services->relays)
         post_shared(self_, relay, message);
@@ -478,7 +481,7 @@ private:
       self_->monitor(remote_);
     }
     deps_.services->links.put(peer_.node, self_as<link_actor>());
-    tell_router(true);
+    announce_change(true);
     report({});
   }
 
@@ -506,7 +509,7 @@ private:
       refuse(each, errc::timeout);
     for (const auto& each : left.unsent)
       refuse(each, errc::unavailable);
-    tell_router(false);
+    announce_change(false);
     report(why);
     if (is_dialer() && !ended_)
       dial_later();
@@ -539,9 +542,14 @@ private:
                               removed, via_});
   }
 
-  void tell_router(bool is_up) {
+  /// The broker hears of it first: the router makes the peer's clients sync,
+  /// and no frame after that may be routed by what was known before.
+  void announce_change(bool is_up) {
+    const link_changed change{peer_.node, peer_boot_, is_up};
+    if (const auto& broker = deps_.services->broker)
+      self_->send(broker, change);
     if (const auto& router = deps_.services->router)
-      self_->send(router, link_changed{peer_.node, peer_boot_, is_up});
+      self_->send(router, change);
   }
 
   // -- through a third node ---------------------------------------------------
@@ -678,7 +686,7 @@ private:
   std::uint64_t tag_ = 0;
   link_requests<requester> requests_;
   link_items_writer writer_;
-  link_heads heads_;
+  dropped_frames heads_;
   bool must_resync_ = false; // heads cannot replace all dropped frames
   list_slots_out lists_sent_;
   list_slots_in lists_got_;

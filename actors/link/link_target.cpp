@@ -53,6 +53,8 @@ link_target target_of(const node_services& services,
   switch (message.type_at(0)) {
     case caf::type_id_v<conv_call>:
       return shard(shard_of(as<conv_call>(message).conv));
+    case caf::type_id_v<slow_down>:
+      return shard(shard_of(as<slow_down>(message).conv));
     case caf::type_id_v<user_call>:
       return shard(shard_of(as<user_call>(message).user));
     case caf::type_id_v<session_up>:
@@ -94,6 +96,7 @@ link_target target_of(const node_services& services,
     case caf::type_id_v<resync_clients>: return {nullptr, true};
     case caf::type_id_v<link_forward>:
       return to_link(services, as<link_forward>(message));
+    case caf::type_id_v<cluster::pubsub_mail>: return to(services.broker);
     case caf::type_id_v<webhook_call>: return to(services.webhooks);
     case caf::type_id_v<node_fitness>: return to(services.rebalancer);
     case caf::type_id_v<leader_change>:

@@ -159,12 +159,45 @@ struct fan_out {
   /// `users` have left the frame's conversation, so they stop watching it.
   bool leaves = false;
 
+  [[nodiscard]] bool is_about_presence() const noexcept {
+    return !about.row.user.value().empty();
+  }
+
+  /// A mark, typing or presence event that not only its own user may see.
+  /// Readers of the event feed may ask for these.
+  [[nodiscard]] bool is_live_event() const noexcept {
+    return content.outgoing.kind == net::traffic::ephemeral
+           && (users->size() > 1 || is_about_presence());
+  }
+
   /// Whether `users` are the members of a large group. Then the list is sorted,
   /// and the next frame has the same one, so relays cache its sessions.
   [[nodiscard]] bool is_for_large_group() const noexcept {
     return users && users->size() > limits::small_group_members_max
            && !content.outgoing.conv.value().empty() && except.value().empty();
   }
+};
+
+/// From a relay to a conversation whose frames come faster than it serves them.
+struct slow_down {
+  conv_id conv;
+  std::uint64_t interval_us = 0; // between two of them that were served
+  std::uint32_t frames = 0;      // that wait
+};
+
+/// Other nodes shall send this node the frames of these channels, or no longer
+/// (cluster/pubsub/channel.hpp).
+struct subscribe_channels {
+  std::vector<std::string> names;
+};
+struct unsubscribe_channels {
+  std::vector<std::string> names;
+};
+
+/// A connection is about to check this user's token. From the answer on, the
+/// user's frames and revocations reach this node.
+struct expect_session {
+  user_id user;
 };
 
 /// For one new session: the presence of the people whom its user knows. Goes to

@@ -7,6 +7,7 @@
 #include "cluster/disk_judge.hpp"
 #include "cluster/membership_step.hpp"
 #include "cluster/operator_rules.hpp"
+#include "cluster/pubsub/pubsub_mail.hpp"
 #include "model/cluster.hpp"
 #include "replication/raft_peer.hpp"
 #include "storage/rocks/purge_store.hpp"

@@ -146,18 +146,8 @@ private:
     self_->delayed_send(self_, limits::feed_trim_retry, caf::tick_atom_v);
   }
 
-  /// Readers of the event feed wake up on frames for clients. For an event
-  /// without a frame, this sends an empty one to nobody. The frame names a
-  /// conversation, so that a slow link may drop it.
-  void wake_feed_readers() {
-    const net::outgoing frame{std::make_shared<const std::string>(),
-                              net::traffic::message,
-                              conv_id{"feed"},
-                              {}};
-    send_to_users(
-      self_, *services_,
-      fan_out{std::make_shared<const std::vector<user_id>>(), {frame}, {}});
-  }
+  /// Readers of the event feed wake up on frames. Some events have none.
+  void wake_feed_readers() { send_to_users(self_, *services_, feed_wake_up()); }
 
   [[nodiscard]] led_shard* find(shard_epoch at) {
     const auto it = led_.find(at.shard);

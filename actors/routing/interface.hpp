@@ -20,6 +20,8 @@ using router_actor = caf::typed_actor<
   // To the user's shard. Answers the command's reply.
   caf::result<frame::reply>(user_call), caf::result<void>(session_up),
   caf::result<void>(session_down),
+  // To the conversation's shard.
+  caf::result<void>(slow_down),
   // To the shard's leader. Answers the command's result after it was applied.
   // errc::unavailable: nothing was done; errc::timeout: unknown outcome.
   caf::result<apply_result>(propose),

@@ -49,8 +49,15 @@ public:
         const auto shard = shard_of(call.user);
         return forward_to_leader<frame::reply>(call, shard, shard_here(shard));
       },
-      [this](const session_up& session) { forward_session(session); },
-      [this](const session_down& session) { forward_session(session); },
+      [this](const session_up& session) {
+        post_to_shard(shard_of(session.user), session);
+      },
+      [this](const session_down& session) {
+        post_to_shard(shard_of(session.user), session);
+      },
+      [this](const slow_down& report) {
+        post_to_shard(shard_of(report.conv), report);
+      },
       [this](const propose& proposal) {
         const auto shard = proposal.shard;
         return forward_to_leader<apply_result>(
@@ -106,10 +113,10 @@ private:
     return forward(self_, target, message);
   }
 
-  /// Dropped if the shard has no leader: the next one is told of all sessions.
+  /// Dropped if the shard has no leader: the next one is told of all sessions,
+  /// and relays repeat their reports.
   template <class Message>
-  void forward_session(const Message& message) {
-    const auto shard = shard_of(message.user);
+  void post_to_shard(shard_id shard, const Message& message) {
     if (const auto target = find_receiver<void, Message>(
           *services_, leaders_.server(shard), shard_here(shard)))
       forward(self_, target, message);
@@ -221,6 +228,8 @@ private:
     count_served();
     if (!changed)
       return;
+    if (services_->broker)
+      self_->send(services_->broker, change);
     request_sessions(change.shard, change.term);
     feed_.note_event(); // we may have missed the old leader's last frames
     if (before && *before != change.node)

@@ -40,7 +40,28 @@ public:
       system().scheduler().enqueue(job);
   }
 
+  /// Calls `f` on the I/O thread, after the actors that are ready now. A
+  /// message that an actor sends to itself may come before them.
+  void after_ready_actors(std::function<void()> f) {
+    add(new function_job{std::move(f)}); // its first reference is the job's
+  }
+
 private:
+  class function_job final : public caf::ref_counted, public caf::resumable {
+  public:
+    explicit function_job(std::function<void()> f) : f_(std::move(f)) {}
+
+    resume_result resume(caf::execution_unit*, std::size_t) override {
+      f_();
+      return done;
+    }
+    void intrusive_ptr_add_ref_impl() override { ref(); }
+    void intrusive_ptr_release_impl() override { deref(); }
+
+  private:
+    std::function<void()> f_;
+  };
+
   void add(caf::resumable* job) {
     bool wake = false;
     {

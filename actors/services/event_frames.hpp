@@ -1,6 +1,7 @@
 // Encodes events for clients, and says how a slow reader gets them.
 #pragma once
 
+#include "actors/messages/client_messages.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "net/session/frame_sink.hpp"
 
@@ -26,6 +27,14 @@ presence_frame(const frame::presence_row& row) {
           {},
           {},
           net::topic_of("presence", {}, row.user.value())};
+}
+
+/// An empty frame for nobody, which only wakes readers of the event feed. It
+/// names a conversation, so that a slow link may drop it.
+[[nodiscard]] inline fan_out feed_wake_up() {
+  return {std::make_shared<const std::vector<user_id>>(),
+          {{std::make_shared<const std::string>(), net::traffic::message,
+            conv_id{"feed"}, message_seq{}}}};
 }
 
 } // namespace caucus

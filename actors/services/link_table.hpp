@@ -20,6 +20,12 @@ public:
     return i == links_.end() ? link_actor{} : i->second;
   }
 
+  /// Whether no peer can be reached now.
+  [[nodiscard]] bool empty() const {
+    std::shared_lock lock{mutex_};
+    return links_.empty();
+  }
+
   void put(node_id peer, link_actor link) {
     std::unique_lock lock{mutex_};
     links_[peer] = std::move(link);

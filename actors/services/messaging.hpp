@@ -69,24 +69,33 @@ void propose_command(Self* self, const node_services& services, shard_id shard,
 
 // -- to sessions --------------------------------------------------------------
 
-/// Sends a message to all relays of all nodes that can be reached. `Self` is
-/// the sending actor.
+/// Sends a `fan_out` or a `revoke_sessions` to the relays of this node, and of
+/// all nodes in reach that subscribe to it. `Self` is the sending actor.
 template <class Self>
-void send_to_relays(Self* self, const node_services& services,
-                    const caf::message& message) { // one allocation for all
-  const auto give
-    = [self, &message](const auto& whom) { post_shared(self, whom, message); };
+void publish(Self* self, const node_services& services,
+             const caf::message& message) { // one allocation for all
   for (const auto& relay : services.relays)
-    give(relay);
-  services.links.each([&give](node_id, const auto& link) { give(link); });
+    post_shared(self, relay, message);
+  if (services.broker && !services.links.empty())
+    send_shared(self, services.broker, message);
+}
+
+/// Tells all clients of all nodes in reach to sync.
+template <class Self>
+void resync_all_clients(Self* self, const node_services& services) {
+  for (const auto& relay : services.relays)
+    self->send(relay, resync_clients{});
+  services.links.each([self](node_id, const link_actor& link) {
+    self->send(link, resync_clients{});
+  });
 }
 
 /// Ends the sessions whose tokens this user's row no longer allows.
 template <class Self>
 void end_sessions(Self* self, const node_services& services,
                   const storage::credentials_row& row) {
-  send_to_relays(self, services,
-                 caf::make_message(revoke_sessions{row.user, row.tokens}));
+  publish(self, services,
+          caf::make_message(revoke_sessions{row.user, row.tokens}));
 }
 
 /// Sends one frame to every session of `users`, on all threads of all nodes
@@ -94,7 +103,7 @@ void end_sessions(Self* self, const node_services& services,
 template <class Self>
 void send_to_users(Self* self, const node_services& services,
                    const fan_out& broadcast) {
-  send_to_relays(self, services, caf::make_message(broadcast));
+  publish(self, services, caf::make_message(broadcast));
 }
 
 /// Sends to one session on `node`. Lost if the session or the node is gone.

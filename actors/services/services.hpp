@@ -6,6 +6,7 @@
 #include "actors/fanout/interface.hpp"
 #include "actors/jobs/interface.hpp"
 #include "actors/outbox/interface.hpp"
+#include "actors/pubsub/interface.hpp"
 #include "actors/push/interface.hpp"
 #include "actors/reading/interface.hpp"
 #include "actors/replica/interface.hpp"
@@ -15,6 +16,7 @@
 #include "actors/services/job_board.hpp"
 #include "actors/services/link_table.hpp"
 #include "actors/services/pending_adds.hpp"
+#include "actors/services/power_histogram.hpp"
 #include "actors/services/read_floor.hpp"
 #include "actors/shard/interface.hpp"
 #include "model/limits/feed.hpp"
@@ -93,9 +95,19 @@ struct webhook_counts {
   std::atomic<unix_ms> caught_up_ms{0};
 };
 
+/// What happens to frames for clients, and to their senders, on this node.
+struct frame_counts {
+  std::atomic<std::uint64_t> from_links{0}; // revocations too
+  power_histogram delay_ms;                 // in a relay's queue
+  /// Entries that had to wait for a relay, or were refused because of one.
+  std::atomic<std::uint64_t> sends_delayed{0};
+  std::atomic<std::uint64_t> sends_refused{0};
+};
+
 /// The node's long-lived actors, and the store of snapshots.
 struct node_actors {
   router_actor router;
+  broker_actor broker; // null: the node has no cluster port
   sequencer_actor sequencer;
   log_writer_actor log_writer;
   applier_actor applier;
@@ -145,8 +157,8 @@ struct node_services : node_actors {
   std::atomic<std::uint32_t> shards_ready{0};
 
   /// Flags that say what readers of the event feed wait for: a stored event, or
-  /// a live one such as typing. The router sets them. The relays see all
-  /// frames, and tell the router when such an event passes.
+  /// a live one such as typing. The router sets them. The relays tell the
+  /// router when such an event passes.
   static constexpr unsigned stored_event = 1;
   static constexpr unsigned live_event = 2;
   std::atomic<unsigned> feed_awaited{0};
@@ -154,6 +166,7 @@ struct node_services : node_actors {
   read_floor reads; // whether histories can be read from this node's own tables
   read_counts histories;
   std::atomic<std::uint64_t> units_paid{0}; // see `quota_cost`
+  frame_counts frames;
   webhook_counts hooks;
   job_board jobs;
 

@@ -31,6 +31,12 @@ public:
     return &child.handle;
   }
 
+  /// Finds the key's child, and counts no call. Null: there is none.
+  [[nodiscard]] const Handle* find(const Key& key) const {
+    const auto i = by_key_.find(key);
+    return i == by_key_.end() ? nullptr : &i->second->handle;
+  }
+
   /// Adds a child for a key that has none. Its count of calls starts at 0.
   void add(const Key& key, Handle handle, child_id id, mono_ms now) {
     children_.push_back({key, std::move(handle), id, 0, now});

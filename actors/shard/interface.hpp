@@ -15,6 +15,8 @@ using shard_actor = caf::typed_actor<
   // To the conversation, whose actor is started if needed. errc::unavailable
   // while this node does not lead the shard.
   caf::result<frame::reply>(conv_call),
+  // To the conversation, if it has an actor.
+  caf::result<void>(slow_down),
   // Answers the command's reply. A command that writes is committed first.
   caf::result<frame::reply>(user_call),
   // To the user's presence actor, which is started if needed.

@@ -54,8 +54,7 @@ private:
   void collect(const std::vector<log_entry>& entries, log_index last) {
     changed_.add(entries);
     if (changed_.too_many())
-      return send_to_relays(self_, *services_,
-                            caf::make_message(resync_clients{}));
+      return resync_all_clients(self_, *services_);
     if (entries.empty() || entries.back().index >= last) {
       convs_ = changed_.take();
       return tell_next();

@@ -37,6 +37,10 @@ public:
     self_->set_down_handler([this](caf::down_msg& down) { on_down(down); });
     return {
       [this](const conv_call& call) { return on_conv_call(call); },
+      [this](const slow_down& report) {
+        if (const auto* handle = conversations_.find(report.conv))
+          self_->send(*handle, report);
+      },
       [this](const user_call& call) { return on_user_call(call); },
       [this](const session_up& session) { return on_session_up(session); },
       [this](const session_down& session) { end_session(session); },

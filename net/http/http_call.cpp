@@ -26,11 +26,13 @@ struct resource {
   std::string_view op; // empty: the body has the commands
 };
 
+constexpr std::string_view feed_op = "event.list";
+
 constexpr resource resources[] = {
   {http_method::post, "/api/v1/commands", ""},
   {http_method::get, "/api/v1/sync", "sync"},
   {http_method::post, "/api/v1/sync", "sync"},
-  {http_method::get, "/api/v1/events", "event.list"},
+  {http_method::get, "/api/v1/events", feed_op},
   {http_method::get, "/api/v1/conversations/{conv}/messages", "msg.history"},
   {http_method::post, "/api/v1/conversations/{conv}/messages", "msg.send"},
   {http_method::get, "/api/v1/conversations/{conv}", "conv.info"},
@@ -221,6 +223,8 @@ asked_command read_http_command(const http_request& request) {
     return {.refusal = http_error(errc::bad_request, why)};
   if (command.token.empty())
     return {.refusal = http_error(errc::bad_token, {})};
+  command.reads_feed
+    = command.batch ? command.batch->reads_feed() : found->op == feed_op;
   return {.command = std::move(command)};
 }
 
@@ -296,6 +300,7 @@ void command_batch::add(json_value command, std::string_view as) {
     return refuse("`" + op + "` needs a WebSocket");
   if (contradicts(command, as))
     return refuse(two_users);
+  reads_feed_ = reads_feed_ || op == feed_op;
   item.is_page = declared != nullptr && declared->is_paged;
   item.command = begin_command(as, command);
   // If a name occurs twice, the last value counts.

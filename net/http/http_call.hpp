@@ -44,6 +44,7 @@ public:
   void take(const reply_view& reply);
 
   [[nodiscard]] bool complete() const noexcept;
+  [[nodiscard]] bool reads_feed() const noexcept { return reads_feed_; }
 
   /// The connection has ended: the other outcomes are unknown.
   void give_up();
@@ -67,6 +68,7 @@ private:
   std::vector<item> items_;
   std::size_t bytes_ = 0; // of all answers
   bool is_list_ = false;
+  bool reads_feed_ = false;
 };
 
 /// The command of a request, as a WebSocket client would send it.
@@ -79,6 +81,7 @@ struct http_command {
   std::chrono::milliseconds wait{0};
   /// In place of `text`: many commands, whose rids begin with `rid`.
   std::optional<command_batch> batch{};
+  bool reads_feed = false;
 };
 
 /// A command, or the reason for refusing it. Both are empty if the request is
@@ -126,6 +129,10 @@ public:
   void push(const outgoing& outgoing) override;
   void close(close_code code) override;
   void identified(std::chrono::milliseconds) override {}
+  /// A reader of the feed may wait for long, so a revocation must reach it.
+  [[nodiscard]] bool wants_events() const noexcept override {
+    return command_.wait.count() > 0 || command_.reads_feed;
+  }
   [[nodiscard]] std::size_t waiting_bytes() const noexcept override {
     return 0;
   }

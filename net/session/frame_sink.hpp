@@ -30,7 +30,7 @@ enum class traffic : std::uint8_t {
 struct outgoing {
   shared_bytes frame;
   traffic kind = traffic::control;
-  conv_id conv;    // traffic::message only
+  conv_id conv;    // empty: about no conversation
   message_seq seq; // traffic::message only
   /// Only for traffic::ephemeral: a frame replaces waiting ones with the same
   /// topic (`topic_of`). 0: no other frame can replace this one.
@@ -67,6 +67,9 @@ public:
   /// session closes with `close_code::unauthorized`, unless a newer token came.
   /// Without any call it closes with `hello_timeout` after that limit.
   virtual void identified(std::chrono::milliseconds left) = 0;
+
+  /// False: the session ends after its commands, and waits for no event.
+  [[nodiscard]] virtual bool wants_events() const noexcept { return true; }
 
   /// The number of bytes that wait for the socket.
   [[nodiscard]] virtual std::size_t waiting_bytes() const noexcept = 0;

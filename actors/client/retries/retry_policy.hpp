@@ -38,10 +38,13 @@ public:
     return wait;
   }
 
-  /// What the caller must hear if `why` was the last error. `unavailable` means
-  /// that nothing was done, but an earlier try may have succeeded.
+  /// What the caller must hear if `why` was the last error. `unavailable` and
+  /// `rate_limited` mean that nothing was done, but an earlier try may have
+  /// succeeded.
   [[nodiscard]] errc outcome(errc why) const noexcept {
-    return unknown_ && is_transient(why) ? errc::timeout : why;
+    return unknown_ && (is_transient(why) || why == errc::rate_limited)
+             ? errc::timeout
+             : why;
   }
 
 private:

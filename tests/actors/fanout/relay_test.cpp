@@ -1,3 +1,4 @@
+#include "model/limits/fan_out.hpp"
 #include "tests/fixtures/actors/connection_fixture.hpp"
 
 namespace relay_test {
@@ -110,6 +111,28 @@ TEST_CASE_FIXTURE(connection_fixture,
   CHECK(out->take()
         == std::vector<std::string>{"old", "new", "other", "new again",
                                     "of nobody"});
+}
+
+TEST_CASE_FIXTURE(connection_fixture,
+                  "under a flood, a quiet conversation's frame comes early") {
+  auto conn = enter("alice", out);
+  const auto come = [&](const char* conv) {
+    fan_out broadcast;
+    broadcast.users
+      = std::make_shared<std::vector<user_id>>(std::vector{user_id{"alice"}});
+    broadcast.content.outgoing
+      = {std::make_shared<const std::string>(conv), net::traffic::message,
+         conv_id{conv}, message_seq{1}};
+    tell(relay, broadcast);
+  };
+  constexpr std::size_t flood = 10 * limits::turn_deliveries_min;
+  for (std::size_t i = 0; i < flood; ++i)
+    come("g:busy");
+  come("g:quiet");
+  run();
+  const auto heard = out->take();
+  REQUIRE(heard.size() == flood + 1);
+  CHECK(std::ranges::find(heard, "g:quiet") < heard.begin() + flood / 2);
 }
 
 namespace {

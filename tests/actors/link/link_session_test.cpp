@@ -1,6 +1,6 @@
 // Tests the rules of a link while it is connected.
-#include "actors/link/link_heads.hpp"
 #include "actors/link/link_session.hpp"
+#include "actors/services/dropped_frames.hpp"
 
 #include <doctest/doctest.h>
 
@@ -160,7 +160,7 @@ fan_out frame_of(const std::string& conv, std::uint64_t seq,
 }
 
 TEST_CASE("dropped frames are replaced by the newest head") {
-  link_heads heads;
+  dropped_frames heads;
   CHECK(heads.dropped(frame_of("g:1", 4, {user_id{"bob"}})));
   CHECK(heads.dropped(frame_of("g:1", 5, {user_id{"ann"}, user_id{"bob"}})));
   CHECK(heads.dropped(frame_of("g:1", 3, {user_id{"eve"}})));
@@ -174,7 +174,7 @@ TEST_CASE("dropped frames are replaced by the newest head") {
 
 TEST_CASE(
   "heads of a large group keep its list if no other group is affected") {
-  link_heads heads;
+  dropped_frames heads;
   const auto all = frame_of("g:1", 4, {user_id{"ann"}, user_id{"bob"}});
   CHECK(heads.dropped(all));
   CHECK(heads.dropped(frame_of("g:1", 5, {user_id{"bob"}})));
@@ -183,7 +183,7 @@ TEST_CASE(
 
 TEST_CASE(
   "a dropped typing event is lost, heads cannot replace a control frame") {
-  link_heads heads;
+  dropped_frames heads;
   auto broadcast = frame_of("", 0, {user_id{"bob"}});
   broadcast.content.outgoing.kind = net::traffic::ephemeral;
   CHECK(heads.dropped(broadcast));
@@ -193,7 +193,7 @@ TEST_CASE(
 }
 
 TEST_CASE("the number of waiting heads is limited") {
-  link_heads heads;
+  dropped_frames heads;
   for (std::size_t i = 0; i < limits::link_heads_max; ++i)
     REQUIRE(heads.dropped(frame_of("g:" + std::to_string(i), 1, {})));
   CHECK_FALSE(heads.dropped(frame_of("g:one more", 1, {})));

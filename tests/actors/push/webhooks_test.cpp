@@ -58,6 +58,7 @@ public:
       test::no_report,
       test::no_link,
       test::no_told,
+      test::no_slow_down,
       test::no_feed_wakeups,
     };
   }

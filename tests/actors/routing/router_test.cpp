@@ -38,6 +38,7 @@ public:
       [this](const presence_query& query) { return presence(query); },
       no_leadership,
       no_told,
+      no_slow_down,
       no_link,
       [](const retire&) { return true; },
       [](const presence_changed&) {},

@@ -1,6 +1,6 @@
-// Replaces frames that a busy link could not send. They are not sent later:
-// clients are told the head of the conversation instead, and fetch what they
-// lack.
+// Replaces frames that a busy link or relay had to drop. They are not sent
+// later: clients are told the head of the conversation instead, and fetch what
+// they lack.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -17,10 +17,10 @@
 namespace caucus {
 
 /// For each conversation: its newest head, and the users who lost a frame.
-class link_heads {
+class dropped_frames {
 public:
   /// Notes a dropped frame. False if heads cannot replace it, or if too many
-  /// conversations have one already: then the peer's clients must sync.
+  /// conversations have one already: then the clients must sync.
   [[nodiscard]] bool dropped(const fan_out& broadcast) {
     const auto& frame = broadcast.content.outgoing;
     if (frame.kind == net::traffic::ephemeral)

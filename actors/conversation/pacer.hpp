@@ -1,0 +1,59 @@
+// Slows a conversation down to the speed of its fan-out.
+#pragma once
+
+#include "actors/messages/client_messages.hpp"
+#include "model/limits/fan_out.hpp"
+#include "model/time.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+namespace caucus {
+
+/// Spaces a conversation's entries by the time that the slowest relay needs for
+/// one of its frames. That time is the price of a send: it grows with the
+/// sessions that the frame reaches there. It falls to 0 while no relay reports.
+/// Plain class.
+class pacer {
+public:
+  void on_report(const slow_down& report, mono_ms now) {
+    // Another node has measured this, so it is not trusted to be small.
+    const auto interval = static_cast<micros>(
+      std::min<std::uint64_t>(report.interval_us, longest));
+    interval_ = std::max(interval_at(now), interval);
+    reported_at_ = now;
+    const auto backlog = std::min(interval * report.frames, longest);
+    next_ = std::max(next_, now * 1000 + backlog - backlog_target);
+  }
+
+  /// How long an entry must wait if `ahead` others come first. 0: not at all.
+  [[nodiscard]] mono_ms wait_ms(mono_ms now, std::size_t ahead = 0) const {
+    const auto due = std::max(next_, now * 1000 - saved_max)
+                     + interval_at(now) * static_cast<micros>(ahead);
+    return std::max<micros>(due - now * 1000 + 999, 0) / 1000;
+  }
+
+  /// An entry has been proposed.
+  void count_entry(mono_ms now) {
+    next_ = std::max(next_, now * 1000 - saved_max) + interval_at(now);
+  }
+
+private:
+  using micros = std::int64_t;
+  static constexpr micros longest = in_ms(limits::pacing_time) * 1000;
+  static constexpr micros backlog_target
+    = in_ms(limits::fan_out_backlog_target) * 1000;
+  /// Unused time that an entry may catch up, because timers come late.
+  static constexpr micros saved_max = 5 * in_ms(limits::pacing_step) * 1000;
+
+  [[nodiscard]] micros interval_at(mono_ms now) const {
+    constexpr auto span = in_ms(limits::pacing_time);
+    return interval_ * std::max<mono_ms>(reported_at_ + span - now, 0) / span;
+  }
+
+  micros interval_ = 0;
+  mono_ms reported_at_ = 0;
+  micros next_ = 0; // when the next entry may go
+};
+
+} // namespace caucus

@@ -1,0 +1,75 @@
+// Records subscriptions and lookups.
+#include "cluster/pubsub/directory.hpp"
+
+#include <algorithm>
+
+namespace caucus::cluster {
+
+void directory::remove_subscriber(entry& from, node_id node) {
+  std::erase_if(from.subscribers,
+                [node](const auto& row) { return row.node == node; });
+}
+
+template <class F>
+void directory::change_all(F change) {
+  for (auto i = channels_.begin(); i != channels_.end();) {
+    change(i->second);
+    i = i->second.empty() ? channels_.erase(i) : std::next(i);
+  }
+}
+
+publisher_list directory::set(node_id from, const set_subscription& change) {
+  auto& found = channels_[change.name];
+  remove_subscriber(found, from);
+  if (change.is_on)
+    found.subscribers.push_back({from, change.number});
+  publisher_list answer{change.number, found.publishers};
+  if (found.empty())
+    channels_.erase(change.name);
+  return answer;
+}
+
+void directory::list(node_id from, const list_subscriptions& part) {
+  for (const auto& name : part.names)
+    (void)set(from, {part.number, name, true});
+  // Not before the first part: a lookup in between would miss a subscription.
+  if (part.is_last)
+    change_all([&](entry& one) {
+      std::erase_if(one.subscribers, [&](const auto& row) {
+        return row.node == from && row.number != part.number;
+      });
+    });
+}
+
+lookup_answer directory::look_up(node_id from, const lookup_channels& request) {
+  lookup_answer answer{request.number, {}};
+  for (const auto& name : request.names) {
+    auto& found = channels_[name];
+    if (std::ranges::count(found.publishers, from) == 0)
+      found.publishers.push_back(from);
+    auto& nodes = answer.subscribers.emplace_back();
+    for (const auto& row : found.subscribers)
+      nodes.push_back(row.node);
+  }
+  return answer;
+}
+
+void directory::forget(node_id from, const forget_channels& request) {
+  if (request.names.empty())
+    change_all([from](entry& one) { std::erase(one.publishers, from); });
+  for (const auto& name : request.names)
+    if (const auto i = channels_.find(name); i != channels_.end()) {
+      std::erase(i->second.publishers, from);
+      if (i->second.empty())
+        channels_.erase(i);
+    }
+}
+
+void directory::forget_node(node_id node) {
+  change_all([node](entry& one) {
+    remove_subscriber(one, node);
+    std::erase(one.publishers, node);
+  });
+}
+
+} // namespace caucus::cluster

@@ -1,0 +1,147 @@
+// Fills the cache of subscribers, and keeps it true.
+#include "cluster/pubsub/publisher.hpp"
+
+#include "model/limits/pubsub.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace caucus::cluster {
+
+namespace {
+
+void add_sorted(std::vector<node_id>& nodes, node_id node) {
+  if (const auto i = std::ranges::lower_bound(nodes, node);
+      i == nodes.end() || *i != node)
+    nodes.insert(i, node);
+}
+
+} // namespace
+
+bool publisher::find(const channel& name, std::vector<node_id>& nodes) {
+  for (const auto node : unlisted_)
+    add_sorted(nodes, node);
+  if (unlisted_.size() == shared_.peers.size())
+    return true;
+  const auto i = cache_.find(name);
+  if (i == cache_.end() || i->second.lookup != 0)
+    return false;
+  i->second.was_used = true;
+  for (const auto node : i->second.subscribers)
+    if (shared_.peers.contains(node))
+      add_sorted(nodes, node);
+  return true;
+}
+
+// -- lookups ------------------------------------------------------------------
+
+std::uint64_t publisher::ask(const channel& name) {
+  if (const auto i = cache_.find(name); i != cache_.end())
+    return i->second.lookup;
+  if (unsent_.names.size() == limits::channels_per_mail_max)
+    send_lookup();
+  if (unsent_.names.empty()) {
+    if (cache_.size() >= limits::cached_channels_max)
+      forget_all();
+    unsent_.number = ++shared_.last_number;
+  }
+  unsent_.names.push_back(name);
+  return cache_[name].lookup = unsent_.number;
+}
+
+void publisher::send_lookup() {
+  if (unsent_.names.empty())
+    return;
+  sent_.emplace(unsent_.number, unsent_.names);
+  shared_.tray.send(directory_->node, shard_, std::exchange(unsent_, {}));
+}
+
+void publisher::receive(const lookup_answer& answer) {
+  const auto asked = sent_.find(answer.number);
+  if (asked == sent_.end() || asked->second.size() != answer.subscribers.size())
+    return;
+  for (std::size_t i = 0; i < answer.subscribers.size(); ++i)
+    if (const auto found = cache_.find(asked->second[i]);
+        found != cache_.end() && found->second.lookup == answer.number)
+      found->second = {answer.subscribers[i]};
+  sent_.erase(asked);
+  shared_.finished.push_back(answer.number);
+}
+
+// -- changes ------------------------------------------------------------------
+
+void publisher::receive(node_id from, const set_subscription& change) {
+  shared_.tray.send(from, shard_, notice_ack{change.number});
+  const auto i = cache_.find(change.name);
+  if (i == cache_.end())
+    return;
+  ++shared_.version;
+  std::erase(i->second.subscribers, from);
+  if (change.is_on)
+    i->second.subscribers.push_back(from);
+  // The answer on its way may be older or newer than the notice: asks again.
+  if (i->second.lookup != 0) {
+    cache_.erase(i);
+    shared_.tray.send(directory_->node, shard_, forget_channels{{change.name}});
+  }
+}
+
+/// The peer has sent no notices for what it has listed, so the cache is too
+/// old.
+void publisher::receive(node_id from, const directory_notice& notice) {
+  announced_.erase(from);
+  if (notice.directory)
+    announced_.emplace(from, *notice.directory);
+  if (notice.directory == directory_ && !cache_.empty())
+    forget_all();
+  find_unlisted();
+  shared_.tray.send(from, shard_, notice_ack{notice.number});
+}
+
+void publisher::use_directory(std::optional<directory_id> next) {
+  forget_all();
+  directory_ = next;
+  find_unlisted();
+}
+
+void publisher::on_link_changed(node_id peer) {
+  announced_.erase(peer);
+  find_unlisted();
+  // The peer may remember lookups from before the link broke.
+  shared_.tray.send(peer, shard_, forget_channels{});
+}
+
+void publisher::find_unlisted() {
+  unlisted_.clear();
+  for (const auto peer : shared_.peers)
+    if (const auto i = announced_.find(peer);
+        i == announced_.end() || i->second != directory_)
+      unlisted_.push_back(peer);
+  ++shared_.version;
+}
+
+// -- forgetting ---------------------------------------------------------------
+
+void publisher::forget_all() {
+  for (const auto& [number, names] : std::exchange(sent_, {}))
+    shared_.finished.push_back(number);
+  cache_.clear();
+  ++shared_.version;
+  if (directory_)
+    shared_.tray.send(directory_->node, shard_, forget_channels{});
+}
+
+void publisher::sweep() {
+  std::vector<channel> unused;
+  for (auto& [name, one] : cache_)
+    if (one.lookup == 0 && !std::exchange(one.was_used, false))
+      unused.push_back(name);
+  for (const auto& name : unused)
+    cache_.erase(name);
+  ++shared_.version;
+  if (!unused.empty())
+    shared_.tray.send(directory_->node, shard_,
+                      forget_channels{std::move(unused)});
+}
+
+} // namespace caucus::cluster

@@ -1,0 +1,166 @@
+// Tells the directory and the publishers what this node subscribes to.
+#include "cluster/pubsub/subscriber.hpp"
+
+#include "model/limits/pubsub.hpp"
+
+#include <utility>
+
+namespace caucus::cluster {
+
+// -- one subscription ---------------------------------------------------------
+
+void subscriber::subscribe(const channel& name, subscription_ticket ticket) {
+  auto& own = wanted_[name];
+  if (own.count++ == 0)
+    start_change(name, own, {ticket});
+  else if (own.unconfirmed != 0)
+    changes_.at(own.unconfirmed).tickets.push_back(ticket);
+  else
+    shared_.confirmed.push_back(ticket);
+}
+
+void subscriber::unsubscribe(const channel& name) {
+  if (const auto i = wanted_.find(name);
+      i != wanted_.end() && i->second.count > 0 && --i->second.count == 0)
+    start_change(name, i->second, {});
+}
+
+void subscriber::start_change(const channel& name, subscription& own,
+                              std::vector<subscription_ticket> tickets) {
+  const auto number = ++shared_.last_number;
+  const auto position = changes_.try_emplace(changes_.end(), number);
+  position->second = {.request = {number, name, own.count > 0},
+                      .awaits_directory = true,
+                      .tickets = std::move(tickets)};
+  if (const auto before = std::exchange(own.unconfirmed, number); before != 0) {
+    changes_.at(before).next = number;
+    position->second.awaited = changes_.at(before).awaited;
+  }
+  if (directory_)
+    shared_.tray.send(directory_->node, shard_, position->second.request);
+  else
+    tell_publishers(position, {});
+}
+
+void subscriber::receive(const publisher_list& answer) {
+  if (list_number_ != 0 && answer.number == list_number_) {
+    list_number_ = 0;
+    return announce(directory_);
+  }
+  if (const auto i = changes_.find(answer.number);
+      i != changes_.end() && i->second.awaits_directory)
+    tell_publishers(i, answer.nodes);
+}
+
+/// A publisher that is out of reach starts anew when its link is up again. An
+/// unsure peer answers this notice after it has taken the announcement.
+void subscriber::tell_publishers(changes::iterator position,
+                                 const std::vector<node_id>& publishers) {
+  auto& own = position->second;
+  own.awaits_directory = false;
+  for (const auto node : publishers)
+    if (shared_.peers.contains(node))
+      own.awaited.insert(node);
+  for (const auto& [node, number] : unsure_)
+    own.awaited.insert(node);
+  if (const auto i = changes_.find(own.next); i != changes_.end())
+    i->second.awaited.insert(own.awaited.begin(), own.awaited.end());
+  for (const auto node : own.awaited)
+    shared_.tray.send(node, shard_, subscription_notice{own.request});
+  finish_if_answered(position);
+}
+
+void subscriber::receive(node_id from, const notice_ack& ack) {
+  if (const auto i = unsure_.find(from);
+      i != unsure_.end() && i->second == ack.number)
+    unsure_.erase(i);
+  leave_old_directories();
+  if (const auto i = changes_.find(ack.number); i != changes_.end()) {
+    i->second.awaited.erase(from);
+    finish_if_answered(i);
+  }
+}
+
+void subscriber::finish_if_answered(changes::iterator position) {
+  const auto& [number, own] = *position;
+  if (own.awaits_directory || !own.awaited.empty())
+    return;
+  if (const auto i = wanted_.find(own.request.name);
+      i != wanted_.end() && i->second.unconfirmed == number) {
+    i->second.unconfirmed = 0;
+    if (i->second.count == 0)
+      wanted_.erase(i);
+  }
+  shared_.confirmed.insert(shared_.confirmed.end(), own.tickets.begin(),
+                           own.tickets.end());
+  changes_.erase(position);
+}
+
+// -- directories and links ----------------------------------------------------
+
+void subscriber::use_directory(std::optional<directory_id> next) {
+  if (directory_)
+    old_directories_.insert(directory_->node);
+  directory_ = next;
+  list_number_ = 0;
+  if (announced_)
+    announce(std::nullopt);
+  for (auto i = changes_.begin(); i != changes_.end();)
+    if (const auto position = i++; position->second.awaits_directory)
+      tell_publishers(position, {});
+  if (directory_)
+    send_list();
+  leave_old_directories();
+}
+
+/// An empty list frees their memory. It must wait until no publisher relies on
+/// them.
+void subscriber::leave_old_directories() {
+  if (!unsure_.empty())
+    return;
+  for (const auto node : std::exchange(old_directories_, {}))
+    if (!directory_ || node != directory_->node)
+      shared_.tray.send(node, shard_, list_subscriptions{0, {}, true});
+}
+
+void subscriber::send_list() {
+  list_number_ = ++shared_.last_number;
+  list_subscriptions part{list_number_, {}, false};
+  for (const auto& [name, own] : wanted_) {
+    if (part.names.size() == limits::channels_per_mail_max)
+      shared_.tray.send(directory_->node, shard_,
+                        std::exchange(part, {list_number_, {}, false}));
+    if (own.count > 0)
+      part.names.push_back(name);
+  }
+  part.is_last = true;
+  shared_.tray.send(directory_->node, shard_, std::move(part));
+}
+
+void subscriber::announce(std::optional<directory_id> listed_at) {
+  announced_ = listed_at;
+  for (const auto peer : shared_.peers)
+    announce_to(peer);
+}
+
+void subscriber::announce_to(node_id peer) {
+  const auto number = unsure_[peer] = ++shared_.last_number;
+  shared_.tray.send(peer, shard_, directory_notice{number, announced_});
+}
+
+void subscriber::on_link_up(node_id peer) {
+  old_directories_.insert(peer); // the broken link may have lost our last list
+  announce_to(peer);
+}
+
+void subscriber::on_link_down(node_id peer) {
+  unsure_.erase(peer);
+  for (auto i = changes_.begin(); i != changes_.end();) {
+    const auto position = i++;
+    position->second.awaited.erase(peer);
+    finish_if_answered(position);
+  }
+  leave_old_directories();
+}
+
+} // namespace caucus::cluster

@@ -1,0 +1,40 @@
+// Limits of the frames that wait for an I/O thread, and of their senders.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+
+namespace caucus::limits {
+
+using namespace std::chrono_literals;
+
+// -- one relay ---------------------------------------------------------------
+
+/// How long the deliveries of one turn should take, with their writes. A quiet
+/// conversation waits about three turns. Shorter turns put fewer frames into
+/// each write, so they cost more CPU.
+inline constexpr auto fan_out_turn_time = 100ms;
+/// Deliveries in one turn. Beyond: frames wait in their conversation's queue.
+inline constexpr std::size_t turn_deliveries_min = 1024;
+inline constexpr std::size_t turn_deliveries_max = 128 * 1024;
+/// A conversation whose frames have waited for this long without a break is
+/// told to slow down, and again at this interval.
+inline constexpr auto fan_out_report_interval = 200ms;
+/// Bytes of all frames that wait. Beyond: `heads` replaces the longest queue.
+/// If that is not possible, all sessions get `resync`.
+inline constexpr std::size_t fan_out_bytes_max = 32 * 1024 * 1024;
+
+// -- one conversation that was told to slow down -----------------------------
+
+/// The work that may wait in a relay, so that its turns are full.
+inline constexpr auto fan_out_backlog_target = 200ms;
+/// Without a further report, the conversation is back at full speed after this.
+inline constexpr auto pacing_time = 2s;
+/// Shortest pause between two bursts of entries, because timers are expensive.
+inline constexpr auto pacing_step = 10ms;
+/// How long an entry may have to wait, if another one of its sender waits
+/// already, and if not. Beyond: `rate_limited`.
+inline constexpr auto pacing_wait_busy_max = 500ms;
+inline constexpr auto pacing_wait_max = 3s;
+
+} // namespace caucus::limits

@@ -1,0 +1,78 @@
+#include "actors/conversation/pacer.hpp"
+#include "tests/fixtures/actors/fake_node.hpp"
+
+#include <doctest/doctest.h>
+
+#include <limits>
+
+namespace pacer_test {
+
+using namespace caucus;
+using namespace caucus::test;
+
+namespace {
+
+constexpr mono_ms start = 100'000;
+constexpr auto target = in_ms(limits::fan_out_backlog_target);
+
+} // namespace
+
+TEST_CASE("without a report, no entry waits") {
+  pacer pace;
+  pace.count_entry(start);
+  CHECK(pace.wait_ms(start, 4000) == 0);
+}
+
+TEST_CASE("entries wait for the backlog, and then for each other") {
+  pacer pace;
+  pace.on_report({{}, 10'000, 50}, start);
+  CHECK(pace.wait_ms(start) == 500 - target);
+  CHECK(pace.wait_ms(start, 3) == 530 - target);
+  pace.count_entry(start);
+  CHECK(pace.wait_ms(start) == 510 - target);
+}
+
+TEST_CASE("the slowest relay decides") {
+  pacer pace;
+  pace.on_report({{}, 10'000, 50}, start);
+  pace.on_report({{}, 1'000, 2}, start);
+  CHECK(pace.wait_ms(start, 3) == 530 - target);
+}
+
+TEST_CASE("no report holds a conversation back for long") {
+  pacer pace;
+  pace.on_report({{},
+                  std::numeric_limits<std::uint64_t>::max(),
+                  std::numeric_limits<std::uint32_t>::max()},
+                 start);
+  CHECK(pace.wait_ms(start) > 0);
+  CHECK(pace.wait_ms(start + in_ms(limits::pacing_time), 4000) == 0);
+}
+
+TEST_CASE_FIXTURE(
+  fake_node, "a busy sender is slowed, then refused, and a quiet one passes") {
+  const conv_id conv{"g:1"};
+  disk->add_group(conv.value(), {"ann", "bob"});
+  REQUIRE(ask_conv("ann", conv, frame::typing_set{conv, true}));
+  tell(services->router, slow_down{conv, 100'000, 3});
+  run();
+  const auto client = new_client();
+  const auto send = [&](const char* user, const std::string& cid) {
+    tell(client, cid,
+         conv_call{conv, user_id{user}, session_id{1}, message(conv, cid)});
+    run();
+  };
+  for (int i = 0; i < 6; ++i)
+    send("ann", "a" + std::to_string(i));
+  send("bob", "b");
+  CHECK(events("message").empty());
+  REQUIRE(answers->size() == 1);
+  CHECK(answers->front().label == "a5");
+  CHECK(answers->front().error == errc::rate_limited);
+  advance(limits::pacing_time);
+  CHECK(events("message").size() == 6);
+  CHECK(services->frames.sends_delayed == 6);
+  CHECK(services->frames.sends_refused == 1);
+}
+
+} // namespace pacer_test
