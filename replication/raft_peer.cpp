@@ -34,7 +34,9 @@ raft_peer::raft_peer(const peer_options& options, log_reader reader)
 
 mono_ms raft_peer::next_timeout() const noexcept {
   // G8: the engine's own value can stay in the past, which would loop.
-  return std::max(engine_.next_timeout(), now_ + in_ms(limits::raft_timer_min));
+  const auto due
+    = std::max(engine_.next_timeout(), now_ + in_ms(limits::raft_timer_min));
+  return std::max(due - skipped_, not_before_);
 }
 
 role raft_peer::current_role() const noexcept {
@@ -212,6 +214,15 @@ output raft_peer::timeout(mono_ms now) {
     begin_own_term();
   absorb(engine_.timeout(now_), {}, out);
   return finish(std::move(out));
+}
+
+/// Moves the engine's clock forward. Raft is safe with any clock.
+void raft_peer::suspect_leader(mono_ms now) {
+  if (engine_.current_role() != role::follower || leader() == replica_id{})
+    return;
+  skipped_ += 2 * in_ms(limits::raft_election);
+  not_before_ = now + in_ms(limits::raft_early_election);
+  at(now);
 }
 
 output raft_peer::configuration_applied(log_index index,

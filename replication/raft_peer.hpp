@@ -107,6 +107,12 @@ public:
   /// Call it when `now` has reached `next_timeout()`.
   output timeout(mono_ms now);
 
+  /// The connection to the leader has closed. A follower then acts as if the
+  /// leader had been silent for long, and stands for election after
+  /// `limits::raft_early_election`. A false alarm costs only a pre-vote, which
+  /// the others refuse. Ask for `next_timeout` afterwards.
+  void suspect_leader(mono_ms now);
+
   /// Call it when a committed `change` entry was applied.
   output configuration_applied(log_index index, std::string_view configuration,
                                mono_ms now);
@@ -186,7 +192,7 @@ private:
   void begin_own_term();
   [[nodiscard]] log_index on_majority() const;
   /// Sets the time. The engine needs a clock that never goes back.
-  mono_ms at(mono_ms now) { return now_ = std::max(now_, now); }
+  mono_ms at(mono_ms now) { return now_ = std::max(now_, now + skipped_); }
 
   // what only a leader does
   [[nodiscard]] bool may_submit(const log_entry& entry) const;
@@ -219,7 +225,9 @@ private:
   snapshot_meta snapshot_; // the last one taken or installed
   bool installing_ = false;
   bool stands_aside_ = false; // until the timer fires again (G16)
-  mono_ms now_ = 0;
+  mono_ms now_ = 0;        // the engine's clock
+  mono_ms skipped_ = 0;    // how far that is ahead of the caller's
+  mono_ms not_before_ = 0; // no timeout; on the caller's clock
 };
 
 } // namespace caucus::replication

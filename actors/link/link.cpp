@@ -43,7 +43,7 @@ public:
       next_epoch_(deps_.boot.value()) {
     self_->set_down_handler([this](const caf::down_msg& message) {
       if (session_ && message.source == remote_)
-        down("the connection is gone");
+        down("the connection is gone", true);
     });
     // One handler serves all messages of link_actor: it sends them to the peer.
     handle_all_of<link_actor>(self_, [this] { carry(); });
@@ -485,7 +485,7 @@ private:
     report({});
   }
 
-  void down(const std::string& why) {
+  void down(const std::string& why, bool was_closed = false) {
     if (!session_)
       return;
     deps_.services->links.drop(peer_.node);
@@ -509,7 +509,7 @@ private:
       refuse(each, errc::timeout);
     for (const auto& each : left.unsent)
       refuse(each, errc::unavailable);
-    announce_change(false);
+    announce_change(false, was_closed);
     report(why);
     if (is_dialer() && !ended_)
       dial_later();
@@ -544,8 +544,8 @@ private:
 
   /// The broker hears of it first: the router makes the peer's clients sync,
   /// and no frame after that may be routed by what was known before.
-  void announce_change(bool is_up) {
-    const link_changed change{peer_.node, peer_boot_, is_up};
+  void announce_change(bool is_up, bool was_closed = false) {
+    const link_changed change{peer_.node, peer_boot_, is_up, was_closed};
     if (const auto& broker = deps_.services->broker)
       self_->send(broker, change);
     if (const auto& router = deps_.services->router)

@@ -137,6 +137,8 @@ struct link_changed {
   node_id peer;
   boot_id boot;
   bool up = false;
+  /// The connection was closed, as the kernel does for a process that has died.
+  bool was_closed = false;
 };
 
 /// Whether a node should lead now. Goes to the node's own rebalancer, which

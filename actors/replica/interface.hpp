@@ -30,6 +30,8 @@ using replica_actor = caf::typed_actor<
   caf::result<void>(change_members),
   // Hands leadership to another replica. Answers when this has begun.
   caf::result<void>(transfer_leader),
+  // From the router. If the link to the leader was closed, an election begins.
+  caf::result<void>(link_changed),
   // INTERNAL: from the purger, which repeats it until the log is cut.
   caf::result<void>(cut_log),
   // INTERNAL: from the log writer, after the sync.

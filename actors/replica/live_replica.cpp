@@ -218,6 +218,15 @@ void live_replica::tick() {
   arm_timer();
 }
 
+/// The kernel closes the links of a killed process at once, so this comes long
+/// before an election timeout.
+void live_replica::on_link_closed(node_id peer) {
+  if (node_of(raft_.leader()) != peer)
+    return;
+  raft_.suspect_leader(mono_now(self_));
+  arm_timer();
+}
+
 void live_replica::arm_timer() {
   constexpr milliseconds slow = limits::replica_tick_max;
   const auto now = mono_now(self_);

@@ -52,6 +52,10 @@ public:
       [this](const transfer_leader& request) {
         return live_ ? live_->transfer(request) : unavailable<void>();
       },
+      [this](const link_changed& change) {
+        if (live_ && change.was_closed)
+          live_->on_link_closed(change.peer);
+      },
       [this](const cut_log& request) {
         if (live_)
           live_->cut(request);

@@ -45,7 +45,8 @@ using router_actor = caf::typed_actor<
   caf::result<void>(leadership),
   // From another node's router: which shards that node leads.
   caf::result<void>(leader_change), caf::result<void>(leader_report),
-  // From a link of this node. Passed to shards, controller and rebalancer.
+  // From a link of this node. Passed to shards, replicas, controller and
+  // rebalancer.
   caf::result<void>(link_changed),
   // INTERNAL: from a relay: it has sent all its sessions of a shard.
   caf::result<void>(sessions_told),

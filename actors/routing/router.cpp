@@ -263,6 +263,8 @@ private:
       missed_.insert(change.peer);
     for (const auto& shard : services_->shards)
       self_->send(shard, change);
+    for (const auto& replica : services_->replicas)
+      self_->send(replica, change);
     if (services_->controller)
       self_->send(services_->controller, change);
     if (services_->rebalancer)

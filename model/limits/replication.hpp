@@ -79,6 +79,9 @@ inline constexpr auto snapshot_tick = 1s;
 inline constexpr auto raft_heartbeat = 200ms;
 /// The engine waits up to twice as long. A dead leader is replaced within 3 s.
 inline constexpr auto raft_election = 1000ms;
+/// From a closed link to the leader until the election. The other followers
+/// must have noticed it by then, or they refuse their votes.
+inline constexpr auto raft_early_election = 40ms;
 inline constexpr auto raft_tick = 10ms;
 /// A leader sends a snapshot again if it hears nothing of it for this long.
 inline constexpr auto raft_install_timeout = 2s;

@@ -114,6 +114,39 @@ TEST_CASE("G16: two simultaneous candidates do not split the votes") {
   }
 }
 
+TEST_CASE("a leader whose links close is replaced long before a timeout") {
+  for (auto s = first_seed(), end = s + 50; s < end; ++s) {
+    CAPTURE(s);
+    sim_raft sim{s};
+    auto old = sim.elect();
+    REQUIRE(old.has_value());
+    sim.run(1000);
+    sim.isolate(*old);
+    sim.crash(*old);
+    sim.run(50); // its last messages arrive before its links close
+    sim.close_links(*old);
+    CHECK(sim.run_until_true(300, [&] { return sim.leader().has_value(); }));
+    sim.check_end();
+    CHECK(sim.failure() == "");
+  }
+}
+
+TEST_CASE("one follower's false alarm does not end a term") {
+  sim_raft sim{first_seed()};
+  const auto old = sim.elect();
+  REQUIRE(old.has_value());
+  sim.run(1000);
+  const auto term = sim.node(*old).peer->current_term();
+  const auto follower = (*old + 1) % 3;
+  sim.cut(*old, follower);
+  sim.node(follower).peer->suspect_leader(sim.now());
+  sim.run(500);
+  sim.heal();
+  sim.run(3000);
+  CHECK(sim.leader() == old);
+  CHECK(sim.node(*old).peer->current_term() == term);
+}
+
 TEST_CASE("a leader that is cut off acknowledges nothing and steps down") {
   sim_raft sim{first_seed()};
   auto old = sim.elect();
