@@ -86,16 +86,14 @@ void append_server_metrics(std::string& out, const net::server_counts& counts) {
 
 void append_frame_metrics(std::string& out, const frame_counts& counts) {
   append_numbers(
-    out,
-    {{"caucus_link_frames_received_total",
-      "Frames and revocations for clients that came from other nodes.",
-      counts.from_links},
-     {"caucus_sends_delayed_total",
-      "Entries that waited, because their conversation's fan-out was behind.",
-      counts.sends_delayed},
-     {"caucus_sends_refused_total",
-      "Entries that got rate_limited for the same reason.",
-      counts.sends_refused}});
+    out, {{"caucus_link_frames_received_total",
+           "Frames and revocations for clients that came from other nodes.",
+           counts.from_links},
+          {"caucus_sends_delayed_total",
+           "Commands that waited because of overload.", counts.sends_delayed},
+          {"caucus_sends_refused_total",
+           "Commands that got rate_limited because of overload.",
+           counts.sends_refused}});
   append_histogram(out, "caucus_fan_out_delay_seconds",
                    "Time that a frame waited for its conversation's turn.",
                    counts.delay_ms, 1000);

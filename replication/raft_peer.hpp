@@ -225,9 +225,9 @@ private:
   snapshot_meta snapshot_; // the last one taken or installed
   bool installing_ = false;
   bool stands_aside_ = false; // until the timer fires again (G16)
-  mono_ms now_ = 0;        // the engine's clock
-  mono_ms skipped_ = 0;    // how far that is ahead of the caller's
-  mono_ms not_before_ = 0; // no timeout; on the caller's clock
+  mono_ms now_ = 0;           // the engine's clock
+  mono_ms skipped_ = 0;       // how far that is ahead of the caller's
+  mono_ms not_before_ = 0;    // no timeout; on the caller's clock
 };
 
 } // namespace caucus::replication

@@ -3,6 +3,7 @@
 
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
+#include "model/limits/overload.hpp"
 
 namespace caucus {
 
@@ -54,8 +55,11 @@ void client_calls::begin(std::string key, call call) {
   const auto now = mono_now(client_.self);
   call.asked_at = now;
   const auto id = calls_.add(std::move(key), std::move(call), now);
-  if (calls_.ready(id))
-    due_.push_back(id);
+  if (!calls_.ready(id))
+    return;
+  due_.push_back(id);
+  if (is_for_conversation(id) && must_wait())
+    ++client_.node().frames.sends_delayed;
 }
 
 void client_calls::wake() {
@@ -65,12 +69,52 @@ void client_calls::wake() {
   arm_tick();
 }
 
+bool client_calls::is_for_conversation(ticket id) {
+  return calls_.call(id).message.match_elements<conv_call>();
+}
+
+/// A connection always gets one call, so a quiet one never waits for others.
+bool client_calls::must_wait() const {
+  return sent_ > 0 && *client_.services->calls_sent >= limits::thread_calls_max;
+}
+
+client_calls::tickets client_calls::take_due() {
+  auto end = due_.begin();
+  for (; end != due_.end(); ++end) {
+    if (!is_for_conversation(*end))
+      continue;
+    if (must_wait())
+      break;
+    ++sent_;
+    ++*client_.services->calls_sent;
+  }
+  if (end == due_.end())
+    return std::exchange(due_, {});
+  tickets allowed(due_.begin(), end);
+  due_.erase(due_.begin(), end);
+  return allowed;
+}
+
+void client_calls::count_outcome(ticket id) {
+  if (is_for_conversation(id)) {
+    --sent_;
+    --*client_.services->calls_sent;
+  }
+}
+
+bool client_calls::is_behind() {
+  return !due_.empty() && must_wait()
+         && mono_now(client_.self) - calls_.call(due_.front()).asked_at
+              > in_ms(limits::call_wait_max);
+}
+
 const caf::message& client_calls::message_to_send(ticket id) {
   name_earlier_message(id);
   return calls_.call(id).message;
 }
 
 void client_calls::answered(ticket id, const frame::reply& reply) {
+  count_outcome(id);
   tickets next;
   finish(calls_.finish(id, true, next), &reply, {});
   make_due(next);
@@ -132,6 +176,7 @@ bool client_calls::escalate(ticket id, errc why) {
 }
 
 void client_calls::failed(ticket id, const caf::error& why) {
+  count_outcome(id);
   auto code = to_errc(why);
   if (escalate(id, code))
     return;

@@ -39,6 +39,7 @@ public:
     : client_(client), commands_(commands) {}
   client_calls(const client_calls&) = delete;
   client_calls& operator=(const client_calls&) = delete;
+  ~client_calls() { *client_.services->calls_sent -= sent_; }
 
   /// Readers skip the pages of a client that has left.
   void cancel_reads() { cancel_token_.leave(); }
@@ -58,16 +59,22 @@ public:
   [[nodiscard]] cancel_token cancellation();
 
   /// The calls to send to the router now, in this order. Report the outcome of
-  /// each with `answered` or `failed`.
-  [[nodiscard]] tickets take_due() { return std::exchange(due_, {}); }
+  /// each with `answered` or `failed`. Under overload some stay until then.
+  [[nodiscard]] tickets take_due();
   [[nodiscard]] const caf::message& message_to_send(ticket id);
   void answered(ticket id, const frame::reply& reply);
   void failed(ticket id, const caf::error& why);
+
+  /// Whether a call has stayed for limits::call_wait_max because of overload.
+  [[nodiscard]] bool is_behind();
 
   /// Call this at a tick: retries become due.
   void wake();
 
 private:
+  [[nodiscard]] bool is_for_conversation(ticket id);
+  [[nodiscard]] bool must_wait() const;
+  void count_outcome(ticket id);
   void name_earlier_message(ticket id);
   bool escalate(ticket id, errc why);
   void finish(const call& done, const frame::reply* reply,
@@ -82,6 +89,7 @@ private:
   client_commands& commands_;
   pending_calls<call> calls_;
   tickets due_;
+  std::size_t sent_ = 0; // calls to conversations without an outcome
   /// Errors that wait for a fixed time after the command. Key: when to send.
   std::multimap<mono_ms, std::pair<call, caf::error>> held_;
   std::optional<mono_ms> tick_at_;

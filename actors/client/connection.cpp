@@ -213,6 +213,11 @@ private:
     if (auto why = refusal_by_role(client_.role, command.op);
         why.code != errc::none)
       return why;
+    if (frame::declaration_of(command.op).site == runs_at::conversation
+        && calls_.is_behind()) {
+      ++client_.node().frames.sends_refused;
+      return {errc::rate_limited, "the node is overloaded"};
+    }
     return {commands_.admit(command.op) ? errc::none : errc::too_many_in_flight,
             {}};
   }

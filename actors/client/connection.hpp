@@ -23,7 +23,7 @@ make_user_quotas(const client_limits& limits) {
                rate::per_second(limits.user_commands_per_second)});
 }
 
-/// Constant data that all connections of one I/O thread share.
+/// What all connections of one I/O thread share.
 struct connection_services {
   services_ptr node_services;
   relay_actor relay;
@@ -39,6 +39,8 @@ struct connection_services {
   /// Keys and services have no rate, but their commands in flight are counted.
   std::shared_ptr<user_quotas> programs
     = std::make_shared<user_quotas>(net::quota{});
+  /// Counts towards limits::thread_calls_max. Only for the I/O thread.
+  std::shared_ptr<std::size_t> calls_sent = std::make_shared<std::size_t>();
 };
 
 /// Starts the actor of a new socket, on the socket's I/O thread.

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
-#include "model/limits/fan_out.hpp"
+#include "model/limits/overload.hpp"
 #include "model/time.hpp"
 
 #include <algorithm>

@@ -99,7 +99,7 @@ struct webhook_counts {
 struct frame_counts {
   std::atomic<std::uint64_t> from_links{0}; // revocations too
   power_histogram delay_ms;                 // in a relay's queue
-  /// Entries that had to wait for a relay, or were refused because of one.
+  /// Commands that had to wait because of overload, or were refused.
   std::atomic<std::uint64_t> sends_delayed{0};
   std::atomic<std::uint64_t> sends_refused{0};
 };

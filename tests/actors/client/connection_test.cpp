@@ -1,4 +1,5 @@
 #include "model/limits.hpp"
+#include "model/limits/overload.hpp"
 #include "tests/fixtures/actors/connection_fixture.hpp"
 
 namespace connection_test {
@@ -303,6 +304,36 @@ TEST_CASE_FIXTURE(connection_fixture,
   REQUIRE(script.conv_calls.size() > 1);
   for (const auto& call : script.conv_calls)
     CHECK(call.conv == conv_id{"g:new1"});
+}
+
+TEST_CASE_FIXTURE(connection_fixture,
+                  "under overload, each connection keeps one call under way") {
+  std::vector<caf::typed_response_promise<frame::reply>> calls;
+  script.on_conv_late = [&calls](auto to) { calls.push_back(std::move(to)); };
+  const auto busy = enter("alice", out);
+  const auto quiet = enter("bob", std::make_shared<fake_sink>());
+  *conn_services->calls_sent = limits::thread_calls_max; // of other connections
+  const auto send
+    = [this](const connection_actor& conn, const std::string& cid) {
+        say(conn, R"({"op":"msg.send","rid":2,"conv":"g:1","body":{},"cid":")"
+                    + cid + "\"}");
+      };
+  send(busy, "1");
+  send(busy, "2");
+  send(quiet, "3");
+  CHECK(calls.size() == 2);
+  advance(limits::call_wait_max + 1ms);
+  send(busy, "4");
+  const auto refusals = out->take();
+  REQUIRE(refusals.size() == 1);
+  CHECK(has(refusals[0], "rate_limited"));
+  CHECK(has(refusals[0], "retry_after_ms"));
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    calls[i].deliver(frame::reply{frame::done{}});
+    run();
+  }
+  CHECK(calls.size() == 3);
+  CHECK(*conn_services->calls_sent == limits::thread_calls_max);
 }
 
 } // namespace connection_test

@@ -1,4 +1,4 @@
-#include "model/limits/fan_out.hpp"
+#include "model/limits/overload.hpp"
 #include "tests/fixtures/actors/connection_fixture.hpp"
 
 namespace relay_test {

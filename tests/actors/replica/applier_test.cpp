@@ -31,7 +31,7 @@ struct waiter_state {
             caucus::test::no_change,
             caucus::test::no_transfer,
             caucus::test::no_cut,
- caucus::test::no_link,
+            caucus::test::no_link,
             [](const log_written&) {},
             [this](const entries_applied& result) {
               for (const auto& one : result.entries)

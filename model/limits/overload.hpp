@@ -1,4 +1,5 @@
-// Limits of the frames that wait for an I/O thread, and of their senders.
+// Limits that keep overload away from those who do not cause it
+// (docs/internals/decisions/0050-back-pressure.md).
 #pragma once
 
 #include <chrono>
@@ -7,6 +8,15 @@
 namespace caucus::limits {
 
 using namespace std::chrono_literals;
+
+// -- the connections of one I/O thread ---------------------------------------
+
+/// Their calls to conversations without an answer. Beyond: a connection sends a
+/// call only when its last one is answered. This keeps the mailboxes short.
+inline constexpr std::size_t thread_calls_max = 2048;
+/// How long a connection's calls wait for that. Beyond: further commands about
+/// conversations get `rate_limited`.
+inline constexpr auto call_wait_max = 500ms;
 
 // -- one relay ---------------------------------------------------------------
 
