@@ -22,8 +22,8 @@ public:
       std::min<std::uint64_t>(report.interval_us, longest));
     interval_ = std::max(interval_at(now), interval);
     reported_at_ = now;
-    const auto backlog = std::min(interval * report.frames, longest);
-    next_ = std::max(next_, now * 1000 + backlog - backlog_target);
+    const auto excess = interval * report.frames - backlog_target;
+    next_ = std::max(next_, now * 1000 + std::min(excess, pause_max));
   }
 
   /// How long an entry must wait if `ahead` others come first. 0: not at all.
@@ -43,6 +43,7 @@ private:
   static constexpr micros longest = in_ms(limits::pacing_time) * 1000;
   static constexpr micros backlog_target
     = in_ms(limits::fan_out_backlog_target) * 1000;
+  static constexpr micros pause_max = in_ms(limits::pacing_pause_max) * 1000;
   /// Unused time that an entry may catch up, because timers come late.
   static constexpr micros saved_max = 5 * in_ms(limits::pacing_step) * 1000;
 

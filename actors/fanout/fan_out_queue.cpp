@@ -62,8 +62,12 @@ std::vector<slow_down> fan_out_queue::take_reports(mono_ms now) {
   std::vector<slow_down> reports;
   for (auto& [conv, own] : flows_) {
     const auto span = now - own.measured_from;
-    if (span < in_ms(limits::fan_out_report_interval) || own.frames.size() < 2
-        || conv.value().empty())
+    // A flood must not go on unchecked until the first interval is over.
+    const bool is_flooded
+      = span > 0
+        && own.frames.size() > limits::fan_out_flood_frames + 4 * own.served;
+    if ((span < in_ms(limits::fan_out_report_interval) && !is_flooded)
+        || own.frames.size() < 2 || conv.value().empty())
       continue;
     const auto served = std::max<std::size_t>(std::exchange(own.served, 0), 1);
     own.measured_from = now;

@@ -30,6 +30,9 @@ inline constexpr std::size_t turn_deliveries_max = 128 * 1024;
 /// A conversation whose frames have waited for this long without a break is
 /// told to slow down, and again at this interval.
 inline constexpr auto fan_out_report_interval = 200ms;
+/// It is told at every turn if so many more frames wait than were served
+/// lately.
+inline constexpr std::size_t fan_out_flood_frames = 256;
 /// Bytes of all frames that wait. Beyond: `heads` replaces the longest queue.
 /// If that is not possible, all sessions get `resync`.
 inline constexpr std::size_t fan_out_bytes_max = 32 * 1024 * 1024;
@@ -38,6 +41,8 @@ inline constexpr std::size_t fan_out_bytes_max = 32 * 1024 * 1024;
 
 /// The work that may wait in a relay, so that its turns are full.
 inline constexpr auto fan_out_backlog_target = 200ms;
+/// Longest pause that one report causes.
+inline constexpr auto pacing_pause_max = 500ms;
 /// Without a further report, the conversation is back at full speed after this.
 inline constexpr auto pacing_time = 2s;
 /// Shortest pause between two bursts of entries, because timers are expensive.
