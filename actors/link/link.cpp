@@ -203,8 +203,6 @@ private:
       return;
     if (session_->batch_due())
       send_batch();
-    if (const auto seq = session_->ack())
-      send_to_peer(caf::make_message(link_ack{session_->epoch(), *seq}));
   }
 
   void send_batch() {
@@ -269,7 +267,7 @@ private:
       return;
     if (batch.items.size() > limits::link_batch_bytes_hard)
       return down("a batch was too large");
-    if (!session_->arrived(batch.seq))
+    if (!session_->arrived(batch.seq, batch.items.size()))
       return down("a batch was lost");
     for (const auto& position : batch.seen)
       deps_.services->reads.heard(position); // before any item is delivered
@@ -281,7 +279,8 @@ private:
       return;
     if (!items.ok())
       return down("a batch was malformed");
-    flush_soon(); // sends the ack
+    if (const auto seq = session_->ack())
+      send_to_peer(caf::make_message(link_ack{session_->epoch(), *seq}));
   }
 
   void on_ack(const link_ack& ack) {

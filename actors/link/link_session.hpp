@@ -84,21 +84,24 @@ public:
 
   // -- receiving -------------------------------------------------------------
 
-  /// A batch has arrived. False if it is not the next one.
-  [[nodiscard]] bool arrived(std::uint64_t seq) noexcept {
+  /// A batch of this size has arrived. False if it is not the next one.
+  [[nodiscard]] bool arrived(std::uint64_t seq,
+                             std::size_t bytes = 0) noexcept {
     if (seq != last_arrived_ + 1)
       return false;
     last_arrived_ = seq;
-    ack_due_ = true;
+    unconfirmed_bytes_ += bytes;
     return true;
   }
 
-  /// The number to confirm, if one is due. Called once per burst, so that one
-  /// confirmation covers many batches.
+  /// The number to confirm, if one is due. A confirmation costs as much as a
+  /// small batch, so one is due only before the peer would have to wait.
   [[nodiscard]] std::optional<std::uint64_t> ack() noexcept {
-    if (!std::exchange(ack_due_, false))
+    if (last_arrived_ - last_confirmed_ < limits::link_batches_in_flight_max / 2
+        && unconfirmed_bytes_ < limits::link_batch_bytes_max)
       return {};
-    return last_arrived_;
+    unconfirmed_bytes_ = 0;
+    return last_confirmed_ = last_arrived_;
   }
 
   // -- life ------------------------------------------------------------------
@@ -119,7 +122,8 @@ private:
   std::uint64_t last_sent_ = 0;
   std::uint64_t last_taken_ = 0;
   std::uint64_t last_arrived_ = 0;
-  bool ack_due_ = false;
+  std::uint64_t last_confirmed_ = 0;
+  std::size_t unconfirmed_bytes_ = 0;
 };
 
 /// Finds out why a link is silent: because of the peer, of the network, or of

@@ -30,8 +30,8 @@ TEST_CASE_FIXTURE(rude_peer, "a few acknowledgements cover many batches") {
   run();
   CHECK(a.got->all<raft_mail>().size() == 100);
   const auto acks = said->all<link_ack>();
-  REQUIRE(acks.size() == 1);
-  CHECK(acks[0].seq == 10);
+  REQUIRE(acks.size() == 2);
+  CHECK(acks[1].seq == limits::link_batches_in_flight_max);
 }
 
 TEST_CASE_FIXTURE(rude_peer, "a repeated or lost batch ends the link") {

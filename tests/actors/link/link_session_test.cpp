@@ -92,8 +92,20 @@ TEST_CASE("a batch out of sequence is refused") {
   CHECK(link.arrived(1));
   CHECK_FALSE(link.arrived(1));
   CHECK(link.arrived(2));
-  CHECK(link.ack() == 2);
+}
+
+TEST_CASE(
+  "batches are confirmed when half the window or many bytes have come") {
+  link_session link{1, start_ms};
+  std::uint64_t seq = 0;
+  while (seq < limits::link_batches_in_flight_max / 2) {
+    CHECK_FALSE(link.ack());
+    CHECK(link.arrived(++seq, 100));
+  }
+  CHECK(link.ack() == seq);
   CHECK_FALSE(link.ack());
+  CHECK(link.arrived(++seq, limits::link_batch_bytes_max));
+  CHECK(link.ack() == seq);
 }
 
 TEST_CASE("a peer counts as dead only after the full silence") {
