@@ -5,6 +5,7 @@
 #include "actors/client/back_end_commands.hpp"
 #include "actors/client/client_session.hpp"
 #include "actors/client/daily_bytes.hpp"
+#include "actors/client/heard_presence.hpp"
 #include "actors/client/rights.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
@@ -87,14 +88,17 @@ private:
   void on_delivery(const delivery& delivery) {
     if (delivery.own != presence_status::offline)
       client_.status = delivery.own;
+    heard_.note(delivery.outgoing);
     if (client_.out)
       client_.out->push(delivery.outgoing);
   }
 
   void on_greeting(const session_greeting& greeting) {
-    if (client_.out)
-      for (const auto& row : greeting.rows)
-        client_.out->push(presence_frame(row));
+    for (const auto& row : greeting.rows)
+      if (const auto frame = presence_frame(row);
+          client_.out && !heard_.has(frame))
+        client_.out->push(frame);
+    heard_.end();
   }
 
   void on_go_away(const go_away& request) {
@@ -515,6 +519,7 @@ private:
   client_calls calls_{client_, commands_};
   client_session session_{client_, commands_, calls_};
   std::shared_ptr<const std::vector<user_id>> watched_; // sorted; null: nobody
+  heard_presence heard_;
   std::uint32_t requests_ = 0; // sent to the router, and without an answer
   std::uint32_t bad_frames_ = 0;
 };

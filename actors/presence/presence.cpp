@@ -226,8 +226,7 @@ private:
         own.status != presence_status::online
         && own.status != presence_status::offline)
       rows.push_back(own); // chosen on another device
-    if (rows.empty())
-      return;
+    // Also without a row: the connection keeps a list until then.
     for (const auto& [session, node] : sessions)
       send_to_session(self_, *services_, node,
                       session_greeting{user_, session, rows});

@@ -1,3 +1,4 @@
+#include "actors/services/event_frames.hpp"
 #include "model/limits/overload.hpp"
 #include "tests/fixtures/actors/connection_fixture.hpp"
 
@@ -37,6 +38,21 @@ TEST_CASE_FIXTURE(connection_fixture,
   const auto heard = other->take();
   REQUIRE(heard.size() == 1);
   CHECK(has(heard[0], "\"user\":\"bob\",\"status\":\"away\""));
+}
+
+TEST_CASE_FIXTURE(connection_fixture,
+                  "a late greeting does not undo a newer presence event") {
+  const auto conn = enter("alice", out);
+  tell(conn, delivery{presence_frame({user_id{"bob"}, presence_status::busy})});
+  tell(relay, session_greeting{user_id{"alice"},
+                               script.ups.back().session,
+                               {{user_id{"bob"}, presence_status::online},
+                                {user_id{"cat"}, presence_status::online}}});
+  run();
+  const auto heard = out->take();
+  REQUIRE(heard.size() == 2);
+  CHECK(has(heard[0], "busy"));
+  CHECK(has(heard[1], "cat"));
 }
 
 TEST_CASE_FIXTURE(connection_fixture,
