@@ -55,11 +55,8 @@ void client_calls::begin(std::string key, call call) {
   const auto now = mono_now(client_.self);
   call.asked_at = now;
   const auto id = calls_.add(std::move(key), std::move(call), now);
-  if (!calls_.ready(id))
-    return;
-  due_.push_back(id);
-  if (is_for_conversation(id) && must_wait())
-    ++client_.node().frames.sends_delayed;
+  if (calls_.ready(id))
+    due_.push_back(id);
 }
 
 void client_calls::wake() {
@@ -69,42 +66,74 @@ void client_calls::wake() {
   arm_tick();
 }
 
-bool client_calls::is_for_conversation(ticket id) {
-  return calls_.call(id).message.match_elements<conv_call>();
+/// Null if the call is not for a conversation.
+const conv_id* client_calls::conversation_of(ticket id) {
+  const auto& message = calls_.call(id).message;
+  return message.match_elements<conv_call>()
+           ? &message.get_as<conv_call>(0).conv
+           : nullptr;
 }
 
-/// A connection always gets one call, so a quiet one never waits for others.
-bool client_calls::must_wait() const {
-  return sent_ > 0 && *client_.services->calls_sent >= limits::thread_calls_max;
+/// In a full window, a call waits only for those of its own connection.
+bool client_calls::fits_window(ticket id) const {
+  return *client_.services->calls_sent < limits::thread_calls_max
+         || (sent_ < limits::connection_calls_min
+             && calls_.earlier(id, [](const call&) { return true; })
+                  == nullptr);
 }
 
-client_calls::tickets client_calls::take_due() {
-  auto end = due_.begin();
-  for (; end != due_.end(); ++end) {
-    if (!is_for_conversation(*end))
-      continue;
-    if (must_wait())
-      break;
-    ++sent_;
-    ++*client_.services->calls_sent;
-  }
-  if (end == due_.end())
-    return std::exchange(due_, {});
-  tickets allowed(due_.begin(), end);
-  due_.erase(due_.begin(), end);
-  return allowed;
+void client_calls::count_sent() {
+  ++sent_;
+  ++*client_.services->calls_sent;
 }
 
 void client_calls::count_outcome(ticket id) {
-  if (is_for_conversation(id)) {
+  if (conversation_of(id) != nullptr) {
     --sent_;
     --*client_.services->calls_sent;
   }
 }
 
-bool client_calls::is_behind() {
-  return !due_.empty() && must_wait()
-         && mono_now(client_.self) - calls_.call(due_.front()).asked_at
+client_calls::tickets client_calls::take_due() {
+  auto due = std::exchange(due_, {});
+  std::erase_if(due, [this](ticket id) {
+    const auto* conv = conversation_of(id);
+    if (conv == nullptr)
+      return false;
+    if (delayed_.contains(*conv) || !fits_window(id)) {
+      delayed_[*conv].insert(id);
+      ++client_.node().frames.sends_delayed;
+      return true;
+    }
+    count_sent();
+    return false;
+  });
+  while (const auto id = take_delayed())
+    due.push_back(*id);
+  return due;
+}
+
+/// The oldest call that fits into the window now.
+std::optional<client_calls::ticket> client_calls::take_delayed() {
+  std::optional<ticket> oldest;
+  for (const auto& [conv, ids] : delayed_)
+    if (const auto id = *ids.begin();
+        id < oldest.value_or(id + 1) && fits_window(id))
+      oldest = id;
+  if (!oldest)
+    return std::nullopt;
+  const auto position = delayed_.find(*conversation_of(*oldest));
+  position->second.erase(*oldest);
+  if (position->second.empty())
+    delayed_.erase(position);
+  count_sent();
+  return oldest;
+}
+
+bool client_calls::is_behind(const conv_id& conv) {
+  const auto i = delayed_.find(conv);
+  return i != delayed_.end()
+         && mono_now(client_.self) - calls_.call(*i->second.begin()).asked_at
               > in_ms(limits::call_wait_max);
 }
 

@@ -6,6 +6,7 @@
 #include "actors/client/retries/pending_calls.hpp"
 
 #include <map>
+#include <set>
 
 namespace caucus {
 
@@ -65,15 +66,17 @@ public:
   void answered(ticket id, const frame::reply& reply);
   void failed(ticket id, const caf::error& why);
 
-  /// Whether a call has stayed for limits::call_wait_max because of overload.
-  [[nodiscard]] bool is_behind();
+  /// Whether a call to `conv` has stayed for limits::call_wait_max.
+  [[nodiscard]] bool is_behind(const conv_id& conv);
 
   /// Call this at a tick: retries become due.
   void wake();
 
 private:
-  [[nodiscard]] bool is_for_conversation(ticket id);
-  [[nodiscard]] bool must_wait() const;
+  [[nodiscard]] const conv_id* conversation_of(ticket id);
+  [[nodiscard]] bool fits_window(ticket id) const;
+  [[nodiscard]] std::optional<ticket> take_delayed();
+  void count_sent();
   void count_outcome(ticket id);
   void name_earlier_message(ticket id);
   bool escalate(ticket id, errc why);
@@ -89,6 +92,8 @@ private:
   client_commands& commands_;
   pending_calls<call> calls_;
   tickets due_;
+  /// Calls that are due, but do not fit into limits::thread_calls_max.
+  std::map<conv_id, std::set<ticket>> delayed_;
   std::size_t sent_ = 0; // calls to conversations without an outcome
   /// Errors that wait for a fixed time after the command. Key: when to send.
   std::multimap<mono_ms, std::pair<call, caf::error>> held_;

@@ -217,13 +217,21 @@ private:
     if (auto why = refusal_by_role(client_.role, command.op);
         why.code != errc::none)
       return why;
-    if (frame::declaration_of(command.op).site == runs_at::conversation
-        && calls_.is_behind()) {
+    if (std::visit([this](const auto& one) { return is_behind(one); },
+                   command.op)) {
       ++client_.node().frames.sends_refused;
       return {errc::rate_limited, "the node is overloaded"};
     }
     return {commands_.admit(command.op) ? errc::none : errc::too_many_in_flight,
             {}};
+  }
+
+  template <class Request>
+  bool is_behind(const Request& request) {
+    if constexpr (requires { calls_.is_behind(request.conv); })
+      return calls_.is_behind(request.conv);
+    else
+      return false;
   }
 
   frame::failure refusal_by_quota(const quota_cost& cost) {

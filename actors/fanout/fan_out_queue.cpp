@@ -11,7 +11,7 @@ std::size_t memory_of(const fan_out& frame) {
   // The list of a large group is shared by all of its frames.
   const auto names = frame.is_for_large_group() ? 0 : frame.users->size();
   return sizeof frame + frame.content.outgoing.frame->size()
-         + (names + frame.about.groups.size()) * sizeof(user_id);
+         + names * sizeof(user_id);
 }
 
 } // namespace
@@ -27,7 +27,7 @@ bool fan_out_queue::push(fan_out frame, mono_ms now) {
   const auto bytes_of = [](const auto& one) { return one.second.bytes; };
   auto& longest = std::ranges::max_element(flows_, {}, bytes_of)->second;
   // If it frees little, each further frame would search for the longest again.
-  if (longest.bytes > bytes_ / 1024 && replace_by_heads(longest, now))
+  if (longest.bytes > bytes_ / 1024 && replace_by_heads(longest))
     return true;
   *this = {};
   return false;
@@ -47,15 +47,21 @@ void fan_out_queue::pop(flow& from) {
   from.frames.pop_front();
 }
 
-bool fan_out_queue::replace_by_heads(flow& longest, mono_ms now) {
+bool fan_out_queue::replace_by_heads(flow& longest) {
+  const auto since = longest.frames.front().since;
   dropped_frames dropped;
   for (; !longest.frames.empty(); pop(longest))
     if (const auto& frame = longest.frames.front().frame;
         frame.leaves || !dropped.dropped(frame))
       return false;
   for (auto& heads : dropped.take_all())
-    add(longest, {std::move(heads), now});
-  return !longest.frames.empty(); // presence has no heads
+    add(longest, {std::move(heads), since});
+  if (longest.frames.empty()) { // it had only marks and typing
+    std::erase_if(turns_,
+                  [&](const auto& turn) { return turn.second == &longest; });
+    flows_.erase(conv_id{longest.conv});
+  }
+  return true;
 }
 
 std::vector<slow_down> fan_out_queue::take_reports(mono_ms now) {
@@ -67,7 +73,7 @@ std::vector<slow_down> fan_out_queue::take_reports(mono_ms now) {
       = span > 0
         && own.frames.size() > limits::fan_out_flood_frames + 4 * own.served;
     if ((span < in_ms(limits::fan_out_report_interval) && !is_flooded)
-        || own.frames.size() < 2 || conv.value().empty())
+        || own.frames.size() < 2)
       continue;
     const auto served = std::max<std::size_t>(std::exchange(own.served, 0), 1);
     own.measured_from = now;

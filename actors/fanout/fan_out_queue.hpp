@@ -16,7 +16,7 @@ namespace caucus {
 /// Each conversation has a queue, and all get the same number of deliveries. So
 /// a frame for 3,000 sessions costs as much as 1,500 frames for a pair, and a
 /// conversation that was quiet comes first. This is start-time fair queuing
-/// (Goyal, Vin and Cheng, SIGCOMM 1996). Presence has one queue. Plain class.
+/// (Goyal, Vin and Cheng, SIGCOMM 1996). Plain class.
 class fan_out_queue {
 public:
   struct waiting_frame {
@@ -61,7 +61,7 @@ private:
 
   void add(flow& to, waiting_frame next);
   void pop(flow& from);
-  bool replace_by_heads(flow& longest, mono_ms now);
+  bool replace_by_heads(flow& longest);
 
   std::unordered_map<conv_id, flow> flows_;
   /// By the deliveries that a flow has had, counted from `virtual_time_` at its

@@ -135,13 +135,14 @@ private:
       tell_feed(broadcast, awaited);
     if (broadcast.users->empty() && !broadcast.is_about_presence())
       return;
-    if (budget_.is_spent()) {
-      if (!queue_.push(broadcast, mono_now(self_)))
-        on_resync();
-      return;
-    }
-    deliver(broadcast, 0);
-    if (budget_.is_spent())
+    // Presence never waits: an old status could overtake a greeting, or make an
+    // invisible user's session visible again.
+    const bool was_spent = budget_.is_spent();
+    if (!was_spent || broadcast.content.outgoing.conv.value().empty())
+      deliver(broadcast, 0);
+    else if (!queue_.push(broadcast, mono_now(self_)))
+      on_resync();
+    if (!was_spent && budget_.is_spent())
       end_turn();
   }
 

@@ -44,7 +44,10 @@ public:
       },
       [this](const fan_out& frame) { on_frame(frame); },
       [this](const revoke_sessions& revocation) {
-        publish({.others = {revocation.user.value()}});
+        // A source of its own, so that it waits for no other lookup.
+        frames_.publish(stable_hash(revocation.user.value()),
+                        {.others = {revocation.user.value()}},
+                        current_message(self_), mono_now(self_));
         carry_out();
       },
       [this](const cluster::pubsub_mail& mail) {
@@ -72,17 +75,12 @@ private:
   /// A reader of the feed reads stored events from disk, so it needs no frame.
   void on_frame(const fan_out& frame) {
     constexpr caf::actor_id no_actor = 0;
-    publish(audience_of(frame));
+    const auto& sender = self_->current_sender();
+    frames_.publish(sender ? sender->id() : no_actor, audience_of(frame),
+                    current_message(self_), mono_now(self_));
     if (frame.content.outgoing.kind != net::traffic::ephemeral)
       frames_.publish(no_actor, feed_readers_, wake_up_, mono_now(self_));
     carry_out();
-  }
-
-  /// Publishes the message that is being handled.
-  void publish(cluster::audience receivers) {
-    const auto& sender = self_->current_sender();
-    frames_.publish(sender ? sender->id() : 0, std::move(receivers),
-                    current_message(self_), mono_now(self_));
   }
 
   void on_link(const link_changed& change) {

@@ -29,6 +29,7 @@ public:
                 read_status{shard})
       .then(
         [me = shared_from_this()](const replica_status& found) {
+          me->end_ = found.applied;
           me->read_tail(found.applied, limits::takeover_entries);
         },
         ignore_failure);
@@ -40,7 +41,8 @@ private:
     const auto skipped = last.value() > count ? last.value() - count : 0;
     const log_index from{skipped + 1};
     if (from > last || !serves_())
-      return;
+      return tell_all();
+    first_ = from;
     read(from, last,
          [this, last, count](const std::vector<log_entry>& entries) {
            if (entries.empty())
@@ -55,14 +57,24 @@ private:
     changed_.add(entries);
     if (changed_.too_many())
       return resync_all_clients(self_, *services_);
-    if (entries.empty() || entries.back().index >= last) {
-      convs_ = changed_.take();
-      return tell_next();
-    }
+    if (entries.empty() || entries.back().index >= last)
+      return read_earlier();
     read(log_index{entries.back().index.value() + 1}, last,
          [this, last](const std::vector<log_entry>& next) {
            collect(next, last);
          });
+  }
+
+  void read_earlier() {
+    if (changed_.span_ms() >= in_ms(limits::takeover_time)
+        || end_.value() - first_.value() + 1 >= limits::takeover_entries_max)
+      return tell_all();
+    read_tail(log_index{first_.value() - 1}, limits::takeover_entries);
+  }
+
+  void tell_all() {
+    convs_ = changed_.take();
+    tell_next();
   }
 
   void read(log_index from, log_index last,
@@ -108,6 +120,8 @@ private:
   services_ptr services_;
   frame_origin leadership_;
   std::function<bool()> serves_;
+  log_index first_; // of the entries that were read
+  log_index end_;
   changed_conversations changed_;
   std::vector<conv_id> convs_; // not told yet
 };

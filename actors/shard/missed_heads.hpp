@@ -6,7 +6,9 @@
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
 
+#include <algorithm>
 #include <functional>
+#include <optional>
 #include <type_traits>
 #include <unordered_set>
 
@@ -18,8 +20,8 @@ void tell_missed_heads(shard_actor::pointer self, services_ptr services,
                        const frame_origin& leadership,
                        std::function<bool()> serves);
 
-/// Conversations that got an entry or were created. Each is listed once, in the
-/// order of the log. Plain class.
+/// Conversations that got an entry or were created. Each is listed once. Plain
+/// class.
 class changed_conversations {
 public:
   void add(const std::vector<log_entry>& entries) {
@@ -29,8 +31,7 @@ public:
       // Decoding cannot fail: apply has read the same bytes before.
       const auto commands = decode_batch(*entry.payload);
       for (const auto& one : commands.value_or(std::vector<command>{}))
-        if (const auto* conv = changed_by(one))
-          add(*conv);
+        std::visit([this](const auto& known) { add_command(known); }, one);
     }
   }
 
@@ -39,22 +40,25 @@ public:
     return found_.size() > limits::takeover_heads_max;
   }
 
+  /// The time from the oldest to the newest of their entries.
+  [[nodiscard]] unix_ms span_ms() const noexcept {
+    return newest_ - oldest_.value_or(newest_);
+  }
+
   [[nodiscard]] std::vector<conv_id> take() { return std::move(found_); }
 
 private:
-  /// Null: adds no entry to a conversation. Commands that add one have an `id`.
-  static const conv_id* changed_by(const command& command) {
-    return std::visit(
-      [](const auto& one) -> const conv_id* {
-        using kind = std::decay_t<decltype(one)>;
-        if constexpr (std::is_same_v<kind, create_conversation>)
-          return &one.conv;
-        else if constexpr (requires { one.id; })
-          return &one.conv;
-        else
-          return nullptr;
-      },
-      command);
+  /// Commands that add an entry to a conversation have an `id`.
+  template <class Command>
+  void add_command(const Command& one) {
+    if constexpr (std::is_same_v<Command, create_conversation> || requires {
+                    one.id;
+                  })
+      add(one.conv);
+    if constexpr (requires { one.id, one.ts; }) {
+      oldest_ = std::min(oldest_.value_or(one.ts), one.ts);
+      newest_ = std::max(newest_, one.ts);
+    }
   }
 
   void add(const conv_id& conv) {
@@ -62,6 +66,8 @@ private:
       found_.push_back(conv);
   }
 
+  std::optional<unix_ms> oldest_;
+  unix_ms newest_ = 0;
   std::vector<conv_id> found_;
   std::unordered_set<conv_id> known_;
 };

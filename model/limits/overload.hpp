@@ -11,11 +11,13 @@ using namespace std::chrono_literals;
 
 // -- the connections of one I/O thread ---------------------------------------
 
-/// Their calls to conversations without an answer. Beyond: a connection sends a
-/// call only when its last one is answered. This keeps the mailboxes short.
+/// Their calls to conversations without an answer. Beyond: a connection has one
+/// call under way for each conversation, and `connection_calls_min` in all.
+/// This keeps the mailboxes short.
 inline constexpr std::size_t thread_calls_max = 2048;
-/// How long a connection's calls wait for that. Beyond: further commands about
-/// conversations get `rate_limited`.
+inline constexpr std::size_t connection_calls_min = 4;
+/// How long its other calls wait. Beyond: further commands about the same
+/// conversation get `rate_limited`.
 inline constexpr auto call_wait_max = 500ms;
 
 // -- one relay ---------------------------------------------------------------

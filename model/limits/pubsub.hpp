@@ -17,7 +17,7 @@ inline constexpr std::size_t cached_lists_max = 256;
 /// A node cleans one shard's cache at this interval. So it forgets a channel
 /// one to two minutes after its last frame.
 inline constexpr auto channel_sweep_interval = 1s;
-/// Channels in one message. Beyond: a further message.
+/// Channels in one list or lookup. Beyond: a further message.
 inline constexpr std::size_t channels_per_mail_max = 1024;
 /// How long a frame waits for a directory's answer, and how many frames wait.
 /// Beyond: they go to all nodes.

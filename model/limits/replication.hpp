@@ -51,6 +51,10 @@ inline constexpr std::size_t apply_members_max = 64 * 1024;
 /// at the end of its log. Beyond this many conversations: everybody resyncs.
 inline constexpr std::uint64_t takeover_entries = 128;
 inline constexpr std::size_t takeover_heads_max = 1000;
+/// It reads on until the entries span this time, because the last leader may
+/// have held their frames for a lookup. But it reads at most so many.
+inline constexpr auto takeover_time = 1s;
+inline constexpr std::uint64_t takeover_entries_max = 4096;
 
 // -- snapshots (docs/reference/storage_format.md) -----------------------------
 

@@ -30,7 +30,7 @@ enum class traffic : std::uint8_t {
 struct outgoing {
   shared_bytes frame;
   traffic kind = traffic::control;
-  conv_id conv;    // empty: about no conversation
+  conv_id conv;    // empty: a reply, a session's own event, or presence
   message_seq seq; // traffic::message only
   /// Only for traffic::ephemeral: a frame replaces waiting ones with the same
   /// topic (`topic_of`). 0: no other frame can replace this one.

@@ -323,6 +323,8 @@ TEST_CASE_FIXTURE(connection_fixture,
   send(quiet, "3");
   CHECK(calls.size() == 2);
   advance(limits::call_wait_max + 1ms);
+  say(busy, R"({"op":"typing","conv":"g:2","on":true})");
+  CHECK(calls.size() == 3); // another conversation does not wait
   send(busy, "4");
   const auto refusals = out->take();
   REQUIRE(refusals.size() == 1);
@@ -332,7 +334,7 @@ TEST_CASE_FIXTURE(connection_fixture,
     calls[i].deliver(frame::reply{frame::done{}});
     run();
   }
-  CHECK(calls.size() == 3);
+  CHECK(calls.size() == 4);
   CHECK(*conn_services->calls_sent == limits::thread_calls_max);
 }
 

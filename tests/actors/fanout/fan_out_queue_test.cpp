@@ -11,7 +11,7 @@ namespace {
 fan_out frame_in(const char* conv, std::uint64_t seq, std::size_t bytes = 2) {
   return {std::make_shared<const std::vector<user_id>>(1, user_id{"ann"}),
           {{std::make_shared<const std::string>(bytes, 'x'),
-            *conv != 0 ? net::traffic::message : net::traffic::ephemeral,
+            seq != 0 ? net::traffic::message : net::traffic::ephemeral,
             conv_id{conv}, message_seq{seq}}}};
 }
 
@@ -60,7 +60,6 @@ TEST_CASE("only a conversation with a lasting backlog is told to slow down") {
   for (int i = 0; i < 10; ++i)
     serve(queue);
   fill(queue, "pair", 1);
-  fill(queue, "", 30);
   CHECK(queue.take_reports(interval - 1).empty());
   const auto reports = queue.take_reports(interval);
   REQUIRE(reports.size() == 1);
@@ -86,7 +85,11 @@ TEST_CASE("beyond the limit, the longest queue becomes its head") {
 
 TEST_CASE("if heads cannot replace what is dropped, sessions must sync") {
   fan_out_queue queue;
-  CHECK_FALSE(queue.push(frame_in("", 0, limits::fan_out_bytes_max), 0));
+  CHECK(queue.push(frame_in("typing", 0, limits::fan_out_bytes_max), 0));
+  CHECK(queue.empty());
+  auto removal = frame_in("room", 1, limits::fan_out_bytes_max);
+  removal.leaves = true;
+  CHECK_FALSE(queue.push(removal, 0));
   CHECK(queue.empty());
 }
 
