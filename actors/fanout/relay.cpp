@@ -528,7 +528,8 @@ private:
 } // namespace
 
 relay_actor spawn_relay(io_unit& unit, services_ptr services) {
-  using impl = pinned<relay_actor::stateful_impl<relay_state>>;
+  using impl = pinned<relay_actor::stateful_impl<relay_state>,
+                      limits::relay_messages_per_turn>;
   return spawn_pinned<impl>(unit.system(), unit, std::move(services), &unit);
 }
 

@@ -112,8 +112,10 @@ private:
   std::size_t next_ = 0;                 // the next one in running_
 };
 
-/// Pins an actor class to the `io_unit` that it was spawned with.
-template <class Base>
+/// Pins an actor class to the `io_unit` that it was spawned with. It handles up
+/// to `MessagesPerTurn` messages before other actors have their turn.
+template <class Base,
+          std::size_t MessagesPerTurn = limits::actor_messages_per_turn>
 class pinned : public Base {
 public:
   template <class... Ts>
@@ -129,6 +131,11 @@ public:
   bool enqueue(caf::mailbox_element_ptr element,
                caf::execution_unit*) override {
     return Base::enqueue(std::move(element), unit_);
+  }
+
+  caf::resumable::resume_result resume(caf::execution_unit* unit,
+                                       std::size_t) override {
+    return Base::resume(unit, MessagesPerTurn);
   }
 
   caf::resumable::subtype_t subtype() const override {

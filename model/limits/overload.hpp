@@ -22,6 +22,9 @@ inline constexpr auto call_wait_max = 500ms;
 
 // -- one relay ---------------------------------------------------------------
 
+/// Messages that it takes before the connections have their turn. It must empty
+/// its mailbox, where no conversation can overtake, however busy they are.
+inline constexpr std::size_t relay_messages_per_turn = 8192;
 /// How long the deliveries of one turn should take, with their writes. A quiet
 /// conversation waits about three turns. Shorter turns put fewer frames into
 /// each write, so they cost more CPU.

@@ -82,11 +82,13 @@ TEST_CASE_FIXTURE(with_relay, "disabling a user ends the sessions on all "
                               "nodes, and a retry does so again") {
   services->links.put(
     node_id{5}, caf::actor_cast<link_actor>(spawn<recorder>("link", told)));
+  services->broker
+    = caf::actor_cast<broker_actor>(spawn<recorder>("broker", told));
   put({.user = ann});
   CHECK(revoked().empty());
   for (const std::size_t count : {2, 4}) {
     CHECK(put({.user = ann, .disabled = true}));
-    REQUIRE(revoked().size() == count); // the relay here, and the other node
+    REQUIRE(revoked().size() == count); // the relay here, and the broker
     CHECK(revoked().back().user == ann);
     CHECK(revoked().back().rule.disabled);
   }
