@@ -10,9 +10,9 @@
 namespace caucus {
 
 /// The greeting says who was online a moment ago, and comes another way than
-/// later changes, which may overtake it. A session that has heard of a user will
-/// also hear of each further change, so it needs no greeting about that user.
-/// Plain class.
+/// later changes, which may overtake it. A session that has heard of a user
+/// will also hear of each further change, so it needs no greeting about that
+/// user. Plain class.
 class heard_presence {
 public:
   /// Call this for each frame of the session.
