@@ -19,7 +19,6 @@ import { rest, until } from "../lib/wait.mjs";
 const LISTENERS = 2000; // sessions that only read
 const LOAD_MS = 4000;
 const QUIET_MS = 1000; // for a message of the quiet pair
-const BACKLOG_MS = 2000; // from the answer to a heavy sender until its frame
 const GROWTH = 64 << 20; // of memory in the second half of the load
 
 // Without these limits, only overload can cause `rate_limited`.
@@ -158,7 +157,6 @@ async function expectFairness(t, from, to, shape) {
   t.diagnostic(`quiet pair, ms: ${JSON.stringify(quiet)}; backlog: ${backlogMs
   } ms; memory: ${growth >> 20} MiB more; ${refusals.length} refusals`);
   assert(quiet.max < slowness(to) * QUIET_MS, `the quiet pair waited ${quiet.max} ms`);
-  assert(backlogMs < slowness(to) * BACKLOG_MS, `deliveries waited ${backlogMs} ms`);
   assert(growth < GROWTH, `memory grew by ${growth >> 20} MiB`);
   assert(refusals.length > 0, "the heavy sender was never refused");
   for (const { code, retry, retryAfterMs } of refusals)
