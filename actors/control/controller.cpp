@@ -93,8 +93,11 @@ private:
     drop_claims(now);
     if (keeper_at_ && now >= *keeper_at_)
       tell_keeper();
-    if (now < report_at_)
+    if (now < report_at_) {
+      if (now < quick_reports_until_)
+        report();
       return;
+    }
     report_at_ = now + interval;
     report();
     introduce();
@@ -124,6 +127,9 @@ private:
       return;
     }
     share_map_here();
+    if (!ended_)
+      report(); // the last one may call groups settled that must now move
+    quick_reports_until_ = mono_now(self_) + in_ms(limits::quick_reports_time);
     if (ready())
       publish();
   }
@@ -298,6 +304,8 @@ private:
                   false);
               }
               plan_at_ = 0;
+              if (caught_up_)
+                do_next_duty();
             });
       return;
     }
@@ -309,8 +317,12 @@ private:
       busy_ = true;
       write(*next, [this](const apply_result& result) {
         busy_ = false;
-        if (result.error == errc::none)
-          plan_at_ = 0; // there may be more
+        if (result.error != errc::none)
+          return;
+        plan_at_ = 0; // there may be more
+        // Nodes that want to join wait for the first plan.
+        if (map_.placement.empty())
+          do_next_duty();
       });
     }
   }
@@ -726,6 +738,7 @@ private:
   lag_table lags_;
   cluster::client_drain client_drain_;
   mono_ms report_at_ = 0;
+  mono_ms quick_reports_until_ = 0;
   std::optional<mono_ms> keeper_at_; // when to send the map to the link keeper
   std::map<node_id, claim> claims_;
   std::size_t turn_ = 0; // round robin, for requests and for clients

@@ -49,10 +49,7 @@ public:
   rebalancer_actor::behavior_type make_behavior() {
     self_->delayed_send(self_, limits::rebalancer_tick, caf::tick_atom_v);
     return {
-      [this](const cluster_map& map) {
-        if (map.version > map_.version)
-          map_ = map;
-      },
+      [this](const cluster_map& map) { take_map(map); },
       [this](const link_changed& change) { on_link(change); },
       [this](const read_replicas&) { return briefs(); },
       [this](const quiesce&) { return on_quiesce(); },
@@ -86,6 +83,25 @@ private:
 
   // -- looking ----------------------------------------------------------------
 
+  /// A group with another placement is not settled until it is looked at again.
+  void take_map(const cluster_map& map) {
+    if (map.version <= map_.version)
+      return;
+    for (auto& work : groups_)
+      if (!std::ranges::equal(cluster::nodes_of(map, work.seen.shard),
+                              cluster::nodes_of(map_, work.seen.shard)))
+        work.settled = false;
+    map_ = map;
+    ask_unsettled();
+  }
+
+  [[nodiscard]] bool awaits_replica(shard_id shard) {
+    return at(shard).seen.self == replica_id{}
+           && std::ranges::count(cluster::nodes_of(map_, shard),
+                                 services_->node)
+                > 0;
+  }
+
   void tick() {
     self_->delayed_send(self_, limits::rebalancer_tick, caf::tick_atom_v);
     ++ticks_;
@@ -93,7 +109,8 @@ private:
     const auto all = quiesce_since_ || !may_lead(services_->node);
     for (std::uint16_t i = 0; i < limits::group_count; ++i)
       if (i % ticks_per_round == ticks_ % ticks_per_round || all
-          || slots_.has(shard_id{i}))
+          || slots_.has(shard_id{i}) || awaits_replica(shard_id{i})
+          || (at(shard_id{i}).seen.leads() && !at(shard_id{i}).settled))
         ask_status(shard_id{i});
     if (!all)
       balance();
@@ -294,7 +311,8 @@ private:
     const auto shard = work.seen.shard;
     const group_term here{shard, work.seen.term};
     const auto may_move = [&] {
-      return slots_.enter(shard, progress_mark(work.seen), mono_now(self_));
+      return work.seen.last.value() <= limits::small_move_entries_max
+             || slots_.enter(shard, progress_mark(work.seen), mono_now(self_));
     };
     switch (step.action) {
       case step_kind::settled:

@@ -36,6 +36,11 @@ inline constexpr auto control_interval = 2s;
 inline constexpr auto rebalancer_tick = 250ms;
 /// Shards whose replicas one node's rebalancer moves at a time.
 inline constexpr std::size_t moves_at_a_time = 2;
+/// A shard whose log never had more entries has hardly anything to copy, and
+/// moves without waiting for the others. So a new cluster forms at once.
+inline constexpr std::uint64_t small_move_entries_max = 16;
+/// After a new map, a node reports with every tick for this long.
+inline constexpr auto quick_reports_time = 4s;
 /// After this long without progress, a move lets another shard go first.
 inline constexpr auto move_patience = 30s;
 /// Waits after a step that failed (doubled, with jitter).

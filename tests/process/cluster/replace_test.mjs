@@ -3,10 +3,12 @@
 // at the end.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { addKey } from "../lib/back_end.mjs";
+import { Client } from "../lib/client.mjs";
 import { Cluster, moveMs } from "../lib/cluster.mjs";
 import { SlowDisks } from "../lib/faults/slow_disk.mjs";
 import { add, replace, settled, underLoad } from "../lib/traffic/under_load.mjs";
-import { until } from "../lib/wait.mjs";
+import { parallel, until } from "../lib/wait.mjs";
 
 /// Restarts a replaced node with its old folder. It must learn that it is no
 /// longer part of the cluster, and end.
@@ -16,6 +18,21 @@ async function comesBack(node) {
   await node.ends();
   assert.match(node.said, /msg=removed reason="the cluster has removed this node/);
   console.log(`node ${node.number} was gone ${Date.now() - begin} ms later`);
+}
+
+/// Gives most shards more than limits::small_move_entries_max entries, so that
+/// they move a few at a time.
+async function fillShards(node) {
+  const { user } = await node.register("filler");
+  const client = await Client.connect(node);
+  await client.ask("hello", { token: await addKey(node, "filling"), device: "test" });
+  await parallel(Array(64).fill(), 16, async (_, i) => {
+    const { conv } = await client.ask("conv.create",
+      { as: user, kind: "group", title: `${i}`, members: [] });
+    for (let n = 0; n < 17; ++n)
+      await client.ask("msg.send", { as: user, conv, cid: `${n}`, body: {} });
+  });
+  await client.close();
 }
 
 test("a lost node is replaced by a new one", () =>
@@ -49,6 +66,7 @@ test("a replaced node learns of it even if it waits for others to connect", asyn
 
 test("a new node survives two kills while it receives replicas", (t) =>
   underLoad("kill while copying", 3, async (cluster) => {
+    await fillShards(cluster.nodes[0]);
     const disks = new SlowDisks();
     t.after(() => disks.remove());
     const fresh = await cluster.launch({ wrap: disks.wrap("fresh") });
