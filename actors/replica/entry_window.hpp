@@ -33,7 +33,7 @@ public:
     }
   }
 
-  /// Removes applied entries up to `index`, inclusive, the oldest first, while
+  /// Removes entries up to `index`, inclusive, the oldest first, while
   /// the window has more than about `keep_bytes` bytes.
   void drop_to(log_index index, std::size_t keep_bytes = 0) {
     while (!entries_.empty() && entries_.front().index <= index

@@ -124,7 +124,6 @@ void live_replica::receive(const raft_mail& message) {
     consider_offer(message, *offered);
   else
     carry_out(raft_.receive(message.from, message.bytes, mono_now(self_)));
-  flush_batch(); // a commit may have made room
 }
 
 // -- what the Raft server asks for --------------------------------------------
@@ -143,8 +142,9 @@ void live_replica::carry_out(replication::output output) {
     install_when_idle();
   }
   if (tables_.committed(output.commit)) {
-    batch_.committed(output.commit);
     apply_committed();
+    // Nothing slows a follower's log down to the speed of its applier.
+    window_.drop_to(tables_.commit(), limits::unapplied_bytes_max);
   }
   read_for_followers();
   arm_timer();
@@ -234,8 +234,8 @@ void live_replica::arm_timer() {
   if ((!leads_ || !alone()) && !is_paused())
     wait = std::clamp<milliseconds>(milliseconds{raft_.next_timeout() - now},
                                     limits::raft_tick, slow);
-  if (leads_ && wait != slow)
-    wait = milliseconds{next_beat(now + wait.count()) - now};
+  if (const auto due = now + wait.count(); wait != slow)
+    wait = milliseconds{(leads_ ? next_beat(due) : next_check(now, due)) - now};
   if (stopped_ || !ticks_.arm(now + wait.count()))
     return;
   if (wait == slow) // the node's replicas must not all tick at once
@@ -294,7 +294,6 @@ void live_replica::written(const log_written& result) {
       raft_.persisted(flight.end->first, flight.end->second, mono_now(self_)));
   if (flight.then)
     flight.then();
-  flush_batch(); // a commit made room
 }
 
 /// Sends the messages whose term and vote are on disk. Without a link a message
@@ -313,7 +312,7 @@ std::vector<log_entry> live_replica::entries_for_followers(log_index from,
                                                            log_index to) {
   if (window_.holds(from))
     return window_.range(from, to, limits::log_read_bytes_max);
-  // Entries outside the window are on disk: applied, or found at the start.
+  // Entries outside the window are on disk: committed, or found at the start.
   const auto memory = window_.first();
   const auto disk_end
     = memory.value() == 0 ? raft_.last_index() : log_index{memory.value() - 1};
@@ -348,7 +347,7 @@ void live_replica::apply_committed() {
     const log_index next{tables_.sent().value() + 1};
     if (!window_.holds(next))
       return read_from_disk(next);
-    apply(window_.range(next, tables_.commit(), limits::log_read_bytes_max));
+    apply(window_.range(next, tables_.commit(), limits::applier_bytes_max));
   }
 }
 
@@ -415,6 +414,7 @@ void live_replica::applied(entries_applied& done) {
   install_when_idle();
   consider_snapshot();
   apply_committed();
+  flush_batch();
 }
 
 /// Allows reads of the applied entries, before anybody hears their results.
@@ -441,7 +441,6 @@ void live_replica::finish(storage::applied_entry& entry) {
                                         mono_now(self_)));
   if (change_ && change_->index == entry.index)
     end_change(errc::none);
-  flush_batch(); // a smaller quorum may have made room
 }
 
 // -- who is in the group, who leads it ----------------------------------------

@@ -18,9 +18,10 @@
 namespace caucus {
 
 /// Collects commands into log entries, and remembers who waits for which
-/// answer. A command is sent at once while fewer than
-/// `limits::batches_in_flight_max` entries wait for their commit. Otherwise
-/// commands wait and share the next entry, which is sent early if it is full.
+/// answer. A command is sent at once if all earlier entries are applied.
+/// Otherwise commands wait and share the next entry, which is sent early if it
+/// is full. Each entry costs all replicas messages and writes, so a second one
+/// in flight made a send a tenth more expensive, and no faster.
 /// `Promise` is the type that the owner answers with. Not thread safe.
 template <class Promise>
 class proposal_batch {
@@ -84,23 +85,15 @@ public:
     return std::exchange(taken_, {});
   }
 
-  /// Entries up to here are committed.
-  void committed(log_index up_to) noexcept {
-    while (committed_ < flights_.size() && flights_[committed_].index <= up_to)
-      ++committed_;
-  }
-
   /// Entry `index` is applied: calls `answer(promise, position in the batch)`
   /// for each of its commands and barriers. Nothing if the entry is not ours.
   template <class Answer>
   void applied(log_index index, Answer answer) {
     if (flights_.empty() || flights_.front().index != index)
       return;
-    committed(index);
     auto whom = std::move(flights_.front().whom);
     const auto commands = flights_.front().commands;
     flights_.pop_front();
-    --committed_;
     size_ -= whom.size();
     for (std::size_t i = 0; i < whom.size(); ++i)
       answer(whom[i], i < commands ? i : no_command);
@@ -143,10 +136,9 @@ private:
     = limits::raft_uncommitted_max - 1;
 
   [[nodiscard]] bool may_leave() const noexcept {
-    const auto uncommitted = flights_.size() - committed_;
-    if (uncommitted < limits::batches_in_flight_max)
+    if (flights_.empty())
       return true;
-    return uncommitted < uncommitted_max
+    return flights_.size() < uncommitted_max
            && (waiting_.size() >= limits::batch_commands_max
                || waiting_bytes_ >= limits::batch_bytes_max);
   }
@@ -157,7 +149,6 @@ private:
   promises taken_; // of commands, then of barriers
   std::size_t taken_commands_ = 0;
   std::deque<flight> flights_; // rising index
-  std::size_t committed_ = 0;  // committed entries at the front of flights_
   std::size_t size_ = 0;
 };
 

@@ -1,6 +1,7 @@
 // How far the tables of a replica are, and which snapshot replaces them.
 #pragma once
 
+#include "model/limits/overload.hpp"
 #include "model/log/log.hpp"
 #include "replication/invariant.hpp"
 
@@ -23,6 +24,7 @@ public:
     log_index index;
     log_term term;
     shared_bytes configuration; // `change` only
+    std::size_t bytes = 0;
   };
 
   table_progress() = default;
@@ -51,7 +53,8 @@ public:
 
   /// Whether an entry waits that the applier can have now.
   [[nodiscard]] bool entry_due() const noexcept {
-    return sent_ < commit_ && !replaced();
+    return sent_ < commit_ && !replaced()
+           && flight_bytes_ < limits::applier_bytes_max;
   }
 
   void send(const log_entry& entry) {
@@ -59,8 +62,10 @@ public:
                          "entries are applied without a gap");
     sent_ = entry.index;
     const bool change = entry.kind == entry_kind::change;
-    flights_.push_back(
-      {entry.index, entry.term, change ? entry.payload : nullptr});
+    flights_.push_back({entry.index, entry.term,
+                        change ? entry.payload : nullptr,
+                        sizeof entry + entry.payload->size()});
+    flight_bytes_ += flights_.back().bytes;
   }
 
   /// The applier has finished the entry.
@@ -69,6 +74,7 @@ public:
                          "the applier answers in order");
     auto done = std::move(flights_.front());
     flights_.pop_front();
+    flight_bytes_ -= done.bytes;
     applied_ = done.index;
     applied_term_ = done.term;
     return done;
@@ -158,6 +164,7 @@ private:
   log_term applied_term_;
   log_index snapshot_;
   std::deque<flight> flights_;
+  std::size_t flight_bytes_ = 0;
   bool taking_ = false;
   stage stage_ = stage::none;
   snapshot_meta next_; // from `fetched` on

@@ -11,11 +11,20 @@ namespace caucus {
 
 /// A node's leaders send heartbeats only at multiples of this time, so that
 /// those of all groups leave in one batch.
-inline constexpr mono_ms raft_beat = in_ms(limits::raft_heartbeat) / 4;
+inline constexpr mono_ms raft_beat = in_ms(limits::raft_heartbeat) / 2;
 
 /// The first such time that is not before `due`.
 [[nodiscard]] constexpr mono_ms next_beat(mono_ms due) {
   return (due + raft_beat - 1) / raft_beat * raft_beat;
+}
+
+/// When a follower looks at its election timeout, which is at `due`. Heartbeats
+/// nearly always move it before that. So a node's followers look earlier, all
+/// at once: waking up costs more than looking.
+[[nodiscard]] constexpr mono_ms next_check(mono_ms now, mono_ms due) {
+  constexpr auto step = in_ms(limits::raft_election) / 2;
+  const auto shared = due / step * step;
+  return shared > now ? shared : due;
 }
 
 /// CAF cannot cancel a delayed message, and a replica's deadline moves with

@@ -16,8 +16,6 @@ inline constexpr auto shard_tick = 1s;
 /// Commands in one Raft entry, and their bytes.
 inline constexpr std::size_t batch_commands_max = 256;
 inline constexpr std::size_t batch_bytes_max = 256 * 1024;
-/// While this many entries wait for a commit, further commands are batched.
-inline constexpr std::size_t batches_in_flight_max = 2;
 /// Commands that wait for a batch. Beyond: `unavailable`, retry.
 inline constexpr std::size_t shard_pending_max = 16 * 1024;
 /// Log entries that stay after a snapshot, for followers that were away, and

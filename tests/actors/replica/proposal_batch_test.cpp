@@ -30,28 +30,16 @@ std::vector<int> answers(batch& batch, log_index index) {
 
 } // namespace
 
-TEST_CASE("a command is sent immediately while few entries are in flight") {
+TEST_CASE("commands wait until the entry before them is applied, and then "
+          "share one, in order") {
   batch b;
-  b.add(mark(1), 1);
-  REQUIRE(b.take(newest_version));
-  b.submitted(log_index{1});
   b.add(mark(2), 2);
   REQUIRE(b.take(newest_version));
-  b.submitted(log_index{2});
-  b.add(mark(3), 3);
-  CHECK_FALSE(b.take(newest_version));
-}
-
-TEST_CASE("waiting commands share one entry, in order") {
-  batch b;
-  for (int i = 1; i <= 12; ++i) {
+  b.submitted(log_index{1});
+  for (int i = 3; i <= 12; ++i)
     b.add(mark(i), i);
-    if (i <= 2) {
-      REQUIRE(b.take(newest_version));
-      b.submitted(log_index(std::uint64_t(i)));
-    }
-  }
-  b.committed(log_index{1});
+  CHECK_FALSE(b.take(newest_version));
+  CHECK(answers(b, log_index{1}) == std::vector{2});
   const auto payload = b.take(newest_version);
   REQUIRE(payload);
   const auto commands = decode_batch(**payload);
@@ -64,15 +52,15 @@ TEST_CASE("waiting commands share one entry, in order") {
 TEST_CASE("a full entry is sent even if others are in flight") {
   batch b;
   std::uint64_t entries = 0;
-  for (std::size_t i = 0; i < limits::batch_commands_max + 2; ++i) {
+  for (std::size_t i = 0; i < limits::batch_commands_max + 1; ++i) {
     b.add(mark(1), int(i));
     while (const auto payload = b.take(newest_version)) {
       b.submitted(log_index{++entries});
-      if (entries == 3)
+      if (entries == 2)
         CHECK(commands_in(*payload) == limits::batch_commands_max);
     }
   }
-  CHECK(entries == 3);
+  CHECK(entries == 2);
 }
 
 TEST_CASE("an entry stays below the byte limit, but has at least one command") {
@@ -125,7 +113,7 @@ TEST_CASE("uncommitted entries are limited even under load") {
 
 TEST_CASE("losing leadership names every proposer once") {
   batch b;
-  constexpr int sent = limits::batches_in_flight_max;
+  constexpr int sent = 1;
   std::vector<int> in_log;
   for (int i = 0; i < sent + 2; ++i) {
     b.add(mark(i), i);
@@ -159,9 +147,9 @@ TEST_CASE("barriers share an entry with each other and with waiting commands") {
   CHECK_FALSE(b.take(newest_version));
   b.add_barrier(3); // the barrier on its way is too old
   b.add(mark(1), 4);
+  CHECK(answers(b, log_index{1}) == std::vector{1, 2});
   CHECK(commands_in(*b.take(newest_version)) == 1);
   b.submitted(log_index{2});
-  CHECK(answers(b, log_index{1}) == std::vector{1, 2});
   std::vector<std::pair<int, std::size_t>> positions;
   b.applied(log_index{2}, [&](int who, std::size_t position) {
     positions.emplace_back(who, position);
@@ -182,7 +170,7 @@ TEST_CASE(
       b.submitted(log_index{++index});
   }
   CHECK(b.size() == limits::shard_pending_max);
-  CHECK(index == limits::batches_in_flight_max);
+  CHECK(index == 1);
   const auto left = b.abandon();
   CHECK(left.submitted.size() + left.waiting.size()
         == limits::shard_pending_max);

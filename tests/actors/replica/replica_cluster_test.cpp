@@ -78,6 +78,36 @@ TEST_CASE("waiting commands are sent when followers have caught up") {
   cluster.kill(from);
 }
 
+TEST_CASE("a follower whose applier hangs keeps its entries on disk") {
+  replica_cluster cluster;
+  const auto leader = *cluster.leader();
+  const auto slow = (leader + 1) % 3;
+  auto& applier = cluster.node(slow).services->applier;
+  const auto hangs = std::make_shared<bool>(true);
+  const auto held = cluster.spawn<test::held_applier>(applier, hangs);
+  applier = held;
+  const std::string name(limits::batch_bytes_max, 'x');
+  const auto count = 2
+                     * (limits::applier_bytes_max + limits::unapplied_bytes_max)
+                     / name.size();
+  for (std::size_t n = 0; n < count; ++n)
+    REQUIRE(cluster.ask<apply_result>(cluster.replica(leader),
+                                      replica_cluster::user(n, name)));
+  cluster.advance(1s);
+  CHECK(cluster.status(slow).commit == cluster.status(leader).commit);
+  std::size_t bytes = 0;
+  for (const auto& job : cluster.state<test::held_applier>(held).held)
+    for (const auto& entry : job.request.entries)
+      bytes += entry.payload->size();
+  CHECK(bytes < 2 * limits::applier_bytes_max);
+  *hangs = false;
+  cluster.tell(held, caf::flush_atom_v);
+  cluster.advance(1s);
+  for (std::size_t n = 0; n < count; ++n)
+    CHECK(cluster.has_user(slow, n));
+  cluster.kill(held);
+}
+
 TEST_CASE("a killed leader is replaced in less than 3 s") {
   replica_cluster cluster;
   const auto old = cluster.leader();

@@ -37,4 +37,10 @@ TEST_CASE("heartbeats of different groups are due at the same time") {
   CHECK(next_beat(4 * raft_beat) == 4 * raft_beat);
 }
 
+TEST_CASE("followers look at their timeouts together, and never late") {
+  CHECK(next_check(100, 1510) == 1500);
+  CHECK(next_check(200, 1999) == 1500);
+  CHECK(next_check(1500, 1510) == 1510);
+}
+
 } // namespace tick_times_test
