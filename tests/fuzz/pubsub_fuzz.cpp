@@ -1,0 +1,41 @@
+// Treats any bytes as the messages of a faulty peer about subscriptions. They
+// must not crash a node, nor make it send to nodes that it does not know.
+#include "cluster/pubsub/pubsub_node.hpp"
+#include "support/codec.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <string_view>
+#include <vector>
+
+using namespace caucus;
+using namespace caucus::cluster;
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
+                                      std::size_t size) {
+  std::vector<pubsub_content> contents;
+  if (!from_bytes({reinterpret_cast<const char*>(data), size}, contents))
+    return 0;
+  const directory_id self{node_id{0}, boot_id{1}};
+  const directory_id peer{node_id{1}, boot_id{1}};
+  const user_id user{"ann"};
+  const auto shard = shard_of(user);
+  for (const auto leader : {self.node, peer.node}) {
+    pubsub_node node{self};
+    node.link_up(peer);
+    node.set_leader(shard, leader);
+    node.subscribe({user.value()}, 1);
+    for (const auto& content : contents) {
+      for (const auto to : node.find_route({.others = {user.value()}}).nodes)
+        if (to != peer.node)
+          std::abort();
+      (void)node.take_effects();
+      node.receive({peer.node, self.node, shard, content});
+    }
+    node.unsubscribe({user.value()});
+    node.link_down(peer.node, 0);
+    (void)node.take_effects();
+  }
+  return 0;
+}
