@@ -4,6 +4,12 @@
 # ./dev bench --compare A B: shows two such .json files side by side.
 # ./dev bench --choose: prints the table of docs/guides/choose.md.
 
+if [ "${1:-}" = --help ] || [ "${1:-}" = -h ]; then
+  echo "Usage: ./dev bench [--full | --choose | --compare BEFORE.json AFTER.json]"
+  echo "Other options, such as --benchmark_filter=REGEX, are Google Benchmark's."
+  exit 0
+fi
+
 if [ "${1:-}" = --compare ]; then
   [ $# = 3 ] || fail "usage: ./dev bench --compare BEFORE.json AFTER.json"
   python3 "$root/bench/report" compare "$2" "$3"
