@@ -14,7 +14,8 @@ namespace caucus::cluster {
 /// Allows limits::moves_at_a_time groups to move replicas at once, because a
 /// move copies data and syncs disks that clients need too. A group without
 /// progress for limits::move_patience loses its slot if another group needs
-/// one. It gets a slot again when one is free.
+/// one. It gets a slot again when one is free. A nearly empty group needs
+/// none (limits::small_move_entries_max).
 class move_slots {
 public:
   /// Call it before each step of a group, and while it waits. `mark` is any

@@ -127,8 +127,9 @@ private:
       return;
     }
     share_map_here();
+    // The last report may list groups as settled that must now move.
     if (!ended_)
-      report(); // the last one may call groups settled that must now move
+      report();
     quick_reports_until_ = mono_now(self_) + in_ms(limits::quick_reports_time);
     if (ready())
       publish();

@@ -76,7 +76,7 @@ class lag_table {
 public:
   /// Takes a node's report. The order of nodes does not matter.
   void heard(const node_report& report, mono_ms now) {
-    // A node also reports when a link comes up: that one comes too soon.
+    // Reports after a new link or a new map come too soon.
     constexpr auto apart = in_ms(limits::control_interval / 2);
     std::uint64_t lag = 0;
     for (const auto& replica : report.replicas) {

@@ -95,6 +95,7 @@ private:
     ask_unsettled();
   }
 
+  /// Such a shard is asked at every tick, so that its replica is reported soon.
   [[nodiscard]] bool awaits_replica(shard_id shard) {
     return at(shard).seen.self == replica_id{}
            && std::ranges::count(cluster::nodes_of(map_, shard),
@@ -337,7 +338,8 @@ private:
         work.opened.clear();
         break;
       case step_kind::transfer:
-        hand_over(here, step.to, "this node drains, or is not to have it");
+        hand_over(here, step.to,
+                  "the placement has changed, or this node drains");
         break;
     }
   }

@@ -48,11 +48,12 @@ public:
     // One handler serves all messages of link_actor: it sends them to the peer.
     handle_all_of<link_actor>(self_, [this] { carry(); });
     self_->delayed_send(self_, limits::link_ping_interval, caf::tick_atom_v);
-    if (is_dialer())
-      self_->send(self_, caf::connect_atom_v);
   }
 
   link_core_actor::behavior_type make_behavior() {
+    // Not in the constructor: CAF's metrics would count only its removal.
+    if (is_dialer())
+      self_->send(self_, caf::connect_atom_v);
     deps_.services->links.add_link(peer_.node, self_as<link_actor>());
     return {
       [this](const link_batch& batch) { on_batch(batch); },

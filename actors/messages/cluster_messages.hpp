@@ -338,7 +338,7 @@ struct replica_brief {
 };
 
 /// What a node reports to the leading controller, every
-/// limits::control_interval while a link is up.
+/// limits::control_interval while a link is up, and more often after a new map.
 struct node_report {
   node_id node;
   std::uint64_t version = 0; // the version of the newest map that the node has

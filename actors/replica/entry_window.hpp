@@ -12,7 +12,8 @@ namespace caucus {
 
 /// Entries on their way from the log writer to the applier, so that a message
 /// needs no read from disk. Also the last applied entries, for followers that
-/// have lost a message. Always one contiguous run. Empty after a start.
+/// have lost a message. Always one contiguous run. Empty after a start. With a
+/// slow applier, it may lack entries that are committed and not applied.
 class entry_window {
 public:
   /// Adds the entry after the last one. The first one may have any index.

@@ -144,7 +144,8 @@ void live_replica::carry_out(replication::output output) {
   if (tables_.committed(output.commit)) {
     apply_committed();
     // Nothing slows a follower's log down to the speed of its applier.
-    window_.drop_to(tables_.commit(), limits::unapplied_bytes_max);
+    if (!leads_)
+      window_.drop_to(tables_.commit(), limits::unapplied_bytes_max);
   }
   read_for_followers();
   arm_timer();
@@ -374,7 +375,7 @@ void live_replica::read_from_disk(log_index from) {
   };
   self_
     ->request(services_->background(), caf::infinite,
-              read_log{shard_, from, to})
+              read_log{shard_, from, to, limits::applier_bytes_max})
     .then(
       [current](const std::vector<log_entry>& found) {
         if (auto here = current())

@@ -132,13 +132,12 @@ private:
 
   /// The Raft server refuses more. One position stays free for a term's
   /// barrier.
-  static constexpr std::size_t uncommitted_max
-    = limits::raft_uncommitted_max - 1;
+  static constexpr std::size_t flights_max = limits::raft_uncommitted_max - 1;
 
   [[nodiscard]] bool may_leave() const noexcept {
     if (flights_.empty())
       return true;
-    return flights_.size() < uncommitted_max
+    return flights_.size() < flights_max
            && (waiting_.size() >= limits::batch_commands_max
                || waiting_bytes_ >= limits::batch_bytes_max);
   }

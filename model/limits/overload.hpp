@@ -59,9 +59,11 @@ inline constexpr auto pacing_wait_max = 3s;
 
 // -- one replica whose applier is slow ---------------------------------------
 
-/// Bytes of its entries that the applier has. Beyond: they wait in the replica.
+/// Bytes of its entries that the applier has. The last job may double them.
+/// Beyond: entries wait in the replica.
 inline constexpr std::size_t applier_bytes_max = 1024 * 1024;
-/// Bytes of those. Beyond: they wait on disk, and are read again.
+/// Bytes of the entries that wait in a follower. Beyond: they wait on disk, and
+/// are read again.
 inline constexpr std::size_t unapplied_bytes_max = 4 * 1024 * 1024;
 
 } // namespace caucus::limits
