@@ -32,6 +32,7 @@ ANSWER_TIMEOUT_S = 2
 START_POLL_S = 0.2
 TABLE_POLL_S = 1
 SAFE = "any one node may be killed"
+MOVING = "replicas or leaders are moving"
 PROBLEM = re.compile(r"^caucusd:| (warning|error|critical) ")
 
 
@@ -143,12 +144,14 @@ def judge(nodes, status):
         return "no node knows the state of the cluster"
     rows = [row for row in status["nodes"] if row["state"] != "removed"]
     if len(rows) < len(nodes) or not all(row["up"] for row in rows):
-        return "not all nodes have found each other yet"
+        reached = {row["client_url"] for row in rows if row["up"]}
+        missing = [str(node.number) for node in nodes if node.url not in reached]
+        return f"the others do not reach node {', '.join(missing)}"
     # A group is settled when its leader has made all its replicas voters.
     if status["unsettled"] or any(
             row["replicas"] != row["placed"] or (row["state"] == "active" and not row["placed"])
             for row in rows):
-        return "replicas or leaders are moving"
+        return MOVING
     if not all(node.answers("/readyz") for node in nodes):
         return "not all shards have a leader yet"
     return SAFE
@@ -197,6 +200,7 @@ class Cluster:
         self.nodes = []
         self.screen = Screen()
         self.must_stop = False
+        self.was_safe = True  # the table begins after `await_safety`
 
     def run(self, count):
         for name in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
@@ -209,12 +213,17 @@ class Cluster:
         requests = os.open(pipe, os.O_RDWR)  # with a writer, it has no end of file
         try:
             for node in find_nodes(self.data):
+                if node.answers("/healthz"):
+                    fail(f"node {node.number} is left from an earlier start; "
+                         f"stop the process at {node.url} first")
+            for node in find_nodes(self.data):
                 self.start_node(node.number)
             self.await_safety()
             while not self.must_stop:
                 self.show_table()
                 if select.select([requests], [], [], TABLE_POLL_S)[0]:
                     for number in os.read(requests, 4096).split():
+                        self.was_safe = False
                         self.start_node(int(number))
         finally:
             self.stop_nodes()
@@ -269,6 +278,10 @@ class Cluster:
             (node.folder / "ports").unlink()  # it would refuse to start
             self.nodes.remove(node)
         verdict = judge(self.nodes, status)
+        # Without a fault, moves are safe: a replica goes only after another came.
+        if verdict == MOVING and self.was_safe:
+            verdict = SAFE
+        self.was_safe = verdict == SAFE
         if verdict == SAFE and len(self.nodes) < NODES_FOR_A_FAULT:
             verdict = f"the cluster needs {NODES_FOR_A_FAULT} nodes to survive the death of one"
         self.screen.show(news, ["", *format_table(self.nodes, status), verdict])
@@ -282,8 +295,12 @@ class Cluster:
 
 
 def run_cluster(programs, data, count):
-    data.mkdir(parents=True, exist_ok=True)
-    with open(data / "lock", "w") as lock:
+    try:
+        data.mkdir(parents=True, exist_ok=True)
+        lock = open(data / "lock", "w")
+    except OSError as error:
+        fail(f"cannot use {data} as a folder: {error.strerror}")
+    with lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
@@ -303,9 +320,13 @@ def request_start(data, number):
         fail(f"there is no node {number}; this makes a new one: ./dev cluster add")
     if node.answers("/healthz"):
         fail(f"node {number} is running")
+    log = open(node.folder / "log", "a+", errors="replace")  # reads from its end
     os.write(requests, f"{node.number}\n".encode())
     deadline = time.monotonic() + START_TIMEOUT_S
     while not node.answers("/healthz"):
+        for line in log.readlines():
+            if line.startswith("caucusd:"):  # its last words
+                fail(f"node {node.number} has not started: {line.rstrip()}")
         if time.monotonic() > deadline:
             fail(f"node {node.number} does not answer; its log is {node.folder}/log")
         time.sleep(START_POLL_S)

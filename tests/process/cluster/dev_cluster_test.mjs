@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
+import { createServer } from "node:net";
 import { dirname } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -84,6 +85,11 @@ test("the first node is killed at once, starts again, and a fourth one joins", a
   assert.match((await cluster.run("start", "2")).text, /node 2 is running/);
   assert.match((await cluster.run("start", "7")).text, /there is no node 7/);
   assert.match((await cluster.run()).text, /another cluster uses/);
+  const squatter = createServer((socket) => socket.destroy())
+    .listen(first.node.port, "127.0.0.1");
+  await once(squatter, "listening");
+  assert.match((await cluster.run("start", "1")).text, /node 1 has not started: .*listen/);
+  await once(squatter.close(), "close");
   assert.deepEqual(await cluster.run("start", "1"),
     { code: 0, text: `==> node 1 is at ${first.node.http}\n` });
   await first.node.login("ann");
