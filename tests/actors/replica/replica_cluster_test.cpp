@@ -1,5 +1,6 @@
 // Tests three nodes with a replica each, while nodes join, leave and fail.
 #include "actors/services/messaging.hpp"
+#include "model/limits/overload.hpp"
 #include "tests/fixtures/cluster/replica_cluster.hpp"
 
 #include <doctest/doctest.h>
