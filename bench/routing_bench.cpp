@@ -44,7 +44,6 @@ void batch_commands(benchmark::State& state) {
     while (const auto payload = batch.take(newest_version)) {
       benchmark::DoNotOptimize(payload->get());
       batch.submitted(log_index{++index});
-      batch.committed(log_index{index});
     }
     for (auto i = first; i <= index; ++i)
       batch.applied(log_index{i},

@@ -129,7 +129,7 @@ TEST_CASE_FIXTURE(
   for (const auto& one : disk.log->written)
     for (const auto& entry : one.entries)
       sizes.push_back(commands_in(entry));
-  CHECK(sizes == std::vector<std::size_t>{1, 1, 48});
+  CHECK(sizes == std::vector<std::size_t>{1, 49});
 }
 
 TEST_CASE_FIXTURE(replica_node,
@@ -153,9 +153,11 @@ TEST_CASE_FIXTURE(replica_node, "a slow disk delays answers but loses none") {
   advance(10 * limits::command_timeout);
   CHECK(state<proposer>(from).failures.empty());
   CHECK(state<proposer>(from).answers.empty());
-  tell(gate, caf::flush_atom_v);
-  run();
-  CHECK(state<proposer>(from).answers.size() == 2);
+  for (const std::size_t answers : {1U, 2U}) { // one entry at a time
+    tell(gate, caf::flush_atom_v);
+    run();
+    CHECK(state<proposer>(from).answers.size() == answers);
+  }
   CHECK(state<proposer>(from).failures.empty());
   services->log_writer = disk_thread;
 }
