@@ -94,7 +94,7 @@ public:
   }
 
 private:
-  std::size_t size_ = 8 * limits::turn_deliveries_min;
+  std::size_t size_ = limits::turn_deliveries_min;
   std::size_t spent_ = 0;
   mono_ms began_ = 0;
   bool is_measured_ = false;

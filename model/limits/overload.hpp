@@ -30,7 +30,8 @@ inline constexpr std::size_t relay_messages_per_turn = 8192;
 /// each write, so they cost more CPU.
 inline constexpr auto fan_out_turn_time = 100ms;
 /// Deliveries in one turn. Beyond: frames wait in their conversation's queue.
-inline constexpr std::size_t turn_deliveries_min = 1024;
+/// Without the minimum, reading and refusing commands could fill whole turns.
+inline constexpr std::size_t turn_deliveries_min = 8 * 1024;
 inline constexpr std::size_t turn_deliveries_max = 128 * 1024;
 /// A conversation whose frames have waited for this long without a break is
 /// told to slow down, and again at this interval.

@@ -95,7 +95,7 @@ TEST_CASE("if heads cannot replace what is dropped, sessions must sync") {
 
 TEST_CASE("a turn gets as many deliveries as fit into its time") {
   constexpr auto turn_ms = in_ms(limits::fan_out_turn_time);
-  for (const std::size_t per_ms : {30U, 800U}) {
+  for (const std::size_t per_ms : {100U, 800U}) {
     turn_budget budget;
     mono_ms now = 0;
     std::size_t spent = 0;

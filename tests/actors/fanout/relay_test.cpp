@@ -141,7 +141,7 @@ TEST_CASE_FIXTURE(connection_fixture,
          conv_id{conv}, message_seq{1}};
     tell(relay, broadcast);
   };
-  constexpr std::size_t flood = 10 * limits::turn_deliveries_min;
+  constexpr std::size_t flood = 3 * limits::turn_deliveries_min;
   for (std::size_t i = 0; i < flood; ++i)
     come("g:busy");
   come("g:quiet");
