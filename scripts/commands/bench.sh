@@ -46,6 +46,7 @@ if [ "${1:-}" = --full ]; then
   part "one node" "$root/scripts/bench/load.sh" "$root/build/release" full
   part "clusters" "$root/scripts/bench/cluster.sh" "$root/build/release" full
   part "people on all nodes" "$root/scripts/bench/spread.sh" "$root/build/release" full
+  part "overload" "$root/scripts/bench/overload.sh"
   part "peers" "$root/scripts/bench/peers.sh"
   part "a node that is full" "$root/scripts/bench/growth.sh"
   python3 "$root/bench/report" write "$CAUCUS_BENCH_RESULTS" \
