@@ -243,24 +243,33 @@ private:
   /// leader may have gone on working while we could not reach it.
   void count_served() {
     services_->shards_ready.store(leaders_.served(), std::memory_order_relaxed);
-    constexpr auto soon = in_ms(2 * limits::link_timeout);
     const auto now = mono_now(self_);
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       if (const shard_id shard{i}; !leaders_.server(shard))
         unserved_.try_emplace(shard, now);
       else if (const auto gap = unserved_.extract(shard); !gap.empty())
-        cut_off_ |= now - gap.mapped() > soon;
+        cut_off_ |= now - gap.mapped() > in_ms(limits::resync_absence);
     if (unserved_.empty() && std::exchange(cut_off_, false))
       resync();
   }
 
   // -- who can be reached -----------------------------------------------------
 
+  /// The peer may have died with marks or changes of presence that it had not
+  /// sent yet. So clients resync when it is back, and also if it stays away.
+  void note_missing(node_id peer) {
+    if (missed_.insert(peer).second)
+      self_->run_delayed(limits::resync_absence, [this, peer] {
+        cut_off_ |= missed_.contains(peer);
+        count_served();
+      });
+  }
+
   void on_link(const link_changed& change) {
     leaders_.forget(change.peer); // until it reports them again
     count_served();
     if (!change.up && known_.contains(change.peer))
-      missed_.insert(change.peer);
+      note_missing(change.peer);
     for (const auto& shard : services_->shards)
       self_->send(shard, change);
     for (const auto& replica : services_->replicas)

@@ -39,6 +39,9 @@ inline constexpr std::size_t link_lists_max = 64;
 inline constexpr auto link_ping_interval = 500ms;
 /// Silence after which a peer counts as dead.
 inline constexpr auto link_timeout = 3s;
+/// How long a peer may be away, or a shard be without a leader. Beyond: clients
+/// get `resync`, as soon as all shards have a leader.
+inline constexpr auto resync_absence = 2 * link_timeout;
 inline constexpr auto link_hello_timeout = 2s;
 /// Time for a TCP connection. A host that is down does not even refuse one.
 inline constexpr auto link_connect_timeout = 1s;

@@ -120,5 +120,22 @@ TEST_CASE_FIXTURE(
   CHECK(here.got->all<resync_clients>().size() == before + 2); // both relays
 }
 
+TEST_CASE_FIXTURE(router_and_peer,
+                  "clients resync once, whether a peer returns or stays dead") {
+  for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+    tell(router, leadership{shard_id{i}, true, true, log_term{1}});
+  tell(router, leader_report{peer, {}});
+  link(false);
+  CHECK(here.got->all<resync_clients>().empty());
+  SUBCASE("it returns soon") {
+    link(true);
+    tell(router, leader_report{peer, {}});
+    run();
+  }
+  SUBCASE("it stays dead") {}
+  advance(3 * limits::resync_absence);
+  CHECK(here.got->all<resync_clients>().size() == 2); // both relays
+}
+
 } // namespace
 } // namespace caucus::test::router_leaders_test
