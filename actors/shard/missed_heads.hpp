@@ -5,6 +5,7 @@
 #include "actors/services/services.hpp"
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
+#include "model/snowflake.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -56,8 +57,9 @@ private:
                   })
       add(one.conv);
     if constexpr (requires { one.id, one.ts; }) {
-      oldest_ = std::min(oldest_.value_or(one.ts), one.ts);
-      newest_ = std::max(newest_, one.ts);
+      const auto time = snowflake::told_time(one.id, one.ts);
+      oldest_ = std::min(oldest_.value_or(time), time);
+      newest_ = std::max(newest_, time);
     }
   }
 

@@ -278,4 +278,16 @@ TEST_CASE("every kind of entry at the end of the log names its conversation") {
                        in("joined"), in("ruled"), in("named")});
 }
 
+TEST_CASE("a new leader takes the times of entries from their ids") {
+  constexpr unix_ms first = 1'800'000'000'000;
+  std::vector<std::string> batch;
+  for (const auto time : {first, first + 700})
+    batch.push_back(encode_command(append_message{
+      .conv = conv_id{"g:1"}, .id = snowflake::make(time, node_id{1}, 0)}));
+  changed_conversations changed;
+  changed.add(
+    {{.payload = std::make_shared<const std::string>(encode_batch(batch))}});
+  CHECK(changed.span_ms() == 700);
+}
+
 } // namespace shard_test
