@@ -90,6 +90,7 @@ private:
     caucus::command command{};
     reply_promise promise{};
     user_id caller{};
+    mono_ms since = 0;
   };
 
   caf::result<frame::reply> on_call(const conv_call& call) {
@@ -488,8 +489,7 @@ private:
   void add_entry(caucus::command command, const user_id& caller,
                  reply_promise promise) {
     if (!admit_entry(caller))
-      return refuse(promise, errc::rate_limited,
-                    "this conversation gets more than can be delivered");
+      return refuse_for_overload(promise);
     start_deadline(promise);
     find_users newcomers;
     if (const auto* people = std::get_if<add_people>(&command)) {
@@ -498,7 +498,8 @@ private:
         return cached_->member(user) != nullptr;
       });
     }
-    auto made = std::make_shared<draft>(std::move(command), promise, caller);
+    auto made = std::make_shared<draft>(std::move(command), promise, caller,
+                                        mono_now(self_));
     check_users(std::move(newcomers), caller, promise, [this, made] {
       drafts_.push_back(made);
       propose_drafts();
@@ -514,12 +515,22 @@ private:
     const bool is_refused = wait > in_ms(limits::pacing_wait_max)
                             || (wait > in_ms(limits::pacing_wait_busy_max)
                                 && std::ranges::any_of(drafts_, is_own));
-    auto& counts = services_->frames;
-    ++(is_refused ? counts.sends_refused : counts.sends_delayed);
+    services_->frames.sends_delayed += is_refused ? 0 : 1;
     return !is_refused;
   }
 
+  void refuse_for_overload(reply_promise promise) {
+    ++services_->frames.sends_refused;
+    refuse(promise, errc::rate_limited,
+           "this conversation gets more than can be delivered");
+  }
+
   void propose_later(std::chrono::milliseconds wait) {
+    // The pace may have fallen since these were admitted.
+    const auto oldest = mono_now(self_) - in_ms(limits::pacing_wait_max - wait);
+    for (; !drafts_.empty() && drafts_.front()->since < oldest;
+         drafts_.pop_front())
+      refuse_for_overload(drafts_.front()->promise);
     if (!std::exchange(is_paused_, true))
       self_->run_delayed(std::max(wait, limits::pacing_step), [this] {
         is_paused_ = false;

@@ -20,7 +20,7 @@ bool fan_out_queue::push(fan_out frame, mono_ms now) {
   const auto conv = frame.content.outgoing.conv;
   const auto [position, is_new] = flows_.try_emplace(conv, flow{conv, now});
   if (is_new)
-    turns_.emplace(virtual_time_, &position->second);
+    turns_.emplace(rank{virtual_time_, frame.users->size()}, &position->second);
   add(position->second, {std::move(frame), now});
   if (bytes_ <= limits::fan_out_bytes_max)
     return true;
@@ -75,8 +75,10 @@ std::vector<slow_down> fan_out_queue::take_reports(mono_ms now) {
     if ((span < in_ms(limits::fan_out_report_interval) && !is_flooded)
         || own.frames.size() < 2)
       continue;
-    const auto served = std::max<std::size_t>(std::exchange(own.served, 0), 1);
-    own.measured_from = now;
+    // If it still waits for its turn, it is at best served right now.
+    const auto served = std::max(own.served, own.next_quantum());
+    if (std::exchange(own.served, 0) > 0)
+      own.measured_from = now;
     reports.push_back({conv, static_cast<std::uint64_t>(span) * 1000 / served,
                        static_cast<std::uint32_t>(own.frames.size())});
   }

@@ -28,16 +28,21 @@ public:
   /// replaces. Then the sessions must sync.
   [[nodiscard]] bool push(fan_out frame, mono_ms now);
 
-  /// Calls `deliver(waiting_frame)` for the next frame, which returns the
-  /// number of its deliveries. The queue must not be empty.
+  /// Calls `deliver(waiting_frame)` for up to limits::fan_out_quantum frames of
+  /// the next conversation. It returns the number of the frame's deliveries.
+  /// The queue must not be empty.
   template <class F>
   void serve_next(F deliver) {
     auto turn = turns_.extract(turns_.begin());
     auto& own = *turn.mapped();
-    virtual_time_ = turn.key();
-    turn.key() += deliver(own.frames.front());
-    ++own.served;
-    pop(own);
+    virtual_time_ = turn.key().start;
+    // A new flow goes before all others, so it gets only one frame.
+    auto left = std::exchange(own.is_new, false) ? 1 : own.next_quantum();
+    for (; left > 0; --left) {
+      turn.key().start += deliver(own.frames.front());
+      ++own.served;
+      pop(own);
+    }
     if (own.frames.empty())
       flows_.erase(conv_id{own.conv});
     else
@@ -57,6 +62,22 @@ private:
     std::size_t served = 0; // frames since then
     std::size_t bytes = 0;
     std::deque<waiting_frame> frames{}; // never empty
+    bool is_new = true;
+
+    [[nodiscard]] std::size_t next_quantum() const noexcept {
+      return std::min(frames.size(), limits::fan_out_quantum);
+    }
+  };
+
+  struct rank {
+    /// The deliveries that a flow has had, counted from `virtual_time_` at its
+    /// first frame.
+    std::uint64_t start = 0;
+    /// All new flows have the same `start`. The smallest goes first, so that a
+    /// pair does not wait for thousands of rooms.
+    std::size_t users = 0;
+
+    auto operator<=>(const rank&) const = default;
   };
 
   void add(flow& to, waiting_frame next);
@@ -64,9 +85,7 @@ private:
   bool replace_by_heads(flow& longest);
 
   std::unordered_map<conv_id, flow> flows_;
-  /// By the deliveries that a flow has had, counted from `virtual_time_` at its
-  /// first frame.
-  std::multimap<std::uint64_t, flow*> turns_;
+  std::multimap<rank, flow*> turns_;
   std::uint64_t virtual_time_ = 0;
   std::size_t bytes_ = 0;
 };

@@ -33,6 +33,10 @@ inline constexpr auto fan_out_turn_time = 100ms;
 /// Without the minimum, reading and refusing commands could fill whole turns.
 inline constexpr std::size_t turn_deliveries_min = 8 * 1024;
 inline constexpr std::size_t turn_deliveries_max = 128 * 1024;
+/// Frames of one conversation that are served together, even beyond the turn.
+/// A socket's write costs about as much as so many deliveries. With one frame a
+/// turn, a very large room would spend nearly all its time on writes.
+inline constexpr std::size_t fan_out_quantum = 16;
 /// A conversation whose frames have waited for this long without a break is
 /// told to slow down, and again at this interval.
 inline constexpr auto fan_out_report_interval = 200ms;
@@ -60,7 +64,7 @@ inline constexpr auto pacing_wait_max = 3s;
 
 // -- one replica whose applier is slow ---------------------------------------
 
-/// Bytes of its entries that the applier has. The last job may double them.
+/// Bytes sent to the applier and not yet applied. The last job may double them.
 /// Beyond: entries wait in the replica.
 inline constexpr std::size_t applier_bytes_max = 1024 * 1024;
 /// Bytes of the entries that wait in a follower. Beyond: they wait on disk, and

@@ -75,4 +75,25 @@ TEST_CASE_FIXTURE(
   CHECK(services->frames.sends_refused == 1);
 }
 
+TEST_CASE_FIXTURE(fake_node, "an entry that pauses keep back is refused") {
+  const conv_id conv{"g:1"};
+  disk->add_group(conv.value(), {"ann"});
+  REQUIRE(ask_conv("ann", conv, frame::typing_set{conv, true}));
+  const auto pause = [&] {
+    tell(services->router, slow_down{conv, 100'000, 100});
+    run();
+    advance(limits::fan_out_report_interval);
+  };
+  pause();
+  tell(new_client(), std::string{"a"},
+       conv_call{conv, user_id{"ann"}, session_id{1}, message(conv, "a")});
+  for (int i = 0;
+       i <= limits::pacing_wait_max / limits::fan_out_report_interval; ++i)
+    pause();
+  REQUIRE(answers->size() == 1);
+  CHECK(answers->front().error == errc::rate_limited);
+  advance(limits::pacing_time);
+  CHECK(events("message").empty());
+}
+
 } // namespace pacer_test
