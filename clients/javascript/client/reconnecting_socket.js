@@ -12,6 +12,8 @@ const PROBE_TIMEOUT_MS = 5_000;
 /** Only a connection that lasted so long resets the backoff. Whatever ended a
  * shorter one may happen again. */
 const STEADY_MS = 15_000;
+/** No close frame came (RFC 6455, 7.4.1), so the node may be dead. */
+const ABNORMAL_CLOSURE = 1006;
 
 /** Returns the WebSocket's address. `url`: the address of a node's pages, which
  * may have a path. */
@@ -178,12 +180,12 @@ export class ReconnectingSocket {
       return this.close();
     if (verdict === "fresh")
       this.#options.onFresh();
-    this.#onLoss(connection.error, goaway);
+    this.#onLoss(connection.error, goaway, code);
   }
 
   /** Chooses the next address. A socket that has worked never gives up: a bad
    * certificate, for example, may be that of a hotel's login page. */
-  #onLoss(error, goaway = null) {
+  #onLoss(error, goaway = null, code = null) {
     const { roams, urls } = this.#options;
     if (error?.retry === false && !this.#hasWorked)
       this.#useless.add(this.#url);
@@ -193,7 +195,7 @@ export class ReconnectingSocket {
     }
     if (goaway?.url && roams)
       this.#url = socketUrl(goaway.url);
-    else if (goaway || !this.online)
+    else if (goaway || !this.online || code === ABNORMAL_CLOSURE)
       this.#url = urls[(urls.indexOf(this.#url) + 1) % urls.length];
     this.#retryLater(goaway?.delayMs ?? 0, error);
   }

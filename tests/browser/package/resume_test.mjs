@@ -362,13 +362,13 @@ describe("the address of the next attempt", () => {
     assert.equal(client.url, "ws://b/ws");
   });
 
-  it("is another one as soon as the lost node has refused once", async () => {
+  it("is another one at once if the connection broke", async () => {
     const node = oneConversation();
     const { timers } = await connected(node, { url: ["ws://a/ws", "ws://b/ws"] });
     node.dead = ["a"];
     node.drop(1006);
     await timers.advance(LONG_MS);
-    assert.deepEqual(urlsOf(node), ["a", "a", "b"]);
+    assert.deepEqual(urlsOf(node), ["a", "b"]);
   });
 
   it("is taken from all given addresses in turn", async () => {
