@@ -75,10 +75,20 @@ class Run:
         return max(numbers, default=None)
 
 
+def was_only_slowed(part):
+    """Whether the node refused sends because of overload, and nothing else
+    went wrong."""
+    return (list(part.get("errors", ())) == ["rate_limited"]
+            and part["delivered"] == part["expected"]
+            and part["unanswered"] == part["sessions_lost"] == 0)
+
+
 def is_bad(name, part):
-    """Whether a Caucus node had errors or lost messages in this part."""
+    """Whether a Caucus node had errors or lost messages in this part. The parts
+    `members` send as fast as they may, so they meet back-pressure."""
     return isinstance(part, dict) and (
         part.get("good") is False
+        and not (name.startswith("members-") and was_only_slowed(part))
         or name.startswith("room-caucus-") and part.get("missing", 0) > 0)
 
 

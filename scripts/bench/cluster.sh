@@ -99,9 +99,15 @@ load() {
 kill_one() {
   local victim="${nodes[1]}" watched=("${nodes[@]}") talk
   nodes=()
-  load "cluster-kill" --connections 32 --rate 200 --seconds 9 --read-back &
+  load "cluster-kill" --connections 32 --rate 200 --seconds 9 --read-back \
+    2>"$work/kill.log" &
   talk=$!
-  sleep 4
+  # The second line of progress comes in the measured time. Before the first,
+  # the users register, which takes as long as the machine needs.
+  until [[ "$(grep -cs acknowledged "$work/kill.log")" -ge 2 ]]; do
+    kill -0 "$talk" 2>/dev/null || fail "the load ended before the kill: $(cat "$work/kill.log")"
+    sleep 0.1
+  done
   kill -KILL "$victim"
   wait "$talk"
   nodes=("${watched[@]}")

@@ -36,6 +36,17 @@ load() {
 
 milliseconds() { date +%s%3N; }
 
+# The filler writes faster than RocksDB compacts. Waits until the node has caught
+# up: it then needs less than a tenth of a core.
+await_compaction() {
+  local before now=-10 end=$((SECONDS + 600))
+  while before="$now" && now="$(awk '{ print $14 + $15 }' "/proc/$server/stat")" \
+    && ((now - before >= 10)); do
+    [ "$SECONDS" -lt "$end" ] || fail "the node was still busy after 600 s"
+    sleep 1
+  done
+}
+
 # Measures a node that stores this many messages. Usage: measure MESSAGES
 measure() {
   local began bytes times=()
@@ -53,6 +64,7 @@ measure() {
     start_node
     times+=($(($(milliseconds) - began)))
   done
+  await_compaction
   load "full-history-$1" --scenario history --conv g:1 --depth "$(($1 / 10))" --users 2 \
     --connections 2 --window 1 --seconds 3
   load "full-send-$1" --scenario send --connections 32 --window 256 --seconds 4
