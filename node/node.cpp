@@ -75,7 +75,7 @@ caf::actor_system_config& configure(caf::actor_system_config& cfg,
           std::vector<std::string>{
             "router", "shard", "conversation", "presence", "sequencer",
             "replica", "log_writer", "applier", "reader", "relay", "broker",
-            "link", "accounts", "outbox_worker", "pusher"});
+            "link", "accounts", "outbox_worker", "pusher", "webhooks"});
   if (settings.cluster.listen)
     problem = configure_remoting(cfg, remoting);
   return cfg;

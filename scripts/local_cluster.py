@@ -147,13 +147,13 @@ def judge(nodes, status):
         reached = {row["client_url"] for row in rows if row["up"]}
         missing = [str(node.number) for node in nodes if node.url not in reached]
         return f"the others do not reach node {', '.join(missing)}"
+    if not all(node.answers("/readyz") for node in nodes):
+        return "not all shards have a leader yet"
     # A group is settled when its leader has made all its replicas voters.
     if status["unsettled"] or any(
             row["replicas"] != row["placed"] or (row["state"] == "active" and not row["placed"])
             for row in rows):
         return MOVING
-    if not all(node.answers("/readyz") for node in nodes):
-        return "not all shards have a leader yet"
     return SAFE
 
 
@@ -263,8 +263,10 @@ class Cluster:
                     *(f"==> node {node.number} is at {node.url}, process {node.process.pid}"
                       for node in self.nodes),
                     f"==> ready after {waited:.1f} s; Ctrl-C stops all nodes",
-                    "==> in another terminal, try: kill -9 PROCESS, "
-                    "./dev cluster start NODE, ./dev cluster add"])
+                    "==> in another terminal, try: "
+                    + ("kill -9 PROCESS, ./dev cluster start NODE, "
+                       if len(self.nodes) >= NODES_FOR_A_FAULT else "")
+                    + "./dev cluster add"])
             if waited > START_TIMEOUT_S:
                 fail(f"after {START_TIMEOUT_S} s, {verdict}")
             time.sleep(START_POLL_S)
@@ -325,7 +327,7 @@ def request_start(data, number):
     deadline = time.monotonic() + START_TIMEOUT_S
     while not node.answers("/healthz"):
         for line in log.readlines():
-            if line.startswith("caucusd:"):  # its last words
+            if re.match("caucusd: (?!ignored)", line):  # its last words
                 fail(f"node {node.number} has not started: {line.rstrip()}")
         if time.monotonic() > deadline:
             fail(f"node {node.number} does not answer; its log is {node.folder}/log")

@@ -95,7 +95,7 @@ private:
     ask_unsettled();
   }
 
-  /// Such a shard is asked at every tick, so that its replica is reported soon.
+  /// Whether the map places the shard here, but its replica is not open yet.
   [[nodiscard]] bool awaits_replica(shard_id shard) {
     return at(shard).seen.self == replica_id{}
            && std::ranges::count(cluster::nodes_of(map_, shard),

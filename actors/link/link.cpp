@@ -51,7 +51,7 @@ public:
   }
 
   link_core_actor::behavior_type make_behavior() {
-    // Not in the constructor: CAF's metrics would count only its removal.
+    // CAF's mailbox gauge misses a message that the constructor sends.
     if (is_dialer())
       self_->send(self_, caf::connect_atom_v);
     deps_.services->links.add_link(peer_.node, self_as<link_actor>());

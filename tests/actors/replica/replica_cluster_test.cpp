@@ -79,7 +79,7 @@ TEST_CASE("waiting commands are sent when followers have caught up") {
   cluster.kill(from);
 }
 
-TEST_CASE("a follower whose applier hangs keeps its entries on disk") {
+TEST_CASE("an applier that hangs gets few entries, and the rest later") {
   replica_cluster cluster;
   const auto leader = *cluster.leader();
   const auto slow = (leader + 1) % 3;
