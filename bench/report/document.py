@@ -34,14 +34,16 @@ def measured(run, *path):
     return value
 
 
-def need_rows(run):
-    """Estimates what 10 million users cost, with the assumptions of
-    scaling.md."""
-    sessions, sends, hearers, storm_s = 1e6, 14_000, 5, 300
+def need_rows(run, users, nodes):
+    """Estimates what USERS cost on about NODES nodes, with the assumptions of
+    scaling.md. NODES is a size that spread.sh measures."""
+    sessions, sends, hearers, storm_s = users / 10, users * 0.0014, 5, 300
     cpu = ("server", "cpu_us_per_unit")
     memory = measured(run, "idle", "rss_bytes_per_session")
     pings = measured(run, "idle", *cpu)
     send = measured(run, "cluster-5-people", *cpu) * hearers
+    send *= (measured(run, f"spread-2000x100-{nodes}", *cpu)
+             / measured(run, "spread-2000x100-5", *cpu))
     delivery = measured(run, "fanout-1000", *cpu)
     back = measured(run, "storm", *cpu)
     yield "what", "cost of one", "in all"
@@ -49,7 +51,7 @@ def need_rows(run):
            f"{memory * sessions / 2**30:.1f} GiB")
     rows = (("their pings", pings, "us a second", sessions),
             ("messages, each with five deliveries and the five marks that it came",
-             send, "us on five nodes together", sends),
+             send, f"us on {nodes} nodes together", sends),
             ("waking the sockets that were idle", delivery, "us a delivery",
              sends * hearers),
             ("everybody comes back within five minutes", back, "us",
@@ -60,7 +62,7 @@ def need_rows(run):
     yield ("all of these", "",
            f"{sum(cost * times for _, cost, _, times in rows) / 1e6:.0f} cores")
     yield ("disk, three replicas", "200 bytes (the filler's text packs to "
-           f"{number(packed(run))})", "240 GB a day")
+           f"{number(packed(run))})", f"{users * 40 * 200 * 3 / 1e9:,.0f} GB a day")
 
 
 def packed(run):
@@ -86,6 +88,9 @@ def document(text, run):
     for heading, rows in (("The figures", figure_rows(run)),
                           ("Other servers in the same room", peers_in_short(run)),
                           ("How cost grows", curve_rows(run)),
-                          ("What ten million users need", need_rows(run))):
+                          ("What ten million users need",
+                           need_rows(run, 10e6, 5)),
+                          ("What a hundred million users need",
+                           need_rows(run, 100e6, 15))):
         text = with_table(text, heading, rows)
     return text

@@ -1,4 +1,4 @@
-"""Computes the figures F1 to F11 of docs/internals/scaling.md from a run."""
+"""Computes the figures F1 to F12 of docs/internals/scaling.md from a run."""
 import dataclasses
 
 from run import is_bad
@@ -152,12 +152,22 @@ def spread(run):
                       "bytes", 7000)
 
 
+def overload(run):
+    for shape, name in (("pairs", "32 pairs"), ("room", "a room of 3,000")):
+        part = f"overload-{shape}-3"
+        yield at_most(f"F12 longest wait of a quiet pair, overload in {name}",
+                      run.get(part, "quiet_ms", "max"), "ms", 1000)
+        yield by_ratio(f"F12 deliveries, overload in {name}",
+                       run.get(part, "deliveries_per_s"), "/s", "at capacity",
+                       run.get(part, "peak_deliveries_per_s"), least=0.8)
+
+
 def killed(run):
     """Reads the part even if it is bad: run.get() would hide lost messages."""
     part = run.measured.get("cluster-kill", {})
     gap = part.get("ack", {}).get("max_us")
     wait = at_most("F6 longest wait after a node was killed",
-                   gap and gap / 1e6, "s", 3)
+                   gap and gap / 1e6, "s", 0.5)
     wait.reached = wait.reached and part.get("good")
     yield wait
     found = part.get("read_back")
@@ -198,7 +208,7 @@ def all_figures(run):
     """Yields all figures of a full run, and the measured ones of a partial
     run."""
     for part in (fan_out, sends, peers_durable, idle, cluster, killed, growth,
-                 actors, replication, spread):
+                 actors, replication, spread, overload):
         for figure in part(run):
             if run.whole or figure.value is not None:
                 yield figure

@@ -53,7 +53,7 @@ class Report(unittest.TestCase):
         run = Run({**FACTS, "whole": True}, {"idle": part})
         rows = {row[0]: row for row in figure_rows(run)}
         self.assertEqual(rows["F4 memory per idle session"][-1], "not measured")
-        self.assertEqual(sum(name.startswith("F") for name in rows), 23)
+        self.assertEqual(sum(name.startswith("F") for name in rows), 27)
 
     def test_messages_lost_with_a_killed_node_are_reported(self):
         part = {"good": False, "ack": {"max_us": 1e6},

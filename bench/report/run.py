@@ -85,10 +85,11 @@ def was_only_slowed(part):
 
 def is_bad(name, part):
     """Whether a Caucus node had errors or lost messages in this part. The parts
-    `members` send as fast as they may, so they meet back-pressure."""
+    `members` and `rate` may offer more than a node can take, and then meet
+    back-pressure."""
     return isinstance(part, dict) and (
         part.get("good") is False
-        and not (name.startswith("members-") and was_only_slowed(part))
+        and not (name.startswith(("members-", "rate-")) and was_only_slowed(part))
         or name.startswith("room-caucus-") and part.get("missing", 0) > 0)
 
 
