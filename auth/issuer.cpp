@@ -23,6 +23,7 @@
 #include <iterator>
 #include <jwt.h>
 #include <optional>
+#include <span>
 #include <utility>
 
 namespace caucus::auth {
@@ -74,12 +75,65 @@ jwt_ptr open_with(const issuer& who, std::string_view token,
   for (const auto& key : who.keys) {
     if (kind != key.kind || (!id.empty() && !key.id.empty() && id != key.id))
       continue;
-    auto found = decode_jwt(token, key.bytes);
+    auto found = decode_jwt(token, key.bytes, token.size());
     if (found && kind_named(jwt_alg_str(jwt_get_alg(found.get()))) == key.kind)
       return found;
     refusal.why = "the key of " + who.name + " did not sign it";
   }
   return nullptr;
+}
+
+/// Seconds, perhaps with a fraction (RFC 7519, section 2). 0 if it is absent.
+unix_ms time_in(const jwt_ptr& token, const char* claim) {
+  const auto value = json_in(&jwt_get_grants_json, token, claim);
+  constexpr double latest = 253402300799; // the end of the year 9999
+  const auto seconds = value.is_number() ? value.get<double>() : 0.0;
+  return static_cast<unix_ms>(std::clamp(seconds, 0.0, latest) * 1000);
+}
+
+struct opened_token {
+  jwt_ptr token{}; // null: it is refused
+  const issuer* who = nullptr;
+};
+
+/// Checks everything except the user.
+opened_token open_external(std::span<const issuer> issuers,
+                           std::string_view token, std::size_t bytes_max,
+                           unix_ms now, token_refusal& refusal) {
+  const auto refuse = [&refusal](token_fault fault, std::string why) {
+    refusal = {fault, std::move(why)};
+    return opened_token{};
+  };
+  const auto unchecked = decode_jwt(token, {}, bytes_max);
+  if (!unchecked)
+    return refuse(token_fault::malformed, "it is no JWT");
+  if (const auto claim = find_mistyped(unchecked); !claim.empty())
+    return refuse(token_fault::malformed,
+                  "its `" + claim + "` has a wrong type");
+  const auto name = text_in(unchecked, "iss");
+  if (name == own_issuer)
+    return refuse(token_fault::signature,
+                  "this cluster's secret (token.key) did not sign it");
+  const auto who = std::ranges::find(issuers, name, &issuer::name);
+  if (who == issuers.end())
+    return refuse(token_fault::issuer, "no --jwt-issuer has its `iss`");
+  // The issuer demands checks that we do not know (RFC 7515, section 4.1.11).
+  if (!json_in(&jwt_get_headers_json, unchecked, "crit").is_null())
+    return refuse(token_fault::malformed, "its header has `crit`");
+  auto found = open_with(*who, token, unchecked, refusal);
+  if (!found)
+    return {};
+  const auto its_token = "a token of " + who->name;
+  if (!is_for(found, who->audience))
+    return refuse(token_fault::audience,
+                  its_token + " is not for " + who->audience);
+  if (time_in(found, "nbf") > now + in_ms(limits::jwt_clock_skew))
+    return refuse(token_fault::not_before,
+                  its_token + " is not good yet; do the clocks agree?");
+  if (time_in(found, "exp") <= now)
+    return refuse(token_fault::expired,
+                  its_token + " has expired, or has no `exp`");
+  return {std::move(found), &*who};
 }
 
 /// As long as an HS256 signature (RFC 7518, section 3.2).
@@ -279,59 +333,33 @@ std::string find_mistyped(const jwt_ptr& token) {
 
 errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
                      unix_ms now, claims& out, token_refusal& refusal) {
-  const auto refuse = [&refusal](token_fault fault, std::string why) {
-    refusal = {fault, std::move(why)};
-    return fault == token_fault::expired ? errc::token_expired
-                                         : errc::bad_token;
-  };
-  const auto unchecked = decode_jwt(token, {});
-  if (!unchecked)
-    return refuse(token_fault::malformed, "it is no JWT");
-  if (const auto claim = find_mistyped(unchecked); !claim.empty())
-    return refuse(token_fault::malformed,
-                  "its `" + claim + "` has a wrong type");
-  const auto name = text_in(unchecked, "iss");
-  if (name == own_issuer)
-    return refuse(token_fault::signature,
-                  "this cluster's secret (token.key) did not sign it");
-  const auto who = std::ranges::find(issuers, name, &issuer::name);
-  if (who == issuers.end())
-    return refuse(token_fault::issuer, "no --jwt-issuer has its `iss`");
-  // The issuer demands checks that we do not know (RFC 7515, section 4.1.11).
-  if (!json_in(&jwt_get_headers_json, unchecked, "crit").is_null())
-    return refuse(token_fault::malformed, "its header has `crit`");
-  const auto found = open_with(*who, token, unchecked, refusal);
+  const auto [found, who]
+    = open_external(issuers, token, limits::token_bytes_max, now, refusal);
   if (!found)
-    return errc::bad_token;
-  const auto its_token = "a token of " + who->name;
-  if (!is_for(found, who->audience))
-    return refuse(token_fault::audience,
-                  its_token + " is not for " + who->audience);
-  // Seconds, perhaps with a fraction (RFC 7519, section 2). 0 if it is absent.
-  const auto time = [&found](const char* claim) {
-    const auto value = json_in(&jwt_get_grants_json, found, claim);
-    constexpr double latest = 253402300799; // the end of the year 9999
-    return value.is_number() ? static_cast<unix_ms>(
-             std::clamp(value.get<double>(), 0.0, latest) * 1000)
-                             : unix_ms{0};
-  };
+    return refusal.fault == token_fault::expired ? errc::token_expired
+                                                 : errc::bad_token;
   const auto user = text_in(found, who->user_claim.c_str());
-  if (!valid_user_id(user))
-    return refuse(token_fault::user,
-                  '`' + who->user_claim + "` of " + its_token
-                    + " is missing or no user id: 1 to 64 letters, digits and "
-                      "._@|+=~-");
-  if (time("nbf") > now + in_ms(limits::jwt_clock_skew))
-    return refuse(token_fault::not_before,
-                  its_token + " is not good yet; do the clocks agree?");
-  const auto expires = time("exp");
-  if (expires <= now)
-    return refuse(token_fault::expired,
-                  its_token + " has expired, or has no `exp`");
+  if (!valid_user_id(user)) {
+    refusal = {token_fault::user,
+               '`' + who->user_claim + "` of a token of " + who->name
+                 + " is missing or no user id: 1 to 64 letters, digits and "
+                   "._@|+=~-"};
+    return errc::bad_token;
+  }
   out = {user_id{user},
-         expires,
-         {hash_of(token), 0, time("iat"), issuer_hash(who->name)}};
+         time_in(found, "exp"),
+         {hash_of(token), 0, time_in(found, "iat"), issuer_hash(who->name)}};
   return errc::none;
+}
+
+std::optional<std::string> verified_claims(const issuer& who,
+                                           std::string_view token, unix_ms now,
+                                           token_refusal& refusal) {
+  const auto found
+    = open_external({&who, 1}, token, token.size(), now, refusal).token;
+  if (!found)
+    return std::nullopt;
+  return json_in(&jwt_get_grants_json, found, nullptr).dump();
 }
 
 // -- keys ---------------------------------------------------------------------

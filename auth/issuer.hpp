@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -74,6 +75,12 @@ struct parsed_issuer {
 [[nodiscard]] errc verify_external(const std::vector<issuer>& issuers,
                                    std::string_view token, unix_ms now,
                                    claims& out, token_refusal& refusal);
+
+/// Makes the same checks, except for the user and the token's size. Returns all
+/// claims as JSON, or fills `refusal`.
+[[nodiscard]] std::optional<std::string>
+verified_claims(const issuer& who, std::string_view token, unix_ms now,
+                token_refusal& refusal);
 
 /// The current list of issuers. Thread safe: a reload replaces the whole list.
 class issuer_registry {

@@ -1,6 +1,8 @@
 // Functions around libjwt, for token.cpp and issuer.cpp only.
 #pragma once
 
+#include "model/limits/commands.hpp"
+
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -17,7 +19,9 @@ using jwt_ptr = std::unique_ptr<jwt, free_jwt>;
 
 /// Decodes a token and checks its signature with `key`. The header names the
 /// algorithm. An empty `key` skips this check. Null if the token is invalid.
-[[nodiscard]] jwt_ptr decode_jwt(std::string_view token, std::string_view key);
+[[nodiscard]] jwt_ptr decode_jwt(std::string_view token, std::string_view key,
+                                 std::size_t bytes_max
+                                 = limits::token_bytes_max);
 
 /// The text of a claim. Empty if it is absent or not a string.
 [[nodiscard]] std::string text_in(const jwt_ptr& token, const char* name);

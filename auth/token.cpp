@@ -6,6 +6,7 @@
 #include "auth/jwt.hpp"
 #include "auth/key_registry.hpp"
 #include "model/limits.hpp"
+#include "support/encoding.hpp"
 #include "support/file.hpp"
 
 #include <sys/stat.h>
@@ -30,6 +31,7 @@ constexpr const char* admin_role = "admin";
 constexpr const char* invitation_role = "invitation";
 
 constexpr std::size_t secret_bytes = 32;
+constexpr std::size_t seal_bytes = 16;
 
 std::string failure(const std::filesystem::path& file,
                     std::string_view problem) {
@@ -58,10 +60,11 @@ void free_jwt::operator()(jwt* token) const noexcept {
   jwt_free(token);
 }
 
-jwt_ptr decode_jwt(std::string_view token, std::string_view key) {
+jwt_ptr decode_jwt(std::string_view token, std::string_view key,
+                   std::size_t bytes_max) {
   jwt_t* raw = nullptr;
   const auto* bytes = reinterpret_cast<const unsigned char*>(key.data());
-  if (token.empty() || token.size() > limits::token_bytes_max
+  if (token.empty() || token.size() > bytes_max
       || jwt_decode(&raw, std::string{token}.c_str(),
                     key.empty() ? nullptr : bytes, static_cast<int>(key.size()))
            != 0)
@@ -194,6 +197,35 @@ errc token_authority::verify_admin(std::string_view token, unix_ms now) const {
     return errc::none;
   return note(errc::forbidden, token_fault::role,
               "a user's token is not an operator's");
+}
+
+bool token_authority::is_login(std::string_view token, unix_ms now) const {
+  grants found;
+  return open(token, now, found) == errc::none && found.role.empty();
+}
+
+std::string token_authority::seal(std::string_view purpose,
+                                  std::string_view bytes) const {
+  const auto text = std::string{purpose} + '\0' + std::string{bytes};
+  std::string mac(seal_bytes, '\0');
+  crypto_generichash(
+    reinterpret_cast<unsigned char*>(mac.data()), mac.size(),
+    reinterpret_cast<const unsigned char*>(text.data()), text.size(),
+    reinterpret_cast<const unsigned char*>(secret_.data()), secret_.size());
+  return to_base64url(mac.append(bytes));
+}
+
+std::optional<std::string>
+token_authority::unseal(std::string_view purpose, std::string_view code) const {
+  auto bytes = from_base64url(code);
+  if (!bytes || bytes->size() < seal_bytes)
+    return std::nullopt;
+  bytes->erase(0, seal_bytes);
+  const auto expected = seal(purpose, *bytes);
+  if (expected.size() != code.size()
+      || sodium_memcmp(expected.data(), code.data(), code.size()) != 0)
+    return std::nullopt;
+  return bytes;
 }
 
 errc token_authority::refuse(errc verdict) const {

@@ -100,6 +100,18 @@ public:
   /// user's name is. Else bad_token or token_expired.
   [[nodiscard]] errc verify_admin(std::string_view token, unix_ms now) const;
 
+  /// Whether this cluster has signed the token for a user, and it has not
+  /// expired. Records no refusal.
+  [[nodiscard]] bool is_login(std::string_view token, unix_ms now) const;
+
+  /// Signs `bytes` for one `purpose`, as text for a URL. Anybody can read them.
+  [[nodiscard]] std::string seal(std::string_view purpose,
+                                 std::string_view bytes) const;
+
+  /// The bytes in `code`. Empty unless `seal` has made it for this purpose.
+  [[nodiscard]] std::optional<std::string> unseal(std::string_view purpose,
+                                                  std::string_view code) const;
+
 private:
   struct grants;
   [[nodiscard]] std::string sign(const grants& grants, unix_ms now) const;

@@ -79,7 +79,7 @@ public:
       [](const slow_down&) {},
       [](const propose&) { return apply_result{}; },
       [](const find_users&) { return std::vector<user_id>{}; },
-      [](const list_users&) { return frame::reply{frame::user_page{}}; },
+      [](const read_list&) { return frame::reply{frame::user_page{}}; },
       [](const presence_query&) { return std::vector<frame::presence_row>{}; },
       [](const read_summaries&) { return std::vector<frame::conv_summary>{}; },
       [](const read_sync&) { return sync_rows{}; },

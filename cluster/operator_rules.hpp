@@ -24,8 +24,13 @@ enum class admin_op : std::uint8_t {
   add_key = 5, // these two are about a service key, not about a node
   remove_key = 6,
   finish_upgrade = 7, // raises the cluster version
-  last = finish_upgrade,
+  change_setup = 8,   // reserves the setup link, or marks it as used
+  last = change_setup,
 };
+
+constexpr auto added_values(admin_op) {
+  return std::array{added_value{admin_op::change_setup, 2}};
+}
 
 } // namespace caucus
 

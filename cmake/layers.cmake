@@ -39,16 +39,21 @@ endfunction()
 # Makes the library caucus_web: all files of the browser client, as bytes.
 function(caucus_web_library)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  # web/ has links to the files of clients/javascript.
-  file(GLOB_RECURSE assets FOLLOW_SYMLINKS CONFIGURE_DEPENDS
-       "${PROJECT_SOURCE_DIR}/web/*")
+  set(bundle "${PROJECT_BINARY_DIR}/web")
+  set(script "${PROJECT_SOURCE_DIR}/scripts/bundle_web.sh")
+  file(GLOB bundler CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/web/bundler/*")
+  add_custom_command(
+    OUTPUT "${bundle}/index.html"
+    COMMAND "${script}" "${bundle}"
+    DEPENDS "${script}" ${bundler}
+    DEPFILE "${bundle}.d"
+    COMMENT "Bundling web/")
   set(table "${PROJECT_BINARY_DIR}/web_assets.cpp")
   set(embed "${PROJECT_SOURCE_DIR}/cmake/embed.py")
   add_custom_command(
     OUTPUT "${table}"
-    COMMAND Python3::Interpreter "${embed}" "${PROJECT_SOURCE_DIR}/web"
-            "${table}"
-    DEPENDS ${assets} "${embed}"
+    COMMAND Python3::Interpreter "${embed}" "${bundle}" "${table}"
+    DEPENDS "${bundle}/index.html" "${embed}"
     COMMENT "Embedding web/")
   add_library(caucus_web STATIC "${table}")
   target_include_directories(caucus_web PUBLIC "${PROJECT_SOURCE_DIR}")

@@ -62,6 +62,9 @@ struct cluster_map {
   std::vector<placement_row> placement{}; // by shard, with the control group
   std::vector<service_key> keys{};        // by name
   cluster_format format{};
+  std::string setup{}; // the value of `setting_setup`
+
+  static constexpr std::tuple added_fields{added_field{&cluster_map::setup, 2}};
 
   bool operator==(const cluster_map&) const = default;
 };
@@ -74,5 +77,9 @@ inline constexpr std::string_view setting_shards = "shards";
 /// A service key is stored in the setting `key/NAME`. An empty value removes
 /// the key.
 inline constexpr std::string_view setting_key_prefix = "key/";
+/// The state of the setup link. Empty: unused. A user's id: reserved for that
+/// name. `setup_finished`, which is no valid id: used.
+inline constexpr std::string_view setting_setup = "setup";
+inline constexpr std::string_view setup_finished = "(finished)";
 
 } // namespace caucus

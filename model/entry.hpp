@@ -21,6 +21,17 @@ struct reaction_row {
   bool operator==(const reaction_row&) const = default;
 };
 
+/// The place of a message in its thread. A reply has the first three fields,
+/// and the thread's first message has the last one.
+struct thread_place {
+  message_seq reply_to{};
+  message_seq root{};             // the thread's first message
+  std::uint32_t reply_number = 0; // 1, 2, ... within the thread
+  std::uint32_t replies = 0;      // deleted ones too
+
+  bool operator==(const thread_place&) const = default;
+};
+
 /// A message as it is now. Later entries about it change this row too.
 struct message_entry {
   static constexpr unsigned wire_id = 0;
@@ -33,6 +44,10 @@ struct message_entry {
   std::optional<unix_ms> edited_ms{}; // of the newest edit
   std::vector<reaction_row> reactions{};
   bool pinned = false; // its seq is in conversation_row::pins
+  std::optional<thread_place> thread{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&message_entry::thread, 2}};
 
   bool operator==(const message_entry&) const = default;
 };
@@ -44,6 +59,10 @@ struct tombstone_entry {
   std::string cid{};
   bool imported = false;
   unix_ms deleted_ms = 0;
+  std::optional<thread_place> thread{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&tombstone_entry::thread, 2}};
 
   bool operator==(const tombstone_entry&) const = default;
 };
@@ -197,7 +216,15 @@ struct imported_message {
   std::string cid{};
   std::string body{};
   std::vector<user_id> mentions{};
-  unix_ms ts = 0; // the original time
+  unix_ms ts = 0;         // the original time
+  message_seq reply_to{}; // 0: none
+  std::vector<reaction_row> reactions{};
+  bool pinned = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&imported_message::reply_to, 2},
+    added_field{&imported_message::reactions, 2},
+    added_field{&imported_message::pinned, 2}};
 };
 
 } // namespace caucus

@@ -21,8 +21,9 @@ bool covers_only_expired(const key_grant& grant, unix_ms now) {
 } // namespace
 
 std::string_view to_string(grant_kind kind) noexcept {
-  return name_in({"claim", "tokens", "password", "role", "enabled", "device"},
-                 kind);
+  return name_in(
+    {"claim", "tokens", "password", "role", "enabled", "device", "reset"},
+    kind);
 }
 
 bool has_key(const key_list& keys, std::string_view name) {
@@ -45,7 +46,8 @@ bool has_grant(const key_grants& grants, std::string_view key,
 key_list keys_behind_rights(const key_grants& grants) {
   key_list keys;
   for (const auto& grant : grants)
-    if (grant.kind != grant_kind::claim && grant.kind != grant_kind::device)
+    if (grant.kind != grant_kind::claim && grant.kind != grant_kind::device
+        && grant.kind != grant_kind::reset)
       merge_keys(keys, {grant.key});
   return keys;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/time.hpp"
+#include "support/version_marks.hpp"
 
 #include <cstdint>
 #include <string>
@@ -33,8 +34,13 @@ enum class grant_kind : std::uint8_t {
   role = 3,     // made the user an admin
   enabled = 4,  // enabled it after it was disabled
   device = 5,   // registered a push device
-  last = device,
+  reset = 6,    // made a reset link that nobody has used yet
+  last = reset,
 };
+
+constexpr auto added_values(grant_kind) {
+  return std::array{added_value{grant_kind::reset, 2}};
+}
 
 /// One thing that a key has made in an account. It goes when the thing goes.
 struct key_grant {

@@ -10,6 +10,7 @@
 #include "model/limits/conversations.hpp"
 #include "model/limits/links.hpp"
 #include "model/limits/node.hpp"
+#include "model/limits/preferences.hpp"
 #include "model/limits/presence.hpp"
 #include "model/limits/push.hpp"
 #include "model/limits/replication.hpp"

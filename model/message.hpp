@@ -5,7 +5,10 @@
 
 #include "model/ids.hpp"
 #include "model/key_grant.hpp"
+#include "model/password_reset.hpp"
+#include "model/preferences.hpp"
 #include "model/time.hpp"
+#include "support/version_marks.hpp"
 
 #include <memory>
 #include <optional>
@@ -106,6 +109,15 @@ struct member_row {
   std::uint64_t read_ordinal = 0;
   /// The marks that others see, if the member was invisible when they moved.
   std::optional<mark_pair> shown{};
+  // Only the member sees the next three.
+  std::optional<notify_rule> notify{}; // empty: all messages notify
+  std::optional<unread_mark> unread{};
+  /// Mentions of the member after `read`. Only the row on disk is up to date.
+  author_list mentions{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&member_row::notify, 2}, added_field{&member_row::unread, 2},
+    added_field{&member_row::mentions, 2}};
 
   bool operator==(const member_row&) const = default;
 };
@@ -144,6 +156,11 @@ struct conversation_row {
   /// Nobody reads an entry before this seq, even if its row still exists. Above
   /// `start`, and at most `head` + 1.
   message_seq first_seq{1};
+  /// Direct: one of the two people blocks the other.
+  bool blocked = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&conversation_row::blocked, 2}};
 
   bool operator==(const conversation_row&) const = default;
 };
@@ -209,6 +226,15 @@ struct user_row {
   /// What service keys have made here. Clients never see it.
   key_grants grants{};
   conversation_counts conversations{};
+  /// An admin who may also do everything that an operator's token allows.
+  bool is_operator = false;
+  std::optional<password_reset> last_reset{};
+  /// The user's own line in the profile, which everybody may read.
+  std::string about{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&user_row::is_operator, 2},
+    added_field{&user_row::last_reset, 2}, added_field{&user_row::about, 2}};
 
   bool operator==(const user_row&) const = default;
 };
@@ -277,7 +303,7 @@ struct outbox_row {
   /// The user's list of conversations changes. Or somebody starts or stops
   /// watching the user, with the version `row`. Or pushes can reach the user,
   /// or no longer, which the shards of the user's conversations must know.
-  std::variant<membership_row, watcher_row, push_reach> work{};
+  std::variant<membership_row, watcher_row, push_reach, block_change> work{};
 
   /// Null: the work is of another kind.
   template <class Kind>

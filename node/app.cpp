@@ -62,6 +62,19 @@ int refuse_to_start(std::string_view why) {
   return cannot_start;
 }
 
+/// Waits for a signal. Meanwhile prints the setup link, as soon as the node
+/// knows whether it has been used.
+int await_signal(const node& self, bool& has_announced) {
+  constexpr timespec look_again{.tv_sec = 0, .tv_nsec = 20'000'000};
+  for (;;) {
+    has_announced = has_announced || self.announce_setup();
+    const int signal = sigtimedwait(&taken_signals, nullptr,
+                                    has_announced ? nullptr : &look_again);
+    if (signal > 0)
+      return signal;
+  }
+}
+
 /// Serves clients until a signal stops the node.
 void serve(node& self, const config& settings) {
   spdlog::info("msg=listening url={}{}/ data={} node={} pid={}", self.scheme(),
@@ -76,9 +89,10 @@ void serve(node& self, const config& settings) {
     spdlog::warn(
       "msg=open_registration reason=\"anybody who reaches this address can "
       "register; to prevent that, use --registration invite\"");
-  int signal = 0;
-  while (sigwait(&taken_signals, &signal) == 0
-         && sigismember(&stop_signals, signal) == 0)
+  bool has_announced = false;
+  int signal = await_signal(self, has_announced);
+  for (; sigismember(&stop_signals, signal) == 0;
+       signal = await_signal(self, has_announced))
     if (signal != SIGHUP)
       spdlog::info("msg=signal_ignored signal={}", signal);
     else if (settings.access.reloads())

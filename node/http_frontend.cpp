@@ -6,6 +6,7 @@
 #include "actors/control/backup.hpp"
 #include "actors/control/key_trace.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "auth/access_codes.hpp"
 #include "auth/key_registry.hpp"
 #include "cluster/best_copies.hpp"
 #include "model/limits.hpp"
@@ -221,6 +222,7 @@ admin_op op_of(net::admin_action action) noexcept {
     case net::admin_action::keys:
     case net::admin_action::trace_key:
     case net::admin_action::revoke_key:
+    case net::admin_action::reset_password:
     case net::admin_action::purge:
     case net::admin_action::backup: break;
     case net::admin_action::drain: return admin_op::drain;
@@ -267,6 +269,24 @@ void ask(const Actor& actor, caf::timespan limit, Request request,
   });
 }
 
+void make_reset_link(const frontend_parts& parts,
+                     const net::admin_request& request, on_answer done) {
+  const frame::op op = frame::user_reset{request.user, request.by, true};
+  if (frame::version_of(op) > parts.services->cluster_version())
+    return done(refusal(errc::upgrade_pending));
+  const auto render = [tokens = parts.tokens,
+                       page = parts.page_url](const frame::reply& reply) {
+    const auto& link = std::get<frame::reset_made>(reply).link;
+    const auto code = auth::make_reset_code(*tokens, link);
+    return to_text({{"user", link.user.value()},
+                    {"code", code},
+                    {"expires", link.expires_ms},
+                    {"link", page + "/#reset=" + code}});
+  };
+  ask<frame::reply>(parts.router, limits::admin_timeout,
+                    user_call{request.user, {}, op}, render, std::move(done));
+}
+
 } // namespace
 
 void http_frontend::open(frontend_parts parts) {
@@ -297,6 +317,10 @@ void http_frontend::register_user(net::credentials who, on_account done) {
   forward(register_account{std::move(who)}, std::move(done));
 }
 
+void http_frontend::preview_invite(std::string code, on_account done) {
+  forward(open_invite_link{std::move(code)}, std::move(done));
+}
+
 void http_frontend::login(net::credentials who, on_account done) {
   forward(login_account{std::move(who)}, std::move(done));
 }
@@ -317,6 +341,45 @@ void http_frontend::with_token(net::token_request request, on_account done) {
                                      std::move(request.from)},
                      std::move(done));
   }
+}
+
+void http_frontend::use_sign_on(net::sign_on_request request, on_account done) {
+  const auto now = parts();
+  if (now && !now->relying_party)
+    return http_service::use_sign_on(std::move(request), std::move(done));
+  const account_callback answer{std::move(done)};
+  if (now)
+    caf::anon_send(now->relying_party, std::move(request), answer);
+}
+
+std::string http_frontend::sign_on_label() const {
+  const auto now = parts();
+  return now ? now->sign_on_label : std::string{};
+}
+
+void http_frontend::use_reset_link(net::reset_request request,
+                                   on_account done) {
+  forward(open_reset_link{std::move(request)}, std::move(done));
+}
+
+bool http_frontend::awaits_setup() const {
+  const auto now = parts();
+  if (!now || now->services->cluster_version() < 2)
+    return false;
+  const auto map = now->services->map.get();
+  return !map || map->setup != setup_finished;
+}
+
+bool http_frontend::is_login(std::string_view token) const {
+  const auto now = parts();
+  return now && now->tokens->is_login(token, now->services->now());
+}
+
+void http_frontend::check_operator(std::string_view token, on_operator done) {
+  forward(identify_operator{std::string{token}},
+          [done = std::move(done)](const net::account_answer& answer) {
+            done(answer.error, answer.user);
+          });
 }
 
 bool http_frontend::ready() const noexcept {
@@ -393,6 +456,8 @@ void http_frontend::administrate(net::admin_request request, on_answer done) {
   if (request.action == net::admin_action::purge)
     return ask<purge_report>(now->purges, caf::infinite, purge_now{},
                              purge_json, std::move(done));
+  if (request.action == net::admin_action::reset_password)
+    return make_reset_link(*now, request, std::move(done));
   admin_call call;
   call.op = op_of(request.action);
   call.node = request.node;
@@ -432,8 +497,9 @@ http_frontend::owner_of(std::string_view token) const {
 
 void http_frontend::audit(const net::token_owner& by, std::string_view action) {
   if (const auto now = parts())
-    now->services->audit.add(
-      by.key, by.is_operator() ? "operator" : to_string(by.role), action);
+    now->services->audit.add(by.is_operator() ? by.person.value() : by.key,
+                             by.is_operator() ? "operator" : to_string(by.role),
+                             action);
 }
 
 void http_frontend::manage_webhooks(webhook_call call, on_answer done) {

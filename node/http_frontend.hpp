@@ -28,6 +28,9 @@ struct frontend_parts {
   backup_actor backup{};
   router_actor router{};
   purge_coordinator_actor purges{};
+  std::string page_url{};              // for links; no slash at its end
+  relying_party_actor relying_party{}; // null without `--oidc`
+  std::string sign_on_label{};
 };
 
 /// Thread safe. Created before the actors and destroyed after them: before
@@ -38,8 +41,13 @@ public:
   void close();
 
   void register_user(net::credentials who, on_account done) override;
+  void preview_invite(std::string code, on_account done) override;
   void login(net::credentials who, on_account done) override;
   void with_token(net::token_request request, on_account done) override;
+  void use_sign_on(net::sign_on_request request, on_account done) override;
+  [[nodiscard]] std::string sign_on_label() const override;
+  void use_reset_link(net::reset_request request, on_account done) override;
+  [[nodiscard]] bool awaits_setup() const override;
   [[nodiscard]] bool ready() const noexcept override;
   [[nodiscard]] std::string limitation() const override;
   [[nodiscard]] std::string metrics() override;
@@ -52,6 +60,8 @@ public:
   [[nodiscard]] errc check_back_end(std::string_view token) const override;
   [[nodiscard]] std::optional<net::token_owner>
   owner_of(std::string_view token) const override;
+  [[nodiscard]] bool is_login(std::string_view token) const override;
+  void check_operator(std::string_view token, on_operator done) override;
   void audit(const net::token_owner& by, std::string_view action) override;
   void manage_webhooks(webhook_call call, on_answer done) override;
   void find_route(user_id user, on_answer done) override;

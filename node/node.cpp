@@ -7,6 +7,7 @@
 
 #include "actors/client/accounts/accounts.hpp"
 #include "actors/client/connection.hpp"
+#include "actors/client/sign_on/relying_party.hpp"
 #include "actors/control/backup.hpp"
 #include "actors/control/controller.hpp"
 #include "actors/control/rebalancer.hpp"
@@ -100,7 +101,8 @@ std::optional<net::static_file> find_asset(std::string_view path) {
   const auto* found = web::find(path);
   if (found == nullptr)
     return std::nullopt;
-  return net::static_file{found->content_type, found->etag, found->bytes};
+  return net::static_file{found->content_type, found->etag, found->bytes,
+                          found->gzipped, found->is_immutable};
 }
 
 /// Logs only changes, because the link dials a dead peer again and again.
@@ -233,7 +235,10 @@ void node::load(found_on_disk& out) const {
 void node::start_all(found_on_disk found) {
   services_->node = identity_.node.value();
   services_->now = now_ms;
+  services_->invites
+    = {settings_.access.mode(), settings_.access.members_invite};
   services_->push_private = settings_.push.private_addresses;
+  services_->directory = settings_.access.directory;
   services_->feed_ms = in_ms(std::chrono::days{settings_.feed_days});
   if (identity_.map.version != 0) // replicas need the cluster version at once
     services_->map.put(identity_.map);
@@ -373,11 +378,19 @@ void node::start_accounts() {
   for (std::size_t i = 0; i < settings_.account_threads; ++i)
     deps.hashers.push_back(keep(spawn_hasher(*system_)));
   auto accounts = keep(spawn_accounts(*system_, std::move(deps)));
+  const auto& oidc = settings_.access.oidc;
+  relying_party_actor relying_party;
+  if (oidc) // the operator names the provider, so it may be in a private
+            // network
+    relying_party = keep(spawn_relying_party(
+      *system_, {services_, *oidc,
+                 push::start_sender({.private_addresses = true}), accounts}));
   frontend_.open({services_, std::move(accounts), tokens_,
                   [this] { return metrics_text(); }, push_stats_,
                   push_maker_->public_key(), settings_.access.mode(),
                   services_->controller, services_->backup, services_->router,
-                  services_->purge_coordinator});
+                  services_->purge_coordinator, page_url(), relying_party,
+                  oidc ? oidc->label : ""});
 }
 
 // -- the node's part in the cluster -------------------------------------------

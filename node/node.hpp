@@ -71,6 +71,10 @@ public:
   /// whether they can be used. If not, the old ones stay in use.
   void reload();
 
+  /// Logs the setup link, unless it has been used. Returns false if the node
+  /// cannot tell yet: call it again then.
+  [[nodiscard]] bool announce_setup() const;
+
   /// The node's number in the cluster, after `start`.
   [[nodiscard]] std::uint16_t number() const noexcept {
     return services_->node.value();
@@ -95,6 +99,7 @@ private:
   std::string load_issuers();
   [[nodiscard]] std::string data_folder() const;
   [[nodiscard]] cluster::node_address address() const;
+  [[nodiscard]] std::string page_url() const;
 
   struct found_on_disk;
   void load(found_on_disk& out) const;

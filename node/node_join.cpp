@@ -1,9 +1,12 @@
 // Finds the node's number and its cluster, before any actor starts.
 #include "actors/link/remoting.hpp"
+#include "auth/access_codes.hpp"
 #include "cluster/map_rules.hpp"
 #include "model/limits.hpp"
 #include "net/discovery/discovery_schedule.hpp"
 #include "node/config/config_checks.hpp"
+#include "node/data_folder/address_file.hpp"
+#include "node/log.hpp"
 #include "node/node.hpp"
 
 #include <spdlog/spdlog.h>
@@ -261,6 +264,28 @@ cluster::node_address node::address() const {
     host = split_address(given.advertise)->host;
   return {given.listen ? given.advertise : no_address,
           scheme() + join_address({host, port_})};
+}
+
+/// Where a browser finds this node's page, without a slash at the end.
+std::string node::page_url() const {
+  auto url = address().client_url;
+  if (settings_.cluster.client_url.empty() && !settings_.cluster.listen)
+    url = scheme() + join_address({reachable_host(settings_.host), port_});
+  if (url.ends_with('/'))
+    url.pop_back();
+  return url;
+}
+
+bool node::announce_setup() const {
+  if (!frontend_.ready() || services_->map.format().version == 0)
+    return false;
+  // Like the audit log, this line must not depend on --log-level.
+  if (frontend_.awaits_setup())
+    write_audit("msg=setup link=" + page_url()
+                + "/#setup=" + auth::make_setup_code(*tokens_, services_->now())
+                + " reason=\"open this link within a day to become the "
+                  "server's operator; it works once\"");
+  return true;
 }
 
 } // namespace caucus::node

@@ -49,8 +49,9 @@ curl_socket_t open_socket(void* data, curlsocktype, curl_sockaddr* where) {
 
 /// Keeps a short answer. Returning 0 ends the transfer of a longer one.
 std::size_t keep_body(char* bytes, std::size_t, std::size_t count, void* data) {
-  auto& text = static_cast<transfer*>(data)->result.text;
-  if (text.size() + count > limits::push_answer_bytes_max)
+  auto& call = *static_cast<transfer*>(data);
+  auto& text = call.result.text;
+  if (text.size() + count > call.http_request.answer_bytes_max)
     return 0;
   text.append(bytes, count);
   return count;
@@ -93,15 +94,18 @@ void prepare(transfer& call) {
   set(call, CURLOPT_URL, call.http_request.url.c_str());
   set(call, CURLOPT_PROTOCOLS_STR,
       call.private_addresses ? "http,https" : "https");
-  set(call, CURLOPT_POSTFIELDSIZE_LARGE,
-      static_cast<curl_off_t>(call.http_request.body.size()));
-  set(call, CURLOPT_POSTFIELDS, call.http_request.body.data());
+  if (!call.http_request.is_get) {
+    set(call, CURLOPT_POSTFIELDSIZE_LARGE,
+        static_cast<curl_off_t>(call.http_request.body.size()));
+    set(call, CURLOPT_POSTFIELDS, call.http_request.body.data());
+  }
   set(call, CURLOPT_FOLLOWLOCATION, 0L);
   set(call, CURLOPT_PROXY, ""); // a proxy would hide the address that we check
   set(call, CURLOPT_NOSIGNAL, 1L);
   set(call, CURLOPT_QUICK_EXIT, 1L); // do not wait for DNS when the node stops
   set(call, CURLOPT_USERAGENT, "caucus");
-  set(call, CURLOPT_TIMEOUT_MS, static_cast<long>(in_ms(limits::push_timeout)));
+  set(call, CURLOPT_TIMEOUT_MS,
+      static_cast<long>(call.http_request.timeout.count()));
   set(call, CURLOPT_HTTP_VERSION,
       static_cast<long>(http_version(call.http_request)));
   set(call, CURLOPT_OPENSOCKETFUNCTION, open_socket);

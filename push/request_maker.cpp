@@ -27,12 +27,18 @@ std::string to_json(const notice& notice) {
            {"from", notice.from.value()},    {"unread", notice.unread}};
   if (!notice.title.empty())
     out["title"] = notice.title;
+  if (!notice.from_name.empty())
+    out["from_name"] = notice.from_name;
   return dump_mended(out);
 }
 
 /// For push services that show the notification themselves.
 std::string title_of(const notice& notice) {
-  return notice.title.empty() ? notice.from.value() : notice.title;
+  if (!notice.title.empty())
+    return notice.title;
+  if (!notice.from_name.empty())
+    return notice.from_name;
+  return notice.from.value().empty() ? "Group" : notice.from.value();
 }
 
 std::string words_of(const notice& notice) {

@@ -27,6 +27,7 @@ struct notice {
   message_seq seq{};
   user_id from{};
   std::uint64_t unread = 0;
+  std::string from_name{}; // empty: unknown, or the same as `from`
 };
 
 /// Has no header `Authorization`: `with_fcm_tokens` adds it.

@@ -1,6 +1,9 @@
 // Sends requests to push services. Includes no header of libcurl.
 #pragma once
 
+#include "model/limits/push.hpp"
+
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -12,13 +15,17 @@ struct sockaddr;
 
 namespace caucus::push {
 
-/// An HTTP POST.
+/// An HTTP request: a POST, unless it says otherwise.
 struct request {
   std::string url;
-  std::vector<std::string> headers; // "Name: value"
-  std::string body;
+  std::vector<std::string> headers{}; // "Name: value"
+  std::string body{};
   /// The service accepts only HTTP/2.
   bool http2 = false;
+  bool is_get = false;
+  std::chrono::milliseconds timeout = limits::push_timeout;
+  /// A longer answer is cut off.
+  std::size_t answer_bytes_max = limits::push_answer_bytes_max;
 };
 
 struct answer {

@@ -270,6 +270,8 @@ private:
   }
 
   void on(rid_type rid, const frame::msg_history& wanted) {
+    if (wanted.thread)
+      return fail(rid, errc::unknown_op);
     ask(rid, load::page, script_page,
         {room_of(wanted.conv), text_of(wanted.after), text_of(wanted.before),
          text_of(wanted.limit, limits::history_page_default)},
@@ -285,6 +287,8 @@ private:
 
   /// Steps 1 and 2. Alice gets the message from the topic (hub.cpp).
   void on(rid_type rid, const frame::msg_send& message) {
+    if (message.reply_to != message_seq{})
+      return fail(rid, errc::unknown_op);
     const auto room = room_of(message.conv);
     ask(rid, load::light, script_send,
         {room, write_message(user_->user, message), R"({"room":")" + room + '"',

@@ -38,9 +38,10 @@ constexpr int cannot_start = 2;
 
 std::optional<net::static_file> find_page(std::string_view path) {
   const auto* found = web::find(path);
-  return found == nullptr ? std::nullopt
-                          : std::optional{net::static_file{
-                            found->content_type, found->etag, found->bytes}};
+  if (found == nullptr)
+    return std::nullopt;
+  return net::static_file{found->content_type, found->etag, found->bytes,
+                          found->gzipped, found->is_immutable};
 }
 
 net::server_options options_of(const host_port& listen) {

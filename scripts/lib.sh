@@ -92,6 +92,10 @@ announce() {
         url="${line#*url=}"
         say "Caucus is at ${url%% *} (Ctrl-C stops it)"
         ;;
+      *" msg=setup link="*)
+        url="${line#*link=}"
+        say "to become its operator, open ${url%% *}"
+        ;;
     esac
   done
 }

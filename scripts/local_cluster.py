@@ -34,6 +34,7 @@ TABLE_POLL_S = 1
 SAFE = "any one node may be killed"
 MOVING = "replicas or leaders are moving"
 PROBLEM = re.compile(r"^caucusd:| (warning|error|critical) ")
+SETUP_LINK = re.compile(r" msg=setup link=(\S+)")
 
 
 def fail(text):
@@ -63,6 +64,7 @@ class Node:
         self.url = f"http://127.0.0.1:{self.port}"
         self.process = None
         self.log = None
+        self.setup_links = []
 
     def start(self, programs, cluster_name):
         data = self.folder / "data"
@@ -84,8 +86,9 @@ class Node:
         if not self.process:
             return []
         code = self.process.poll()
-        news = [f"node {self.number}: {line.rstrip()}"
-                for line in self.log.readlines() if PROBLEM.search(line)]
+        lines = self.log.readlines()
+        news = [f"node {self.number}: {line.rstrip()}" for line in lines if PROBLEM.search(line)]
+        self.setup_links += SETUP_LINK.findall("".join(lines))
         if code is not None:
             how = f"signal {-code}" if code < 0 else f"exit code {code}"
             news.append(f"==> node {self.number} ended with {how}; its log is {self.log.name}")
@@ -201,6 +204,7 @@ class Cluster:
         self.screen = Screen()
         self.must_stop = False
         self.was_safe = True  # the table begins after `await_safety`
+        self.has_shown_setup = False
 
     def run(self, count):
         for name in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
@@ -274,6 +278,10 @@ class Cluster:
     def show_table(self):
         status = self.ask_status()
         news = self.read_news()
+        links = [link for node in self.nodes for link in node.setup_links]
+        if links and not self.has_shown_setup:  # every node prints one
+            self.has_shown_setup = True
+            news.append(f"==> to become the cluster's operator, open {links[0]}")
         removed = [row["client_url"] for row in (status or {}).get("nodes", [])
                    if row["state"] == "removed"]
         for node in [node for node in self.nodes if node.url in removed and not node.process]:

@@ -66,9 +66,9 @@ use_node
 for choice in "$@"; do
   [[ "$choice" =~ ^(process|browser)(/|$) && -n "$(test_files "$choice")" ]] \
     || fail "there are no tests '$choice'; use process, browser, a folder such as process/messages, or a file such as process/messages/talk"
-  install_test_packages "$root/tests/${choice%%/*}"
+  install_npm_packages "$root/tests/${choice%%/*}"
 done
-install_test_packages "$root/tests/process" # browser tests use its lib/, too
+install_npm_packages "$root/tests/process" # browser tests use its lib/, too
 
 log="$(mktemp)"
 trap 'rm -f "$log" "$log.failed"' EXIT

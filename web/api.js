@@ -2,15 +2,24 @@
 // browser, and turns error codes into texts for people.
 
 import * as account from "./client/account.js";
+import { CaucusError, needsLogin } from "./client/errors.js";
+import { fetchJson, post } from "./client/http.js";
+import * as signOn from "./client/sign_on.js";
 import { keyOf } from "./base_url.js";
 import { atAnyNode } from "./nodes.js";
 
 const SESSION_KEY = keyOf("session");
+/** The login form appears without an answer that takes longer. */
+const PATIENCE_MS = 10_000;
+
+function fetchSoon(url, options) {
+  return fetch(url, { ...options, signal: AbortSignal.timeout(PATIENCE_MS) });
+}
 
 function textOf({ code, message }) {
   switch (code) {
     case "user_exists":
-      return "This name is taken. Choose another one, or log in.";
+      return "This username is taken. Choose another one, or log in.";
     case "bad_credentials":
       return "Unknown name or wrong password.";
     case "rate_limited":
@@ -32,7 +41,7 @@ async function ask(request, fields, words = {}) {
     return await atAnyNode(base => request(base, fields));
   } catch (error) {
     throw Object.assign(new Error(words[error.code] ?? textOf(error)),
-                        { code: error.code });
+                        { code: error.code, retry: error.retry });
   }
 }
 
@@ -42,15 +51,64 @@ export function remember(session) {
   return session;
 }
 
-export async function register(user, password, invitation) {
-  await ask(account.register, { user, password, invitation });
+export function register(fields) {
+  return ask(account.register, fields);
 }
 
-/** Who may register: "open" (everyone), "invite" (only with an invitation) or
- * "closed" (nobody). */
-export async function registrationMode() {
-  const answer = await atAnyNode(account.registration).catch(() => ({}));
-  return answer.registration ?? "open";
+/** The ways into this server: {registration, setup, oidc}. */
+export function serverInfo() {
+  return ask(base => account.registration(base, fetchSoon));
+}
+
+export async function inviteInfo(code) {
+  try {
+    return await ask(account.inviteInfo, { code });
+  } catch (error) {
+    throw error.retry ? error : new Error(
+      "This server does not know it. Check that it is complete, or ask for a "
+      + "new one.");
+  }
+}
+
+/** Returns {conv}, the group that the user has joined. */
+export function acceptInvite({ token }, code) {
+  return ask(async base => {
+    const { ok, err } = await post(fetch, `${base}/api/v1/commands`,
+                                   { op: "invite.accept", code },
+                                   { Authorization: `Bearer ${token}` });
+    if (!ok)
+      throw CaucusError.fromWire(err);
+    return ok;
+  });
+}
+
+export function resetInfo(code) {
+  return ask(account.resetInfo, { code });
+}
+
+/** Uses a reset link. Remembers and returns the new session. */
+export async function resetPassword(code, password) {
+  return remember(await ask(account.resetPassword, { code, password }));
+}
+
+const SIGN_ON_WORDS = {
+  unavailable: "Single sign-on does not work right now. Try again in a moment." };
+
+export function startSignOn(redirect_uri) {
+  return ask(signOn.startSignOn, { redirect_uri }, SIGN_ON_WORDS);
+}
+
+/** Remembers and returns the new session. */
+export async function finishSignOn(attempt, url) {
+  const session = await ask(signOn.finishSignOn, { attempt, url }, SIGN_ON_WORDS);
+  return remember({ ...session, usesSignOn: true });
+}
+
+/** The node's reason for refusing the token. Null: it has not refused it. */
+export function whySessionEnded({ token }) {
+  return atAnyNode(base => fetchJson(fetchSoon, `${base}/api/v1/sync?limit=1`, {
+    headers: { Authorization: `Bearer ${token}` },
+  })).then(() => null, error => needsLogin(error) ? error.message : null);
 }
 
 /** Logs in and remembers the session. Returns {user, token, expires_ms}. */

@@ -1,26 +1,32 @@
 // Starts the page. Shows the login form or the conversations, opens
-// the conversation in the address (`#/c/CONV`).
+// the conversation in the address (`#/c/CONV`), or a message (`#/c/CONV/SEQ`).
 
+import { adminPage, isAtAdminPage } from "./admin/admin_page.js";
+import { Alerts } from "./alerts/alerts.js";
+import { levelButton } from "./alerts/level_menu.js";
 import { followSession, rememberedSession } from "./api.js";
 import { CaucusClient } from "./caucus.js";
 import { baseOf } from "./client/account.js";
 import { followDevice } from "./device.js";
+import { enter, followEntryLinks } from "./entry/entry.js";
+import { showResetNotice } from "./entry/reset_notice.js";
 import { hideUseless } from "./hidden.js";
+import { followKeys } from "./keyboard/shortcuts.js";
 import { findNodes, socketUrls, useNode } from "./nodes.js";
 import { Notifications } from "./notifications.js";
+import { installWorker, showOfflineNotice } from "./offline.js";
 import { BASE } from "./base_url.js";
+import { showCard } from "./people/card.js";
 import { Session } from "./session.js";
 import { Store } from "./state/store.js";
 import { ask } from "./ui/ask.js";
 import { h } from "./ui/dom.js";
-import { nameOf } from "./ui/format.js";
-import { convOf } from "./ui/names.js";
+import { convOf, hashOf, seqOf } from "./ui/names.js";
 import { announcer } from "./views/announcer.js";
 import { bannerView } from "./views/banner.js";
 import { chatView } from "./views/chat.js";
 import { ContactsDialog } from "./views/contacts.js";
 import { GroupDialog } from "./views/group.js";
-import { invitationOf, loginView } from "./views/login.js";
 import { NewConversation } from "./views/new_conversation.js";
 import { PasswordDialog } from "./views/password.js";
 import { sidebarView } from "./views/sidebar.js";
@@ -30,46 +36,30 @@ import { Written } from "./state/written.js";
 /** If more entries than this are missing, the client skips them. They are
  * loaded when the user scrolls up. */
 const LONGEST_HOLE = 500;
-const EXPIRED = "Your session has ended. Please log in again.";
 const UNSENT = "Your drafts and unsent messages will be deleted.";
 
 function show(...elements) {
   document.getElementById("app").replaceChildren(...elements);
 }
 
-function convOfAddress() {
-  return convOf(location.hash);
+/** Opens what the address names, until `signal` aborts. */
+function followAddress(store, signal) {
+  const open = () => store.open(convOf(location.hash), seqOf(location.hash));
+  addEventListener("hashchange", open, { signal });
+  // Otherwise a second click on the same link would change nothing.
+  store.on("reached", () => seqOf(location.hash)
+    && history.replaceState(null, "", hashOf(store.openConv)));
+  open();
 }
 
 function forgetAddress() {
   history.replaceState(null, "", `${BASE}/`);
 }
 
-/** Shows the login form. `expired`: the user whose session has ended, if any.
- * The address stays as it is, so that a link to a group still works after
- * login. */
-function showLogin(expired = null) {
+/** `known`: {session} or {expired}, see `enter`. */
+function showEntry(known) {
   document.title = "Caucus";
-  const inside = new AbortController();
-  const { signal } = inside;
-  const onSession = session => {
-    if (signal.aborted)
-      return; // another tab's session is in use already
-    inside.abort();
-    // The next user must not see what the previous one had open.
-    if (convOfAddress() === null || (expired && expired !== session.user))
-      forgetAddress();
-    showConversations(session);
-  };
-  // After an expired session, use the next one that another tab gets.
-  if (expired)
-    followSession({ onSession }, signal);
-  const draw = () => show(loginView({
-    notice: expired ? EXPIRED : "", user: expired ?? "", onSession,
-    invitation: invitationOf(location.hash) }));
-  addEventListener("hashchange", () => invitationOf(location.hash) && draw(),
-                   { signal });
-  draw();
+  enter({ ...known, show, onSession: showConversations });
 }
 
 function makeClient(session, written) {
@@ -83,7 +73,8 @@ function makeClient(session, written) {
 
 function setTitle(store) {
   const unread = store.totalUnread;
-  const name = store.current ? `${nameOf(store.current)} · Caucus` : "Caucus";
+  const name = store.current ? `${store.titleOf(store.current)} · Caucus`
+    : "Caucus";
   document.title = unread > 0 ? `(${unread}) ${name}` : name;
 }
 
@@ -94,17 +85,12 @@ function accountActions(store, session, password, notifications, written) {
     session.logOut();
   };
   return {
-    onNotifications: () => store.attempt(async () => {
-      const on = await notifications.toggle();
-      store.emit("problem", {
-        text: `Notifications on this device are ${on ? "on" : "off"}.` });
-    }),
     onLogout: async () => {
       if (written.isEmpty || await ask({
         title: "Log out?", button: "Log out", text: UNSENT }))
         await logOut();
     },
-    onPassword: () => password.open(store.me ?? ""),
+    onPassword: session.hasPassword && (() => password.open(store.me ?? "")),
     onLogoutEverywhere: async () => {
       const wanted = await ask({
         title: "Log out everywhere?", button: "Log out",
@@ -125,6 +111,7 @@ function showConversations(remembered) {
   const store = new Store(client);
   const ended = new AbortController();
   const notifications = new Notifications(client);
+  const alerts = new Alerts(store, notifications, ended.signal);
   const session = new Session(remembered, client, { onEnd: expired => {
     ended.abort();
     // The next user of this browser must not get notifications about this
@@ -134,9 +121,16 @@ function showConversations(remembered) {
       written.forget();
       forgetAddress();
     }
-    showLogin(expired ? remembered.user : null);
+    showEntry({ expired: expired ? remembered : null });
   } });
   followSession({ onLogOut: () => session.followOut() }, ended.signal);
+  followEntryLinks(ended.signal);
+  client.on("ready", () => showResetNotice(client.hello.password_reset));
+  followDevice(store, client, written, ended.signal);
+  if (isAtAdminPage()) {
+    show(...adminPage(store, session, ended.signal));
+    return client.connect();
+  }
   const renewDevice = () => {
     const off = client.on("ready", () => { // with the newest token
       off();
@@ -152,23 +146,26 @@ function showConversations(remembered) {
   });
   renewDevice();
   const goTo = ({ conv }) => {
-    location.hash = `#/c/${encodeURIComponent(conv)}`;
+    location.hash = hashOf(conv);
   };
   const dialog = new NewConversation(store, { onCreated: goTo });
   const contacts = new ContactsDialog(store, { onTalk: goTo });
-  const onNew = () => dialog.open();
+  const onNew = options => dialog.open(options);
+  store.on("person", user => showCard(store, user, goTo));
   const group = new GroupDialog(store, {
     onLeft: () => { location.hash = "#/"; } });
   const sidebar = sidebarView(store, {
-    user: remembered.user, onNew, onContacts: () => contacts.open(),
+    user: remembered.user, alerts, onNew, onContacts: () => contacts.open(),
     ...accountActions(store, session, password, notifications, written) });
   const chat = chatView(store, {
-    written,
+    written, bell: levelButton(store, alerts),
     onNew, onMembers: () => group.open(),
     onBack: () => { location.hash = "#/"; },
   });
   const banner = bannerView(store);
-  const shell = h("div", { class: "shell" }, sidebar.element, chat.element);
+  const shell = h("main", { class: "shell" },
+    h("h1", { class: "visually-hidden" }, "Caucus"),
+    sidebar.element, chat.element);
   store.on("change", () => {
     if (ended.signal.aborted)
       return;
@@ -178,21 +175,19 @@ function showConversations(remembered) {
       view.draw();
     setTitle(store);
   });
-  followDevice(store, client, written, ended.signal);
-  addEventListener("hashchange", () => store.open(convOfAddress()),
-                   { signal: ended.signal });
+  followKeys(store, { shell, onOpen: goTo }, ended.signal);
   written.follow({
     onGone: cid => client.outbox.get(cid) && client.discard(cid),
     onDraft: conv => chat.redrawDraft(conv) }, ended.signal);
   show(banner.element, shell, dialog.element, contacts.element, group.element,
        password.element, toastView(store), announcer(store));
-  store.open(convOfAddress());
+  followAddress(store, ended.signal);
   client.connect();
 }
 
-await findNodes();
-const session = rememberedSession();
-if (session)
-  showConversations(session);
-else
-  showLogin();
+// An `await` here would make the bundler split this script.
+findNodes().then(() => {
+  showEntry({ session: rememberedSession() });
+  showOfflineNotice();
+  installWorker();
+});

@@ -10,6 +10,7 @@
 import { CaucusClient } from "./caucus.js";
 import { followDevice } from "./device.js";
 import { BASE } from "./base_url.js";
+import { showCard } from "./people/card.js";
 import { Store } from "./state/store.js";
 import { h } from "./ui/dom.js";
 import { userIn } from "./ui/names.js";
@@ -158,10 +159,12 @@ function showConversation(token) {
   const { signal } = ended;
   const client = makeClient(token, written, signal);
   const store = new FrameStore(client);
+  store.on("person", person => showCard(store, person));
   const group = new GroupDialog(store, { onLeft: () => {} });
   const chat = chatView(store, { written, onMembers: () => group.open() });
   const banner = bannerView(store);
-  const shell = h("div", { class: "shell in-chat alone" }, chat.element);
+  const shell = h("main", { class: "shell in-chat alone" },
+    h("h1", { class: "visually-hidden" }, "Chat"), chat.element);
   store.on("change", () => {
     if (signal.aborted)
       return;

@@ -3,10 +3,13 @@
 /** command -> the elements that are of no use without it. A server without
  * `token.renew` cannot end tokens or change passwords either. */
 const NEEDED = {
+  "conv.notify": ".chat-head .level",
   "msg.react": ".message-actions",
   "conv.join": "label:has(#new-open), form:has(#join-link)",
   "conv.leave": ".group-dialog .leave",
   "contact.add": ".sidebar-head button:has(.icon-contacts)",
+  "profile.set": "#account-menu button:has(.icon-person)",
+  "block.add": "#account-menu button:has(.icon-block)",
   "push.register": "#account-menu button:has(.icon-bell)",
   "token.renew":
     "#account-menu button:has(.icon-key), #account-menu button:has(.icon-devices)",

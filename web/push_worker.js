@@ -2,10 +2,11 @@
 // as notifications, and a click opens the conversation. It is a classic script,
 // because not every browser allows modules here. Addresses are relative to it.
 
-function wordsOf({ kind, title, from, unread }) {
+function wordsOf({ kind, title, from: id, from_name: from = id, unread }) {
   const count = unread === 1 ? "1 new message" : `${unread} new messages`;
   return kind === "group"
-    ? { title: title || "Group", body: `${count}, the last one from ${from}` }
+    ? { title: title || "Group",
+        body: from ? `${count}, the last one from ${from}` : count }
     : { title: from, body: count };
 }
 
@@ -14,7 +15,7 @@ self.addEventListener("push", event => {
   const { title, body } = wordsOf(push);
   // One notification per conversation: a new one replaces the old one.
   event.waitUntil(self.registration.showNotification(title, {
-    body, tag: push.conv, icon: "favicon.svg", data: { conv: push.conv } }));
+    body, tag: push.conv, icon: "icon-192.png", data: { conv: push.conv } }));
 });
 
 /** Pages that were open before the worker belong to it only after this. It can

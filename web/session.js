@@ -21,6 +21,14 @@ export class Session {
     client.on("token", session => this.#renewed(session));
   }
 
+  get token() {
+    return this.#session.token;
+  }
+
+  get hasPassword() {
+    return !this.#session.usesSignOn;
+  }
+
   /** Each tab renews its own token, so the tabs of a user may have different
    * ones. The browser remembers the last one. */
   #renewed(session) {

@@ -1,6 +1,7 @@
 // Runs the commands of back ends, which often need several calls.
 #include "actors/client/back_end_commands.hpp"
 
+#include "auth/access_codes.hpp"
 #include "auth/password.hpp"
 #include "model/limits.hpp"
 
@@ -72,13 +73,49 @@ void run_for_back_end(command_parts parts, command_ref ref, const person&,
       ref, {errc::bad_request,
             "`password_hash` must be an argon2id hash of a moderate cost"});
   const auto user = request.user;
+  // Of the session, because `as` must not make a service an operator.
+  request.by_operator = parts.client.is_operator;
+  // Also `operator: true`, which could overtake the news of a demotion.
+  const bool changes_access = request.is_operator.has_value()
+                              || request.role == user_role::member
+                              || request.disabled == true;
+  if (request.by_operator && user == parts.client.user && changes_access)
+    return parts.commands.fail(
+      ref,
+      {errc::forbidden, "only another operator may change your own access"});
   parts.calls.call_user(ref, user, std::move(request));
 }
 
 void run_for_back_end(command_parts parts, command_ref ref, const person&,
+                      frame::user_reset request) {
+  // A stolen token must not replace the password that it lacks.
+  if (request.user == parts.client.user)
+    return parts.commands.fail(
+      ref, {errc::forbidden, "you cannot reset your own password: change it"});
+  request.by = parts.client.user;
+  request.by_operator = parts.client.is_operator;
+  auto then = [parts, ref](const frame::reply* reply, const caf::error& why) {
+    const auto* made = std::get_if<frame::reset_made>(reply);
+    if (made == nullptr)
+      return parts.commands.pass_error(ref, why);
+    const auto code
+      = auth::make_reset_code(*parts.client.services->tokens, made->link);
+    parts.commands.answer(ref, frame::reset_made{made->link, code});
+  };
+  parts.calls.call_user(ref, request.user, request, std::move(then));
+}
+
+void run_for_back_end(command_parts parts, command_ref ref, const person&,
+                      frame::user_logout request) {
+  request.by_operator = parts.client.is_operator;
+  parts.calls.call_user(ref, request.user, request);
+}
+
+void run_for_back_end(command_parts parts, command_ref ref, const person&,
                       frame::user_list request) {
-  parts.calls.begin({},
-                    {caf::make_message(list_users{std::move(request)}), ref});
+  const auto query = request.text.empty() ? list_query{all_users_query{}}
+                                          : matching_users_query{request.text};
+  parts.calls.call_list(ref, {query, request.after, request.limit});
 }
 
 /// The user may lose the role while the command waits for an event.

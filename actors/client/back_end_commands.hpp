@@ -27,6 +27,14 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
 void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                       frame::user_token request);
 
+/// Makes a link with which the user chooses a new password.
+void run_for_back_end(command_parts parts, command_ref ref, const person& by,
+                      frame::user_reset request);
+
+/// Ends all tokens and sessions of a user.
+void run_for_back_end(command_parts parts, command_ref ref, const person& by,
+                      frame::user_logout request);
+
 /// Reads a page of the event feed, or waits for the next event.
 void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                       frame::event_list request);

@@ -45,6 +45,19 @@ void client_calls::call_user(command_ref ref, const user_id& user, frame::op op,
         {caf::make_message(std::move(call)), ref, std::move(then)});
 }
 
+void client_calls::call_list(command_ref ref, read_list request,
+                             continuation then) {
+  request.user = client_.user;
+  request.by = cancellation();
+  begin({}, {caf::make_message(std::move(request)), ref, std::move(then)});
+}
+
+void client_calls::call_log(command_ref ref, shard_id shard,
+                            const command& command, continuation then) {
+  begin({}, {caf::make_message(make_proposal(shard, command)), ref,
+             std::move(then)});
+}
+
 cancel_token client_calls::cancellation() {
   if (!cancel_token_)
     cancel_token_ = cancel_token::of_client();

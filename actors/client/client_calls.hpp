@@ -53,6 +53,14 @@ public:
   void call_user(command_ref ref, const user_id& user, frame::op op,
                  continuation then = {});
 
+  /// Reads a page of a list across shards. Sets `user` and `by` of the request.
+  void call_list(command_ref ref, read_list request, continuation then = {});
+
+  /// Commits a command that may be repeated, and that no actor needs to hear
+  /// of. The reply is `frame::done`.
+  void call_log(command_ref ref, shard_id shard, const command& command,
+                continuation then = {});
+
   /// Sends any call to the router, after earlier ones with the same key.
   void begin(std::string key, call call);
 

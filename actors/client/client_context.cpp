@@ -20,7 +20,8 @@ void client_context::close(net::close_code code) {
 }
 
 void client_context::audit(const frame::op& op, const user_id& as) const {
-  node().audit.add(user.value(), to_string(role), audit_text(op, as));
+  node().audit.add(user.value(), is_operator ? "operator" : to_string(role),
+                   audit_text(op, as));
 }
 
 std::uint32_t client_context::prepay(std::size_t units) {

@@ -56,6 +56,7 @@ struct client_context {
   std::minstd_rand rng{fresh_seed()};
   user_role role = user_role::member;
   presence_status status = presence_status::online; // the user's, as chosen
+  bool is_operator = false;                         // never true for a program
   bool has_key = false; // its token is a service_key
   bool closing = false; // nothing more is done for this client
 };

@@ -23,6 +23,7 @@ struct client_session::pending_hello {
   std::optional<frame::since_list> since;
   std::optional<presence_status> status; // set it before the session begins
   std::vector<frame::command> behind{};  // came during the check
+  std::optional<password_reset> last_reset{};
 };
 
 client_session::client_session(client_context& client,
@@ -57,6 +58,7 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   token_ = claims.token;
   client_.role = claims.role;
   client_.makers = std::move(claims.keys);
+  client_.is_operator = false; // a failed `hello` may have set it
   client_.has_key = claims.role != user_role::member;
   hello_ = std::make_unique<pending_hello>(
     pending_hello{.ref = ref,
@@ -101,11 +103,16 @@ void client_session::check_first_token() {
 void client_session::check_hello(caf::message question) {
   auto then = [this](const frame::reply* reply, const caf::error& why) {
     if (reply == nullptr)
-      return on_hello_check_failed(to_errc(why));
+      return on_hello_check_failed(to_errc(why), text_of(why));
     if (const auto* own = std::get_if<frame::user_reply>(reply)) {
       const auto& counts = own->row.conversations;
       hello_->units
         = presence_units(counts.all, counts.groups, own->row.contacts);
+      if (const auto& reset = own->row.last_reset;
+          reset
+          && client_.node().now() - reset->at_ms
+               < in_ms(limits::reset_notice_time))
+        hello_->last_reset = reset;
     }
     learn_user_row(*reply);
     begin_session();
@@ -118,6 +125,7 @@ void client_session::learn_user_row(const frame::reply& reply) {
   if (const auto* own = std::get_if<frame::user_reply>(&reply)) {
     client_.status = own->row.chosen;
     client_.role = own->row.role;
+    client_.is_operator = own->row.is_operator;
     client_.makers = client_.role == user_role::member
                        ? key_list{}
                        : keys_behind_rights(own->row.grants);
@@ -181,11 +189,13 @@ void client_session::begin_session() {
                      connection_actor{client_.self});
   constexpr auto ping_s = in_ms(limits::ping_interval) / 1000;
   commands_.answer(
-    hello->ref,
-    frame::hello_ok{client_.user, client_.session, client_.node().node,
-                    static_cast<std::uint32_t>(ping_s),
-                    hello->since.has_value(), set_expiry(hello->expires_ms),
-                    client_.services->limits, client_.status});
+    hello->ref, frame::hello_ok{
+                  client_.user, client_.session, client_.node().node,
+                  static_cast<std::uint32_t>(ping_s), hello->since.has_value(),
+                  set_expiry(hello->expires_ms), client_.services->limits,
+                  client_.status, client_.role, client_.is_operator,
+                  hello->last_reset, client_.node().directory,
+                  client_.node().invites.may_invite(client_.role)});
   if (hello->since)
     resume(*hello->since);
   released_ = std::move(hello->behind);
@@ -193,7 +203,7 @@ void client_session::begin_session() {
 
 /// Refuses the `hello`, unless the cause is a new user of an external issuer or
 /// a full disk.
-void client_session::on_hello_check_failed(errc why) {
+void client_session::on_hello_check_failed(errc why, std::string text) {
   if (why == errc::user_not_found && token_.issuer != 0
       && !hello_->has_created_user)
     return create_external_user();
@@ -210,7 +220,7 @@ void client_session::on_hello_check_failed(errc why) {
   client_.quota = {};
   // No such user: the token is from another cluster with the same secret.
   if (client_.services->tokens->refuse(why) == errc::bad_token)
-    return turn_away(hello->ref, errc::bad_token);
+    return turn_away(hello->ref, errc::bad_token, std::move(text));
   commands_.fail(hello->ref, {why, {}}); // the client may say hello again
   released_ = std::move(hello->behind);
 }
@@ -237,8 +247,8 @@ void client_session::create_external_user() {
     });
 }
 
-void client_session::turn_away(command_ref ref, errc why) {
-  commands_.fail(ref, {why, {}});
+void client_session::turn_away(command_ref ref, errc why, std::string text) {
+  commands_.fail(ref, {why, std::move(text)});
   client_.close(net::close_code::unauthorized);
 }
 

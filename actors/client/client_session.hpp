@@ -52,9 +52,9 @@ private:
   bool admit_user();
   bool store_first_status();
   void begin_session();
-  void on_hello_check_failed(errc why);
+  void on_hello_check_failed(errc why, std::string text = {});
   void create_external_user();
-  void turn_away(command_ref ref, errc why);
+  void turn_away(command_ref ref, errc why, std::string text = {});
   void resume(const frame::since_list& since);
   std::uint32_t set_expiry(unix_ms expires_ms);
 

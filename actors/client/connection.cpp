@@ -5,7 +5,9 @@
 #include "actors/client/back_end_commands.hpp"
 #include "actors/client/client_session.hpp"
 #include "actors/client/daily_bytes.hpp"
+#include "actors/client/directory_commands.hpp"
 #include "actors/client/heard_presence.hpp"
+#include "actors/client/invites/invite_commands.hpp"
 #include "actors/client/rights.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
@@ -131,21 +133,45 @@ private:
     const auto due = calls_.take_due();
     for (const auto id : due) {
       ++requests_;
-      request_shared<frame::reply>(client_.self, client_.node().router,
-                                   calls_.message_to_send(id))
-        .then(
-          [this, id](const frame::reply& reply) {
-            --requests_;
-            calls_.answered(id, reply);
-            advance();
-          },
-          [this, id](const caf::error& why) {
-            --requests_;
-            calls_.failed(id, why);
-            advance();
-          });
+      const auto& message = calls_.message_to_send(id);
+      if (message.match_elements<propose>())
+        send_proposal(id, message.get_as<propose>(0));
+      else
+        request_shared<frame::reply>(client_.self, client_.node().router,
+                                     message)
+          .then([this, id](const frame::reply& reply) { on_answer(id, reply); },
+                [this, id](const caf::error& why) { on_failure(id, why); });
     }
     return !due.empty();
+  }
+
+  /// No actor on the way sets a deadline. These calls are rare, so each can
+  /// afford a timer.
+  void send_proposal(client_calls::ticket id, const propose& proposal) {
+    client_.self
+      ->request(client_.node().router, limits::command_timeout, proposal)
+      .then(
+        [this, id](const apply_result& result) {
+          if (result.error == errc::none)
+            on_answer(id, frame::with_units(frame::done{}, result.units));
+          else
+            on_failure(id, caf::make_error(result.error, result.reason));
+        },
+        [this, id](const caf::error& why) {
+          on_failure(id, caf::make_error(outcome_of(why), text_of(why)));
+        });
+  }
+
+  void on_answer(client_calls::ticket id, const frame::reply& reply) {
+    --requests_;
+    calls_.answered(id, reply);
+    advance();
+  }
+
+  void on_failure(client_calls::ticket id, const caf::error& why) {
+    --requests_;
+    calls_.failed(id, why);
+    advance();
   }
 
   bool start_next_command() {
@@ -296,6 +322,17 @@ private:
   }
 
   static std::string subject_of(const frame::presence_unwatch& request,
+                                const user_id& user) {
+    return request.conv.value().empty() ? user.value() : request.conv.value();
+  }
+
+  /// These two see the sender's earlier `profile.set` or `conv.add`.
+  static std::string subject_of(const frame::profile_get&,
+                                const user_id& user) {
+    return user.value();
+  }
+
+  static std::string subject_of(const frame::user_search& request,
                                 const user_id& user) {
     return request.conv.value().empty() ? user.value() : request.conv.value();
   }

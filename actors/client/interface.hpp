@@ -37,13 +37,31 @@ using accounts_actor = caf::typed_actor<
   caf::result<void>(register_account, account_callback),
   // Calls back with a token, or why not.
   caf::result<void>(login_account, account_callback),
+  // From the relying party. Calls back with a token, or why not.
+  caf::result<void>(sign_on_account, account_callback),
   // Calls back when all relays have been told to close the sessions.
   caf::result<void>(logout_account, account_callback),
   // Calls back with a token, or why not.
   caf::result<void>(refresh_token, account_callback),
+  // Calls back with the link's user and maker, or with a token, or why not.
+  caf::result<void>(open_reset_link, account_callback),
+  // Calls back with who invites, and where to.
+  caf::result<void>(open_invite_link, account_callback),
+  // Calls back with the operator, or why not.
+  caf::result<void>(identify_operator, account_callback),
   // Calls back with a new token, or why not. errc::bad_credentials: the old
   // password is wrong. errc::conflict: the tokens were ended in the meantime.
   caf::result<void>(change_password, account_callback)>;
+
+/// RELYING PARTY: one per node with `--oidc`: asks the provider who is logging
+/// in. errc::unavailable: the provider does not answer.
+using relying_party_actor = caf::typed_actor<
+  // Calls back with the provider's URL or with a token, or why not.
+  caf::result<void>(net::sign_on_request, account_callback),
+  // INTERNAL: an answer of the provider.
+  caf::result<void>(push_done),
+  // INTERNAL: it is time to fetch the provider's endpoints and keys.
+  caf::result<void>(caf::tick_atom)>;
 
 /// HASHER: argon2id, which is slow on purpose, on a thread of its own.
 using hasher_actor = caf::typed_actor<

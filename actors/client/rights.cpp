@@ -84,6 +84,7 @@ void write_details(const audit_fields& put, const frame::user_put& command) {
   if (command.role)
     put("new_role", to_string(*command.role));
   put("disabled", command.disabled);
+  put("operator", command.is_operator);
   if (const auto& hash = command.password_hash)
     put("password", std::string_view{hash->empty() ? "removed" : "set"});
 }
@@ -134,7 +135,8 @@ frame::failure refusal_by_role(user_role role, const frame::op& op) {
                                : "only services and admins may do that"};
   if (const auto field = field_for_services(op); !field.empty())
     return {errc::forbidden, "only services may set " + std::string{field}};
-  if (sender == user_role::admin && names_direct_conversation(op))
+  if (sender == user_role::admin && names_direct_conversation(op)
+      && !std::holds_alternative<frame::report_close>(op))
     return {errc::forbidden,
             "only services may do that to a direct conversation"};
   return {errc::none, {}};

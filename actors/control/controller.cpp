@@ -580,6 +580,8 @@ private:
       return on_key(call);
     if (call.op == admin_op::finish_upgrade)
       return finish_upgrade();
+    if (call.op == admin_op::change_setup)
+      return change_setup(call);
     // One operation at a time: its checks depend on the result of the last one.
     if (operator_writes_)
       return caf::make_error(errc::unavailable,
@@ -627,6 +629,13 @@ private:
             raises_version_ = false;
             answer_operator(promise, result.error);
           });
+    return promise;
+  }
+
+  caf::result<admin_answer> change_setup(const admin_call& call) {
+    auto promise = self_->make_response_promise<admin_answer>();
+    write_setting(promise, {std::string{setting_setup}, call.setup_after,
+                            call.setup_before});
     return promise;
   }
 
@@ -684,12 +693,12 @@ private:
       return caf::make_error(no.code, no.text);
     auto promise = self_->make_response_promise<admin_answer>();
     if (call.op == admin_op::remove_key)
-      write_key(promise, cluster::remove_key(call.key.name));
+      write_setting(promise, cluster::remove_key(call.key.name));
     else
       make_key_user(
         call.key, [this, promise, key = call.key](errc why) mutable {
           if (why == errc::none)
-            write_key(promise, cluster::store_key(key));
+            write_setting(promise, cluster::store_key(key));
           else if (why == errc::user_exists)
             promise.deliver(
               caf::make_error(why, "there is already a user " + key.name));
@@ -726,7 +735,7 @@ private:
       });
   }
 
-  void write_key(admin_promise caller, const set_setting& change) {
+  void write_setting(admin_promise caller, const set_setting& change) {
     write(change, [this, caller](const apply_result& result) {
       answer_operator(caller, result.error);
     });

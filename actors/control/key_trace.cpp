@@ -153,7 +153,8 @@ private:
   /// Reads one page of users, and goes on while there is room.
   void find_accounts() {
     constexpr auto limit = static_cast<std::uint32_t>(limits::list_page_max);
-    ask<frame::reply>(parts_.router, list_users{{page_.next, limit}},
+    ask<frame::reply>(parts_.router,
+                      read_list{all_users_query{}, page_.next, limit},
                       [this](const frame::reply& reply) {
                         take_users(std::get<frame::user_page>(reply));
                       });

@@ -9,6 +9,7 @@
 #include "actors/conversation/pacer.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/services/blocks.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/conv_rules.hpp"
 #include "model/ids.hpp"
@@ -175,6 +176,8 @@ private:
     if (call.privileged || cached_->member(call.user) != nullptr)
       return true;
     const auto& about = cached_->row();
+    if (std::holds_alternative<frame::invite_accept>(call.op))
+      return true;
     if (std::holds_alternative<frame::conv_join>(call.op))
       return may_be_joined(about);
     return std::holds_alternative<frame::msg_send>(call.op)
@@ -365,6 +368,11 @@ private:
     pass_to_reader({call.user, request, call.by, call.privileged}, promise);
   }
 
+  void on(const conv_call& call, const frame::msg_get& request,
+          reply_promise promise) {
+    pass_to_reader({call.user, request, call.by, call.privileged}, promise);
+  }
+
   void on(const conv_call& call, const frame::msg_history& request,
           reply_promise promise) {
     read_history query{call.user, request, call.by, call.privileged};
@@ -395,16 +403,16 @@ private:
       members.pop_back();
       next = members.back().user.value();
     }
-    presence_query query;
+    std::vector<user_id> users;
     for (const auto& member : members)
-      query.users.push_back(member.user);
-    ask(services_->router, std::move(query), promise,
+      users.push_back(member.user);
+    ask(services_->router, presence_seen_by(call.user, std::move(users)),
+        promise,
         [this, promise, members = std::move(members),
-         next = std::move(next)](const presence_rows& known) mutable {
-          auto page = page_of(conv_, std::move(members), known);
+         next = std::move(next)](const frame::reply& known) mutable {
+          auto page = page_of(conv_, std::move(members), presence_in(known));
           page.next = std::move(next);
-          const auto units = reading{.rows = page.members.size()}.units();
-          finish(promise, frame::with_units(std::move(page), units));
+          finish(promise, frame::with_units(std::move(page), known.units));
         });
   }
 
@@ -425,15 +433,25 @@ private:
                      reply_promise promise) {
     const auto* member = cached_->member(call.user);
     auto tried = member != nullptr ? *member : member_row{};
-    if (member == nullptr
-        || !advance_marks(tried, wanted, cached_->head(), call.hidden))
+    const bool hidden = is_hidden(call);
+    const bool clears_unread
+      = tried.unread && std::holds_alternative<frame::mark_read>(call.op);
+    const bool moves = advance_marks(tried, wanted, cached_->head(), hidden);
+    if (member == nullptr || !(moves || clears_unread))
       return finish(promise, frame::done{});
     start_deadline(promise);
-    commit(
-      advance_mark{conv_, call.user, tried.delivered, tried.read, call.hidden},
-      [this, hidden = call.hidden, promise](const apply_result& result) {
-        finish_mark(hidden, result, promise);
-      });
+    const advance_mark mark{conv_,      call.user, tried.delivered,
+                            tried.read, hidden,    clears_unread};
+    commit(mark, [this, mark, promise](const apply_result& result) {
+      finish_mark(mark.hidden, result, promise);
+      if (mark.clears_unread && result.fresh)
+        send_preferences(mark.user);
+    });
+  }
+
+  /// Marks and typing would tell the others that the caller is online.
+  [[nodiscard]] bool is_hidden(const conv_call& call) const {
+    return call.hidden || cached_->row().blocked;
   }
 
   void finish_mark(bool hidden, const apply_result& result,
@@ -461,7 +479,7 @@ private:
   void on(const conv_call& call, const frame::typing_set& request,
           reply_promise promise) {
     finish(promise, frame::done{});
-    if (cached_->is_small() && !call.hidden
+    if (cached_->is_small() && !is_hidden(call)
         && pacer_.wait_ms(mono_now(self_)) == 0)
       send_event({cached_->everyone()},
                  frame::typing_event{conv_, call.user, request.on},
@@ -480,6 +498,71 @@ private:
             refuse(promise, errc::conv_not_found); // the user has left
           else
             finish(promise, std::move(rows.front()));
+        });
+  }
+
+  // -- a member's own preferences ---------------------------------------------
+
+  void on(const conv_call& call, const frame::conv_notify& request,
+          reply_promise promise) {
+    propose_preference(
+      call.user, set_notify{conv_, call.user, request.level, request.until_ms},
+      std::move(promise));
+  }
+
+  void on(const conv_call& call, const frame::mark_unread& request,
+          reply_promise promise) {
+    propose_preference(call.user, set_unread{conv_, call.user, request.seq},
+                       std::move(promise));
+  }
+
+  void propose_preference(const user_id& user, const command& command,
+                          reply_promise promise) {
+    if (cached_->member(user) == nullptr) // a service or an admin
+      return finish(promise, frame::done{});
+    start_deadline(promise);
+    commit(command, [this, user, promise](const apply_result& result) {
+      if (!is_committed(result, promise))
+        return;
+      finish(promise, frame::done{});
+      if (const auto* changes = result.as<written_rows>()) {
+        cached_->update(*changes);
+        send_preferences(user);
+      }
+    });
+  }
+
+  /// Tells the user's sessions. A reader counts the unread messages.
+  void send_preferences(const user_id& user) {
+    self_
+      ->request(services_->reader(), caf::infinite,
+                read_summaries{user, {membership_row{.conv = conv_}}})
+      .then(
+        [this, user](const std::vector<frame::conv_summary>& rows) {
+          const auto* member = cached_->member(user);
+          if (rows.empty() || member == nullptr)
+            return;
+          const auto& row = rows.front();
+          if (row.notify != member->notify
+              || row.unread_from != member->unread.value_or(unread_mark{}).from)
+            return; // a newer change sends its own event
+          send_event({std::make_shared<const std::vector<user_id>>(1, user)},
+                     frame::preferences_event{conv_, row.notify,
+                                              row.unread_from, row.unread,
+                                              row.conv.head},
+                     ephemeral("preferences", user));
+        },
+        [](const caf::error&) {
+          // The node is overloaded. The next `conv.list` has the change.
+        });
+  }
+
+  /// Only `copy_block` sends this here, when a block has begun or ended.
+  void on(const conv_call&, const frame::block_add&, reply_promise promise) {
+    ask(services_->reader(), read_conversation{conv_}, promise,
+        [this, promise](const conv_snapshot& found) {
+          cached_->set_blocked(found.row && found.row->blocked);
+          finish(promise, frame::done{});
         });
   }
 
@@ -630,6 +713,9 @@ private:
   void finish_entry(const draft& made, const entry_result& written,
                     std::uint32_t units) {
     const auto& [entry, changes] = written;
+    if (const auto* author = cached_->member(entry.from);
+        author != nullptr && author->unread && entry.is_message())
+      send_preferences(entry.from); // the message has removed the mark
     auto newcomers = cached_->update(written);
     auto reply = frame::with_units(
       reply_of(made, entry),

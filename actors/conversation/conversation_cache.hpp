@@ -122,6 +122,9 @@ public:
     return newcomers;
   }
 
+  /// A block is the only change that the actor does not propose itself.
+  void set_blocked(bool blocked) noexcept { row_.blocked = blocked; }
+
   std::vector<user_id> update(const entry_result& written) {
     auto newcomers = update(written.changes);
     row_.head = written.entry.seq;

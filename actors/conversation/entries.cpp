@@ -12,7 +12,8 @@ command make_command(const conv_call& call, const frame::msg_send& request) {
                         .body = request.body,
                         .mentions = request.mentions,
                         .privileged = call.privileged,
-                        .follows = call.follows};
+                        .follows = call.follows,
+                        .reply_to = request.reply_to};
 }
 
 command make_command(const conv_call& call, const frame::msg_edit& request) {
@@ -65,6 +66,14 @@ command make_command(const conv_call& call, const frame::conv_remove& request) {
 
 command make_command(const conv_call& call, const frame::conv_join&) {
   return make_command(call, frame::conv_add{call.conv, {call.user}});
+}
+
+command make_command(const conv_call& call,
+                     const frame::invite_accept& request) {
+  return add_people{.conv = call.conv,
+                    .from = call.user,
+                    .users = {call.user},
+                    .invite = request.code};
 }
 
 command make_command(const conv_call& call, const frame::conv_leave&) {

@@ -14,6 +14,8 @@ command make_command(const conv_call& call, const frame::msg_pin& request);
 command make_command(const conv_call& call, const frame::conv_add& request);
 command make_command(const conv_call& call, const frame::conv_remove& request);
 command make_command(const conv_call& call, const frame::conv_join& request);
+command make_command(const conv_call& call,
+                     const frame::invite_accept& request);
 command make_command(const conv_call& call, const frame::conv_leave& request);
 command make_command(const conv_call& call, const frame::conv_roles& request);
 command make_command(const conv_call& call, const frame::conv_update& request);

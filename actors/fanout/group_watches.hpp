@@ -10,6 +10,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -43,6 +44,18 @@ public:
     return i == of_watcher_.end() ? std::vector<conv_id>{} : i->second;
   }
 
+  /// The sessions that watch one of these groups, each once.
+  [[nodiscard]] std::set<watcher>
+  watchers_of(const std::vector<conv_id>& groups) const {
+    std::set<watcher> found;
+    for (const auto& conv : groups)
+      if (const auto i = groups_.find(conv); i != groups_.end())
+        for (const auto& [who, allowed] : i->second.watchers)
+          if (allowed)
+            found.insert(who);
+    return found;
+  }
+
   /// Allows the watch: it begins now, unless it was dropped since `ask`.
   void grant(watcher who, const conv_id& conv) {
     if (const auto i = groups_.find(conv); i != groups_.end())
@@ -71,25 +84,71 @@ public:
 
   void clear() { *this = {}; }
 
-  /// The presence of a user in these `groups` has changed.
+  /// The presence of a user in these `groups` has changed. The users in
+  /// `hidden_from`, a sorted list, must not hear of it.
   void changed(const frame::presence_row& row,
-               const std::vector<conv_id>& groups, mono_ms now) {
+               const std::vector<conv_id>& groups, mono_ms now,
+               const std::vector<user_id>& hidden_from = {}) {
     if (groups_.empty())
       return;
+    const change news{row,
+                      hidden_from.empty()
+                        ? nullptr
+                        : std::make_shared<std::vector<user_id>>(hidden_from)};
     for (const auto& conv : groups) {
       const auto i = groups_.find(conv);
       if (i == groups_.end())
         continue;
       if (i->second.changes.empty())
         wait(conv, i->second, now);
-      i->second.changes.insert_or_assign(row.user, row);
+      i->second.changes.insert_or_assign(row.user, news);
     }
   }
+
+  /// Keeps the waiting changes of `user` from `viewer`.
+  void withdraw(const user_id& user, const user_id& viewer) {
+    for (auto& [conv, watched] : groups_) {
+      const auto i = watched.changes.find(user);
+      if (i == watched.changes.end() || i->second.is_hidden_from(viewer))
+        continue;
+      auto& hidden = i->second.hidden_from;
+      if (!hidden)
+        hidden = std::make_shared<std::vector<user_id>>();
+      hidden->insert(std::ranges::lower_bound(*hidden, viewer), viewer);
+    }
+  }
+
+  struct change {
+    frame::presence_row row;
+    /// Sorted. All groups of the user share it. Null: nobody.
+    std::shared_ptr<std::vector<user_id>> hidden_from;
+
+    [[nodiscard]] bool is_hidden_from(const user_id& viewer) const {
+      return hidden_from && std::ranges::binary_search(*hidden_from, viewer);
+    }
+  };
 
   /// One event, and the sessions that get it.
   struct batch {
     frame::presence_batch_event event;
     std::vector<watcher> who;
+    std::vector<change> restricted{}; // rows that somebody must not get
+
+    /// The event for a viewer who must not get all rows. Empty for all others.
+    [[nodiscard]] std::optional<frame::presence_batch_event>
+    filter_for(const user_id& viewer) const {
+      std::optional<frame::presence_batch_event> own;
+      for (const auto& news : restricted) {
+        if (!news.is_hidden_from(viewer))
+          continue;
+        if (!own)
+          own = event;
+        std::erase_if(own->rows, [&news](const auto& row) {
+          return row.user == news.row.user;
+        });
+      }
+      return own;
+    }
   };
   [[nodiscard]] std::vector<batch> due(mono_ms now) {
     std::vector<batch> result;
@@ -118,7 +177,7 @@ public:
 private:
   struct group {
     std::vector<std::pair<watcher, bool>> watchers; // true: allowed
-    std::map<user_id, frame::presence_row> changes;
+    std::map<user_id, change> changes;
     mono_ms due = 0; // when `changes` is sent
   };
 
@@ -130,9 +189,13 @@ private:
   static batch take(const conv_id& conv, group& watched) {
     batch result{{conv, {}}, {}};
     auto& rows = result.event.rows;
-    while (!watched.changes.empty() && rows.size() < limits::presence_batch_max)
-      rows.push_back(
-        std::move(watched.changes.extract(watched.changes.begin()).mapped()));
+    while (!watched.changes.empty()
+           && rows.size() < limits::presence_batch_max) {
+      auto next = watched.changes.extract(watched.changes.begin());
+      rows.push_back(next.mapped().row);
+      if (next.mapped().hidden_from)
+        result.restricted.push_back(std::move(next.mapped()));
+    }
     for (const auto& [who, allowed] : watched.watchers)
       if (allowed)
         result.who.push_back(who);

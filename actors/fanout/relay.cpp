@@ -8,6 +8,7 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/mailbox.hpp"
+#include "actors/services/event_frames.hpp"
 #include "cluster/pubsub/channel.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
@@ -190,7 +191,12 @@ private:
     }
     if (broadcast.leaves)
       end_watches(broadcast);
-    if (broadcast.is_about_presence())
+    if (!broadcast.about.withdrawn.value().empty())
+      for (const auto& viewer : *broadcast.users)
+        group_watches_.withdraw(broadcast.about.withdrawn, viewer);
+    if (broadcast.about.is_profile)
+      cost += tell_profile(broadcast, msg);
+    else if (broadcast.is_about_presence())
       cost += tell_watchers(broadcast, msg);
     budget_.spend(cost);
     return cost;
@@ -416,18 +422,36 @@ private:
   std::size_t tell_watchers(const fan_out& broadcast, const caf::message& msg) {
     const auto& about = broadcast.about.row.user;
     group_watches_.changed(broadcast.about.row, broadcast.about.groups,
-                           mono_now(self_));
+                           mono_now(self_), broadcast.about.hidden_from);
     arm_tick();
     const auto i = watchers_.find(about);
     if (i == watchers_.end())
       return 0;
-    for (const auto& conn : i->second) {
-      const auto& user = clients_.at(conn.id()).user;
-      // Users see their own status in another frame. Nobody gets a frame twice.
-      if (user != about && !std::ranges::binary_search(*broadcast.users, user))
-        post_shared(self_, conn, msg);
-    }
+    for (const auto& conn : i->second)
+      tell_watcher(clients_.at(conn.id()), broadcast, msg);
     return i->second.size();
+  }
+
+  /// Profiles seldom change, so the watchers of groups need no batches.
+  std::size_t tell_profile(const fan_out& broadcast, const caf::message& msg) {
+    auto sessions = group_watches_.watchers_of(broadcast.about.groups);
+    if (const auto i = watchers_.find(broadcast.about.row.user);
+        i != watchers_.end())
+      for (const auto& conn : i->second)
+        sessions.insert(conn.id());
+    for (const auto id : sessions)
+      tell_watcher(clients_.at(id), broadcast, msg);
+    return sessions.size();
+  }
+
+  /// Users hear of themselves in another frame. Nobody gets a frame twice.
+  void tell_watcher(const client& watcher, const fan_out& broadcast,
+                    const caf::message& msg) {
+    const auto& user = watcher.user;
+    if (user != broadcast.about.row.user
+        && !std::ranges::binary_search(*broadcast.users, user)
+        && !std::ranges::binary_search(broadcast.about.hidden_from, user))
+      post_shared(self_, watcher.handle, msg);
   }
 
   caf::result<void> on_watch(const watch_list& watched,
@@ -490,14 +514,18 @@ private:
   /// Sent like a message that has no seq: if a slow reader misses some, its
   /// `heads` event tells it so.
   void tell_batches(mono_ms now) {
-    for (auto& batch : group_watches_.due(now)) {
-      auto conv = batch.event.conv;
-      const auto msg = caf::make_message(
-        delivery{{std::make_shared<const std::string>(
-                    net::encode_event(std::move(batch.event))),
-                  net::traffic::message, std::move(conv), message_seq{}}});
-      for (const auto id : batch.who)
-        post_shared(self_, clients_.at(id).handle, msg);
+    const auto encode = [](const frame::presence_batch_event& event) {
+      return caf::make_message(delivery{ordered_frame(event, event.conv, {})});
+    };
+    for (const auto& batch : group_watches_.due(now)) {
+      const auto whole = encode(batch.event);
+      for (const auto id : batch.who) {
+        const auto& watcher = clients_.at(id);
+        if (const auto own = batch.filter_for(watcher.user); !own)
+          post_shared(self_, watcher.handle, whole);
+        else if (!own->rows.empty())
+          post_shared(self_, watcher.handle, encode(*own));
+      }
     }
   }
 

@@ -51,6 +51,30 @@ private:
       propose_here(shard, start_purge{now});
     else if (queue.size() > 0)
       propose_here(shard, advance_job{});
+    else if (lacks_directory(shard))
+      propose_here(shard, start_directory{});
+  }
+
+  /// Whether the shard has users or groups from before the directory, and no
+  /// change has started its index since.
+  bool lacks_directory(shard_id shard) {
+    auto& checked = directory_checked_[shard.value()];
+    const auto applied = deps_.state->applied(shard);
+    if (applied <= checked
+        || deps_.services->cluster_version() < start_directory::added_in)
+      return false;
+    const auto has_rows = [&](storage::data_table table, const char* prefix) {
+      return !deps_.state->positions(shard, {table, {}, prefix}, {}, 1).empty();
+    };
+    if (has_rows(storage::data_table::directory, "")) {
+      checked = log_index{UINT64_MAX};
+      return false;
+    }
+    for (const auto& [table, prefix] : storage::listed_ranges)
+      if (has_rows(table, prefix))
+        return true;
+    checked = applied;
+    return false;
   }
 
   void propose_here(shard_id shard, const command& step) {
@@ -88,6 +112,8 @@ private:
   mono_ms poll_at_ = 0;
   std::set<shard_id> proposing_; // a step is under way
   std::set<shard_id> advancing_; // the next tick looks for another step
+  /// Up to this entry, a shard needs no `start_directory`.
+  std::array<log_index, limits::shard_count> directory_checked_{};
 };
 
 } // namespace

@@ -29,7 +29,7 @@ using link_actor = caf::typed_actor<
   caf::result<std::vector<frame::conv_summary>>(read_summaries),
   caf::result<sync_rows>(read_sync),
   caf::result<std::vector<user_row>>(read_users),
-  caf::result<std::vector<user_row>>(read_user_page),
+  caf::result<list_part>(read_list),
   caf::result<std::vector<user_id>>(read_members),
   caf::result<feed_part>(read_feed),
   caf::result<storage::credentials_row>(read_credentials),

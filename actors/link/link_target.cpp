@@ -81,7 +81,7 @@ link_target target_of(const node_services& services,
     case caf::type_id_v<read_summaries>:
     case caf::type_id_v<read_sync>:
     case caf::type_id_v<read_users>:
-    case caf::type_id_v<read_user_page>:
+    case caf::type_id_v<read_list>:
     case caf::type_id_v<read_members>:
     case caf::type_id_v<read_feed>:
     case caf::type_id_v<read_credentials>:

@@ -101,11 +101,6 @@ struct find_users {
   conv_kind kind = conv_kind::group;
 };
 
-/// A page of all users, by name. Answers frame::user_page.
-struct list_users {
-  frame::user_list request;
-};
-
 /// A page of the event feed of all shards. Answers frame::event_page, after up
 /// to `wait_s` if there is no event yet.
 /// errc::cursor_expired: events after the cursor were deleted. errc::forbidden:
@@ -142,6 +137,18 @@ struct frame_origin {
 struct presence_update {
   frame::presence_row row;     // no user: not about presence
   std::vector<conv_id> groups; // the user's groups
+  /// Watchers who get nothing, because of a block. Sorted.
+  std::vector<user_id> hidden_from{};
+  /// Instead of all the above: a block now hides this user from the frame's
+  /// receivers, also in batches that still wait.
+  user_id withdrawn{};
+  /// The frame has the user's profile instead. `row` only names the user.
+  bool is_profile = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&presence_update::hidden_from, 2},
+    added_field{&presence_update::withdrawn, 2},
+    added_field{&presence_update::is_profile, 2}};
 };
 
 /// A frame for every session of these users on the relay's thread.
@@ -166,7 +173,7 @@ struct fan_out {
   /// A mark, typing or presence event that not only its own user may see.
   /// Readers of the event feed may ask for these.
   [[nodiscard]] bool is_live_event() const noexcept {
-    return content.outgoing.kind == net::traffic::ephemeral
+    return content.outgoing.kind == net::traffic::ephemeral && !about.is_profile
            && (users->size() > 1 || is_about_presence());
   }
 
@@ -313,8 +320,21 @@ struct register_account {
   net::credentials who;
 };
 
+struct open_invite_link {
+  std::string code;
+};
+
 struct login_account {
   net::credentials who;
+};
+
+/// A person whom the provider for single sign-on has confirmed.
+struct sign_on_account {
+  std::string identity{};
+  std::vector<user_id> ids{}; // to try for a new account, the best one first
+  std::string name{};         // as the provider has it
+  user_id vouched_id{};       // may claim an account; empty: none
+  std::optional<user_role> role{};
 };
 
 /// Ends this token, or all tokens of its user.
@@ -334,6 +354,15 @@ struct change_password {
   std::string password;
   std::string new_password;
   net::caller from{};
+};
+
+struct open_reset_link {
+  net::reset_request request;
+};
+
+/// Answers the token's user, or errc::forbidden if that is no operator.
+struct identify_operator {
+  std::string token;
 };
 
 /// Takes the answer to an account request, on any thread. If all copies are

@@ -365,6 +365,13 @@ struct admin_call {
   /// Came from another controller: do not pass it on again.
   bool forwarded = false;
   service_key key{}; // for `add_key`; `remove_key` needs only its name
+  /// For `change_setup`: the value that the setting must have, and its new one.
+  std::string setup_before{};
+  std::string setup_after{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&admin_call::setup_before, 2},
+    added_field{&admin_call::setup_after, 2}};
 };
 
 /// A node, as an operator sees it.

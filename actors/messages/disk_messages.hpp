@@ -3,6 +3,7 @@
 // the end and have a default.
 #pragma once
 
+#include "actors/messages/list_messages.hpp"
 #include "model/feed.hpp"
 #include "model/frames/frame.hpp"
 #include "model/limits.hpp"
@@ -36,7 +37,7 @@ struct read_conversation {
 /// `seen` more than these tables have.
 struct read_history {
   user_id user;
-  std::variant<frame::msg_history, frame::conv_pins> request;
+  std::variant<frame::msg_history, frame::conv_pins, frame::msg_get> request;
   cancel_token by{};
   bool privileged = false; // as in conv_call
 };
@@ -86,13 +87,6 @@ struct read_users {
   conv_kind kind = conv_kind::group;
 };
 
-/// Answers the rows of the first users in these shards.
-struct read_user_page {
-  std::vector<shard_id> shards;
-  std::string after;
-  std::size_t limit = 0;
-};
-
 /// Answers the user's credentials, or errc::user_not_found.
 struct read_credentials {
   user_id user;
@@ -102,6 +96,17 @@ struct read_credentials {
 /// without duplicates, at most limits::presence_peers_max.
 struct read_members {
   std::vector<conv_id> convs;
+  /// Not empty: those that this user is in, instead of the small ones, and at
+  /// most limits::members_max people.
+  user_id member{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&read_members::member, 2}};
+
+  [[nodiscard]] std::size_t limit() const noexcept {
+    return member.value().empty() ? limits::presence_peers_max
+                                  : limits::members_max;
+  }
 };
 
 /// Answers the user's contacts.
@@ -109,6 +114,20 @@ struct read_contacts {
   user_id user;
   std::string after;
   std::size_t limit = 0;
+};
+
+/// Answers the people whom the user blocks.
+struct read_blocks {
+  user_id user;
+  std::string after;
+  std::size_t limit = 0;
+};
+
+/// Answers the people whom the user blocks, and those who block the user.
+/// Beyond limits::skipped_blockers_max of the latter, only those in `among`.
+struct read_hidden {
+  user_id user;
+  std::vector<user_id> among{};
 };
 
 /// Answers who watches the user: at most limits::presence_peers_max.

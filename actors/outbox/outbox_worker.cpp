@@ -6,6 +6,7 @@
 #include "actors/reading/reader_queries.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/backoff.hpp"
+#include "actors/services/blocks.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/ids.hpp"
@@ -249,20 +250,43 @@ private:
               || result.error != errc::none)
             row_done(at, row.row, true);
           else
-            show_presence(at, row);
+            show_presence(at, row, std::get<watcher_row>(row.work).watcher,
+                          row.user,
+                          [this, at, row] { row_done(at, row.row, true); });
         });
   }
 
-  /// Tells a new watcher the user's presence now. Later changes follow.
-  void show_presence(shard_epoch at, const outbox_row& row) {
-    ask(at, row, services_->router, presence_query{{row.user}},
-        [this, at, row](const std::vector<frame::presence_row>& found) {
-          const auto watcher = std::make_shared<const std::vector<user_id>>(
-            1, std::get<watcher_row>(row.work).watcher);
-          for (const auto& one : found)
-            send_to_users(self_, *services_,
-                          fan_out{watcher, {presence_frame(one)}, {}});
-          row_done(at, row.row, true);
+  /// Afterwards, both people see each other go offline, or come back.
+  void put(shard_epoch at, const outbox_row& row, const block_change& change) {
+    const auto other = change.blocked;
+    const auto show_blocked = [this, at, row, other] {
+      show_presence(at, row, row.user, other,
+                    [this, at, row] { row_done(at, row.row, true); });
+    };
+    copy_block(self_, services_, {row.user, other, change.on, row.row},
+               [this, at, row, other, show_blocked](errc error) {
+                 if (error == errc::none)
+                   show_presence(at, row, other, row.user, show_blocked);
+                 else
+                   row_done(at, row.row, false);
+               });
+  }
+
+  /// Tells `viewer` the presence of `user` now. Later changes follow.
+  void show_presence(shard_epoch at, const outbox_row& row,
+                     const user_id& viewer, const user_id& user,
+                     std::function<void()> then) {
+    fan_out broadcast{std::make_shared<const std::vector<user_id>>(1, viewer),
+                      {}};
+    if (const auto* change = row.as<block_change>(); change && change->on)
+      broadcast.about.withdrawn = user;
+    ask(at, row, services_->router, presence_seen_by(viewer, {user}),
+        [this, broadcast, then](const frame::reply& reply) mutable {
+          for (const auto& presence : presence_in(reply)) {
+            broadcast.content = {presence_frame(presence)};
+            send_to_users(self_, *services_, broadcast);
+          }
+          then();
         });
   }
 

@@ -10,7 +10,8 @@ namespace caucus {
 /// PRESENCE: one user while online: its sessions, status and last-seen time.
 /// Tells other people when these change.
 using presence_actor = caf::typed_actor<
-  // Only presence_set. Answers `done` when the status is on disk.
+  // presence_set: answers `done` when the status is on disk. profile_set: tells
+  // others the profile that is on disk, and answers it.
   caf::result<frame::reply>(user_call),
   // A session began: the user is online. Tells the session who else is.
   caf::result<void>(session_up),

@@ -4,6 +4,7 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/presence/presence_logic.hpp"
 #include "actors/runtime/fresh_seed.hpp"
+#include "actors/services/blocks.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
@@ -75,6 +76,8 @@ private:
   /// status often, so only a different one is written.
   caf::result<frame::reply> on_call(const user_call& call) {
     ++handled_;
+    if (std::holds_alternative<frame::profile_set>(call.op))
+      return read_profile();
     const auto* op = std::get_if<frame::presence_set>(&call.op);
     if (op == nullptr || op->status == presence_status::offline)
       return caf::make_error(errc::bad_request);
@@ -100,6 +103,25 @@ private:
         leave_if_done();
       });
     return promise;
+  }
+
+  /// Uses `await`, so that an older profile never overtakes a newer one.
+  caf::result<frame::reply> read_profile() {
+    auto to = self_->make_response_promise<frame::reply>();
+    self_->request(services_->reader(), caf::infinite, read_users{{user_}})
+      .await(
+        [this, to](const std::vector<user_row>& found) mutable {
+          if (found.empty())
+            return to.deliver(caf::make_error(errc::user_not_found));
+          const auto profile = frame::profile_of(found.front());
+          const auto& counts = found.front().conversations;
+          to.deliver(frame::with_units(
+            profile, presence_units(counts.all, counts.groups, 0)));
+          new_profile_ = std::make_unique<delivery>(profile_frame(profile));
+          refresh();
+        },
+        pass_error_to(to));
+    return to;
   }
 
   void apply_choice(presence_status status, unix_ms when) {
@@ -167,10 +189,23 @@ private:
                     {.users = told_,
                      .content = {presence_frame(shown)},
                      .by = origin_,
-                     .about = {shown, groups_}});
+                     .about = {shown, groups_, hidden_}});
     const auto own = logic_.own();
     if (std::exchange(announced_own_, own.status) != own.status)
       tell_own_sessions(own);
+  }
+
+  void announce_profile() {
+    const auto profile = std::move(new_profile_);
+    if (!profile)
+      return;
+    presence_update about{{user_}, groups_, hidden_};
+    about.is_profile = true;
+    send_to_users(
+      self_, *services_,
+      {.users = told_, .content = *profile, .by = origin_, .about = about});
+    send_to_users(self_, *services_,
+                  {.users = me_, .content = *profile, .by = origin_});
   }
 
   /// Tells new sessions who of the user's contacts and friends is online.
@@ -194,11 +229,11 @@ private:
   void greet_with(const newcomers& sessions, people peers) {
     if (peers->empty())
       return tell_newcomers(sessions, {});
-    self_->request(services_->router, caf::infinite, presence_query{*peers})
+    self_->request(shard_, caf::infinite, presence_seen_by(user_, *peers))
       .then(
-        [this, sessions](std::vector<frame::presence_row>& rows) {
+        [this, sessions](const frame::reply& reply) {
           greet_failures_ = 0;
-          tell_newcomers(sessions, std::move(rows));
+          tell_newcomers(sessions, presence_in(reply));
         },
         [this, sessions](const caf::error&) { greet_again(sessions); });
   }
@@ -346,15 +381,35 @@ private:
             watchers.insert(watchers.end(), peers_->begin(), peers_->end());
             told_ = others(std::move(watchers));
           }
-          finish_refresh();
+          read_hidden();
         },
         [this](const caf::error&) { finish_refresh(); });
   }
 
+  /// Comes last, so that no block begins between this and the announcement.
+  void read_hidden() {
+    self_
+      ->request(services_->reader(), caf::infinite, caucus::read_hidden{user_})
+      .then(
+        [this](std::vector<user_id>& hidden) {
+          hidden_ = std::move(hidden);
+          if (!hidden_.empty()) {
+            std::vector<user_id> rest;
+            std::ranges::set_difference(*told_, hidden_,
+                                        std::back_inserter(rest));
+            told_ = others(std::move(rest));
+          }
+          finish_refresh();
+        },
+        // The shard starts a new actor.
+        [this](const caf::error& why) { self_->quit(why); });
+  }
+
   void finish_refresh() {
     loading_ = false;
-    price_ = presence_units(memberships_read_, groups_.size(), 0);
+    price_ = presence_units(memberships_read_, groups_.size(), hidden_.size());
     announce();
+    announce_profile();
     greet();
     leave_if_done();
   }
@@ -378,12 +433,14 @@ private:
   people me_;
   people peers_;                 // whom the user talks to
   people told_;                  // these, and who has the user as a contact
+  std::vector<user_id> hidden_;  // by a block; these are not in `told_`
   frame::presence_row reported_; // to the shard
   presence_status chosen_ = presence_status::offline; // to the shard too
   presence_status announced_;                         // to others
   presence_status announced_own_;                     // to the user itself
   bool saved_online_;                                 // on disk
   newcomers newcomers_;                               // not greeted yet
+  std::unique_ptr<delivery> new_profile_;             // not announced yet
   int greet_failures_ = 0;
   bool loading_ = false;
   std::vector<user_id> found_peers_; // people found so far

@@ -3,6 +3,7 @@
 
 #include "actors/messages/type_ids.hpp"
 #include "actors/push/push_job.hpp"
+#include "actors/push/push_rules.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/messaging.hpp"
@@ -70,8 +71,7 @@ private:
 
   /// Tells a conversation's members of new messages, one page at a time.
   struct fan_out_job {
-    conv_id conv;
-    message_seq seq;
+    storage::unpushed_item news;
     user_id after{};
     std::size_t open = 1; // members without an answer, plus 1 for the page
     bool last = false;    // there is no further page
@@ -139,7 +139,7 @@ private:
     for (const auto& item : found) {
       if (unpushed_.contains(item.conv))
         continue; // checked again when that job ends
-      auto job = std::make_shared<fan_out_job>(item.conv, item.seq);
+      auto job = std::make_shared<fan_out_job>(item);
       unpushed_.emplace(item.conv, job);
       tell_members(job);
     }
@@ -147,18 +147,22 @@ private:
 
   void tell_members(const std::shared_ptr<fan_out_job>& job) {
     const auto users
-      = deps_.state->reachable(job->conv, job->after, limits::push_page);
+      = deps_.state->reachable(job->news.conv, job->after, limits::push_page);
     job->last = users.size() < limits::push_page;
     for (const auto& user : users) {
       job->after = user;
-      const auto member = deps_.state->member(job->conv, user);
-      if (!member || member->delivered >= job->seq)
+      const auto member = deps_.state->member(job->news.conv, user);
+      const auto now = deps_.services->now();
+      const auto authors = member
+                             ? find_notifying_authors(job->news, *member, now)
+                             : std::nullopt;
+      if (!authors)
         continue;
       ++job->open;
       ++job->told;
       propose_command(
         self_, *deps_.services, shard_of(user),
-        queue_push{user, job->conv, job->seq, deps_.services->now()},
+        queue_push{user, job->news.conv, job->news.seq, now, *authors},
         [this, job](const apply_result& result) {
           member_told(job, result.error == errc::none);
         });
@@ -170,8 +174,8 @@ private:
     job->failed |= !ok;
     if (--job->open > 0)
       return;
-    if (job->failed || !led_.contains(shard_of(job->conv))) {
-      drop_unpushed(job->conv, limits::push_retry_min);
+    if (job->failed || !led_.contains(shard_of(job->news.conv))) {
+      drop_unpushed(job->news.conv, limits::push_retry_min);
     } else if (job->last) {
       finish_fan_out_job(job);
     } else {
@@ -184,12 +188,13 @@ private:
   /// rests.
   void finish_fan_out_job(const std::shared_ptr<fan_out_job>& job) {
     propose_command(
-      self_, *deps_.services, shard_of(job->conv),
-      finish_unpushed{job->conv, job->seq}, [this, job](const apply_result&) {
+      self_, *deps_.services, shard_of(job->news.conv),
+      finish_unpushed{job->news.conv, job->news.seq},
+      [this, job](const apply_result&) {
         self_->run_delayed(job->told * limits::push_member_rest, [this, job] {
-          drop_unpushed(job->conv, limits::push_delay);
+          drop_unpushed(job->news.conv, limits::push_delay);
         });
-        schedule_check(shard_of(job->conv),
+        schedule_check(shard_of(job->news.conv),
                        mono_now(self_) + in_ms(limits::push_delay));
       });
   }
@@ -271,33 +276,64 @@ private:
         });
   }
 
+  /// If the author's shard does not answer, the push has no name.
+  void read_author(const job_key& key, const job_ptr& job,
+                   const std::vector<frame::conv_summary>& found,
+                   const user_id& author) {
+    const auto go_on = [this, key, job, found](const user_row& row) {
+      if (is_current(key, job))
+        decide(key, job, found, &row);
+    };
+    self_
+      ->request(deps_.services->router, limits::command_timeout,
+                user_call{author, {}, frame::user_info{author}})
+      .then(
+        [go_on, author](const frame::reply& reply) {
+          const auto* info = std::get_if<frame::user_reply>(&reply);
+          go_on(info != nullptr ? info->row : user_row{author});
+        },
+        [go_on, author](const caf::error&) { go_on(user_row{author}); });
+  }
+
+  /// Most checks end without a push, so `named` is null until one is due.
   void decide(const job_key& key, const job_ptr& job,
-              const std::vector<frame::conv_summary>& found) {
+              const std::vector<frame::conv_summary>& found,
+              const user_row* named = nullptr) {
     const auto now = mono_now(self_);
     const auto user = deps_.state->user(key.user);
-    if (!user || found.empty() || found.front().unread == 0
-        || found.front().delivered >= found.front().conv.last_message) {
+    const auto is_blocked = [&](const user_id& other) {
+      return deps_.state->blocks(key.user, other);
+    };
+    const auto author
+      = found.empty()
+          ? std::nullopt
+          : find_push_author(found.front(), deps_.services->now(), is_blocked);
+    if (!user || !author) {
       finish(key, job);
     } else if (user->status != presence_status::offline) {
       job->hold(now) ? postpone(key, job, job->due()) : finish(key, job);
     } else if (requests_.size() >= limits::push_jobs_max
                || has_many_requests(key.user)) {
       postpone(key, job, now + in_ms(limits::push_delay));
+    } else if (named == nullptr) {
+      read_author(key, job, found, *author);
     } else {
       job->cover(found.front().conv.last_message, now);
-      send_all(key, job, found.front());
+      send_all(key, job, found.front(), *named);
     }
   }
 
   void send_all(const job_key& key, const job_ptr& job,
-                const frame::conv_summary& at) {
+                const frame::conv_summary& at, const user_row& author) {
     push::notice notice{.user = key.user,
                         .conv = key.conv,
                         .kind = at.conv.kind,
                         .title = at.conv.title,
                         .seq = at.conv.last_message,
-                        .from = at.last ? at.last->from : user_id{},
+                        .from = author.user,
                         .unread = at.unread};
+    if (author.name != author.user.value())
+      notice.from_name = author.name;
     for (const auto& device : deps_.state->devices_of(key.user))
       if (job->wants(device.device)) {
         job->asked();

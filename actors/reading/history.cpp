@@ -24,6 +24,18 @@ void fill_edit_body(storage::state_store& store, const conversation_row& conv,
       edit->body = std::move(message->body);
 }
 
+/// Narrows the range of a full page to its messages, and puts them in rising
+/// order. `newest`: they were added backwards.
+void finish_page(frame::history_page& page, bool newest) {
+  auto& range = *page.range;
+  if (page.more && page.messages.empty())
+    range.from = next_seq(range.to);
+  else if (page.more)
+    (newest ? range.from : range.to) = page.messages.back().seq;
+  if (newest)
+    std::ranges::reverse(page.messages);
+}
+
 } // namespace
 
 frame::history_page history_reader::read(const frame::msg_history& request) {
@@ -31,9 +43,12 @@ frame::history_page history_reader::read(const frame::msg_history& request) {
                                         : std::min(std::size_t{request.limit},
                                                    limits::history_page_max);
   const auto before = request.before.value_or(next_seq(conv_.head));
+  const auto range
+    = request.after ? range_after(*request.after) : range_before(before);
+  if (request.thread)
+    return read_thread(*request.thread, range, limit, !request.after);
   if (request.entries)
-    return request.after ? read_log(range_after(*request.after), limit, false)
-                         : read_log(range_before(before), limit, true);
+    return read_log(range, limit, !request.after);
   return request.after ? read_after(*request.after, limit)
                        : read_before(before, limit);
 }
@@ -43,16 +58,44 @@ frame::history_page history_reader::read(const frame::conv_pins& request) {
   auto pins = conv_.pins;
   if (request.before)
     pins.erase(std::ranges::find(pins, *request.before), pins.end());
-  for (auto seq = pins.rbegin(); seq != pins.rend() && !page.more; ++seq) {
-    auto message = store_.message(conv_, *seq);
-    ++work_.messages;
-    if (!message)
-      continue;
-    page.more = !fits(page, *message, limits::pins_max);
-    if (!page.more)
-      page.messages.push_back(std::move(*message));
-  }
+  std::ranges::reverse(pins);
+  add_messages(page, pins, limits::pins_max);
   return page;
+}
+
+frame::history_page history_reader::read(const frame::msg_get& request) {
+  frame::history_page page{.conv = conv_.conv, .messages = {}};
+  add_messages(page, request.seqs, limits::history_page_max);
+  return page;
+}
+
+frame::history_page history_reader::read_thread(message_seq root,
+                                                frame::seq_range range,
+                                                std::size_t limit,
+                                                bool newest) {
+  auto page = empty_page(range);
+  const auto seqs = store_.replies(conv_.conv, root, range.from,
+                                   next_seq(range.to), limit + 1, newest);
+  work_.messages += seqs.size();
+  add_messages(page, seqs, limit);
+  finish_page(page, newest);
+  return page;
+}
+
+/// Adds the messages in this order, while they fit. Skips other seqs.
+void history_reader::add_messages(frame::history_page& page,
+                                  const std::vector<message_seq>& seqs,
+                                  std::size_t limit) {
+  for (const auto seq : seqs) {
+    auto message = store_.message(conv_, seq);
+    ++work_.rows;
+    if (!message || !message->is_message() || seq > conv_.head)
+      continue;
+    page.more = !fits(page, *message, limit);
+    if (page.more)
+      return;
+    page.messages.push_back(std::move(*message));
+  }
 }
 
 frame::history_page history_reader::read_before(message_seq before,
@@ -145,8 +188,7 @@ void history_reader::merge_changes(std::vector<conv_entry>& messages,
   std::ranges::sort(messages, {}, &conv_entry::seq);
 }
 
-/// Takes the newest or the oldest `entries` that fit, and narrows the page's
-/// range if there are more.
+/// Takes the newest or the oldest `entries` that fit.
 void history_reader::fill(frame::history_page& page,
                           std::vector<conv_entry> entries, std::size_t limit,
                           bool newest) {
@@ -160,13 +202,7 @@ void history_reader::fill(frame::history_page& page,
       break;
     page.messages.push_back(std::move(entry));
   }
-  auto& range = *page.range;
-  if (page.more && page.messages.empty())
-    range.from = next_seq(range.to);
-  else if (page.more)
-    (newest ? range.from : range.to) = page.messages.back().seq;
-  if (newest)
-    std::ranges::reverse(page.messages);
+  finish_page(page, newest);
 }
 
 /// Adds the message that a change names, unless the page has it. False: it does

@@ -1,4 +1,4 @@
-// Reads pages of a conversation, for `msg.history`, `conv.pins` and `sync`
+// Reads pages of a conversation, for history, threads, pins and `sync`
 // (docs/internals/decisions/0043-history-counts-messages.md).
 #pragma once
 
@@ -23,6 +23,7 @@ public:
 
   [[nodiscard]] frame::history_page read(const frame::msg_history& request);
   [[nodiscard]] frame::history_page read(const frame::conv_pins& request);
+  [[nodiscard]] frame::history_page read(const frame::msg_get& request);
 
   /// The newest `limit` messages and notices below `before`.
   [[nodiscard]] frame::history_page read_before(message_seq before,
@@ -42,6 +43,11 @@ private:
   [[nodiscard]] frame::history_page empty_page(frame::seq_range range) const;
   [[nodiscard]] frame::history_page read_log(frame::seq_range range,
                                              std::size_t limit, bool newest);
+  [[nodiscard]] frame::history_page read_thread(message_seq root,
+                                                frame::seq_range range,
+                                                std::size_t limit, bool newest);
+  void add_messages(frame::history_page& page,
+                    const std::vector<message_seq>& seqs, std::size_t limit);
   [[nodiscard]] std::vector<conv_entry>
   load_messages(frame::seq_range range, std::size_t limit, bool newest);
   void merge_changes(std::vector<conv_entry>& messages, frame::seq_range range,

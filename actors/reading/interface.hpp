@@ -26,9 +26,11 @@ using reader_actor
                      caf::result<std::vector<outbox_row>>(read_outbox),
                      caf::result<std::vector<log_entry>>(read_log),
                      caf::result<std::vector<user_id>>(read_online),
-                     caf::result<std::vector<user_row>>(read_user_page),
+                     caf::result<list_part>(read_list),
                      caf::result<std::vector<user_id>>(read_contacts),
                      caf::result<std::vector<user_id>>(read_watchers),
+                     caf::result<std::vector<user_id>>(read_blocks),
+                     caf::result<std::vector<user_id>>(read_hidden),
                      caf::result<cluster_map>(read_cluster),
                      caf::result<setting_value>(read_setting),
                      // INTERNAL: all earlier messages are answered or queued:

@@ -21,40 +21,15 @@ missing_users(std::vector<user_id> asked,
   return asked;
 }
 
-std::vector<user_id> merge_members(std::vector<std::vector<user_id>> parts) {
+std::vector<user_id> merge_members(std::vector<std::vector<user_id>> parts,
+                                   std::size_t limit) {
   std::vector<user_id> out;
   for (auto& part : parts)
     std::ranges::move(part, std::back_inserter(out));
   out = sorted_unique(std::move(out));
-  if (out.size() > limits::presence_peers_max)
-    out.resize(limits::presence_peers_max);
+  if (out.size() > limit)
+    out.resize(limit);
   return out;
-}
-
-void add_users(std::vector<user_row>& page, std::vector<user_row> more,
-               std::size_t limit) {
-  std::ranges::move(more, std::back_inserter(page));
-  std::ranges::sort(page, {}, &user_row::user);
-  if (page.size() > limit)
-    page.resize(limit);
-}
-
-frame::user_page make_user_page(std::vector<std::vector<user_row>> parts,
-                                std::size_t limit) {
-  frame::user_page page;
-  auto& users = page.users;
-  for (auto& part : parts)
-    add_users(users, std::move(part), limit + 1);
-  std::size_t fit = 0;
-  page_budget budget;
-  while (fit < std::min(users.size(), limit)
-         && budget.take(net::encoded_size(users[fit])))
-    ++fit;
-  if (fit < users.size()) {
-    users.resize(fit);
-    page.next = users.back().user.value();
-  }
-  return page;
 }
 
 std::vector<frame::conv_summary>

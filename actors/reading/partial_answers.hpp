@@ -44,18 +44,9 @@ shares<Item> share_out(const std::vector<Item>& items, Where where) {
 missing_users(std::vector<user_id> asked,
               const std::vector<std::vector<user_row>>& parts);
 
-/// All members, sorted, each once; at most limits::presence_peers_max.
+/// All members, sorted, each once; at most `limit`.
 [[nodiscard]] std::vector<user_id>
-merge_members(std::vector<std::vector<user_id>> parts);
-
-/// Adds users to those of `page`, and keeps the first `limit` by name.
-void add_users(std::vector<user_row>& page, std::vector<user_row> more,
-               std::size_t limit);
-
-/// A page of at most `limit` users and limits::page_bytes_max. Each part must
-/// have one user more than that, if there are so many.
-[[nodiscard]] frame::user_page
-make_user_page(std::vector<std::vector<user_row>> parts, std::size_t limit);
+merge_members(std::vector<std::vector<user_id>> parts, std::size_t limit);
 
 /// The rows of all parts, in the order of `memberships`, up to
 /// limits::page_bytes_max. A node that stops early has sent a row beyond that

@@ -4,6 +4,7 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/reading/feed_queries.hpp"
 #include "actors/reading/history.hpp"
+#include "actors/reading/lists/list_pages.hpp"
 #include "actors/reading/reader_queries.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
@@ -71,11 +72,26 @@ caf::result<std::vector<user_row>> load_users(storage::state_store& store,
     const bool is_limited
       = !query.adder.value().empty()
         && (query.kind == conv_kind::group || user == query.adder);
+    if (is_limited && store.blocks(user, query.adder))
+      return caf::make_error(errc::forbidden,
+                             "you cannot add " + user.value() + " to groups");
     if (is_limited && !may_add(*row))
       return no_room_for(user, query.adder);
     out.push_back(query.only_ids ? user_row{.user = user} : std::move(*row));
   }
   return out;
+}
+
+std::vector<user_id> load_hidden(storage::state_store& store,
+                                 const read_hidden& query) {
+  auto hidden = store.blockers_of(query.user, limits::skipped_blockers_max);
+  if (hidden.size() == limits::skipped_blockers_max)
+    for (const auto& other : query.among)
+      if (store.is_blocked_by(query.user, other))
+        hidden.push_back(other);
+  for (auto& other : store.blocks_of(query.user, {}, limits::blocks_max))
+    hidden.push_back(std::move(other));
+  return sorted_unique(std::move(hidden));
 }
 
 std::vector<membership_row> load_memberships(storage::state_store& store,
@@ -89,6 +105,17 @@ std::vector<membership_row> load_memberships(storage::state_store& store,
   return out;
 }
 
+/// Tells a person who has been logged out by a reset who did it. If the admin
+/// has used the link, the person cannot log in to learn that.
+std::string notice_of_reset(const user_row& user, const token_facts& token) {
+  const auto& reset = user.last_reset;
+  if (!reset || token.epoch > reset->ended_epoch)
+    return {};
+  return "Your password was reset with a link from "
+         + (reset->by.value().empty() ? "an operator" : reset->by.value())
+         + '.';
+}
+
 caf::result<frame::reply> judge_token(storage::state_store& store,
                                       const check_token& request) {
   const auto row = store.credentials(request.user);
@@ -100,7 +127,8 @@ caf::result<frame::reply> judge_token(storage::state_store& store,
     return caf::make_error(may_claim ? errc::user_not_found : errc::forbidden);
   }
   if (!row->tokens.allows(request.token))
-    return caf::make_error(errc::bad_token);
+    return caf::make_error(errc::bad_token,
+                           notice_of_reset(user, request.token));
   user.data.clear(); // not for the user
   return frame::reply{frame::user_reply{std::move(user)}};
 }
@@ -150,7 +178,7 @@ public:
         return judge_token(*state_, request);
       },
       [this](const read_members& query) {
-        return load_members(*state_, query.convs);
+        return load_members(*state_, query);
       },
       [this](const read_feed& query) {
         return in_turn<feed_part>(query, load_feed);
@@ -159,8 +187,8 @@ public:
         return state_->outbox(query.shard, query.after, query.limit);
       },
       [this](const read_log& query) { return entries(query); },
-      [this](const read_user_page& query) {
-        return load_user_page(*state_, query);
+      [this](const read_list& query) {
+        return in_turn<list_part>(query, load_list_part);
       },
       [this](const read_online& query) {
         return state_->online_users(query.shard, query.after, query.limit);
@@ -171,6 +199,10 @@ public:
       [this](const read_watchers& query) {
         return state_->watchers_of(query.user, limits::presence_peers_max);
       },
+      [this](const read_blocks& query) {
+        return state_->blocks_of(query.user, query.after, query.limit);
+      },
+      [this](const read_hidden& query) { return load_hidden(*state_, query); },
       [this](const read_cluster&) { return state_->cluster(); },
       [this](const read_setting& query) {
         return setting_value{state_->setting(query.name)};
@@ -199,6 +231,10 @@ private:
     else if constexpr (requires { query.from; })
       return std::ranges::any_of(query.from, [this](const feed_start& start) {
         return floor_->lacks(start.shard);
+      });
+    else if constexpr (requires { query.shards; })
+      return std::ranges::any_of(query.shards, [this](shard_id shard) {
+        return shard.value() >= limits::shard_count || floor_->lacks(shard);
       });
     else if constexpr (std::is_same_v<Query, read_history>)
       return floor_->lacks(shard_of(conv_of(query)));

@@ -39,8 +39,10 @@ namespace {
 std::uint64_t passed_ordinal(storage::state_store& store,
                              const conversation_row& conv,
                              const member_row& member) {
-  if (next_seq(std::max(member.read, conv.start)) >= conv.first_seq)
-    return member.read_ordinal;
+  const auto unread = member.unread.value_or(
+    unread_mark{next_seq(member.read), member.read_ordinal});
+  if (std::max(unread.from, next_seq(conv.start)) >= conv.first_seq)
+    return unread.read_ordinal;
   const auto first = store.entry(conv, conv.first_seq);
   return first ? first->ordinal - (first->is_counted() ? 1 : 0) : conv.ordinal;
 }
@@ -73,6 +75,10 @@ std::optional<frame::conv_summary> summarize(storage::state_store& store,
   out.delivered = self->delivered;
   out.read = self->read;
   out.role = self->role;
+  out.notify = self->notify;
+  out.unread_from = self->unread.value_or(unread_mark{}).from;
+  out.mentions = self->mentions;
+  drop_up_to(out.mentions, previous_seq(out.conv.first_seq));
   const auto passed = passed_ordinal(store, out.conv, *self);
   const auto counted
     = passed + store.deleted_between(membership.conv, passed, out.conv.ordinal);
@@ -98,39 +104,25 @@ std::vector<frame::conv_summary> load_summaries(storage::state_store& store,
   return out;
 }
 
-std::vector<user_row> load_user_page(storage::state_store& store,
-                                     const read_user_page& query) {
-  // A page has few users of each shard, so this reads few of them at a time.
-  constexpr std::size_t step = 8;
-  std::vector<user_row> out;
-  for (const auto shard : query.shards) {
-    auto after = query.after;
-    for (bool more = true; more;) {
-      auto found = store.users_of(shard, after, step);
-      more = found.size() == step;
-      after = found.empty() ? after : found.back().user.value();
-      add_users(out, std::move(found), query.limit);
-      more
-        = more && (out.size() < query.limit || after < out.back().user.value());
-    }
-  }
-  return out;
-}
-
 std::vector<user_id> load_members(storage::state_store& store,
-                                  const std::vector<conv_id>& convs) {
+                                  const read_members& query) {
+  const auto is_wanted = [&](const conversation_row& conv) {
+    return query.member.value().empty()
+             ? conv.member_count <= limits::small_group_members_max
+             : store.member(conv.conv, query.member).has_value();
+  };
   std::set<user_id> found;
   std::size_t members = 0;
-  for (const auto& conv : convs) {
+  for (const auto& conv : query.convs) {
     if (members >= limits::presence_members_max
-        || found.size() == limits::presence_peers_max)
+        || found.size() == query.limit())
       break;
     const auto row = store.conversation(conv);
-    if (!row || row->member_count > limits::small_group_members_max)
+    if (!row || !is_wanted(*row))
       continue;
     members += row->member_count;
-    for (auto& one : store.members(conv, "", limits::small_group_members_max))
-      if (found.size() < limits::presence_peers_max)
+    for (auto& one : store.members(conv, "", limits::members_max))
+      if (found.size() < query.limit())
         found.insert(std::move(one.user));
   }
   return {found.begin(), found.end()};

@@ -24,15 +24,9 @@ inline constexpr std::size_t summary_rows = 3;
 [[nodiscard]] std::vector<frame::conv_summary>
 load_summaries(storage::state_store& store, const read_summaries& query);
 
-/// The first users of some shards, by name.
-[[nodiscard]] std::vector<user_row> load_user_page(storage::state_store& store,
-                                                   const read_user_page& query);
-
-/// The members of the small ones among these conversations. Sorted, without
-/// duplicates, at most limits::presence_peers_max. Stops reading at
-/// limits::presence_members_max.
-[[nodiscard]] std::vector<user_id>
-load_members(storage::state_store& store, const std::vector<conv_id>& convs);
+/// See `read_members`. Stops reading at limits::presence_members_max.
+[[nodiscard]] std::vector<user_id> load_members(storage::state_store& store,
+                                                const read_members& query);
 
 /// Whether a client that has entries up to `seen` has them from a deleted
 /// conversation with the same id.

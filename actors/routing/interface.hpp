@@ -28,7 +28,7 @@ using router_actor = caf::typed_actor<
   // Asks the nodes that lead the users' shards. Answers who does not exist.
   caf::result<std::vector<user_id>>(find_users),
   // Asks all shards. errc::unavailable if one has no known leader.
-  caf::result<frame::reply>(list_users),
+  caf::result<frame::reply>(read_list),
   // These four ask every shard concerned, and merge the answers.
   caf::result<std::vector<frame::presence_row>>(presence_query),
   caf::result<std::vector<frame::conv_summary>>(read_summaries),

@@ -66,7 +66,7 @@ public:
           });
       },
       [this](const find_users& query) { return scatter_gather_.ask(query); },
-      [this](const list_users& query) { return scatter_gather_.ask(query); },
+      [this](const read_list& query) { return scatter_gather_.ask(query); },
       [this](const presence_query& query) {
         return scatter_gather_.ask(query);
       },
@@ -122,14 +122,28 @@ private:
       forward(self_, target, message);
   }
 
+  /// Empty: the call does not read messages.
+  static std::optional<read_history> history_query(const conv_call& call) {
+    const auto query = [&](const auto& request) {
+      return read_history{call.user, request, call.by, call.privileged};
+    };
+    if (const auto* page = std::get_if<frame::msg_history>(&call.op))
+      return query(*page);
+    if (const auto* pins = std::get_if<frame::conv_pins>(&call.op))
+      return query(*pins);
+    if (const auto* messages = std::get_if<frame::msg_get>(&call.op))
+      return query(*messages);
+    return std::nullopt;
+  }
+
   /// A history is read on this node if its tables have all that its clients may
   /// know of. Otherwise the leader answers, as for all other calls.
   caf::result<frame::reply> on_conversation(const conv_call& call) {
     const auto shard = shard_of(call.conv);
-    const auto* page = std::get_if<frame::msg_history>(&call.op);
-    const auto* pins = std::get_if<frame::conv_pins>(&call.op);
-    if (page == nullptr && pins == nullptr)
+    auto query = history_query(call);
+    if (!query)
       return forward_to_leader<frame::reply>(call, shard, shard_here(shard));
+    const auto* page = std::get_if<frame::msg_history>(&call.op);
     const bool needs_leader = page != nullptr && page->linearizable;
     const auto admitted
       = needs_leader ? std::nullopt : services_->reads.admit(shard);
@@ -138,11 +152,7 @@ private:
       return forward_to_leader<frame::reply>(call, shard, shard_here(shard));
     }
     auto to = self_->make_response_promise<frame::reply>();
-    self_
-      ->request(services_->reader(), caf::infinite,
-                page != nullptr
-                  ? read_history{call.user, *page, call.by, call.privileged}
-                  : read_history{call.user, *pins, call.by, call.privileged})
+    self_->request(services_->reader(), caf::infinite, std::move(*query))
       .then(
         [this, to, call, shard, life = *admitted](frame::reply& found) mutable {
           if (!services_->reads.intact(shard, life))

@@ -2,8 +2,8 @@
 #include "actors/routing/scatter_gather.hpp"
 
 #include "actors/messages/type_ids.hpp"
+#include "actors/reading/lists/list_pages.hpp"
 #include "actors/reading/partial_answers.hpp"
-#include "actors/reading/user_lists.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
 
@@ -86,26 +86,32 @@ caf::result<std::vector<user_id>> scatter_gather::ask(const find_users& query) {
     });
 }
 
-caf::result<frame::reply> scatter_gather::ask(const list_users& query) {
-  std::vector<shard_id> shards;
-  for (std::uint16_t i = 0; i < limits::shard_count; ++i)
-    shards.emplace_back(i);
-  const auto limit = page_rows(query.request.limit);
-  return scatter<frame::reply, std::vector<user_row>>(
-    shards,
-    [&](auto part) {
-      return read_user_page{std::move(part), query.request.after, limit + 1};
+caf::result<frame::reply> scatter_gather::ask(const read_list& query) {
+  if (!has_valid_cursor(query))
+    return caf::make_error(errc::bad_request,
+                           std::string{"`after` must be the `next` of a page"});
+  return scatter<frame::reply, list_part>(
+    shards_to_ask(query),
+    [&query](auto led) {
+      auto part = query;
+      part.shards = std::move(led);
+      return part;
     },
-    [limit](const auto&, auto found) {
-      return frame::reply{make_user_page(std::move(found), limit)};
+    [query](const auto&, auto found) {
+      return merge_list_parts(query, std::move(found));
     });
 }
 
 caf::result<std::vector<user_id>>
 scatter_gather::ask(const read_members& query) {
   return scatter<std::vector<user_id>, std::vector<user_id>>(
-    query.convs, [](auto part) { return read_members{std::move(part)}; },
-    [](const auto&, auto found) { return merge_members(std::move(found)); });
+    query.convs,
+    [&](auto part) {
+      return read_members{std::move(part), query.member};
+    },
+    [limit = query.limit()](const auto&, auto found) {
+      return merge_members(std::move(found), limit);
+    });
 }
 
 caf::result<std::vector<frame::conv_summary>>

@@ -18,7 +18,7 @@ public:
     : self_(self), services_(services), leaders_(leaders) {}
 
   caf::result<std::vector<user_id>> ask(const find_users& query);
-  caf::result<frame::reply> ask(const list_users& query);
+  caf::result<frame::reply> ask(const read_list& query);
   caf::result<std::vector<user_id>> ask(const read_members& query);
   caf::result<std::vector<frame::conv_summary>>
   ask(const read_summaries& query);

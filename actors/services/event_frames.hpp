@@ -29,6 +29,27 @@ presence_frame(const frame::presence_row& row) {
           net::topic_of("presence", {}, row.user.value())};
 }
 
+/// A slow reader gets only the newest of these frames for each user.
+[[nodiscard]] inline net::outgoing
+block_frame(const frame::block_event& event) {
+  return {std::make_shared<const std::string>(net::encode_event(event)),
+          net::traffic::ephemeral,
+          {},
+          {},
+          net::topic_of("block", {}, event.user.value())};
+}
+
+/// A slow reader gets only the newest profile of each user.
+[[nodiscard]] inline net::outgoing
+profile_frame(const frame::profile& profile) {
+  return {std::make_shared<const std::string>(
+            net::encode_event(frame::profile_event{profile})),
+          net::traffic::ephemeral,
+          {},
+          {},
+          net::topic_of("profile", {}, profile.user.value())};
+}
+
 /// An empty frame for nobody, which only wakes readers of the event feed. It
 /// names a conversation, so that a slow link may drop it.
 [[nodiscard]] inline fan_out feed_wake_up() {

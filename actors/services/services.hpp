@@ -145,6 +145,8 @@ struct node_services : node_actors {
   std::vector<push_kind> unreachable;
   /// Whether pushes and webhooks may go to private addresses, and without TLS.
   bool push_private = false;
+  invite_policy invites;
+  directory_mode directory = directory_mode::all;
   /// How long the event feed keeps an event. 0: there is no feed.
   unix_ms feed_ms = in_ms(std::chrono::days{limits::feed_days_default});
   /// The peers that can be reached now. Changes while messages flow.

@@ -368,6 +368,23 @@ private:
     return to;
   }
 
+  /// The presence actor knows who must hear of the user, even if the user is
+  /// offline.
+  void announce_profile(const user_id& user, user_commands::on_profile then) {
+    if (!serving_)
+      return then(nullptr);
+    if (!users_.of(user).alive())
+      make_presence(user);
+    auto& entry = users_.of(user);
+    ++entry.forwarded;
+    self_
+      ->request(entry.handle, caf::infinite,
+                user_call{user, {}, frame::profile_set{}})
+      .then([then](const frame::reply& profile) { then(&profile); },
+            [then](const caf::error&) { then(nullptr); });
+    users_.settle(user, mono_now(self_));
+  }
+
   void on_presence_changed(const presence_changed& change) {
     const auto id = sender_id();
     if (!users_.changed(id, change.row, change.chosen) || !change.gone)
@@ -435,7 +452,9 @@ private:
   child_table<conv_id, conversation_actor> conversations_;
   presence_table<presence_actor> users_;
   call_deadlines<answer> deadlines_; // of calls that wait for a commit
-  user_commands commands_{self_, services_, deadlines_};
+  user_commands commands_{
+    self_, services_, deadlines_,
+    std::bind_front(&shard_state::announce_profile, this)};
 };
 
 } // namespace

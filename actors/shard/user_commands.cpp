@@ -1,8 +1,11 @@
 // Answers the commands about one user, in the user's shard.
 #include "actors/shard/user_commands.hpp"
 
+#include "actors/reading/lists/people_search.hpp"
 #include "actors/reading/user_lists.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/services/blocks.hpp"
+#include "actors/services/event_frames.hpp"
 #include "actors/services/messaging.hpp"
 #include "push/sender.hpp"
 
@@ -18,9 +21,11 @@ caf::result<frame::reply> user_commands::handle(const user_call& call) {
         return on(call, request);
       } else {
         constexpr auto site = site_of<Request>;
-        static_assert((site != runs_at::own_user && site != runs_at::named_user)
-                        || std::is_same_v<Request, frame::presence_set>,
-                      "this command needs an overload of `on`");
+        static_assert(
+          (site != runs_at::own_user && site != runs_at::named_user)
+            || compound_command<
+              Request> || std::is_same_v<Request, frame::presence_set>,
+          "this command needs an overload of `on`");
         return caf::make_error(errc::bad_request);
       }
     },
@@ -42,17 +47,30 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
 // contact. The outbox tells that shard who watches the contact.
 
 /// Answers `to` with `make(rows)`: the presence of `users`, in name order.
+/// Across a block, a user is offline and was never seen.
 void user_commands::with_presence(
-  std::vector<user_id> users, answer to,
+  const user_id& viewer, std::vector<user_id> users, answer to,
   std::function<frame::reply(presence_rows)> make) {
-  self_
-    ->request(services_->router, caf::infinite,
-              presence_query{std::move(users)})
+  const auto finish = [to, make](presence_rows& rows,
+                                 const std::vector<user_id>& hidden) {
+    for (auto& row : rows)
+      if (std::ranges::binary_search(hidden, row.user))
+        row = {.user = row.user};
+    std::ranges::sort(rows, {}, &frame::presence_row::user);
+    const reading work{.rows = rows.size(), .members = hidden.size()};
+    answer{to}.deliver(frame::with_units(make(std::move(rows)), work.units()));
+  };
+  self_->request(services_->router, caf::infinite, presence_query{users})
     .then(
-      [to, make = std::move(make)](presence_rows& rows) mutable {
-        std::ranges::sort(rows, {}, &frame::presence_row::user);
-        const auto units = reading{.rows = rows.size()}.units();
-        to.deliver(frame::with_units(make(std::move(rows)), units));
+      [this, to, finish,
+       query = read_hidden{viewer, users}](presence_rows& found) {
+        self_->request(services_->reader(), caf::infinite, query)
+          .then(
+            [finish, rows = std::move(found)](
+              const std::vector<user_id>& hidden) mutable {
+              finish(rows, hidden);
+            },
+            pass_error_to(to));
       },
       pass_error_to(to));
 }
@@ -104,13 +122,13 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
                                             const frame::contact_add& request) {
   const add_contact add{call.user, request.user};
   return check_contact(add.user, add.contact, [this, add](answer to) {
-    commit(add.user, add, to,
-           [this, user = add.contact, to](const apply_result&) {
-             with_presence({user}, to, [user](auto rows) {
-               return rows.empty() ? frame::presence_row{.user = user}
-                                   : rows.front();
-             });
-           });
+    commit(add.user, add, to, [this, add, to](const apply_result&) {
+      with_presence(add.user, {add.contact}, to,
+                    [user = add.contact](auto rows) {
+                      return rows.empty() ? frame::presence_row{.user = user}
+                                          : rows.front();
+                    });
+    });
   });
 }
 
@@ -160,13 +178,13 @@ user_commands::on(const user_call& call, const frame::contact_list& request) {
     ->request(services_->reader(), caf::infinite,
               read_contacts{call.user, request.after, limit + 1})
     .then(
-      [this, to, limit](std::vector<user_id>& found) mutable {
+      [this, to, limit, user = call.user](std::vector<user_id>& found) mutable {
         frame::contact_page page;
         if (found.size() > limit) {
           found.pop_back();
           page.next = found.back().value();
         }
-        with_presence(std::move(found), to,
+        with_presence(user, std::move(found), to,
                       [page = std::move(page)](auto rows) mutable {
                         page.contacts = std::move(rows);
                         return std::move(page);
@@ -179,12 +197,121 @@ user_commands::on(const user_call& call, const frame::contact_list& request) {
 /// The relay already knows that this client watches them, so it tells the
 /// client of later changes.
 caf::result<frame::reply>
-user_commands::on(const user_call&, const frame::presence_watch& request) {
+user_commands::on(const user_call& call, const frame::presence_watch& request) {
   auto to = self_->make_response_promise<frame::reply>();
-  with_presence(request.users, to, [](auto rows) {
+  with_presence(call.user, request.users, to, [](auto rows) {
     return frame::presence_list{std::move(rows)};
   });
   return to;
+}
+
+// -- blocks -----------------------------------------------------------------
+
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::block_add& request) {
+  return change_block({call.user, request.user, true});
+}
+
+caf::result<frame::reply>
+user_commands::on(const user_call& call, const frame::block_remove& request) {
+  return change_block({call.user, request.user, false});
+}
+
+caf::result<frame::reply> user_commands::change_block(const set_block& change) {
+  if (change.user == change.blocked)
+    return caf::make_error(errc::bad_request,
+                           std::string{"you cannot block yourself"});
+  return check_contact(change.user, change.blocked, [this, change](answer to) {
+    commit(change.user, change, to,
+           [this, change, to](const apply_result& result) {
+             finish_block(change, result, to);
+           });
+  });
+}
+
+/// Answers when all shards enforce the change. If that fails, the outbox
+/// finishes the work.
+void user_commands::finish_block(const set_block& change,
+                                 const apply_result& result, answer to) {
+  send_to_users(self_, *services_,
+                {std::make_shared<const std::vector<user_id>>(1, change.user),
+                 {block_frame({change.blocked, change.on})}});
+  const note_block note{change.user, change.blocked, change.on,
+                        std::get<block_result>(result.content).version};
+  copy_block(self_, services_, note,
+             [to, units = result.units](errc error) mutable {
+               if (error == errc::none)
+                 to.deliver(frame::with_units(frame::done{}, units));
+               else // any other code would say that nothing was done
+                 to.deliver(caf::make_error(errc::timeout));
+             });
+}
+
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::block_list& request) {
+  const auto limit = page_rows(request.limit);
+  auto to = self_->make_response_promise<frame::reply>();
+  self_
+    ->request(services_->reader(), caf::infinite,
+              read_blocks{call.user, request.after, limit + 1})
+    .then(
+      [to, limit](std::vector<user_id>& found) mutable {
+        const auto units = reading{.members = found.size()}.units();
+        frame::block_page page{std::move(found)};
+        if (page.users.size() > limit) {
+          page.users.pop_back();
+          page.next = page.users.back().value();
+        }
+        to.deliver(frame::with_units(std::move(page), units));
+      },
+      pass_error_to(to));
+  return to;
+}
+
+// -- profiles ---------------------------------------------------------------
+
+/// Also announces a profile that has not changed: an earlier try may have ended
+/// between the commit and the event.
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::profile_set& request) {
+  auto to = self_->make_response_promise<frame::reply>();
+  const on_profile finish = [to](const frame::reply* profile) mutable {
+    if (profile != nullptr)
+      to.deliver(*profile);
+    else
+      to.deliver(caf::make_error(errc::timeout));
+  };
+  commit(call.user,
+         set_profile{call.user, request.name, request.about, services_->now()},
+         to, [this, user = call.user, finish](const apply_result&) {
+           announce_profile_(user, finish);
+         });
+  return to;
+}
+
+/// Announces the profile before `then`, if the command may have renamed the
+/// user.
+void user_commands::propose_put(const put_user& command,
+                                std::function<void(const apply_result&)> then) {
+  const bool has_event
+    = command.name && services_->cluster_version() >= frame::profile::added_in;
+  propose_command(
+    self_, *services_, shard_of(command.user), command,
+    [this, user = command.user, has_event, then](apply_result result) {
+      if (!has_event || !result.fresh
+          || result.as<new_user_result>() != nullptr)
+        return then(result);
+      announce_profile_(
+        user, [result, then](const frame::reply* profile) mutable {
+          result.units += profile != nullptr ? profile->units : 0;
+          then(result);
+        });
+    });
+}
+
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::user_search& request) {
+  return search_known_people(self_, services_, call, request);
 }
 
 // -- users, for back ends ---------------------------------------------------
@@ -213,24 +340,58 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
                    .password_hash = request.password_hash,
                    .origin = request.origin,
                    .makers = call.makers};
+  command.is_operator = request.is_operator;
+  command.by_operator = request.by_operator;
   if (command.name && command.name->empty())
     command.name = user.value(); // as for those who register themselves
   // Relays keep the last rule for sessions that begin later, so they must
   // also hear that a user may log in again. Sessions ask for the user's role.
-  const bool rights = request.disabled || request.role || request.password_hash;
-  propose_command(self_, *services_, shard_of(user), command,
-                  [this, user, rights, to](const apply_result& result) {
-                    // A command without an answer may have been committed all
-                    // the same. A retry that changes nothing ends the
-                    // sessions too. New users have none.
-                    const bool done = result.error == errc::none
-                                      || result.error == errc::timeout;
-                    if (rights && done
-                        && result.as<new_user_result>() == nullptr)
-                      tell_sessions(user, result, to);
-                    else
-                      answer_change(user, result, to);
-                  });
+  const bool rights = request.disabled || request.role || request.password_hash
+                      || request.is_operator;
+  propose_put(command, [this, user, rights, to](const apply_result& result) {
+    // A command without an answer may have been committed all
+    // the same. A retry that changes nothing ends the
+    // sessions too. New users have none.
+    const bool done
+      = result.error == errc::none || result.error == errc::timeout;
+    if (rights && done && result.as<new_user_result>() == nullptr)
+      tell_sessions(user, result, to);
+    else
+      answer_change(user, result, to);
+  });
+  return to;
+}
+
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::user_reset& request) {
+  const auto now = services_->now();
+  const reset_link link{call.user, request.by,
+                        now + in_ms(limits::access_link_lifetime)};
+  auto to = self_->make_response_promise<frame::reply>();
+  commit(call.user, start_reset{{link, call.makers}, request.by_operator, now},
+         to, [to, link](const apply_result&) mutable {
+           to.deliver(frame::reply{frame::reset_made{link}});
+         });
+  return to;
+}
+
+/// After an unknown outcome the connection retries, which ends the sessions.
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::user_logout& request) {
+  auto to = self_->make_response_promise<frame::reply>();
+  const auto then = [this, to, user = call.user](const apply_result& result) {
+    self_->request(services_->router, caf::infinite, read_credentials{user})
+      .then(
+        [this, caller = to,
+         units = result.units](const storage::credentials_row& row) mutable {
+          end_sessions(self_, *services_, row);
+          caller.deliver(frame::with_units(frame::done{}, units));
+        },
+        pass_error_to(to));
+  };
+  commit(call.user,
+         log_out_user{call.user, request.by_operator, services_->now()}, to,
+         then);
   return to;
 }
 

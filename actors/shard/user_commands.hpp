@@ -13,10 +13,14 @@ namespace caucus {
 class user_commands {
 public:
   using answer = caf::typed_response_promise<frame::reply>;
+  /// Takes the profile, with the units of its event. Null: nobody was told.
+  using on_profile = std::function<void(const frame::reply*)>;
+  using profile_announcer = std::function<void(const user_id&, on_profile)>;
 
   user_commands(shard_actor::pointer self, services_ptr services,
-                call_deadlines<answer>& deadlines)
-    : self_(self), services_(std::move(services)), deadlines_(deadlines) {}
+                call_deadlines<answer>& deadlines, profile_announcer announce)
+    : self_(self), services_(std::move(services)), deadlines_(deadlines),
+      announce_profile_(std::move(announce)) {}
 
   caf::result<frame::reply> handle(const user_call& call);
 
@@ -31,13 +35,24 @@ private:
   outcome on(const user_call& call, const frame::contact_add& request);
   outcome on(const user_call& call, const frame::contact_remove& request);
   outcome on(const user_call& call, const frame::contact_list& request);
+  outcome on(const user_call& call, const frame::block_add& request);
+  outcome on(const user_call& call, const frame::block_remove& request);
+  outcome on(const user_call& call, const frame::block_list& request);
   outcome on(const user_call& call, const frame::push_register& request);
   outcome on(const user_call& call, const frame::push_unregister& request);
+  outcome on(const user_call& call, const frame::profile_set& request);
+  outcome on(const user_call& call, const frame::user_search& request);
   outcome on(const user_call& call, const frame::user_info& request);
   outcome on(const user_call& call, const frame::user_put& request);
   outcome on(const user_call& call, const frame::user_token& request);
+  outcome on(const user_call& call, const frame::user_reset& request);
+  outcome on(const user_call& call, const frame::user_logout& request);
 
-  void with_presence(std::vector<user_id> users, answer to,
+  outcome change_block(const set_block& change);
+  void finish_block(const set_block& change, const apply_result& result,
+                    answer to);
+  void with_presence(const user_id& viewer, std::vector<user_id> users,
+                     answer to,
                      std::function<frame::reply(presence_rows)> make);
   void commit(const user_id& user, const command& command, answer to,
               std::function<void(const apply_result&)> then);
@@ -45,6 +60,8 @@ private:
                           answer to);
   outcome check_contact(const user_id& user, const user_id& contact,
                         std::function<void(answer)> then);
+  void propose_put(const put_user& command,
+                   std::function<void(const apply_result&)> then);
   void check_grant(const grant_tokens& grant, std::uint64_t epoch, answer to);
   void propose_grant(const grant_tokens& grant, answer to);
   void tell_sessions(const user_id& user, const apply_result& result,
@@ -56,6 +73,7 @@ private:
   shard_actor::pointer self_;
   services_ptr services_;
   call_deadlines<answer>& deadlines_; // the shard's
+  profile_announcer announce_profile_;
 };
 
 } // namespace caucus

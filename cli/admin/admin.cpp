@@ -62,6 +62,24 @@ int invite(const admin_options& options) {
   return 0;
 }
 
+int print_reset_link(const admin_options& options) {
+  if (!valid_user_id(options.user))
+    throw wrong_options{
+      "a user name consists of 1 to 64 letters, digits and ._@|+=~-"};
+  const auto answer = json::parse(
+    ask(options, "POST", "/api/v1/admin/users/" + options.user + "/reset"));
+  // Behind a proxy, the node may not know the address that people use.
+  const auto& page = options.url;
+  std::cout << (page.empty()
+                  ? answer.at("link").get<std::string>()
+                  : page + (page.ends_with('/') ? "" : "/")
+                      + "#reset=" + answer.at("code").get<std::string>())
+            << std::endl;
+  std::cerr << "  send this link to " << options.user
+            << ": it works once, for a day\n";
+  return 0;
+}
+
 /// Prints the node's answer as JSON, or as `show` writes it for people.
 template <class Show>
 void print(const admin_options& options, const std::string& answer, Show show) {
@@ -384,6 +402,10 @@ void add_tokens(CLI::App& admin, admin_options& into) {
   invitation.add_option("--url", into.url,
                         "http(s)://... of the page: prints a link to it that "
                         "contains the invitation");
+  add_request(admin, into, "reset-link", print_reset_link,
+              "Prints a link with which a user chooses a new password")
+    .add_option("user", into.user, "Name of the user")
+    ->required();
 }
 
 void add_node_verbs(CLI::App& admin, admin_options& into) {

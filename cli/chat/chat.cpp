@@ -60,6 +60,7 @@ struct options {
   std::string ca_file{};    // certificates to trust; empty: the system's
   bool registers = false;
   bool plain = false;
+  bool shows_ids = false;
   bool allow_remote = false;
 };
 
@@ -467,7 +468,8 @@ int run_chat(options flags) {
                            .urls = flags.urls,
                            .cid_prefix = std::to_string(chance())
                                          + std::to_string(chance()),
-                           .random = random_share};
+                           .random = random_share,
+                           .shows_ids = flags.shows_ids};
   flags.registers = false; // a later login needs no new account
   std::vector<std::string> problems;
   if (!flags.plain && ::isatty(STDIN_FILENO) && ::isatty(STDOUT_FILENO)) {
@@ -501,6 +503,7 @@ runner add_chat(CLI::App& app) {
                   "Use the token in this file instead of a password");
   chat.add_option("--open", into.open,
                   "Open this conversation first: a name or an id");
+  chat.add_flag("--ids", into.shows_ids, "Show ids instead of display names");
   chat.add_flag("--plain", into.plain,
                 "Print lines instead of a full screen. This is the default if "
                 "input or output is not a terminal");

@@ -119,6 +119,8 @@ void client::on_hello(const packet& answer) {
     return give_up("the node says: " + code + ' ' + text);
   }
   options_.user = answer.user;
+  shows_names_ = !options_.shows_ids && !answer.directory.empty();
+  registry_.names.mark_outdated();
   set_state(client_state::catching_up);
   catch_up({});
 }
@@ -220,8 +222,9 @@ void client::ask(const json& command, answer then) {
 }
 
 std::uint64_t client::add_request(json command, answer then) {
-  static const std::set<std::string> pages{"conv.list", "conv.members",
-                                           "conv.pins", "msg.history", "sync"};
+  static const std::set<std::string> pages{
+    "conv.list", "conv.members", "conv.pins", "msg.history",
+    "msg.get",   "profile.get",  "sync"};
   command["rid"] = ++last_rid_;
   // A token from a file may contain anything, even bytes that are not UTF-8.
   requests_[last_rid_]
@@ -271,11 +274,14 @@ void client::take_event(const packet& packet) {
   } else if (ev == "presence") {
     registry_.people[packet.user] = packet.status;
     watcher_.presence_changed(packet.user);
+  } else if (ev == "profile" && shows_names_) {
+    registry_.names.put(packet.user, packet.name);
   } else if (ev == "typing") {
     take_typing(packet);
   } else if (ev == "heads") {
     take_heads(packet);
   } else if (ev == "resync") {
+    registry_.names.mark_outdated();
     later(random_up_to(packet.within_ms), [this] { catch_up({}); });
   } else if (ev == "goaway") {
     goaway_delay_ms_ = packet.delay_ms;
@@ -548,9 +554,11 @@ void client::load_older(const std::string& conv,
 
 // -- messages of the user -----------------------------------------------------
 
-bool client::send(const std::string& conv, const std::string& text) {
+bool client::send(const std::string& conv, const std::string& text,
+                  std::uint64_t reply_to) {
   const auto cid = options_.cid_prefix + '-' + std::to_string(next_cid_++);
-  if (!send_queue_.add({.cid = cid, .conv = conv, .text = text}))
+  if (!send_queue_.add(
+        {.cid = cid, .conv = conv, .text = text, .reply_to = reply_to}))
     return false;
   send_drafts();
   return true;
@@ -566,6 +574,8 @@ void client::send_drafts() {
                  {"body", {{"text", draft.text}}}};
     if (const auto users = mentions_in(draft.text); !users.empty())
       command["mentions"] = users;
+    if (draft.reply_to != 0)
+      command["reply_to"] = draft.reply_to;
     ask(command, [this, draft](const packet& answer) { sent(draft, answer); });
   }
 }
@@ -579,6 +589,7 @@ void client::sent(const draft& draft, const packet& answer) {
     own.from = options_.user;
     own.cid = draft.cid;
     own.text = draft.text;
+    own.reply_to = draft.reply_to;
     own.has_body = true;
     if (auto* conversation = registry_.at(draft.conv);
         conversation != nullptr && own.seq > 0)

@@ -68,6 +68,7 @@ struct client_options {
   std::vector<std::string> urls{}; // at least one; tried in turn
   std::string cid_prefix{};        // different for each client
   std::function<double()> random{};
+  bool shows_ids = false; // instead of display names
 };
 
 /// The wait before attempt number `attempt` (from 0). Half of it is random, so
@@ -121,7 +122,8 @@ public:
   // -- what the user does -----------------------------------------------------
 
   /// Sends as soon as possible. Returns false if too many messages wait.
-  [[nodiscard]] bool send(const std::string& conv, const std::string& text);
+  [[nodiscard]] bool send(const std::string& conv, const std::string& text,
+                          std::uint64_t reply_to = 0);
   /// Sends a command. Without a connection, `then` gets `disconnected` at once.
   void ask(const json& command, answer then);
   /// Sends a command without an answer. Does nothing without a connection.
@@ -153,6 +155,7 @@ public:
   [[nodiscard]] chat::conversation_registry& registry() noexcept {
     return registry_;
   }
+  [[nodiscard]] bool shows_names() const noexcept { return shows_names_; }
   [[nodiscard]] const send_queue& unsent() const noexcept {
     return send_queue_;
   }
@@ -235,6 +238,7 @@ private:
   std::string next_url_; // from `goaway`; empty: use `options_.urls`
   std::uint64_t goaway_delay_ms_ = 0;
   bool has_list_ = false; // the full list has arrived: `sync` is enough
+  bool shows_names_ = false;
   std::uint64_t next_cid_ = 1;
 };
 

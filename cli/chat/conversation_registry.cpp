@@ -1,6 +1,7 @@
 // Stores the conversations and people that a client knows.
 #include "cli/chat/conversation_registry.hpp"
 
+#include "cli/chat/safe_text.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -102,7 +103,8 @@ found_conversation conversation_registry::find(const std::string& text,
       return {.one = &one};
     if (one.name() == text)
       same.push_back(&one);
-    else if (allow_prefix && one.name().starts_with(text))
+    else if (allow_prefix
+             && (one.name().starts_with(text) || label(one).starts_with(text)))
       begins.push_back(&one);
   }
   const auto& fitting = same.empty() ? begins : same;
@@ -116,6 +118,12 @@ found_conversation conversation_registry::find(const std::string& text,
     numbers += ' ' + std::to_string(one->number);
   return {.problem = std::to_string(fitting.size())
                      + " conversations fit; give a number:" + numbers};
+}
+
+std::string
+conversation_registry::label(const conversation& conversation) const {
+  const auto& name = conversation.name();
+  return name == conversation.about.peer ? names.label(name) : safe_text(name);
 }
 
 std::vector<conversation*> conversation_registry::sorted() {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/chat/message_log.hpp"
+#include "cli/chat/name_book.hpp"
 #include "cli/chat/packet.hpp"
 
 #include <algorithm>
@@ -35,7 +36,7 @@ struct conversation {
   }
 
   [[nodiscard]] const std::string& conv() const noexcept { return about.conv; }
-  /// The name to show: the title, else the other user's name, else `conv`.
+  /// For scripts: the title, else the other user's id, else `conv`.
   [[nodiscard]] const std::string& name() const noexcept;
   /// Whether a row has arrived.
   [[nodiscard]] bool known() const noexcept { return !about.kind.empty(); }
@@ -68,7 +69,7 @@ public:
   void drop(const std::string& conv) { all_.erase(conv); }
 
   /// Finds by `conv`, number, name, or, with `allow_prefix`, a beginning that
-  /// fits only one name.
+  /// fits only one name or label.
   [[nodiscard]] found_conversation find(const std::string& text,
                                         bool allow_prefix = true);
 
@@ -79,6 +80,10 @@ public:
   /// The most recently active conversation first.
   [[nodiscard]] std::vector<conversation*> sorted();
 
+  /// Like `name()`, but with the other user's display name. Safe to print.
+  [[nodiscard]] std::string label(const conversation& conversation) const;
+
+  name_book names;
   /// The status of each user. Empty while there is no connection.
   std::map<std::string, std::string> people;
 

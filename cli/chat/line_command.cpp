@@ -25,6 +25,7 @@ constexpr known_command commands[]{
    "goes to a conversation: what you write is sent there"},
   {"history", verb::history, "[N]", "N older messages"},
   {"who", verb::who, "", "members and whether they are there"},
+  {"reply", verb::reply, "SEQ TEXT", "answers a message, and quotes it"},
   {"edit", verb::edit, "SEQ TEXT", "gives your message another text"},
   {"delete", verb::erase, "SEQ", "takes a message away"},
   {"react", verb::react, "SEQ EMOJI", "puts a reaction on a message"},

@@ -15,6 +15,7 @@ enum class verb : std::uint8_t {
   open,
   history,
   who,
+  reply,
   edit,
   erase,
   react,

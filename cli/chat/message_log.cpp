@@ -69,7 +69,28 @@ std::vector<entry> message_log::offer(entry one) {
   return joined;
 }
 
+void message_log::keep_original(entry message) {
+  for (const auto& change : early_)
+    if (change.target == message.seq)
+      apply_change(message, change);
+  originals_.push_back(std::move(message));
+  if (originals_.size() > originals_max)
+    originals_.pop_front();
+}
+
+const entry* message_log::find(std::uint64_t seq) const {
+  const auto line = std::ranges::lower_bound(lines_, seq, {}, &entry::seq);
+  if (line != lines_.end() && line->seq == seq)
+    return &*line;
+  const auto original = std::ranges::find(originals_, seq, &entry::seq);
+  return original == originals_.end() || seq < first_seq_ ? nullptr
+                                                          : &*original;
+}
+
 void message_log::change(const entry& one) {
+  for (auto& original : originals_)
+    if (original.seq == one.target)
+      apply_change(original, one);
   const auto message
     = std::ranges::lower_bound(lines_, one.target, {}, &entry::seq);
   if (message != lines_.end() && message->seq == one.target)

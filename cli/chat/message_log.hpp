@@ -24,6 +24,8 @@ public:
   static constexpr std::size_t early_max = 1000;
   /// Beyond this, the oldest lines are dropped. Pages bring them back.
   static constexpr std::size_t lines_max = 5000;
+  /// Quoted messages from before the log. Beyond this, the oldest is dropped.
+  static constexpr std::size_t originals_max = 1000;
 
   explicit message_log(std::uint64_t start = 0)
     : base_(start), seen_(start), head_(start) {}
@@ -51,6 +53,12 @@ public:
   /// include their edits, reactions and pins.
   void prepend(const row& page);
 
+  /// Keeps an older message that a reply quotes, and follows its changes.
+  void keep_original(entry message);
+
+  /// A line or such an original. Null if the log has neither.
+  [[nodiscard]] const entry* find(std::uint64_t seq) const;
+
   /// Forgets the entries that the node no longer has. Returns how many of them
   /// never were in the log.
   std::uint64_t drop_before(std::uint64_t first_seq);
@@ -65,6 +73,7 @@ private:
   std::deque<entry> lines_;
   std::map<std::uint64_t, entry> held_;
   std::deque<entry> early_;
+  std::deque<entry> originals_;
 };
 
 /// Whether an entry is shown as a line: messages and changes of the group are.

@@ -62,7 +62,8 @@ static void from_json(const json& in, entry& into) {
   into.kind = entry_kind_of(ev);
   copy("deleted", into.removed);
   CAUCUS_COPY_FIELDS(conv, seq, ts, from, cid, edited, imported, reactions,
-                     target, reaction, on, members, role, title, open, pinned)
+                     target, reaction, on, members, role, title, open, pinned,
+                     reply_to)
   const auto body = in.find("body");
   if (body == in.end() || !body->is_object())
     return;
@@ -84,6 +85,11 @@ static void from_json(const json& in, member& into) {
   CAUCUS_COPY_FIELDS(user, role, status, last_seen)
 }
 
+static void from_json(const json& in, profile& into) {
+  const fields copy{in};
+  CAUCUS_COPY_FIELDS(user, name)
+}
+
 static void from_json(const json& in, failure& into) {
   const fields copy{in};
   CAUCUS_COPY_FIELDS(code, text, retry, retry_after_ms)
@@ -99,7 +105,7 @@ void read_payload(const json& in, packet& into) {
   copy("conversations", into.rows);
   copy("members", into.people);
   CAUCUS_COPY_FIELDS(user, status, delivered, read, messages, more, next, gone,
-                     heads, within_ms, delay_ms, url)
+                     heads, within_ms, delay_ms, url, name, profiles, directory)
 }
 
 /// Throws json::exception if `in` is neither an event nor an answer.

@@ -44,6 +44,7 @@ struct entry {
   bool imported = false;    // never counts as unread
   bool pinned = false;
   reaction_table reactions{};
+  std::uint64_t reply_to = 0; // 0: this is no reply
   // -- changes of the message `target`
   std::uint64_t target = 0;
   std::string reaction{};
@@ -80,6 +81,11 @@ struct member {
   std::int64_t last_seen = 0; // ms since 1970; 0: never
 };
 
+struct profile {
+  std::string user{};
+  std::string name{};
+};
+
 struct failure {
   std::string code{};
   std::string text{};
@@ -109,6 +115,9 @@ struct packet {
   std::uint64_t within_ms = 0;
   std::uint64_t delay_ms = 0;
   std::string url{};
+  std::string name{}; // of the event `profile`
+  std::vector<profile> profiles{};
+  std::string directory{}; // of `hello`; empty: the server has no profiles
 };
 
 /// Returns the objects of one frame, in order. Empty if the frame breaks the

@@ -76,11 +76,11 @@ bool presenter::takes(std::string_view line) const {
   // The send queue keeps a message until there is a connection.
   if (action == verb::send && !current_.empty())
     return true;
-  return client_.state() == client_state::online && client_.unsent().empty();
+  return client_.state() == client_state::online && idle();
 }
 
 bool presenter::idle() const {
-  return under_way_ == 0 && client_.unsent().empty();
+  return under_way_ == 0 && client_.unsent().empty() && details_.idle();
 }
 
 void presenter::take_line(std::string_view line) {
@@ -126,7 +126,7 @@ void presenter::run(const line_command& line) {
   }
   if (auto* conversation = current())
     return run_here(line, *conversation);
-  if (line.action == verb::send)
+  if (line.action == verb::send || line.action == verb::reply)
     ++refused_messages_;
   view_.problem("no conversation is open: /list, /open NAME, /dm USER, "
                 "/new group TITLE USER...");
@@ -136,7 +136,8 @@ void presenter::run(const line_command& line) {
 void presenter::run_here(const line_command& line, conversation& conversation) {
   switch (line.action) {
     case verb::send:
-      if (client_.send(conversation.conv(), line.text))
+    case verb::reply:
+      if (client_.send(conversation.conv(), line.text, line.number))
         return;
       ++refused_messages_;
       return view_.problem(
@@ -189,8 +190,12 @@ void presenter::open(conversation& conversation) {
 void presenter::open_new(const std::string& conv) {
   ask({{"op", "conv.info"}, {"conv", conv}}, [this](const packet& answer) {
     client_.take_row(answer.info);
-    if (auto* conversation = client_.registry().at(answer.info.conv))
-      open(*conversation);
+    ++under_way_;
+    details_.load_names({answer.info.peer}, [this, conv = answer.info.conv] {
+      --under_way_;
+      if (auto* conversation = client_.registry().at(conv))
+        open(*conversation);
+    });
   });
 }
 
@@ -199,10 +204,15 @@ void presenter::show_members(const conversation& conversation) {
        {"conv", conversation.conv()},
        {"limit", limits::list_page_max}},
       [this](const packet& page) {
+        std::vector<std::string> users;
         for (const auto& member : page.people)
-          view_.notice(member_line(member));
-        if (!page.next.empty())
-          view_.notice("and more");
+          users.push_back(member.user);
+        details_.load_names(users, [this, page] {
+          for (const auto& member : page.people)
+            view_.notice(member_line(member, book()));
+          if (!page.next.empty())
+            view_.notice("and more");
+        });
       });
 }
 
@@ -213,10 +223,12 @@ void presenter::show_pins(const conversation& conversation) {
       [this](const packet& page) {
         if (page.messages.empty())
           view_.notice("no pinned messages: /pin SEQ");
-        for (const auto& message : page.messages)
-          view_.notice(line_of(message));
-        if (page.more)
-          view_.notice("and more");
+        details_.load_entries(page.messages, [this, page] {
+          for (const auto& message : page.messages)
+            view_.notice(line_of(message, book()));
+          if (page.more)
+            view_.notice("and more");
+        });
       });
 }
 
@@ -241,7 +253,23 @@ void presenter::show_older(std::size_t count, std::uint64_t base_before) {
   const std::vector<entry> shown(end - take, end);
   if (!shown.empty())
     shown_from_ = shown.front().seq;
-  view_.entries(*conversation, shown, false);
+  show_entries(*conversation, shown, false);
+}
+
+void presenter::show_entries(const conversation& conversation,
+                             const std::vector<entry>& entries, bool are_new) {
+  details_.load_entries(entries,
+                        [this, conv = conversation.conv(), entries, are_new] {
+                          if (const auto* still = client_.registry().at(conv))
+                            view_.entries(*still, entries, book(), are_new);
+                        });
+}
+
+void presenter::load_details() {
+  if (const auto* conversation = current()) {
+    const auto& lines = conversation->log.lines();
+    details_.load_entries({lines.begin(), lines.end()}, [] {});
+  }
 }
 
 void presenter::load_page(std::function<void()> next) {
@@ -249,6 +277,7 @@ void presenter::load_page(std::function<void()> next) {
   client_.load_older(current_,
                      [this, next = std::move(next)](const failure* why) {
                        --under_way_;
+                       load_details();
                        next();
                        if (why != nullptr)
                          view_.problem("older messages cannot be had now: "
@@ -271,16 +300,23 @@ void presenter::typing(bool on) {
 
 void presenter::state_changed() {
   view_.state(client_.state(), state_line(client_));
+  if (client_.state() != client_state::online)
+    return;
+  std::vector<std::string> people{client_.user()};
+  for (const auto* conversation : client_.registry().sorted())
+    people.push_back(conversation->about.peer);
+  details_.load_names(people, [this] { load_details(); });
 }
 
 void presenter::joined(conversation& conversation,
                        const std::vector<entry>& entries) {
   if (conversation.conv() == current_)
     client_.mark_read(conversation);
-  view_.entries(conversation, entries, true);
+  show_entries(conversation, entries, true);
 }
 
 void presenter::dropped(const conversation& gone) {
+  details_.flush(); // its last lines
   view_.notice("you are not in " + safe_text(gone.name()) + " any more");
   if (gone.conv() == current_)
     current_.clear();
@@ -292,7 +328,9 @@ void presenter::presence_changed(const std::string& user) {
   // While we catch up, the node lists who is online. That is no change.
   if (client_.state() == client_state::online && before != status
       && user != client_.user())
-    view_.notice(safe_text(user) + " is " + status);
+    details_.load_names({user}, [this, user, status] {
+      view_.notice(book().label(user) + " is " + status);
+    });
 }
 
 void presenter::not_sent(const draft& draft, const failure& why) {

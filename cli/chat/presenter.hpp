@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/chat/client.hpp"
+#include "cli/chat/detail_loader.hpp"
 #include "cli/chat/line_command.hpp"
 #include "cli/chat/view.hpp"
 
@@ -69,6 +70,12 @@ private:
   void show_members(const conversation& conversation);
   void show_pins(const conversation& conversation);
   void show_older(std::size_t count, std::uint64_t base_before = 0);
+  void show_entries(const conversation& conversation,
+                    const std::vector<entry>& entries, bool are_new);
+  /// Fetches the names and quotes for all lines of the open conversation,
+  /// because the screen draws them straight from the log.
+  void load_details();
+  [[nodiscard]] const name_book& book() { return client_.registry().names; }
   /// Sends a command. Shows an error, or passes the answer to `next`.
   void ask(
     const json& command,
@@ -76,6 +83,7 @@ private:
 
   view& view_;
   chat::client client_;
+  detail_loader details_{client_};
   std::string current_;                     // `conv` of the open one
   std::uint64_t shown_from_ = 0;            // older lines were not shown yet
   std::map<std::string, std::string> told_; // the last status by user

@@ -15,6 +15,7 @@ struct draft {
   std::string cid{};
   std::string conv{};
   std::string text{};
+  std::uint64_t reply_to = 0;
   bool under_way = false; // sent, but not answered yet
   int faults = 0;         // how often the node answered `internal`
 };

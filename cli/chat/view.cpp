@@ -15,31 +15,33 @@ namespace {
 
 /// A list names at most so many users, and counts the others.
 constexpr std::size_t names_max = 8;
+constexpr std::size_t quote_characters_max = 60;
 
-std::string names(const std::vector<std::string>& users) {
+std::string names(const std::vector<std::string>& users,
+                  const name_book& book) {
   std::string text;
   for (std::size_t i = 0; i < users.size() && i < names_max; ++i)
-    text += (i == 0 ? "" : ", ") + safe_text(users[i]);
+    text += (i == 0 ? "" : ", ") + book.label(users[i]);
   if (users.size() > names_max)
     text += " and " + std::to_string(users.size() - names_max) + " more";
   return text;
 }
 
-std::string message_text(const entry& one) {
+std::string message_text(const entry& one, const name_book& book) {
   if (one.removed != 0)
-    return safe_text(one.from) + ": (deleted)";
-  auto text = safe_text(one.from) + ": " + safe_text(one.text);
+    return book.label(one.from) + ": (deleted)";
+  auto text = book.label(one.from) + ": " + safe_text(one.text);
   if (one.edited != 0)
     text += " (edited)";
   if (one.pinned)
     text += " (pinned)";
   for (const auto& [reaction, users] : one.reactions)
-    text += " [" + safe_text(reaction) + ' ' + names(users) + ']';
+    text += " [" + safe_text(reaction) + ' ' + names(users, book) + ']';
   return text;
 }
 
 /// What `one.from` did to a message or the group, such as ` deleted #12`.
-std::string event_text(const entry& one) {
+std::string event_text(const entry& one, const name_book& book) {
   const auto target = '#' + std::to_string(one.target);
   const auto reaction = safe_text(one.reaction);
   const auto self = one.members == std::vector{one.from};
@@ -54,16 +56,24 @@ std::string event_text(const entry& one) {
     case entry_kind::pinned:
       return (one.on ? " pinned " : " unpinned ") + target;
     case entry_kind::member_added:
-      return self ? " joined" : " added " + names(one.members);
+      return self ? " joined" : " added " + names(one.members, book);
     case entry_kind::member_removed:
-      return self ? " left" : " removed " + names(one.members);
+      return self ? " left" : " removed " + names(one.members, book);
     case entry_kind::updated:
       if (!one.role.empty())
-        return " made " + names(one.members) + ' ' + safe_text(one.role);
+        return " made " + names(one.members, book) + ' ' + safe_text(one.role);
       return " changed the group: \"" + safe_text(one.title) + "\", "
              + (one.open ? "open" : "closed");
     default: return " did what this client does not know";
   }
+}
+
+std::string quote_text(const entry& original, const name_book& book) {
+  auto points
+    = code_points(original.removed != 0 ? "(deleted)" : original.text);
+  if (points.size() > quote_characters_max)
+    points = points.substr(0, quote_characters_max) + U"...";
+  return book.label(original.from) + ": " + safe_text(utf8_of(points));
 }
 
 /// The local time as `HH:MM`, with the date unless it is today. `ts`: ms since
@@ -83,12 +93,22 @@ std::string time_text(std::int64_t ts) {
 
 } // namespace
 
-std::string line_of(const entry& one) {
+std::string line_of(const entry& one, const name_book& book) {
   const auto begin
     = '#' + std::to_string(one.seq) + ' ' + time_text(one.ts) + ' ';
   if (one.kind == entry_kind::message)
-    return begin + message_text(one);
-  return begin + safe_text(one.from) + event_text(one);
+    return begin + message_text(one, book);
+  return begin + book.label(one.from) + event_text(one, book);
+}
+
+std::vector<std::string> lines_of(const entry& one, const message_log& log,
+                                  const name_book& book) {
+  if (one.reply_to == 0 || one.removed != 0)
+    return {line_of(one, book)};
+  auto quote = "> #" + std::to_string(one.reply_to);
+  if (const auto* original = log.find(one.reply_to))
+    quote += ' ' + quote_text(*original, book);
+  return {quote, line_of(one, book)};
 }
 
 std::string presence_of(const std::string& user,
@@ -99,7 +119,7 @@ std::string presence_of(const std::string& user,
 
 std::string list_line(const conversation& one,
                       const conversation_registry& known) {
-  auto text = std::to_string(one.number) + ' ' + safe_text(one.name());
+  auto text = std::to_string(one.number) + ' ' + known.label(one);
   if (one.about.kind == "group") {
     text += " (group, " + std::to_string(one.about.members)
             + (one.about.members == 1 ? " member" : " members");
@@ -114,8 +134,12 @@ std::string list_line(const conversation& one,
   return text + ") " + one.conv();
 }
 
-std::string member_line(const member& one) {
-  auto text = safe_text(one.user) + ", ";
+std::string member_line(const member& one, const name_book& book) {
+  auto text = book.label(one.user);
+  if (const auto id = " (" + safe_text(one.user) + ')';
+      text != one.user && !text.ends_with(id))
+    text += id;
+  text += ", ";
   if (!one.role.empty())
     text += safe_text(one.role) + ", ";
   text += safe_text(one.status);
@@ -157,10 +181,11 @@ void plain_view::problem(const std::string& text) {
 }
 
 void plain_view::entries(const conversation& conversation,
-                         const std::vector<entry>& entries, bool) {
+                         const std::vector<entry>& entries,
+                         const name_book& book, bool) {
   for (const auto& one : entries)
-    out_ << '[' << safe_text(conversation.name()) << "] " << line_of(one)
-         << '\n';
+    for (const auto& line : lines_of(one, conversation.log, book))
+      out_ << '[' << safe_text(conversation.name()) << "] " << line << '\n';
   out_.flush();
 }
 

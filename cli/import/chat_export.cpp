@@ -28,13 +28,6 @@ std::string make_label(std::string_view text, std::size_t max) {
   return net::shows_something(label) ? label : "";
 }
 
-std::string first_words(std::string_view text) {
-  constexpr std::size_t bytes_max = 80;
-  const auto line = text.substr(0, text.find('\n'));
-  const auto words = make_label(line, bytes_max);
-  return words.empty() || line.size() > bytes_max ? words + "..." : words;
-}
-
 void chat_export::assign_ids(const id_options& ids) {
   for (auto& line : people.assign_ids(ids.renames))
     changed_ids.add(std::move(line));

@@ -41,16 +41,21 @@ struct old_room {
   std::set<std::string> owners{};
 };
 
+struct old_reaction {
+  std::string code{};   // such as `+1`
+  std::string person{}; // a key
+};
+
 struct old_post {
   std::string author{};  // a person's key,
   std::string program{}; // or else the name of a program
   std::uint64_t ts = 0;  // ms since 1970
   std::string cid{};
-  std::string text{};                  // valid UTF-8
+  std::string text{};                  // Markdown, valid UTF-8
   std::vector<std::string> mentions{}; // keys of people
-  // -- replies only
-  std::string parent_cid{};
-  std::string parent_text{}; // its first words
+  std::vector<old_reaction> reactions{};
+  bool is_pinned = false;
+  std::string parent_cid{}; // the first message of its thread; empty: no reply
   // -- only if the message has more than a text
   std::string body{}; // a JSON object
 };
@@ -69,7 +74,6 @@ using reason_counts = std::map<std::string, std::uint64_t>;
 namespace reasons {
 inline constexpr const char* notice = "notices, such as who joined";
 inline constexpr const char* too_large = "messages of more than 1 MiB";
-inline constexpr const char* reactions = "reactions";
 inline constexpr const char* files = "files (messages have their names)";
 inline constexpr const char* topics = "topics and purposes of channels";
 } // namespace reasons
@@ -85,9 +89,6 @@ struct line_list {
 /// Valid UTF-8 of at most `max` bytes, with blanks for control characters.
 /// Empty if nothing of it is visible.
 [[nodiscard]] std::string make_label(std::string_view text, std::size_t max);
-
-/// The beginning of a message, to quote it in replies.
-[[nodiscard]] std::string first_words(std::string_view text);
 
 /// An export of another chat system, or the system itself.
 class chat_export {

@@ -8,6 +8,8 @@
 #include "model/limits.hpp"
 #include "net/encoding/json_view.hpp"
 #include "net/encoding/json_writer.hpp"
+#include "net/encoding/utf8.hpp"
+#include "net/slack/emoji_codes.hpp"
 
 #include <algorithm>
 #include <span>
@@ -159,8 +161,7 @@ private:
       put("op", "user.put");
       put("user", person.user);
       put("origin", person.origin);
-      if (const auto name = make_label(person.name, limits::name_bytes_max);
-          !name.empty())
+      if (const auto name = net::make_display_name(person.name); !name.empty())
         put("name", name);
       if (person.state != person_state::active)
         put("disabled", true);
@@ -202,32 +203,29 @@ public:
   /// All messages that are not sent yet are left out, with this reason.
   void give_up(std::string reason) { failure_ = std::move(reason); }
 
-  /// Reads what earlier imports have brought. The node would also skip those
-  /// messages, but only for a week.
+  /// Reads the messages that have come since the last call. The first call
+  /// finds those of earlier imports, which the node would skip only for a week.
   void read_history() {
-    std::optional<std::uint64_t> before;
-    do {
+    for (bool more = true; more;) {
       const auto answer = node_.ask([&](json_fields& put) {
         put("op", "msg.history");
         put("conv", conv_);
         put("limit", limits::history_page_max);
-        if (before)
-          put("before", *before);
-        else
-          put("linearizable", true);
+        put("after", read_through_);
+        put("linearizable", true);
       });
       if (!node_.is_done(answer, "the history of " + conv_))
         return give_up(refused_reason);
       const auto page = answer.ok();
-      before.reset();
       for (const auto entry : page["messages"]) {
-        known_.insert(key_of(entry["from"].text(), entry["cid"].text()));
-        if (!before)
-          before = entry["seq"].number();
+        const auto key = key_of(entry["from"].text(), entry["cid"].text());
+        known_.emplace(key, entry["seq"].number().value_or(0));
+        if (entry["pinned"].is_true())
+          pins_.insert(key);
       }
-      if (!page["more"].is_true())
-        return;
-    } while (before);
+      read_through_ = page["to_seq"].number().value_or(0);
+      more = page["more"].is_true();
+    }
   }
 
   void add(old_record record) {
@@ -292,11 +290,14 @@ private:
     const auto from
       = author != nullptr ? author->user : program_id(post.program);
     const auto bodies = keeps_body ? std::vector{post.body} : make_bodies(post);
+    const auto root_cid
+      = stable_hash(post.parent_cid.empty() ? post.cid : post.parent_cid);
     if (!make_cid_unique(from, post))
       return "copies of another message";
     bool is_new = false;
     for (std::size_t part = 0; part < bodies.size(); ++part)
       is_new |= queue_part(from, post, part, bodies[part]);
+    parents_.emplace(root_cid, key_of(from, post.cid));
     ++(is_new ? queued_ : summary_.messages.known);
     return {};
   }
@@ -322,18 +323,15 @@ private:
     const auto cid = part == 0 ? post.cid : derive_cid(post.cid, part);
     if (known_.contains(key_of(from, cid)))
       return false;
-    std::vector<std::string> mentions;
-    for (const auto& key : post.mentions)
-      if (const auto* person = people_.find(key);
-          person && part == 0 && mentions.size() < limits::mentions_max)
-        mentions.push_back(person->user);
     auto message = net::json_of([&](json_fields& put) {
       put("from", from);
       put("ts", post.ts);
       put("cid", cid);
       put("body", net::raw_json{body});
-      if (!mentions.empty())
-        put("mentions", mentions);
+      if (const auto parent = find_parent(post))
+        put("reply_to", *parent);
+      if (part == 0)
+        write_extras(put, post, key_of(from, cid));
     });
     if (batch_.size() == limits::import_messages_max
         || batch_bytes_ + message.size() >= batch_bytes_limit)
@@ -343,12 +341,79 @@ private:
     return true;
   }
 
+  /// The seq of the message that `post` answers. Only the node knows it, so
+  /// that message must arrive first. If the source lacks it, the first reply
+  /// begins the thread.
+  std::optional<std::uint64_t> find_parent(const old_post& post) {
+    const auto parent = parents_.find(stable_hash(post.parent_cid));
+    if (post.parent_cid.empty() || parent == parents_.end())
+      return std::nullopt;
+    if (!known_.contains(parent->second)) {
+      flush();
+      read_history();
+    }
+    const auto known = known_.find(parent->second);
+    return known == known_.end() ? std::nullopt : std::optional{known->second};
+  }
+
+  /// Of a long message, only the first part has these.
+  void write_extras(json_fields& put, const old_post& post, std::uint64_t key) {
+    std::vector<std::string> mentions;
+    for (const auto& mention : post.mentions)
+      if (const auto* person = people_.find(mention);
+          person && mentions.size() < limits::mentions_max)
+        mentions.push_back(person->user);
+    if (!mentions.empty())
+      put("mentions", mentions);
+    if (const auto reactions = collect_reactions(post); !reactions.empty())
+      put.list("reactions", std::vector(reactions.begin(), reactions.end()),
+               [](json_fields& field, const auto& row) {
+                 field("reaction", row.first);
+                 field("users", row.second);
+               });
+    if (post.is_pinned && pins_.size() < limits::pins_max) {
+      pins_.insert(key);
+      put("pinned", true);
+    } else if (post.is_pinned) {
+      ++summary_.extras_left_out["pins beyond the limit of a conversation"];
+    }
+  }
+
+  /// The users of each emoji. The code of an own emoji stays: `:parrot:`.
+  std::map<std::string, std::vector<std::string>>
+  collect_reactions(const old_post& post) {
+    std::map<std::string, std::vector<std::string>> users;
+    std::size_t count = 0;
+    for (const auto& [code, key] : post.reactions) {
+      const auto* person = people_.find(key);
+      const auto emoji = make_label(net::replace_emoji_codes(':' + code + ':'),
+                                    limits::reaction_bytes_max);
+      const bool has_room
+        = count < limits::reaction_users_max
+          && (users.size() < limits::reactions_max || users.contains(emoji));
+      if (person == nullptr) {
+        ++summary_.extras_left_out["reactions of unknown people"];
+      } else if (!has_room) {
+        ++summary_.extras_left_out["reactions beyond the limits of a message"];
+      } else {
+        users[emoji].push_back(person->user);
+        ++count;
+      }
+    }
+    return users;
+  }
+
   node_commands& node_;
   const people_directory& people_;
   import_summary& summary_;
   std::string conv_;
   std::string failure_;
-  std::unordered_set<std::uint64_t> known_; // `key_of` each message in Caucus
+  /// The seq for the `key_of` each message in Caucus, up to `read_through_`.
+  std::unordered_map<std::uint64_t, std::uint64_t> known_;
+  std::uint64_t read_through_ = 0;
+  /// The `key_of` each thread's first message, by a hash of the source's `cid`.
+  std::unordered_map<std::uint64_t, std::uint64_t> parents_;
+  std::unordered_set<std::uint64_t> pins_; // `key_of` each
   /// A hash of the content for the `key_of` each message of the source so far.
   std::unordered_map<std::uint64_t, std::uint64_t> seen_;
   std::vector<std::string> batch_; // not sent yet

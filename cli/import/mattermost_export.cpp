@@ -239,14 +239,11 @@ private:
   void read_thread(json_view thread, const sink& take) {
     const auto first = read_post(thread);
     const auto* parent = std::get_if<old_post>(&first);
-    const auto quote = parent != nullptr ? first_words(parent->text) : "";
     take(first);
     for (const auto entry : thread["replies"]) {
       auto record = read_post(entry);
-      if (auto* reply = std::get_if<old_post>(&record); reply && parent) {
+      if (auto* reply = std::get_if<old_post>(&record); reply && parent)
         reply->parent_cid = parent->cid;
-        reply->parent_text = quote;
-      }
       take(std::move(record));
     }
   }
@@ -269,14 +266,17 @@ private:
     const auto add_line = [&post](const std::string& line) {
       post.text += (post.text.empty() || line.empty() ? "" : "\n") + line;
     };
-    add_line(net::read_slack_attachments(attachments).text);
+    add_line(net::read_mattermost_attachments(attachments).text);
     for (const auto file : entry["attachments"]) {
       ++extras_left_out[reasons::files];
       const auto path = file["path"].text();
       const auto name = path.substr(path.rfind('/') + 1);
       add_line('[' + (name.empty() ? "a file" : name) + ']');
     }
-    extras_left_out[reasons::reactions] += entry["reactions"].count();
+    for (const auto reaction : entry["reactions"])
+      post.reactions.push_back(
+        {reaction["emoji_name"].text(), reaction["user"].text()});
+    post.is_pinned = entry["is_pinned"].is_true();
     return post;
   }
 

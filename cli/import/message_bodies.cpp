@@ -10,12 +10,10 @@ namespace caucus::cli {
 
 namespace {
 
-std::string write_body(std::string_view text, const std::string& reply_to) {
+std::string write_body(std::string_view text) {
   std::string body{'{'};
   net::json_fields put{body};
   put("text", text);
-  if (!reply_to.empty())
-    put("reply_to", reply_to);
   return body + '}';
 }
 
@@ -53,17 +51,13 @@ bool fits_as_body(std::string_view body) {
 }
 
 std::vector<std::string> make_bodies(const old_post& post) {
-  const auto reply_to = make_label(post.parent_cid, limits::cid_bytes_max);
-  const auto all
-    = reply_to.empty() ? post.text : "> " + post.parent_text + '\n' + post.text;
-  if (auto body = write_body(all, reply_to); fits_as_body(body))
+  if (auto body = write_body(post.text); fits_as_body(body))
     return {std::move(body)};
-  const auto bytes_max
-    = limits::body_bytes_max - write_body("", reply_to).size();
+  const auto bytes_max = limits::body_bytes_max - write_body("").size();
   std::vector<std::string> bodies;
-  for (std::string_view text = all; !text.empty();) {
+  for (std::string_view text = post.text; !text.empty();) {
     const auto size = find_part_size(text, bytes_max);
-    bodies.push_back(write_body(text.substr(0, size), reply_to));
+    bodies.push_back(write_body(text.substr(0, size)));
     text.remove_prefix(size);
   }
   return bodies;

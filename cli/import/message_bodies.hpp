@@ -9,7 +9,7 @@ namespace caucus::cli {
 [[nodiscard]] bool fits_as_body(std::string_view body);
 
 /// One body for each part of the post's text. Together the parts are the whole
-/// text. A reply begins with a quote of its thread.
+/// text.
 [[nodiscard]] std::vector<std::string> make_bodies(const old_post& post);
 
 } // namespace caucus::cli

@@ -96,7 +96,6 @@ public:
   }
 
   void read(std::size_t room, const sink& take) override {
-    threads_.clear();
     for (const auto file : days_.at(room)) {
       std::string content;
       std::vector<std::pair<std::uint64_t, json_view>> messages;
@@ -111,7 +110,7 @@ public:
       std::ranges::stable_sort(messages, {},
                                [](const auto& pair) { return pair.first; });
       for (const auto& [time, message] : messages)
-        take(read_post(message, time));
+        take(read_post(room, message, time));
       ++done;
     }
   }
@@ -170,7 +169,8 @@ private:
       {.key = id,
        .user = choose_user_id(id_source_, entry["name"].text(),
                               profile["email"].text(), id),
-       .name = net::first_text({profile["real_name"], entry["real_name"]}),
+       .name = net::first_text(
+         {profile["real_name"], entry["real_name"], profile["display_name"]}),
        .state = entry["deleted"].is_true() ? person_state::deactivated
                                            : person_state::active,
        .origin = make_origin("slack", id),
@@ -192,6 +192,8 @@ private:
     for (const auto member : entry["members"])
       room.members.insert(member.text());
     room.members.erase("");
+    for (const auto pin : entry["pins"])
+      pins_.emplace(position, pin["id"].text());
     room.is_titled_by_members
       = kind == room_kind::direct || kind == room_kind::chat;
     if (room.is_titled_by_members)
@@ -279,7 +281,8 @@ private:
                 .origin = make_origin("slack", id)});
   }
 
-  old_post read_post(json_view message, std::uint64_t micros) {
+  old_post read_post(std::size_t room, json_view message,
+                     std::uint64_t micros) {
     const auto ts = message["ts"].text();
     auto content = net::read_slack_message(message, names_);
     auto post = read_slack_author(message);
@@ -289,15 +292,13 @@ private:
     post.mentions = std::move(content.mentions);
     extras_left_out[reasons::files] += content.files;
     for (const auto reaction : message["reactions"])
-      extras_left_out[reasons::reactions] += reaction["users"].count();
-    const auto thread = message["thread_ts"].text();
-    if (thread == ts) {
-      threads_[ts] = first_words(post.text);
-    } else if (!thread.empty()) {
+      for (const auto user : reaction["users"])
+        post.reactions.push_back({reaction["name"].text(), user.text()});
+    post.is_pinned
+      = message["pinned_to"].count() > 0 || pins_.contains({room, ts});
+    if (const auto thread = message["thread_ts"].text();
+        !thread.empty() && thread != ts)
       post.parent_cid = slack_prefix + thread;
-      const auto parent = threads_.find(thread);
-      post.parent_text = parent == threads_.end() ? "..." : parent->second;
-    }
     return post;
   }
 
@@ -307,8 +308,7 @@ private:
   std::map<std::string, std::size_t> positions_;         // in `rooms`, by name
   std::map<std::string, std::set<std::size_t>> folders_; // who claims each
   std::vector<std::vector<std::size_t>> days_;           // files of each room
-  /// The first words of the threads of the room that is read, by `thread_ts`.
-  std::map<std::string, std::string> threads_;
+  std::set<std::pair<std::size_t, std::string>> pins_;   // room and `ts`
   const net::slack_names names_{
     .user =
       [this](const std::string& id) {

@@ -1,7 +1,8 @@
 // Types of caucus.js, whose comments say more.
 
 import type { Ack, Body, CaucusError, Change, ConversationRow,
-              Data, MemberRole, Message, Page, Token } from "./types.js";
+              Data, Invite, ListedGroup, MemberRole, Message, Notify, NotifyLevel, Page, Paging,
+              Profile, Report, Token, User, UserRole } from "./types.js";
 
 export * from "./types.js";
 
@@ -25,6 +26,7 @@ export interface Unsent {
   cid: string;
   body: Body;
   mentions: string[];
+  reply_to?: number;
   at: number;
   user?: string;
   refusal?: { code: string; text: string; retry: boolean };
@@ -58,6 +60,12 @@ export interface Conversation {
   readonly read: number;
   readonly delivered: number;
   readonly unread: number;
+  readonly unreadFrom: number | null;
+  readonly firstUnread: number;
+  readonly mentioned: { seq: number; from: string }[];
+  readonly notify: Notify | null;
+  /** `ms`: a time of the node, such as `client.nodeTime()`. */
+  levelAt(ms: number): NotifyLevel;
   readonly last: Message | null;
   readonly activeAt: number;
   /** The loaded part of the log. */
@@ -82,6 +90,8 @@ export interface ClientEvents {
   presence: Presence;
   "presence.batch": { conv: string; presence: Presence[] };
   typing: { conv: string; user: string; on: boolean };
+  profile: Profile;
+  block: { user: string; on: boolean };
   heads: { heads: Record<string, number> };
   goaway: { delay_ms: number; url?: string };
   refused: { code: string; text: string };
@@ -102,6 +112,10 @@ export class CaucusClient {
   readonly me: string | null;
   /** The commands that the server knows; undefined: all of them. */
   readonly commands?: string[];
+  /** The node's newest answer to `hello`; {} at first. */
+  readonly hello: { role?: UserRole; operator?: true; may_invite?: boolean;
+                    directory?: "all" | "shared" | "off";
+                    password_reset?: { by?: string; ts: number } };
   readonly conversations: Map<string, Conversation>;
 
   /** Returns a function that removes the handler. */
@@ -114,7 +128,8 @@ export class CaucusClient {
   wake(): void;
   setToken(token: string): void;
 
-  send(conv: string, body: Body, mentions?: string[]): Promise<Ack>;
+  send(conv: string, body: Body, mentions?: string[],
+       options?: { reply_to?: number }): Promise<Ack>;
   retry(cid: string): void;
   discard(cid: string): void;
   takeOver(saved: Unsent[]): void;
@@ -126,9 +141,14 @@ export class CaucusClient {
     Promise<{ messages: Message[]; more: boolean }>;
   history(conv: string, options?: {
     before?: number; after?: number; limit?: number; seen?: number;
-    entries?: boolean; linearizable?: boolean }): Promise<Page>;
+    entries?: boolean; linearizable?: boolean; thread?: number }): Promise<Page>;
+  getMessages(conv: string, seqs: number[]):
+    Promise<{ messages: Message[]; more: boolean }>;
   loadOlder(conv: string, limit?: number): Promise<number>;
   markRead(conv: string, seq: number): void;
+  markUnread(conv: string, seq: number): Promise<object>;
+  setNotify(conv: string, level: NotifyLevel, options?: { until?: number }):
+    Promise<object>;
   typing(conv: string, on: boolean): void;
 
   create(options: { kind: "direct" | "group"; members: string[]; title?: string;
@@ -155,6 +175,37 @@ export class CaucusClient {
   contacts(options?: { after?: string; limit?: number }):
     Promise<{ contacts: Presence[]; next?: string }>;
 
+  setProfile(fields: { name?: string; about?: string }): Promise<Profile>;
+  profiles(users: string[]): Promise<{ profiles: Profile[] }>;
+  searchUsers(options?: { text?: string; conv?: string; limit?: number }):
+    Promise<{ profiles: Profile[]; more: boolean }>;
+  groups(options?: Paging & { text?: string; all?: boolean }):
+    Promise<{ groups: ListedGroup[]; next?: string }>;
+  block(user: string): Promise<object>;
+  unblock(user: string): Promise<object>;
+  blocks(options?: Paging): Promise<{ users: string[]; next?: string }>;
+  report(conv: string, seq: number, reason?: string): Promise<object>;
+
+  createInvite(options?: { conv?: string; expires_s?: number; max_uses?: number }):
+    Promise<Invite>;
+  invites(options?: Paging & { conv?: string }):
+    Promise<{ invites: Invite[]; next?: string }>;
+  revokeInvite(code: string): Promise<object>;
+  acceptInvite(code: string): Promise<{ conv?: string }>;
+
+  users(options?: Paging & { text?: string }):
+    Promise<{ users: User[]; next?: string }>;
+  putUser(user: string, fields?: { name?: string; data?: Data; role?: UserRole;
+                                   disabled?: boolean; operator?: boolean }):
+    Promise<User & { is_new?: true }>;
+  createReset(user: string): Promise<{ user: string; code: string; expires: number }>;
+  logOutUser(user: string): Promise<object>;
+  reports(options?: Paging): Promise<{ reports: Report[]; next?: string }>;
+  closeReport(conv: string, seq: number): Promise<object>;
+  deleteConversation(conv: string): Promise<object>;
+
+  /** Whether the server has this command. */
+  knows(op: string): boolean;
   /** Sends any command once. */
   request(op: string, fields?: object): Promise<any>;
   /** Sends a command that is safe to repeat, for up to 30 s. */
@@ -164,11 +215,21 @@ export class CaucusClient {
 // -- accounts with a password of Caucus; `base` is the server's http address --
 
 export function registration(base: string, fetch?: typeof globalThis.fetch):
-  Promise<{ registration: "open" | "invite" | "closed" }>;
+  Promise<{ registration: "open" | "invite" | "closed"; setup?: true;
+            oidc?: { label: string } }>;
 export function register(
   base: string, account: { user: string; password: string; name?: string;
-                           invitation?: string },
-  fetch?: typeof globalThis.fetch): Promise<{ user: string }>;
+                           invitation?: string; invite?: string; setup?: string },
+  fetch?: typeof globalThis.fetch): Promise<{ user: string; conv?: string }>;
+export function inviteInfo(base: string, link: { code: string },
+                           fetch?: typeof globalThis.fetch):
+  Promise<{ state: Invite["state"]; creator: string; creator_name: string;
+            title?: string; members?: number; may_register: boolean }>;
+export function resetInfo(
+  base: string, link: { code: string },
+  fetch?: typeof globalThis.fetch): Promise<{ user: string; by?: string }>;
+export function resetPassword(base: string, link: { code: string; password: string },
+                              fetch?: typeof globalThis.fetch): Promise<Token>;
 export function login(base: string, account: { user: string; password: string },
                       fetch?: typeof globalThis.fetch): Promise<Token>;
 export function logout(base: string, session: { token: string; everywhere?: boolean },
@@ -179,3 +240,12 @@ export function changePassword(
   base: string, change: { token: string; password: string; new_password: string },
   fetch?: typeof globalThis.fetch): Promise<Token>;
 export function baseOf(url: string): string;
+
+// -- single sign-on, in a browser --
+
+export interface SignOnAttempt { redirect_uri: string; state: string; verifier: string }
+export function startSignOn(base: string, start: { redirect_uri: string },
+                            fetch?: typeof globalThis.fetch):
+  Promise<{ url: string; attempt: SignOnAttempt }>;
+export function finishSignOn(base: string, end: { attempt: SignOnAttempt; url: string },
+                             fetch?: typeof globalThis.fetch): Promise<Token>;

@@ -21,7 +21,7 @@
 //   restarted     a Conversation has dropped its entries: load them again
 //   removed       a Conversation that the user is no longer in
 //   outbox        {conv, cid}: an unsent message was added, removed or changed
-//   mark, presence, presence.batch, typing   as the node sent them
+//   mark, presence, presence.batch, typing, profile, block   as the node sent them
 //   heads         events were left out: marks and presence may be out of date
 //   goaway        the node is stopping; the client reconnects by itself
 //   refused       {code}: an error for a command that asked for no reply
@@ -29,14 +29,14 @@
 //                 the client has stopped
 //   token         {user, token, expires_ms}: replaces a token that expires soon
 
-import { checkedFields } from "./client/checks.js";
-import { Commands } from "./client/commands.js";
+import { checkedFields, checkedOptions } from "./client/checks.js";
 import { CaucusError } from "./client/errors.js";
 import { Greeting } from "./client/greeting.js";
 import { Inbox } from "./client/inbox.js";
 import { toJson } from "./client/json.js";
 import { ReconnectingSocket } from "./client/reconnecting_socket.js";
 import { Outbox } from "./client/outbox.js";
+import { PeopleCommands } from "./client/people_commands.js";
 import { requestPersistently } from "./client/persistent.js";
 import { Sender } from "./client/sender.js";
 import { Status } from "./client/status.js";
@@ -44,12 +44,15 @@ import { randomId, realTimers } from "./client/timers.js";
 import { TokenKeeper } from "./client/token_keeper.js";
 
 export * from "./client/account.js";
+export * from "./client/sign_on.js";
 export { CaucusError };
 
-export class CaucusClient extends Commands {
+export class CaucusClient extends PeopleCommands {
   outbox;
   /** The commands that the server knows; undefined: all of them. */
   commands;
+  /** The node's newest answer to `hello`, with the user's `role`; {} at first. */
+  hello = {};
   #options;
   #timers;
   #socket;
@@ -199,6 +202,11 @@ export class CaucusClient extends Commands {
 
   // -- commands; the others are in client/commands.js -------------------------
 
+  /** Whether the server has this command: `caucus-redis` lacks many. */
+  knows(op) {
+    return this.commands?.includes(op) ?? true;
+  }
+
   /** Sends any op once. Returns its `ok`, or throws CaucusError. */
   async request(op, fields) {
     return this.#socket.request(op, checkedFields(fields));
@@ -223,13 +231,15 @@ export class CaucusClient extends Commands {
 
   /** Sends a message. Resolves with {conv, seq, id, ts} once it is on disk,
    * however often the connection is lost. Rejects if the node refuses the
-   * message or fails at it again and again. */
-  async send(conv, body, mentions = []) {
+   * message or fails at it again and again. The option `reply_to` is the seq of
+   * the message that it answers. */
+  async send(conv, body, mentions = [], options = {}) {
+    const reply_to = checkedOptions(options, "reply_to").reply_to ?? undefined;
     checkedFields({ conv });
     const cid = randomId();
     // Copies what the node will store, so that later changes to `body` do no
     // harm.
-    const entry = JSON.parse(toJson({ conv, cid, body, mentions }));
+    const entry = JSON.parse(toJson({ conv, cid, body, mentions, reply_to }));
     const { promise } = this.outbox.add({ ...entry, at: this.#timers.now() });
     this.emit("outbox", { conv, cid });
     return promise;
@@ -276,11 +286,14 @@ export class CaucusClient extends Commands {
     return (await this.#inbox.loadOlder(one, limit)).length;
   }
 
-  /** Marks everything up to `seq` as read. */
+  /** Marks everything up to `seq` as read, and undoes `markUnread`. */
   markRead(conv, seq) {
     const one = this.conversations.get(conv);
-    if (one && this.#inbox.raiseMarks(one, { read: seq }))
+    const wasMarked = one?.clearUnreadMark();
+    if (one && (this.#inbox.raiseMarks(one, { read: seq }) || wasMarked))
       this.#socket.tell("mark.read", { conv, seq });
+    if (wasMarked)
+      this.emit("conversation", one);
   }
 
   typing(conv, on) {
@@ -307,6 +320,8 @@ export class CaucusClient extends Commands {
         if (event.user === this.me)
           this.#inbox.takeOwnMark(event);
         return this.emit("mark", event);
+      case "conv.preferences":
+        return this.#inbox.takePreferences(event);
       case "conv.added":
         return this.#inbox.takeAdded(event);
       case "conv.removed":
@@ -328,7 +343,9 @@ export class CaucusClient extends Commands {
     }
   }
 
-  #onHello({ user, status, commands, token_s }) {
+  #onHello(hello) {
+    const { user, status, commands, token_s } = hello;
+    this.hello = hello;
     this.#keeper.setClock(token_s);
     this.commands = commands;
     this.#inbox.me = user;

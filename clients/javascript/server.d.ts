@@ -1,6 +1,7 @@
 // Types of server.js, whose comments say more.
 
-import type { Ack, Body, Change, ConversationRow, Data, Message, Page, Token,
+import type { Ack, Body, Change, ConversationRow, Data, Invite, ListedGroup,
+              Message, NotifyLevel, Page, Profile, Report, Token, User,
               UserRole } from "./types.js";
 
 export * from "./types.js";
@@ -15,18 +16,6 @@ export interface ServerOptions {
   /** How long a request is tried again. */
   patienceMs?: number;
   fetch?: typeof globalThis.fetch;
-}
-
-export interface User {
-  user: string;
-  name: string;
-  role: UserRole;
-  disabled: boolean;
-  claimed: boolean;
-  origin?: string;
-  created: number;
-  last_seen: number;
-  data?: Data;
 }
 
 /** Changes of people and conversations that are no entries of a log. */
@@ -49,7 +38,7 @@ export class CaucusServer {
                                    password_hash?: string; origin?: string }):
     Promise<User & { is_new?: true }>;
   user(user: string): Promise<User>;
-  users(options?: { after?: string; limit?: number }):
+  users(options?: { text?: string; after?: string; limit?: number }):
     Promise<{ users: User[]; next?: string }>;
   token(user: string, options?: { ttl_s?: number }): Promise<Token>;
 
@@ -62,13 +51,50 @@ export class CaucusServer {
   removeMember(conv: string, user: string): Promise<object>;
 
   send(conv: string, body: Body,
-       options?: { cid?: string; mentions?: string[]; from?: string }): Promise<Ack>;
+       options?: { cid?: string; mentions?: string[]; from?: string;
+                   reply_to?: number }): Promise<Ack>;
   messages(conv: string, options?: { before?: number; after?: number;
-                                     limit?: number; entries?: boolean }):
+                                     limit?: number; entries?: boolean;
+                                     thread?: number }):
     Promise<Page>;
   importMessages(conv: string, messages: {
-    from: string; ts: number; cid: string; body: Body; mentions?: string[] }[]):
+    from: string; ts: number; cid: string; body: Body; mentions?: string[];
+    reply_to?: number; reactions?: { reaction: string; users: string[] }[];
+    pinned?: boolean }[]):
     Promise<number>;
+
+  setProfile(options?: { name?: string; about?: string }): Promise<Profile>;
+  profiles(users: string[]): Promise<{ profiles: Profile[] }>;
+  searchUsers(options?: { text?: string; conv?: string; limit?: number }):
+    Promise<{ profiles: Profile[]; more: boolean }>;
+  groups(options?: {
+    text?: string; all?: boolean; after?: string; limit?: number }):
+    Promise<{ groups: ListedGroup[]; next?: string }>;
+  getMessages(conv: string, seqs: number[]):
+    Promise<{ messages: Message[]; more: boolean }>;
+  setNotify(conv: string, level: NotifyLevel, options?: { until?: number }):
+    Promise<object>;
+  markUnread(conv: string, seq: number): Promise<object>;
+  block(user: string): Promise<object>;
+  unblock(user: string): Promise<object>;
+  blocks(options?: { after?: string; limit?: number }):
+    Promise<{ users: string[]; next?: string }>;
+
+  createInvite(options?: {
+    conv?: string; expires_s?: number; max_uses?: number; cid?: string }):
+    Promise<Invite>;
+  invites(options?: { conv?: string; after?: string; limit?: number }):
+    Promise<{ invites: Invite[]; next?: string }>;
+  revokeInvite(code: string): Promise<object>;
+  acceptInvite(code: string): Promise<{ conv?: string }>;
+  report(conv: string, seq: number, reason?: string): Promise<object>;
+  reports(options?: { after?: string; limit?: number }):
+    Promise<{ reports: Report[]; next?: string }>;
+  closeReport(conv: string, seq: number): Promise<object>;
+  createReset(user: string):
+    Promise<{ user: string; code: string; expires: number }>;
+  logOutUser(user: string): Promise<object>;
+
   command(op: string, fields?: object): Promise<any>;
   events(options?: { after?: string; types?: string[];
                      save?(cursor: string): unknown }):

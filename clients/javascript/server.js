@@ -96,7 +96,7 @@ export class CaucusServer {
 
   /** Returns a page: {users, next?}. */
   async users(options = {}) {
-    checkedOptions(options, "after", "limit");
+    checkedOptions(options, "text", "after", "limit");
     return this.#ask("GET", `users${query(options)}`);
   }
 
@@ -141,28 +141,28 @@ export class CaucusServer {
    * only one message for each. `from` writes in the name of a user, who need
    * not be a member. */
   async send(conv, body, options = {}) {
-    const { cid = randomId(), mentions, from }
-      = checkedOptions(options, "cid", "mentions", "from");
+    const { cid = randomId(), mentions, from, reply_to }
+      = checkedOptions(options, "cid", "mentions", "from", "reply_to");
     if ("from" in options) // a missing user must not mean the service
       checkedId(from, "from");
     return this.#ask("POST", `conversations/${part(conv)}/messages`,
-                     { cid, body, mentions, from });
+                     { cid, body, mentions, from, reply_to });
   }
 
-  /** Returns a page of `msg.history`. Options: before, after, limit, entries. */
+  /** Returns a page of `msg.history`. Options: before, after, limit, entries,
+   * thread. */
   async messages(conv, options = {}) {
     checkedOptions(options, "before", "after", "limit", "entries", "seen",
-                   "linearizable");
+                   "linearizable", "thread");
     return this.#ask("GET",
                      `conversations/${part(conv)}/messages${query(options)}`);
   }
 
   /** Adds up to 64 messages from another system, oldest first: {from, ts, cid,
-   * body, mentions?}. Returns how many were new. */
+   * body, mentions?, reply_to?, reactions?, pinned?}. Returns how many were new. */
   async importMessages(conv, messages) {
     checkedId(conv);
-    return (await this.#ask("POST", "commands",
-                            { op: "msg.import", conv, messages })).ok.added;
+    return (await this.#persist("msg.import", { conv, messages })).added;
   }
 
   /** Sends any command of the protocol, once. Returns its `ok`. */
@@ -171,6 +171,105 @@ export class CaucusServer {
     if (as && as !== (this.#headers["Caucus-User"] ?? as))
       throw new TypeError("as differs from the user of asUser()");
     return (await this.#try("POST", "commands", { op, rid: 1, ...fields })).ok;
+  }
+
+  // -- people: most of these need `asUser` ------------------------------------
+
+  async setProfile(options = {}) {
+    checkedOptions(options, "name", "about");
+    return this.#persist("profile.set", options);
+  }
+
+  /** Returns {profiles} for up to 100 users. */
+  async profiles(users) {
+    return this.#persist("profile.get",
+                         { users: users.map(user => checkedId(user)) });
+  }
+
+  /** Finds people by the beginning of their id or name: {profiles, more}. */
+  async searchUsers(options = {}) {
+    checkedOptions(options, "text", "conv", "limit");
+    return this.#persist("user.search", options);
+  }
+
+  /** Returns a page of open groups, or of `all`: {groups, next?}. */
+  async groups(options = {}) {
+    checkedOptions(options, "text", "all", "after", "limit");
+    return this.#persist("group.list", options);
+  }
+
+  /** Returns up to 100 messages as they are now: {messages, more}. */
+  async getMessages(conv, seqs) {
+    return this.#persist("msg.get", { conv, seqs });
+  }
+
+  /** `level`: "all", "mentions" or "nothing". */
+  async setNotify(conv, level, options = {}) {
+    checkedOptions(options, "until");
+    return this.#persist("conv.notify", { conv, level, ...options });
+  }
+
+  async markUnread(conv, seq) {
+    return this.#persist("mark.unread", { conv, seq });
+  }
+
+  async block(user) {
+    return this.#persist("block.add", { user });
+  }
+
+  async unblock(user) {
+    return this.#persist("block.remove", { user });
+  }
+
+  async blocks(options = {}) {
+    checkedOptions(options, "after", "limit");
+    return this.#persist("block.list", options);
+  }
+
+  // -- invite links, reports and resets ---------------------------------------
+
+  /** Makes a link to the server, or to the group `conv`: `BASE/#i=CODE`. */
+  async createInvite(options = {}) {
+    checkedOptions(options, "conv", "expires_s", "max_uses", "cid");
+    return this.#persist("invite.create",
+                         { ...options, cid: options.cid ?? randomId() });
+  }
+
+  async invites(options = {}) {
+    checkedOptions(options, "conv", "after", "limit");
+    return this.#persist("invite.list", options);
+  }
+
+  async revokeInvite(code) {
+    return this.#persist("invite.revoke", { code: checkedId(code, "code") });
+  }
+
+  async acceptInvite(code) {
+    return this.#persist("invite.accept", { code: checkedId(code, "code") });
+  }
+
+  /** Lets the server's admins read this one message. */
+  async report(conv, seq, reason) {
+    return this.#persist("msg.report", { conv, seq, reason });
+  }
+
+  async reports(options = {}) {
+    checkedOptions(options, "after", "limit");
+    return this.#persist("report.list", options);
+  }
+
+  async closeReport(conv, seq) {
+    return this.#persist("report.close", { conv, seq });
+  }
+
+  /** Makes a link for a new password: `BASE/#reset=CODE`. */
+  async createReset(user) {
+    return this.#persist("user.reset", { user });
+  }
+
+  /** Ends all sessions and tokens of a user. */
+  async logOutUser(user) {
+    return this.#persist("user.logout", { user });
   }
 
   // -- events -----------------------------------------------------------------
@@ -202,6 +301,13 @@ export class CaucusServer {
   }
 
   // -- requests ---------------------------------------------------------------
+
+  /** Sends a command until it has an answer. Returns its `ok`. */
+  async #persist(op, fields) {
+    for (const name of ["conv", "user"].filter(name => name in fields))
+      checkedId(fields[name], name);
+    return (await this.#ask("POST", "commands", { op, ...fields })).ok;
+  }
 
   async #ask(method, path, fields, patienceMs = this.#options.patienceMs) {
     const { timers, random } = this.#options;

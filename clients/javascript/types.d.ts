@@ -23,6 +23,13 @@ export interface Message {
   deleted?: number;
   reactions?: Record<string, string[]>;
   pinned?: true;
+  /** For a reply: the seq that it answers, the seq of its thread's first
+   * message, and its number in that thread, from 1. */
+  reply_to?: number;
+  thread?: number;
+  reply_number?: number;
+  /** For the first message of a thread. `conversation.log` keeps it current. */
+  replies?: number;
   /** From another chat system. Such a message is never unread. */
   imported?: true;
 }
@@ -69,6 +76,15 @@ export interface Page {
   more: boolean;
 }
 
+export type NotifyLevel = "all" | "mentions" | "nothing";
+
+/** The level is `level` before `until`, and `then` afterwards. */
+export interface Notify {
+  level: NotifyLevel;
+  until?: number;
+  then?: NotifyLevel;
+}
+
 export interface ConversationRow {
   conv: string;
   kind: "direct" | "group";
@@ -81,9 +97,69 @@ export interface ConversationRow {
   delivered: number;
   read: number;
   unread: number;
+  unread_from?: number;
+  notify?: Notify;
+  mentioned?: { seq: number; from: string }[];
   members: number;
   created: number;
   data?: Data;
+}
+
+/** `after`: the `next` of the page before. */
+export interface Paging {
+  after?: string;
+  limit?: number;
+}
+
+export interface User {
+  user: string;
+  name: string;
+  role: UserRole;
+  operator?: true;
+  about?: string;
+  disabled: boolean;
+  claimed: boolean;
+  origin?: string;
+  created: number;
+  last_seen: number;
+  data?: Data;
+}
+
+/** Until they are set, `name` is the id and `about` is "". */
+export interface Profile {
+  user: string;
+  name: string;
+  about: string;
+}
+
+export interface ListedGroup {
+  conv: string;
+  title: string;
+  members: number;
+  open: boolean;
+  created: number;
+}
+
+export interface Invite {
+  code: string;
+  conv?: string;
+  title?: string;
+  creator: string;
+  created: number;
+  expires?: number;
+  max_uses?: number;
+  uses: number;
+  state: "active" | "used" | "expired" | "revoked";
+}
+
+export interface Report {
+  conv: string;
+  seq: number;
+  title?: string;
+  reporter: string;
+  reason?: string;
+  ts: number;
+  message: Message;
 }
 
 export interface Token {

@@ -93,7 +93,9 @@ channels:
       reply.conv.create: { $ref: "#/components/messages/reply.conv.create" }
       command.conv.info: { $ref: "#/components/messages/command.conv.info" }
       reply.conv.info: { $ref: "#/components/messages/reply.conv.info" }
+      command.msg.get: { $ref: "#/components/messages/command.msg.get" }
       command.conv.pins: { $ref: "#/components/messages/command.conv.pins" }
+      reply.msg.get: { $ref: "#/components/messages/reply.msg.get" }
       reply.conv.pins: { $ref: "#/components/messages/reply.conv.pins" }
       command.conv.join: { $ref: "#/components/messages/command.conv.join" }
       reply.conv.join: { $ref: "#/components/messages/reply.conv.join" }
@@ -121,6 +123,16 @@ channels:
       reply.contact.remove: { $ref: "#/components/messages/reply.contact.remove" }
       command.contact.list: { $ref: "#/components/messages/command.contact.list" }
       reply.contact.list: { $ref: "#/components/messages/reply.contact.list" }
+      command.block.add: { $ref: "#/components/messages/command.block.add" }
+      reply.block.add: { $ref: "#/components/messages/reply.block.add" }
+      command.block.remove: { $ref: "#/components/messages/command.block.remove" }
+      reply.block.remove: { $ref: "#/components/messages/reply.block.remove" }
+      command.block.list: { $ref: "#/components/messages/command.block.list" }
+      reply.block.list: { $ref: "#/components/messages/reply.block.list" }
+      command.conv.notify: { $ref: "#/components/messages/command.conv.notify" }
+      reply.conv.notify: { $ref: "#/components/messages/reply.conv.notify" }
+      command.mark.unread: { $ref: "#/components/messages/command.mark.unread" }
+      reply.mark.unread: { $ref: "#/components/messages/reply.mark.unread" }
       command.token.renew: { $ref: "#/components/messages/command.token.renew" }
       reply.token.renew: { $ref: "#/components/messages/reply.token.renew" }
       command.push.register: { $ref: "#/components/messages/command.push.register" }
@@ -129,12 +141,38 @@ channels:
       reply.push.unregister: { $ref: "#/components/messages/reply.push.unregister" }
       command.sync: { $ref: "#/components/messages/command.sync" }
       reply.sync: { $ref: "#/components/messages/reply.sync" }
+      command.invite.create: { $ref: "#/components/messages/command.invite.create" }
+      reply.invite.create: { $ref: "#/components/messages/reply.invite.create" }
+      command.invite.list: { $ref: "#/components/messages/command.invite.list" }
+      reply.invite.list: { $ref: "#/components/messages/reply.invite.list" }
+      command.invite.revoke: { $ref: "#/components/messages/command.invite.revoke" }
+      reply.invite.revoke: { $ref: "#/components/messages/reply.invite.revoke" }
+      command.invite.accept: { $ref: "#/components/messages/command.invite.accept" }
+      reply.invite.accept: { $ref: "#/components/messages/reply.invite.accept" }
+      command.msg.report: { $ref: "#/components/messages/command.msg.report" }
+      reply.msg.report: { $ref: "#/components/messages/reply.msg.report" }
+      command.report.list: { $ref: "#/components/messages/command.report.list" }
+      reply.report.list: { $ref: "#/components/messages/reply.report.list" }
+      command.report.close: { $ref: "#/components/messages/command.report.close" }
+      reply.report.close: { $ref: "#/components/messages/reply.report.close" }
       command.user.put: { $ref: "#/components/messages/command.user.put" }
       reply.user.put: { $ref: "#/components/messages/reply.user.put" }
       command.user.info: { $ref: "#/components/messages/command.user.info" }
       reply.user.info: { $ref: "#/components/messages/reply.user.info" }
+      command.profile.set: { $ref: "#/components/messages/command.profile.set" }
+      reply.profile.set: { $ref: "#/components/messages/reply.profile.set" }
+      command.profile.get: { $ref: "#/components/messages/command.profile.get" }
+      reply.profile.get: { $ref: "#/components/messages/reply.profile.get" }
+      command.user.search: { $ref: "#/components/messages/command.user.search" }
+      reply.user.search: { $ref: "#/components/messages/reply.user.search" }
+      command.group.list: { $ref: "#/components/messages/command.group.list" }
+      reply.group.list: { $ref: "#/components/messages/reply.group.list" }
       command.user.list: { $ref: "#/components/messages/command.user.list" }
       reply.user.list: { $ref: "#/components/messages/reply.user.list" }
+      command.user.reset: { $ref: "#/components/messages/command.user.reset" }
+      reply.user.reset: { $ref: "#/components/messages/reply.user.reset" }
+      command.user.logout: { $ref: "#/components/messages/command.user.logout" }
+      reply.user.logout: { $ref: "#/components/messages/reply.user.logout" }
       command.user.token: { $ref: "#/components/messages/command.user.token" }
       reply.user.token: { $ref: "#/components/messages/reply.user.token" }
       command.conv.put: { $ref: "#/components/messages/command.conv.put" }
@@ -155,8 +193,11 @@ channels:
       event.conv.member_removed: { $ref: "#/components/messages/event.conv.member_removed" }
       event.conv.updated: { $ref: "#/components/messages/event.conv.updated" }
       event.mark: { $ref: "#/components/messages/event.mark" }
+      event.block: { $ref: "#/components/messages/event.block" }
+      event.conv.preferences: { $ref: "#/components/messages/event.conv.preferences" }
       event.presence: { $ref: "#/components/messages/event.presence" }
       event.presence.batch: { $ref: "#/components/messages/event.presence.batch" }
+      event.profile: { $ref: "#/components/messages/event.profile" }
       event.typing: { $ref: "#/components/messages/event.typing" }
       event.conv.added: { $ref: "#/components/messages/event.conv.added" }
       event.conv.removed: { $ref: "#/components/messages/event.conv.removed" }
@@ -298,6 +339,17 @@ operations:
       channel: { $ref: "#/channels/client" }
       messages:
         - { $ref: "#/channels/client/messages/reply.conv.info" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  msg.get:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Returns certain messages of a conversation"
+    messages:
+      - { $ref: "#/channels/client/messages/command.msg.get" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.msg.get" }
         - { $ref: "#/channels/client/messages/reply.error" }
   conv.pins:
     action: receive
@@ -453,6 +505,61 @@ operations:
       messages:
         - { $ref: "#/channels/client/messages/reply.contact.list" }
         - { $ref: "#/channels/client/messages/reply.error" }
+  block.add:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Blocks a person
+    messages:
+      - { $ref: "#/channels/client/messages/command.block.add" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.block.add" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  block.remove:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Ends a block
+    messages:
+      - { $ref: "#/channels/client/messages/command.block.remove" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.block.remove" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  block.list:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Reads a page of the people whom the caller blocks
+    messages:
+      - { $ref: "#/channels/client/messages/command.block.list" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.block.list" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  conv.notify:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Sets which messages notify the caller
+    messages:
+      - { $ref: "#/channels/client/messages/command.conv.notify" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.conv.notify" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  mark.unread:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Marks messages as unread for the caller
+    messages:
+      - { $ref: "#/channels/client/messages/command.mark.unread" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.mark.unread" }
+        - { $ref: "#/channels/client/messages/reply.error" }
   token.renew:
     action: receive
     channel: { $ref: "#/channels/client" }
@@ -497,6 +604,83 @@ operations:
       messages:
         - { $ref: "#/channels/client/messages/reply.sync" }
         - { $ref: "#/channels/client/messages/reply.error" }
+  invite.create:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Makes an invite link to the server or to a group
+    messages:
+      - { $ref: "#/channels/client/messages/command.invite.create" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.invite.create" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  invite.list:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Reads a page of invite links
+    messages:
+      - { $ref: "#/channels/client/messages/command.invite.list" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.invite.list" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  invite.revoke:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Revokes an invite link
+    messages:
+      - { $ref: "#/channels/client/messages/command.invite.revoke" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.invite.revoke" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  invite.accept:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Joins the group of an invite link
+    messages:
+      - { $ref: "#/channels/client/messages/command.invite.accept" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.invite.accept" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  msg.report:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Reports a message to the admins of the server
+    messages:
+      - { $ref: "#/channels/client/messages/command.msg.report" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.msg.report" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  report.list:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Reads a page of open reports
+    messages:
+      - { $ref: "#/channels/client/messages/command.report.list" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.report.list" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  report.close:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Deletes the reports of a message
+    messages:
+      - { $ref: "#/channels/client/messages/command.report.close" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.report.close" }
+        - { $ref: "#/channels/client/messages/reply.error" }
   user.put:
     action: receive
     channel: { $ref: "#/channels/client" }
@@ -519,6 +703,50 @@ operations:
       messages:
         - { $ref: "#/channels/client/messages/reply.user.info" }
         - { $ref: "#/channels/client/messages/reply.error" }
+  profile.set:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Changes the caller's display name or line"
+    messages:
+      - { $ref: "#/channels/client/messages/command.profile.set" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.profile.set" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  profile.get:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Returns the profiles of some users"
+    messages:
+      - { $ref: "#/channels/client/messages/command.profile.get" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.profile.get" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  user.search:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Completes a name or an id"
+    messages:
+      - { $ref: "#/channels/client/messages/command.user.search" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.user.search" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  group.list:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Returns a page of the open groups"
+    messages:
+      - { $ref: "#/channels/client/messages/command.group.list" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.group.list" }
+        - { $ref: "#/channels/client/messages/reply.error" }
   user.list:
     action: receive
     channel: { $ref: "#/channels/client" }
@@ -529,6 +757,28 @@ operations:
       channel: { $ref: "#/channels/client" }
       messages:
         - { $ref: "#/channels/client/messages/reply.user.list" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  user.reset:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Makes a link with which the user chooses a new password. For services and admins"
+    messages:
+      - { $ref: "#/channels/client/messages/command.user.reset" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.user.reset" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  user.logout:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Ends all tokens and sessions of a user. For services and admins"
+    messages:
+      - { $ref: "#/channels/client/messages/command.user.logout" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.user.logout" }
         - { $ref: "#/channels/client/messages/reply.error" }
   user.token:
     action: receive
@@ -599,8 +849,11 @@ operations:
       - { $ref: "#/channels/client/messages/event.conv.member_removed" }
       - { $ref: "#/channels/client/messages/event.conv.updated" }
       - { $ref: "#/channels/client/messages/event.mark" }
+      - { $ref: "#/channels/client/messages/event.block" }
+      - { $ref: "#/channels/client/messages/event.conv.preferences" }
       - { $ref: "#/channels/client/messages/event.presence" }
       - { $ref: "#/channels/client/messages/event.presence.batch" }
+      - { $ref: "#/channels/client/messages/event.profile" }
       - { $ref: "#/channels/client/messages/event.typing" }
       - { $ref: "#/channels/client/messages/event.conv.added" }
       - { $ref: "#/channels/client/messages/event.conv.removed" }
@@ -757,12 +1010,23 @@ components:
       title: The answer to conv.info
       correlationId: { $ref: "#/components/correlationIds/re" }
       payload: { $ref: "#/components/schemas/ConvInfoReply" }
+    command.msg.get:
+      name: msg.get
+      title: Reads certain messages
+      summary: "Leaves out a `seq` that is no message. With `seen`, the answer is at least that new."
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/MsgGetCommand" }
     command.conv.pins:
       name: conv.pins
       title: Reads the pinned messages
       summary: "With `before`, returns only messages that were pinned before that one. With `seen`, the answer is at least that new."
       correlationId: { $ref: "#/components/correlationIds/rid" }
       payload: { $ref: "#/components/schemas/ConvPinsCommand" }
+    reply.msg.get:
+      name: ok of msg.get
+      title: The answer to msg.get
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/MsgGetReply" }
     reply.conv.pins:
       name: ok of conv.pins
       title: The answer to conv.pins
@@ -906,6 +1170,56 @@ components:
       title: The answer to contact.list
       correlationId: { $ref: "#/components/correlationIds/re" }
       payload: { $ref: "#/components/schemas/ContactListReply" }
+    command.block.add:
+      name: block.add
+      title: Blocks a person
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/BlockAddCommand" }
+    reply.block.add:
+      name: ok of block.add
+      title: The answer to block.add
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/BlockAddReply" }
+    command.block.remove:
+      name: block.remove
+      title: Ends a block
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/BlockRemoveCommand" }
+    reply.block.remove:
+      name: ok of block.remove
+      title: The answer to block.remove
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/BlockRemoveReply" }
+    command.block.list:
+      name: block.list
+      title: Reads a page of the people whom the caller blocks
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/BlockListCommand" }
+    reply.block.list:
+      name: ok of block.list
+      title: The answer to block.list
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/BlockListReply" }
+    command.conv.notify:
+      name: conv.notify
+      title: Sets which messages notify the caller
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/ConvNotifyCommand" }
+    reply.conv.notify:
+      name: ok of conv.notify
+      title: The answer to conv.notify
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/ConvNotifyReply" }
+    command.mark.unread:
+      name: mark.unread
+      title: Marks messages as unread for the caller
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/MarkUnreadCommand" }
+    reply.mark.unread:
+      name: ok of mark.unread
+      title: The answer to mark.unread
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/MarkUnreadReply" }
     command.push.register:
       name: push.register
       title: Registers a device for pushes
@@ -938,6 +1252,76 @@ components:
       title: The answer to sync
       correlationId: { $ref: "#/components/correlationIds/re" }
       payload: { $ref: "#/components/schemas/SyncReply" }
+    command.invite.create:
+      name: invite.create
+      title: Makes an invite link to the server or to a group
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/InviteCreateCommand" }
+    reply.invite.create:
+      name: ok of invite.create
+      title: The answer to invite.create
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/InviteCreateReply" }
+    command.invite.list:
+      name: invite.list
+      title: Reads a page of invite links
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/InviteListCommand" }
+    reply.invite.list:
+      name: ok of invite.list
+      title: The answer to invite.list
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/InviteListReply" }
+    command.invite.revoke:
+      name: invite.revoke
+      title: Revokes an invite link
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/InviteRevokeCommand" }
+    reply.invite.revoke:
+      name: ok of invite.revoke
+      title: The answer to invite.revoke
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/InviteRevokeReply" }
+    command.invite.accept:
+      name: invite.accept
+      title: Joins the group of an invite link
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/InviteAcceptCommand" }
+    reply.invite.accept:
+      name: ok of invite.accept
+      title: The answer to invite.accept
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/InviteAcceptReply" }
+    command.msg.report:
+      name: msg.report
+      title: Reports a message to the admins of the server
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/MsgReportCommand" }
+    reply.msg.report:
+      name: ok of msg.report
+      title: The answer to msg.report
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/MsgReportReply" }
+    command.report.list:
+      name: report.list
+      title: Reads a page of open reports
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/ReportListCommand" }
+    reply.report.list:
+      name: ok of report.list
+      title: The answer to report.list
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/ReportListReply" }
+    command.report.close:
+      name: report.close
+      title: Deletes the reports of a message
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/ReportCloseCommand" }
+    reply.report.close:
+      name: ok of report.close
+      title: The answer to report.close
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/ReportCloseReply" }
     command.user.put:
       name: user.put
       title: "Creates a user, or changes the fields that are set"
@@ -959,6 +1343,46 @@ components:
       title: The answer to user.info
       correlationId: { $ref: "#/components/correlationIds/re" }
       payload: { $ref: "#/components/schemas/UserInfoReply" }
+    command.profile.set:
+      name: profile.set
+      title: "Changes the caller's display name or line"
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/ProfileSetCommand" }
+    reply.profile.set:
+      name: ok of profile.set
+      title: The answer to profile.set
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/ProfileSetReply" }
+    command.profile.get:
+      name: profile.get
+      title: "Returns the profiles of some users"
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/ProfileGetCommand" }
+    reply.profile.get:
+      name: ok of profile.get
+      title: The answer to profile.get
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/ProfileGetReply" }
+    command.user.search:
+      name: user.search
+      title: "Completes a name or an id"
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/UserSearchCommand" }
+    reply.user.search:
+      name: ok of user.search
+      title: The answer to user.search
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/UserSearchReply" }
+    command.group.list:
+      name: group.list
+      title: "Returns a page of the open groups"
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/GroupListCommand" }
+    reply.group.list:
+      name: ok of group.list
+      title: The answer to group.list
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/GroupListReply" }
     command.user.list:
       name: user.list
       title: "Returns a page of all users"
@@ -970,6 +1394,28 @@ components:
       title: The answer to user.list
       correlationId: { $ref: "#/components/correlationIds/re" }
       payload: { $ref: "#/components/schemas/UserListReply" }
+    command.user.reset:
+      name: user.reset
+      title: "Makes a link with which the user chooses a new password"
+      summary: "It works once, for a day. Only operators may name an admin."
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/UserResetCommand" }
+    reply.user.reset:
+      name: ok of user.reset
+      title: The answer to user.reset
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/UserResetReply" }
+    command.user.logout:
+      name: user.logout
+      title: "Ends all tokens and sessions of a user"
+      summary: "Only operators may name an operator."
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/UserLogoutCommand" }
+    reply.user.logout:
+      name: ok of user.logout
+      title: The answer to user.logout
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/UserLogoutReply" }
     command.user.token:
       name: user.token
       title: "Makes a token with which a front end logs in"
@@ -1072,6 +1518,14 @@ components:
       title: A member's marks have moved
       summary: The node does not send this for marks that `message` implies.
       payload: { $ref: "#/components/schemas/MarkEvent" }
+    event.block:
+      name: block
+      title: The user has started or ended a block
+      payload: { $ref: "#/components/schemas/BlockEvent" }
+    event.conv.preferences:
+      name: conv.preferences
+      title: The user's own level or unread mark has changed
+      payload: { $ref: "#/components/schemas/ConvPreferencesEvent" }
     event.presence:
       name: presence
       title: A user's presence
@@ -1082,6 +1536,11 @@ components:
       title: Changes of presence in a watched group
       summary: "Changes in a group that is watched with `presence.watch`, at most once a second for each group."
       payload: { $ref: "#/components/schemas/PresenceBatchEvent" }
+    event.profile:
+      name: profile
+      title: "A profile has changed"
+      summary: "Never stored, and may come twice."
+      payload: { $ref: "#/components/schemas/ProfileEvent" }
     event.typing:
       name: typing
       title: "A member is typing, or has stopped"
@@ -1146,9 +1605,17 @@ components:
       allOf:
         - $ref: "#/components/schemas/User"
     Name:
-      description: A display name of at most 128 bytes.
+      description: A display name.
       type: string
-      maxLength: 128
+      maxLength: 64
+    About:
+      description: A line that users write about themselves.
+      type: string
+      maxLength: 200
+    SearchText:
+      description: The beginning of an id, or of a word of a name. Case and accents do not matter.
+      type: string
+      maxLength: 256
     UserRole:
       description: "What a user may do on the server. `admin`: what an owner may do, in every group. `service`: a program, which may also act for others."
       type: string
@@ -1255,6 +1722,10 @@ components:
       description: The `next` of the previous page.
       type: string
       maxLength: 160
+    ListAfter:
+      description: The `next` of the previous page.
+      type: string
+      maxLength: 512
     Next:
       description: Present if more rows follow. Pass it as `after`.
       type: string
@@ -1344,6 +1815,30 @@ components:
       description: The conversation has no entry before this seq.
       type: integer
       minimum: 1
+    NotifyLevel:
+      description: Which messages notify the user.
+      type: string
+      enum: [all, mentions, nothing]
+    Notify:
+      description: "The level is `level` before `until`, and `then` afterwards."
+      type: object
+      required: [level]
+      properties:
+        level: { $ref: "#/components/schemas/NotifyLevel" }
+        until: { $ref: "#/components/schemas/Time" }
+        then: { $ref: "#/components/schemas/NotifyLevel" }
+    Mention:
+      description: An unread message that mentions the caller.
+      type: object
+      required: [seq, from]
+      properties:
+        seq: { $ref: "#/components/schemas/Seq" }
+        from: { $ref: "#/components/schemas/User" }
+    Mentioned:
+      description: The newest unread mention by each of the last authors.
+      type: array
+      maxItems: 4
+      items: { $ref: "#/components/schemas/Mention" }
     Message:
       type: object
       required: [conv, seq, id, ts, from, cid]
@@ -1357,6 +1852,10 @@ components:
         body: { $ref: "#/components/schemas/Body" }
         mentions: { $ref: "#/components/schemas/SomeUsers" }
         imported: { $ref: "#/components/schemas/Imported" }
+        reply_to: { $ref: "#/components/schemas/Seq" }
+        thread: { $ref: "#/components/schemas/Seq" }
+        reply_number: { type: integer, minimum: 1 }
+        replies: { type: integer, minimum: 1 }
         edited: { $ref: "#/components/schemas/Time" }
         deleted: { $ref: "#/components/schemas/Time" }
         reactions: { $ref: "#/components/schemas/Reactions" }
@@ -1414,6 +1913,9 @@ components:
         delivered: { $ref: "#/components/schemas/Head" }
         read: { $ref: "#/components/schemas/Head" }
         unread: { $ref: "#/components/schemas/Count" }
+        notify: { $ref: "#/components/schemas/Notify" }
+        unread_from: { $ref: "#/components/schemas/Seq" }
+        mentioned: { $ref: "#/components/schemas/Mentioned" }
         members: { $ref: "#/components/schemas/Count" }
         created: { $ref: "#/components/schemas/Time" }
         data: { $ref: "#/components/schemas/Data" }
@@ -1435,6 +1937,9 @@ components:
         delivered: { $ref: "#/components/schemas/Head" }
         read: { $ref: "#/components/schemas/Head" }
         unread: { $ref: "#/components/schemas/Count" }
+        notify: { $ref: "#/components/schemas/Notify" }
+        unread_from: { $ref: "#/components/schemas/Seq" }
+        mentioned: { $ref: "#/components/schemas/Mentioned" }
         members: { $ref: "#/components/schemas/Count" }
         created: { $ref: "#/components/schemas/Time" }
         data: { $ref: "#/components/schemas/Data" }
@@ -1460,6 +1965,9 @@ components:
         delivered: { $ref: "#/components/schemas/Head" }
         read: { $ref: "#/components/schemas/Head" }
         unread: { $ref: "#/components/schemas/Count" }
+        notify: { $ref: "#/components/schemas/Notify" }
+        unread_from: { $ref: "#/components/schemas/Seq" }
+        mentioned: { $ref: "#/components/schemas/Mentioned" }
         members: { $ref: "#/components/schemas/Count" }
         created: { $ref: "#/components/schemas/Time" }
         data: { $ref: "#/components/schemas/Data" }
@@ -1493,6 +2001,24 @@ components:
       type: string
       minLength: 1
       maxLength: 64
+    Profile:
+      description: "What everybody may know about a user."
+      type: object
+      required: [user, name, about]
+      properties:
+        user: { $ref: "#/components/schemas/User" }
+        name: { $ref: "#/components/schemas/Name" }
+        about: { $ref: "#/components/schemas/About" }
+    GroupRow:
+      description: "A group in the directory."
+      type: object
+      required: [conv, title, members, open, created]
+      properties:
+        conv: { $ref: "#/components/schemas/Conv" }
+        title: { $ref: "#/components/schemas/Title" }
+        members: { type: integer, minimum: 0 }
+        open: { type: boolean }
+        created: { $ref: "#/components/schemas/Time" }
     UserInfo:
       description: A user, as services and admins see it.
       type: object
@@ -1500,8 +2026,10 @@ components:
       properties:
         user: { $ref: "#/components/schemas/User" }
         name: { $ref: "#/components/schemas/Name" }
+        about: { $ref: "#/components/schemas/About" }
         role: { $ref: "#/components/schemas/UserRole" }
         disabled: { type: boolean, description: The user cannot log in. }
+        operator: { const: true, description: This admin is also an operator. }
         claimed: { type: boolean, description: The account has been given a way to log in. }
         origin: { $ref: "#/components/schemas/Origin" }
         created: { $ref: "#/components/schemas/Time" }
@@ -1566,6 +2094,7 @@ components:
         - $ref: "#/components/schemas/TypingCommand"
         - $ref: "#/components/schemas/ConvCreateCommand"
         - $ref: "#/components/schemas/ConvInfoCommand"
+        - $ref: "#/components/schemas/MsgGetCommand"
         - $ref: "#/components/schemas/ConvPinsCommand"
         - $ref: "#/components/schemas/ConvJoinCommand"
         - $ref: "#/components/schemas/ConvLeaveCommand"
@@ -1580,11 +2109,29 @@ components:
         - $ref: "#/components/schemas/ContactAddCommand"
         - $ref: "#/components/schemas/ContactRemoveCommand"
         - $ref: "#/components/schemas/ContactListCommand"
+        - $ref: "#/components/schemas/BlockAddCommand"
+        - $ref: "#/components/schemas/BlockRemoveCommand"
+        - $ref: "#/components/schemas/BlockListCommand"
+        - $ref: "#/components/schemas/ConvNotifyCommand"
+        - $ref: "#/components/schemas/MarkUnreadCommand"
         - $ref: "#/components/schemas/PushRegisterCommand"
         - $ref: "#/components/schemas/PushUnregisterCommand"
+        - $ref: "#/components/schemas/InviteCreateCommand"
+        - $ref: "#/components/schemas/InviteListCommand"
+        - $ref: "#/components/schemas/InviteRevokeCommand"
+        - $ref: "#/components/schemas/InviteAcceptCommand"
+        - $ref: "#/components/schemas/MsgReportCommand"
+        - $ref: "#/components/schemas/ReportListCommand"
+        - $ref: "#/components/schemas/ReportCloseCommand"
         - $ref: "#/components/schemas/UserPutCommand"
         - $ref: "#/components/schemas/UserInfoCommand"
+        - $ref: "#/components/schemas/ProfileSetCommand"
+        - $ref: "#/components/schemas/ProfileGetCommand"
+        - $ref: "#/components/schemas/UserSearchCommand"
+        - $ref: "#/components/schemas/GroupListCommand"
         - $ref: "#/components/schemas/UserListCommand"
+        - $ref: "#/components/schemas/UserResetCommand"
+        - $ref: "#/components/schemas/UserLogoutCommand"
         - $ref: "#/components/schemas/UserTokenCommand"
         - $ref: "#/components/schemas/ConvPutCommand"
         - $ref: "#/components/schemas/ConvDeleteCommand"
@@ -1628,6 +2175,7 @@ components:
         body: { $ref: "#/components/schemas/Body" }
         mentions: { $ref: "#/components/schemas/Mentions" }
         from: { $ref: "#/components/schemas/Author" }
+        reply_to: { $ref: "#/components/schemas/Seq" }
     MsgEditCommand:
       description: Replaces a message's body
       type: object
@@ -1688,6 +2236,7 @@ components:
         limit: { $ref: "#/components/schemas/Limit" }
         seen: { $ref: "#/components/schemas/Head" }
         entries: { type: boolean, description: "Returns the log itself, with each edit, reaction and pin." }
+        thread: { $ref: "#/components/schemas/Head" }
         linearizable: { type: boolean }
       not: { required: [before, after] }
     MarkDeliveredCommand:
@@ -1746,6 +2295,17 @@ components:
         rid: { $ref: "#/components/schemas/Rid" }
         as: { $ref: "#/components/schemas/As" }
         conv: { $ref: "#/components/schemas/Conv" }
+    MsgGetCommand:
+      description: Reads certain messages
+      type: object
+      required: [op, conv, seqs]
+      properties:
+        op: { const: msg.get }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        seqs: { type: array, minItems: 1, maxItems: 100, items: { $ref: "#/components/schemas/Head" } }
+        seen: { $ref: "#/components/schemas/Head" }
     ConvPinsCommand:
       description: Reads the pinned messages
       type: object
@@ -1904,6 +2464,55 @@ components:
         as: { $ref: "#/components/schemas/As" }
         after: { $ref: "#/components/schemas/After" }
         limit: { $ref: "#/components/schemas/Limit" }
+    BlockAddCommand:
+      description: Blocks a person
+      type: object
+      required: [op, user]
+      properties:
+        op: { const: block.add }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        user: { $ref: "#/components/schemas/User" }
+    BlockRemoveCommand:
+      description: Ends a block
+      type: object
+      required: [op, user]
+      properties:
+        op: { const: block.remove }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        user: { $ref: "#/components/schemas/User" }
+    BlockListCommand:
+      description: Reads a page of the people whom the caller blocks
+      type: object
+      required: [op]
+      properties:
+        op: { const: block.list }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        after: { $ref: "#/components/schemas/After" }
+        limit: { $ref: "#/components/schemas/Limit" }
+    ConvNotifyCommand:
+      description: Sets which messages notify the caller
+      type: object
+      required: [op, conv, level]
+      properties:
+        op: { const: conv.notify }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        level: { $ref: "#/components/schemas/NotifyLevel" }
+        until: { $ref: "#/components/schemas/Time" }
+    MarkUnreadCommand:
+      description: Marks messages as unread for the caller
+      type: object
+      required: [op, conv, seq]
+      properties:
+        op: { const: mark.unread }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        seq: { $ref: "#/components/schemas/Seq" }
     PushRegisterCommand:
       description: Registers a device for pushes
       type: object
@@ -1949,6 +2558,78 @@ components:
         as: { $ref: "#/components/schemas/As" }
         since: { $ref: "#/components/schemas/Since" }
         after: { $ref: "#/components/schemas/After" }
+    InviteCreateCommand:
+      description: Makes an invite link to the server or to a group
+      type: object
+      required: [op]
+      properties:
+        op: { const: invite.create }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        expires_s: { type: integer, minimum: 1, maximum: 315360000 }
+        max_uses: { type: integer, minimum: 1, maximum: 1000000 }
+        cid: { $ref: "#/components/schemas/Cid" }
+    InviteListCommand:
+      description: Reads a page of invite links
+      type: object
+      required: [op]
+      properties:
+        op: { const: invite.list }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        after: { type: string, maxLength: 512, description: The `next` of the page before. }
+        limit: { $ref: "#/components/schemas/Limit" }
+    InviteRevokeCommand:
+      description: Revokes an invite link
+      type: object
+      required: [op, code]
+      properties:
+        op: { const: invite.revoke }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        code: { $ref: "#/components/schemas/InviteCode" }
+    InviteAcceptCommand:
+      description: Joins the group of an invite link
+      type: object
+      required: [op, code]
+      properties:
+        op: { const: invite.accept }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        code: { $ref: "#/components/schemas/InviteCode" }
+    MsgReportCommand:
+      description: Reports a message to the admins of the server
+      type: object
+      required: [op, conv, seq]
+      properties:
+        op: { const: msg.report }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        seq: { $ref: "#/components/schemas/Seq" }
+        reason: { type: string, maxLength: 1024, description: At most 1024 bytes. }
+    ReportListCommand:
+      description: Reads a page of open reports
+      type: object
+      required: [op]
+      properties:
+        op: { const: report.list }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        after: { type: string, maxLength: 512, description: The `next` of the page before. }
+        limit: { $ref: "#/components/schemas/Limit" }
+    ReportCloseCommand:
+      description: Deletes the reports of a message
+      type: object
+      required: [op, conv, seq]
+      properties:
+        op: { const: report.close }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        seq: { $ref: "#/components/schemas/Seq" }
     UserPutCommand:
       description: "Creates a user, or changes the fields that are set"
       type: object
@@ -1962,6 +2643,7 @@ components:
         data: { $ref: "#/components/schemas/NewData" }
         role: { $ref: "#/components/schemas/UserRole" }
         disabled: { type: boolean, description: The user cannot log in. }
+        operator: { type: boolean, description: "Only operators may set it. True also gives the role admin." }
         password_hash: { $ref: "#/components/schemas/PasswordHash" }
         origin: { $ref: "#/components/schemas/Origin" }
     UserInfoCommand:
@@ -1973,6 +2655,48 @@ components:
         rid: { $ref: "#/components/schemas/Rid" }
         as: { $ref: "#/components/schemas/As" }
         user: { $ref: "#/components/schemas/User" }
+    ProfileSetCommand:
+      description: "Changes the caller's display name or line"
+      type: object
+      required: [op]
+      properties:
+        op: { const: profile.set }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        name: { allOf: [{ $ref: "#/components/schemas/Name" }], type: string, minLength: 1 }
+        about: { $ref: "#/components/schemas/About" }
+    ProfileGetCommand:
+      description: "Returns the profiles of some users"
+      type: object
+      required: [op, users]
+      properties:
+        op: { const: profile.get }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        users: { type: array, maxItems: 100, items: { $ref: "#/components/schemas/User" } }
+    UserSearchCommand:
+      description: "Completes a name or an id"
+      type: object
+      required: [op]
+      properties:
+        op: { const: user.search }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        text: { $ref: "#/components/schemas/SearchText" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        limit: { $ref: "#/components/schemas/Limit" }
+    GroupListCommand:
+      description: "Returns a page of the open groups"
+      type: object
+      required: [op]
+      properties:
+        op: { const: group.list }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        text: { $ref: "#/components/schemas/SearchText" }
+        all: { type: boolean, description: All groups. For services and admins. }
+        after: { $ref: "#/components/schemas/ListAfter" }
+        limit: { $ref: "#/components/schemas/Limit" }
     UserListCommand:
       description: "Returns a page of all users"
       type: object
@@ -1981,8 +2705,27 @@ components:
         op: { const: user.list }
         rid: { $ref: "#/components/schemas/Rid" }
         as: { $ref: "#/components/schemas/As" }
-        after: { $ref: "#/components/schemas/After" }
+        text: { $ref: "#/components/schemas/SearchText" }
+        after: { $ref: "#/components/schemas/ListAfter" }
         limit: { $ref: "#/components/schemas/Limit" }
+    UserResetCommand:
+      description: "Makes a link with which the user chooses a new password"
+      type: object
+      required: [op, user]
+      properties:
+        op: { const: user.reset }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        user: { $ref: "#/components/schemas/User" }
+    UserLogoutCommand:
+      description: "Ends all tokens and sessions of a user"
+      type: object
+      required: [op, user]
+      properties:
+        op: { const: user.logout }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        user: { $ref: "#/components/schemas/User" }
     UserTokenCommand:
       description: "Makes a token with which a front end logs in"
       type: object
@@ -2047,6 +2790,18 @@ components:
         cid: { $ref: "#/components/schemas/Cid" }
         body: { $ref: "#/components/schemas/Body" }
         mentions: { $ref: "#/components/schemas/Mentions" }
+        reply_to: { $ref: "#/components/schemas/Seq" }
+        pinned: { type: boolean }
+        reactions:
+          type: array
+          minItems: 1
+          maxItems: 20
+          items:
+            type: object
+            required: [reaction, users]
+            properties:
+              reaction: { type: string }
+              users: { type: array, minItems: 1, maxItems: 500, items: { $ref: "#/components/schemas/User" } }
 
     # -- replies ---------------------------------------------------------------
     HelloResult:
@@ -2064,6 +2819,19 @@ components:
         status:
           description: "The status that the user chose, on any device."
           enum: [online, away, busy, invisible]
+        role: { $ref: "#/components/schemas/UserRole" }
+        operator: { const: true, description: This admin is also an operator. }
+        may_invite: { type: boolean, description: The user may invite people to the server. }
+        password_reset:
+          description: A reset link has replaced the password in the last 30 days. Show it to the user.
+          type: object
+          required: [ts]
+          properties:
+            by: { $ref: "#/components/schemas/User", description: "Who made the link. Absent: an operator at a terminal." }
+            ts: { $ref: "#/components/schemas/Time" }
+        directory:
+          description: "Whom members can find. Absent: the server has no profiles."
+          enum: [all, shared, "off"]
         commands:
           description: "The commands that this server knows. Absent: all of them."
           type: array
@@ -2193,6 +2961,18 @@ components:
       properties:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/ConvInfo" }
+    MsgGetResult:
+      description: The answer to `msg.get`.
+      type: object
+      required: [conv, messages, more]
+      properties:
+        conv: { $ref: "#/components/schemas/Conv" }
+        messages:
+          description: In the order of `seqs`.
+          type: array
+          maxItems: 100
+          items: { $ref: "#/components/schemas/Message" }
+        more: { type: boolean, description: There are older pins. }
     ConvPinsResult:
       description: The answer to `conv.pins`.
       type: object
@@ -2205,6 +2985,13 @@ components:
           maxItems: 50
           items: { $ref: "#/components/schemas/Message" }
         more: { type: boolean, description: There are older pins. }
+    MsgGetReply:
+      description: A frame with the answer to `msg.get`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/MsgGetResult" }
     ConvPinsReply:
       description: A frame with the answer to `conv.pins`.
       type: object
@@ -2343,6 +3130,48 @@ components:
       properties:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/ContactListResult" }
+    BlockAddReply:
+      description: A frame with the answer to `block.add`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Nothing" }
+    BlockRemoveReply:
+      description: A frame with the answer to `block.remove`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Nothing" }
+    BlockListResult:
+      description: The answer to `block.list`.
+      type: object
+      required: [users]
+      properties:
+        users: { type: array, maxItems: 100, items: { $ref: "#/components/schemas/User" } }
+        next: { $ref: "#/components/schemas/Next" }
+    BlockListReply:
+      description: A frame with the answer to `block.list`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/BlockListResult" }
+    ConvNotifyReply:
+      description: A frame with the answer to `conv.notify`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Nothing" }
+    MarkUnreadReply:
+      description: A frame with the answer to `mark.unread`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Nothing" }
     PushRegisterReply:
       description: A frame with the answer to `push.register`.
       type: object
@@ -2382,6 +3211,108 @@ components:
       properties:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/SyncResult" }
+    InviteCode:
+      description: The link is `BASE/#i=CODE`.
+      type: string
+      minLength: 1
+      maxLength: 64
+    InviteState:
+      description: "`revoked` also if the group is gone, or the creator has lost the right."
+      enum: [active, used, expired, revoked]
+    Invite:
+      description: An invite link.
+      type: object
+      required: [code, creator, created, uses, state]
+      properties:
+        code: { $ref: "#/components/schemas/InviteCode" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        title: { $ref: "#/components/schemas/Title" }
+        creator: { $ref: "#/components/schemas/User" }
+        created: { $ref: "#/components/schemas/Time" }
+        expires: { $ref: "#/components/schemas/Time" }
+        max_uses: { $ref: "#/components/schemas/Count" }
+        uses: { $ref: "#/components/schemas/Count" }
+        state: { $ref: "#/components/schemas/InviteState" }
+    InviteListResult:
+      description: The answer to `invite.list`.
+      type: object
+      required: [invites]
+      properties:
+        invites: { type: array, maxItems: 100, items: { $ref: "#/components/schemas/Invite" } }
+        next: { type: string, description: "The `after` of the next page. Absent: the end." }
+    InviteAcceptResult:
+      description: The answer to `invite.accept`.
+      type: object
+      properties:
+        conv: { $ref: "#/components/schemas/Conv" }
+    Report:
+      description: One person's report, with the message as it is now.
+      type: object
+      required: [conv, seq, reporter, ts, message]
+      properties:
+        conv: { $ref: "#/components/schemas/Conv" }
+        seq: { $ref: "#/components/schemas/Seq" }
+        title: { $ref: "#/components/schemas/Title" }
+        reporter: { $ref: "#/components/schemas/User" }
+        reason: { type: string }
+        ts: { $ref: "#/components/schemas/Time" }
+        message: { $ref: "#/components/schemas/Message" }
+    ReportListResult:
+      description: The answer to `report.list`.
+      type: object
+      required: [reports]
+      properties:
+        reports: { type: array, maxItems: 100, items: { $ref: "#/components/schemas/Report" } }
+        next: { type: string, description: "The `after` of the next page. Absent: the end." }
+    InviteCreateReply:
+      description: A frame with the answer to `invite.create`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Invite" }
+    InviteListReply:
+      description: A frame with the answer to `invite.list`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/InviteListResult" }
+    InviteRevokeReply:
+      description: A frame with the answer to `invite.revoke`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Nothing" }
+    InviteAcceptReply:
+      description: A frame with the answer to `invite.accept`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/InviteAcceptResult" }
+    MsgReportReply:
+      description: A frame with the answer to `msg.report`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Nothing" }
+    ReportListReply:
+      description: A frame with the answer to `report.list`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/ReportListResult" }
+    ReportCloseReply:
+      description: A frame with the answer to `report.close`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Nothing" }
     UserPutReply:
       description: A frame with the answer to `user.put`.
       type: object
@@ -2396,6 +3327,62 @@ components:
       properties:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/UserInfo" }
+    ProfileSetResult:
+      description: "The answer to `profile.set`."
+      type: object
+      required: [user, name, about]
+      properties:
+        user: { $ref: "#/components/schemas/User" }
+        name: { $ref: "#/components/schemas/Name" }
+        about: { $ref: "#/components/schemas/About" }
+    ProfileSetReply:
+      description: A frame with the answer to `profile.set`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/ProfileSetResult" }
+    ProfileGetResult:
+      description: "The answer to `profile.get`."
+      type: object
+      required: [profiles]
+      properties:
+        profiles: { type: array, maxItems: 100, items: { $ref: "#/components/schemas/Profile" } }
+    ProfileGetReply:
+      description: A frame with the answer to `profile.get`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/ProfileGetResult" }
+    UserSearchResult:
+      description: "The answer to `user.search`."
+      type: object
+      required: [profiles, more]
+      properties:
+        profiles: { type: array, maxItems: 100, items: { $ref: "#/components/schemas/Profile" } }
+        more: { type: boolean }
+    UserSearchReply:
+      description: A frame with the answer to `user.search`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/UserSearchResult" }
+    GroupListResult:
+      description: "The answer to `group.list`."
+      type: object
+      required: [groups]
+      properties:
+        groups: { type: array, maxItems: 100, items: { $ref: "#/components/schemas/GroupRow" } }
+        next: { $ref: "#/components/schemas/Next" }
+    GroupListReply:
+      description: A frame with the answer to `group.list`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/GroupListResult" }
     UserListResult:
       description: The answer to `user.list`.
       type: object
@@ -2410,6 +3397,21 @@ components:
       properties:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/UserListResult" }
+    UserResetResult:
+      description: The answer to `user.reset`.
+      type: object
+      required: [user, code, expires]
+      properties:
+        user: { $ref: "#/components/schemas/User" }
+        code: { type: string, description: "The link is `PAGE/#reset=CODE`." }
+        expires: { $ref: "#/components/schemas/Time" }
+    UserResetReply:
+      description: A frame with the answer to `user.reset`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/UserResetResult" }
     UserTokenResult:
       description: The answer to `user.token`.
       type: object
@@ -2418,6 +3420,13 @@ components:
         user: { $ref: "#/components/schemas/User" }
         token: { $ref: "#/components/schemas/Token" }
         expires_ms: { $ref: "#/components/schemas/Time" }
+    UserLogoutReply:
+      description: A frame with the answer to `user.logout`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Nothing" }
     UserTokenReply:
       description: A frame with the answer to `user.token`.
       type: object
@@ -2495,8 +3504,11 @@ components:
         - $ref: "#/components/schemas/ConvMemberRemovedEvent"
         - $ref: "#/components/schemas/ConvUpdatedEvent"
         - $ref: "#/components/schemas/MarkEvent"
+        - $ref: "#/components/schemas/BlockEvent"
+        - $ref: "#/components/schemas/ConvPreferencesEvent"
         - $ref: "#/components/schemas/PresenceEvent"
         - $ref: "#/components/schemas/PresenceBatchEvent"
+        - $ref: "#/components/schemas/ProfileEvent"
         - $ref: "#/components/schemas/TypingEvent"
         - $ref: "#/components/schemas/ConvAddedEvent"
         - $ref: "#/components/schemas/ConvRemovedEvent"
@@ -2522,6 +3534,10 @@ components:
         body: { $ref: "#/components/schemas/Body" }
         mentions: { $ref: "#/components/schemas/SomeUsers" }
         imported: { $ref: "#/components/schemas/Imported" }
+        reply_to: { $ref: "#/components/schemas/Seq" }
+        thread: { $ref: "#/components/schemas/Seq" }
+        reply_number: { type: integer, minimum: 1 }
+        replies: { type: integer, minimum: 1 }
         edited: { $ref: "#/components/schemas/Time" }
         deleted: { $ref: "#/components/schemas/Time" }
         reactions: { $ref: "#/components/schemas/Reactions" }
@@ -2641,6 +3657,25 @@ components:
         user: { $ref: "#/components/schemas/User" }
         delivered: { $ref: "#/components/schemas/Head" }
         read: { $ref: "#/components/schemas/Head" }
+    BlockEvent:
+      description: The user has started or ended a block
+      type: object
+      required: [ev, user, on]
+      properties:
+        ev: { const: block }
+        user: { $ref: "#/components/schemas/User" }
+        on: { type: boolean }
+    ConvPreferencesEvent:
+      description: The user's own level or unread mark has changed
+      type: object
+      required: [ev, conv, unread, head]
+      properties:
+        ev: { const: conv.preferences }
+        conv: { $ref: "#/components/schemas/Conv" }
+        notify: { $ref: "#/components/schemas/Notify" }
+        unread_from: { $ref: "#/components/schemas/Seq" }
+        unread: { $ref: "#/components/schemas/Count" }
+        head: { $ref: "#/components/schemas/Head" }
     PresenceEvent:
       description: A user's presence
       type: object
@@ -2666,6 +3701,15 @@ components:
           minItems: 1
           maxItems: 500
           items: { $ref: "#/components/schemas/PresenceRow" }
+    ProfileEvent:
+      description: "A profile has changed"
+      type: object
+      required: [ev, user, name, about]
+      properties:
+        ev: { const: profile }
+        user: { $ref: "#/components/schemas/User" }
+        name: { $ref: "#/components/schemas/Name" }
+        about: { $ref: "#/components/schemas/About" }
     TypingEvent:
       description: "A member is typing, or has stopped"
       type: object
@@ -2711,8 +3755,10 @@ components:
         cursor: { $ref: "#/components/schemas/Cursor" }
         user: { $ref: "#/components/schemas/User" }
         name: { $ref: "#/components/schemas/Name" }
+        about: { $ref: "#/components/schemas/About" }
         role: { $ref: "#/components/schemas/UserRole" }
         disabled: { type: boolean }
+        operator: { const: true, description: This admin is also an operator. }
         claimed: { type: boolean, description: The account has been given a way to log in. }
         origin: { $ref: "#/components/schemas/Origin" }
         created: { $ref: "#/components/schemas/Time" }

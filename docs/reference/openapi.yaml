@@ -44,6 +44,13 @@ paths:
                 required: [registration]
                 properties:
                   registration: { type: string, enum: [open, invite, closed] }
+                  setup: { const: true, description: Nobody has used the setup link yet. }
+                  oidc:
+                    description: The server has single sign-on.
+                    type: object
+                    required: [label]
+                    properties:
+                      label: { type: string }
     post:
       operationId: register
       tags: [accounts]
@@ -67,9 +74,15 @@ paths:
                   minLength: 2
                   maxLength: 256
                 name:
-                  description: A display name of at most 128 bytes.
+                  description: A display name.
                   type: string
-                  maxLength: 128
+                  maxLength: 64
+                setup:
+                  description: The code of the setup link. It makes this user an operator, whoever may register.
+                  type: string
+                invite:
+                  description: The code of an invite link. It never claims an existing account.
+                  type: string
                 invitation:
                   description: "An operator's invitation for this user name. It also claims an unclaimed account."
                   type: string
@@ -83,6 +96,7 @@ paths:
                 required: [user]
                 properties:
                   user: { $ref: "#/components/schemas/User" }
+                  conv: { $ref: "asyncapi.yaml#/components/schemas/Conv" }
         "400": { $ref: "#/components/responses/Problem" }
         "403": { $ref: "#/components/responses/Problem" }
         "409": { $ref: "#/components/responses/Problem" }
@@ -110,6 +124,135 @@ paths:
         "200": { $ref: "#/components/responses/Token" }
         "400": { $ref: "#/components/responses/Problem" }
         "401": { $ref: "#/components/responses/Problem" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "413": { $ref: "#/components/responses/Problem" }
+        "429": { $ref: "#/components/responses/TryAgain" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
+  /api/v1/oidc/start:
+    post:
+      operationId: startSignOn
+      tags: [accounts]
+      summary: Starts a single sign-on
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [redirect_uri, verifier, state]
+              properties:
+                redirect_uri: { type: string, maxLength: 4096 }
+                verifier: { type: string, minLength: 43, maxLength: 128 }
+                state: { type: string, maxLength: 4096 }
+      responses:
+        "200":
+          description: Where the browser goes to log in.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [url]
+                properties:
+                  url: { type: string }
+        "400": { $ref: "#/components/responses/Problem" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "413": { $ref: "#/components/responses/Problem" }
+        "429": { $ref: "#/components/responses/TryAgain" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+  /api/v1/oidc/finish:
+    post:
+      operationId: finishSignOn
+      tags: [accounts]
+      summary: Exchanges the provider's code for a token
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [redirect_uri, verifier, code]
+              properties:
+                redirect_uri: { type: string, maxLength: 4096 }
+                verifier: { type: string, minLength: 43, maxLength: 128 }
+                code: { type: string, maxLength: 4096 }
+      responses:
+        "200": { $ref: "#/components/responses/Token" }
+        "400": { $ref: "#/components/responses/Problem" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "409": { $ref: "#/components/responses/Problem" }
+        "413": { $ref: "#/components/responses/Problem" }
+        "429": { $ref: "#/components/responses/TryAgain" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
+  /api/v1/invites/{code}:
+    parameters:
+      - { name: code, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: previewInvite
+      tags: [accounts]
+      summary: Says who invites, and where to
+      responses:
+        "200":
+          description: Only an active link to a group has `title` and `members`.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [state, creator, creator_name, may_register]
+                properties:
+                  state: { $ref: "asyncapi.yaml#/components/schemas/InviteState" }
+                  creator: { $ref: "#/components/schemas/User" }
+                  creator_name: { type: string }
+                  title: { type: string }
+                  members: { type: integer }
+                  may_register: { type: boolean, description: The link creates accounts. }
+        "404": { $ref: "#/components/responses/Problem" }
+        "429": { $ref: "#/components/responses/TryAgain" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
+  /api/v1/resets/{code}:
+    parameters:
+      - { name: code, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: checkReset
+      tags: [accounts]
+      summary: Says whose reset link this is, if it still works
+      responses:
+        "200":
+          description: "`by` made the link. Absent: an operator at a terminal."
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [user]
+                properties:
+                  user: { $ref: "#/components/schemas/User" }
+                  by: { $ref: "#/components/schemas/User" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "429": { $ref: "#/components/responses/TryAgain" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
+    post:
+      operationId: resetPassword
+      tags: [accounts]
+      summary: "Sets a new password, revokes all tokens, and logs in"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [password]
+              properties:
+                password: { type: string, description: 8 to 256 bytes. }
+      responses:
+        "200": { $ref: "#/components/responses/Token" }
+        "400": { $ref: "#/components/responses/Problem" }
         "403": { $ref: "#/components/responses/Problem" }
         "413": { $ref: "#/components/responses/Problem" }
         "429": { $ref: "#/components/responses/TryAgain" }
@@ -288,7 +431,8 @@ paths:
       summary: "The command `user.list`"
       security: [{ session: [] }]
       parameters:
-        - { name: after, in: query, schema: { $ref: "asyncapi.yaml#/components/schemas/After" } }
+        - { name: after, in: query, schema: { $ref: "asyncapi.yaml#/components/schemas/ListAfter" } }
+        - { name: text, in: query, schema: { $ref: "asyncapi.yaml#/components/schemas/SearchText" } }
         - { name: limit, in: query, schema: { $ref: "#/components/schemas/Number" } }
       responses:
         "200":
@@ -344,6 +488,7 @@ paths:
                 data: { $ref: "asyncapi.yaml#/components/schemas/NewData" }
                 role: { $ref: "asyncapi.yaml#/components/schemas/UserRole" }
                 disabled: { type: boolean }
+                operator: { type: boolean }
                 password_hash: { $ref: "asyncapi.yaml#/components/schemas/PasswordHash" }
                 origin: { $ref: "asyncapi.yaml#/components/schemas/Origin" }
       responses:
@@ -566,6 +711,10 @@ paths:
           description: Returns the log itself, with each edit, reaction and pin.
           in: query
           schema: { type: boolean }
+        - name: thread
+          description: Only the replies in the thread that begins with this message.
+          in: query
+          schema: { $ref: "#/components/schemas/Number" }
         - name: linearizable
           in: query
           schema: { type: boolean }
@@ -601,6 +750,7 @@ paths:
                 body: { $ref: "asyncapi.yaml#/components/schemas/Body" }
                 mentions: { $ref: "asyncapi.yaml#/components/schemas/Mentions" }
                 from: { $ref: "asyncapi.yaml#/components/schemas/Author" }
+                reply_to: { $ref: "asyncapi.yaml#/components/schemas/Seq" }
       responses:
         "200":
           description: "The same as the command's answer."
@@ -833,7 +983,7 @@ paths:
                         user: { $ref: "asyncapi.yaml#/components/schemas/User" }
                         made:
                           type: array
-                          items: { type: string, enum: [claim, tokens, password, role, enabled] }
+                          items: { type: string, enum: [claim, tokens, password, role, enabled, reset] }
                         devices: { type: array, items: { type: string } }
                   next: { type: string }
         "400": { $ref: "#/components/responses/Problem" }
@@ -851,6 +1001,33 @@ paths:
       summary: "Removes the key, and revokes one page of what it has made"
       security: [{ operator: [] }]
       responses: *trace_answers
+  /api/v1/admin/users/{user}/reset:
+    parameters: [{ $ref: "#/components/parameters/User" }]
+    post:
+      operationId: makeResetLink
+      tags: [operators]
+      summary: Makes a link with which the user chooses a new password
+      security: [{ operator: [] }]
+      responses:
+        "200":
+          description: "As `user.reset`, and the link to this node's page."
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [user, code, expires, link]
+                properties:
+                  user: { $ref: "#/components/schemas/User" }
+                  code: { type: string }
+                  expires: { $ref: "asyncapi.yaml#/components/schemas/Time" }
+                  link: { type: string }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "404": { $ref: "#/components/responses/Problem" }
+        "409": { $ref: "#/components/responses/Problem" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
   /api/v1/admin/nodes/{n}/drain:
     parameters: [{ $ref: "#/components/parameters/Node" }]
     post:
@@ -1059,7 +1236,7 @@ components:
       type: http
       scheme: bearer
       bearerFormat: JWT
-      description: A token from `caucus admin token`. For the cluster and its nodes also a key with the role `admin`.
+      description: The login of an operator, or a token from `caucus admin token`. For the cluster and its nodes also a key with the role `admin`.
   parameters:
     Conv:
       name: conv
@@ -1190,6 +1367,7 @@ components:
         - $ref: "asyncapi.yaml#/components/schemas/TypingCommand"
         - $ref: "asyncapi.yaml#/components/schemas/ConvCreateCommand"
         - $ref: "asyncapi.yaml#/components/schemas/ConvInfoCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/MsgGetCommand"
         - $ref: "asyncapi.yaml#/components/schemas/ConvPinsCommand"
         - $ref: "asyncapi.yaml#/components/schemas/ConvJoinCommand"
         - $ref: "asyncapi.yaml#/components/schemas/ConvLeaveCommand"
@@ -1202,11 +1380,29 @@ components:
         - $ref: "asyncapi.yaml#/components/schemas/ContactAddCommand"
         - $ref: "asyncapi.yaml#/components/schemas/ContactRemoveCommand"
         - $ref: "asyncapi.yaml#/components/schemas/ContactListCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/BlockAddCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/BlockRemoveCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/BlockListCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/ConvNotifyCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/MarkUnreadCommand"
         - $ref: "asyncapi.yaml#/components/schemas/PushRegisterCommand"
         - $ref: "asyncapi.yaml#/components/schemas/PushUnregisterCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/InviteCreateCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/InviteListCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/InviteRevokeCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/InviteAcceptCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/MsgReportCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/ReportListCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/ReportCloseCommand"
         - $ref: "asyncapi.yaml#/components/schemas/UserPutCommand"
         - $ref: "asyncapi.yaml#/components/schemas/UserInfoCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/ProfileSetCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/ProfileGetCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/UserSearchCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/GroupListCommand"
         - $ref: "asyncapi.yaml#/components/schemas/UserListCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/UserResetCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/UserLogoutCommand"
         - $ref: "asyncapi.yaml#/components/schemas/UserTokenCommand"
         - $ref: "asyncapi.yaml#/components/schemas/ConvPutCommand"
         - $ref: "asyncapi.yaml#/components/schemas/ConvDeleteCommand"
@@ -1227,6 +1423,7 @@ components:
           typing: "asyncapi.yaml#/components/schemas/TypingCommand"
           conv.create: "asyncapi.yaml#/components/schemas/ConvCreateCommand"
           conv.info: "asyncapi.yaml#/components/schemas/ConvInfoCommand"
+          msg.get: "asyncapi.yaml#/components/schemas/MsgGetCommand"
           conv.pins: "asyncapi.yaml#/components/schemas/ConvPinsCommand"
           conv.join: "asyncapi.yaml#/components/schemas/ConvJoinCommand"
           conv.leave: "asyncapi.yaml#/components/schemas/ConvLeaveCommand"
@@ -1239,11 +1436,29 @@ components:
           contact.add: "asyncapi.yaml#/components/schemas/ContactAddCommand"
           contact.remove: "asyncapi.yaml#/components/schemas/ContactRemoveCommand"
           contact.list: "asyncapi.yaml#/components/schemas/ContactListCommand"
+          block.add: "asyncapi.yaml#/components/schemas/BlockAddCommand"
+          block.remove: "asyncapi.yaml#/components/schemas/BlockRemoveCommand"
+          block.list: "asyncapi.yaml#/components/schemas/BlockListCommand"
+          conv.notify: "asyncapi.yaml#/components/schemas/ConvNotifyCommand"
+          mark.unread: "asyncapi.yaml#/components/schemas/MarkUnreadCommand"
           push.register: "asyncapi.yaml#/components/schemas/PushRegisterCommand"
           push.unregister: "asyncapi.yaml#/components/schemas/PushUnregisterCommand"
+          invite.create: "asyncapi.yaml#/components/schemas/InviteCreateCommand"
+          invite.list: "asyncapi.yaml#/components/schemas/InviteListCommand"
+          invite.revoke: "asyncapi.yaml#/components/schemas/InviteRevokeCommand"
+          invite.accept: "asyncapi.yaml#/components/schemas/InviteAcceptCommand"
+          msg.report: "asyncapi.yaml#/components/schemas/MsgReportCommand"
+          report.list: "asyncapi.yaml#/components/schemas/ReportListCommand"
+          report.close: "asyncapi.yaml#/components/schemas/ReportCloseCommand"
           user.put: "asyncapi.yaml#/components/schemas/UserPutCommand"
           user.info: "asyncapi.yaml#/components/schemas/UserInfoCommand"
+          profile.set: "asyncapi.yaml#/components/schemas/ProfileSetCommand"
+          profile.get: "asyncapi.yaml#/components/schemas/ProfileGetCommand"
+          user.search: "asyncapi.yaml#/components/schemas/UserSearchCommand"
+          group.list: "asyncapi.yaml#/components/schemas/GroupListCommand"
           user.list: "asyncapi.yaml#/components/schemas/UserListCommand"
+          user.reset: "asyncapi.yaml#/components/schemas/UserResetCommand"
+          user.logout: "asyncapi.yaml#/components/schemas/UserLogoutCommand"
           user.token: "asyncapi.yaml#/components/schemas/UserTokenCommand"
           conv.put: "asyncapi.yaml#/components/schemas/ConvPutCommand"
           conv.delete: "asyncapi.yaml#/components/schemas/ConvDeleteCommand"
@@ -1262,6 +1477,9 @@ components:
         - $ref: "asyncapi.yaml#/components/schemas/ConvMemberRemovedEvent"
         - $ref: "asyncapi.yaml#/components/schemas/ConvUpdatedEvent"
         - $ref: "asyncapi.yaml#/components/schemas/MarkEvent"
+        - $ref: "asyncapi.yaml#/components/schemas/ProfileEvent"
+        - $ref: "asyncapi.yaml#/components/schemas/BlockEvent"
+        - $ref: "asyncapi.yaml#/components/schemas/ConvPreferencesEvent"
         - $ref: "asyncapi.yaml#/components/schemas/PresenceEvent"
         - $ref: "asyncapi.yaml#/components/schemas/PresenceBatchEvent"
         - $ref: "asyncapi.yaml#/components/schemas/TypingEvent"
@@ -1285,6 +1503,9 @@ components:
           conv.member_removed: "asyncapi.yaml#/components/schemas/ConvMemberRemovedEvent"
           conv.updated: "asyncapi.yaml#/components/schemas/ConvUpdatedEvent"
           mark: "asyncapi.yaml#/components/schemas/MarkEvent"
+          profile: "asyncapi.yaml#/components/schemas/ProfileEvent"
+          block: "asyncapi.yaml#/components/schemas/BlockEvent"
+          conv.preferences: "asyncapi.yaml#/components/schemas/ConvPreferencesEvent"
           presence: "asyncapi.yaml#/components/schemas/PresenceEvent"
           presence.batch: "asyncapi.yaml#/components/schemas/PresenceBatchEvent"
           typing: "asyncapi.yaml#/components/schemas/TypingEvent"
@@ -1363,7 +1584,7 @@ components:
             required: [shard, kind, done, total, waiting]
             properties:
               shard: { $ref: "#/components/schemas/Number" }
-              kind: { type: string, enum: [conv.delete, purge] }
+              kind: { type: string, enum: [conv.delete, purge, directory] }
               done: { $ref: "#/components/schemas/Number" }
               total: { $ref: "#/components/schemas/Number" }
               waiting: { $ref: "#/components/schemas/Number", description: Jobs behind it. }

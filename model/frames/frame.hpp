@@ -2,6 +2,7 @@
 // commands in frame_ops.hpp. net/protocol/ turns them into bytes and back.
 #pragma once
 
+#include "model/directory_mode.hpp"
 #include "model/frames/frame_ops.hpp"
 #include "model/limits.hpp"
 #include "support/large_variant.hpp"
@@ -28,6 +29,16 @@ struct hello_ok {
   client_limits limits{};
   /// The status that the user chose, on this or another device.
   presence_status status = presence_status::online;
+  user_role role{};
+  bool is_operator = false;
+  std::optional<password_reset> last_reset{};
+  std::optional<directory_mode> directory{}; // absent: the server has none
+  bool may_invite = false;                   // may make links to the server
+
+  static constexpr std::tuple added_fields{
+    added_field{&hello_ok::role, 2}, added_field{&hello_ok::is_operator, 2},
+    added_field{&hello_ok::last_reset, 2}, added_field{&hello_ok::directory, 2},
+    added_field{&hello_ok::may_invite, 2}};
 };
 
 /// The answer to `token.renew`.
@@ -98,6 +109,15 @@ struct conv_summary {
   std::uint64_t unread = 0;               // messages above `read`
   member_role role = member_role::member; // the caller's
   std::optional<conv_entry> last;
+  // The caller's, as in member_row.
+  std::optional<notify_rule> notify{};
+  message_seq unread_from{}; // 0: none. Else `unread` counts from here
+  author_list mentions{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&conv_summary::notify, 2},
+    added_field{&conv_summary::unread_from, 2},
+    added_field{&conv_summary::mentions, 2}};
 };
 
 struct conv_page {
@@ -127,6 +147,14 @@ struct contact_page {
 
   std::vector<presence_row> contacts;
   std::string next;
+};
+
+struct block_page {
+  static constexpr unsigned wire_id = 31;
+  static constexpr version_number added_in = 2;
+
+  std::vector<user_id> users{};
+  std::string next{};
 };
 
 /// A row of `conv.members`: the member and how present it is.
@@ -188,6 +216,14 @@ struct token_made {
   std::uint64_t epoch = 0;
 };
 
+struct reset_made {
+  static constexpr unsigned wire_id = 20;
+  static constexpr version_number added_in = 2;
+
+  reset_link link;
+  std::string code{}; // the user's shard leaves it to the connection
+};
+
 /// A row of the event feed.
 struct feed_event {
   std::string json; // the event as clients get it
@@ -210,11 +246,12 @@ struct import_done {
   std::uint32_t added = 0; // messages that were new
 };
 
-using reply_content = large_variant<
-  std::variant<done, hello_ok, conv_created, msg_sent, history_page, conv_page,
-               member_page, sync_page, entry_made, conv_summary, presence_row,
-               presence_list, contact_page, token_renewed, user_reply,
-               user_page, token_made, event_page, import_done>>;
+using reply_content = large_variant<std::variant<
+  done, hello_ok, conv_created, msg_sent, history_page, conv_page, member_page,
+  sync_page, entry_made, conv_summary, presence_row, presence_list,
+  contact_page, token_renewed, user_reply, user_page, token_made, event_page,
+  import_done, reset_made, block_page, profile, profile_page, search_page,
+  group_page, invite_info, invite_page, invite_accepted, report_page>>;
 
 struct reply : reply_content {
   using reply_content::reply_content;
@@ -249,6 +286,21 @@ struct mark_event {
   user_id user;
   message_seq delivered;
   message_seq read;
+};
+
+/// For a member's own sessions, with the values of conv_summary.
+struct preferences_event {
+  conv_id conv;
+  std::optional<notify_rule> notify;
+  message_seq unread_from;
+  std::uint64_t unread = 0;
+  message_seq head; // `unread` counts up to here
+};
+
+/// For the sessions of whoever blocks `user`.
+struct block_event {
+  user_id user;
+  bool on = false;
 };
 
 struct presence_event {
@@ -313,6 +365,7 @@ struct error_event {
 using event = large_variant<std::variant<
   entry_event, mark_event, presence_event, typing_event, conv_added_event,
   heads_event, resync_event, goaway_event, error_event, conv_removed_event,
-  sync_event, presence_batch_event, user_changed_event>>;
+  sync_event, presence_batch_event, user_changed_event, preferences_event,
+  block_event, profile_event>>;
 
 } // namespace caucus::frame

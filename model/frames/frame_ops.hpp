@@ -8,6 +8,10 @@
 #include "model/error.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
+#include "model/frames/directory_frames.hpp"
+#include "model/frames/invite_ops.hpp"
+#include "model/frames/preference_ops.hpp"
+#include "model/frames/report_ops.hpp"
 #include "model/ids.hpp"
 #include "model/limits/feed.hpp"
 #include "model/message.hpp"
@@ -71,6 +75,9 @@ struct msg_send {
   std::vector<user_id> mentions;
   /// A service writes in this user's name, member or not. Empty: the sender's.
   user_id from{};
+  message_seq reply_to{}; // 0: none
+
+  static constexpr std::tuple added_fields{added_field{&msg_send::reply_to, 2}};
 
   static constexpr declaration declared{
     "msg.send",           runs_at::conversation,  user_role::member,
@@ -79,8 +86,8 @@ struct msg_send {
 
   [[nodiscard]] quota_cost cost() const {
     return {1 + body.size() / bytes_per_unit + mentions.size() / rows_per_unit,
-            entry_bytes(conv) + cid.size() + body.size()
-              + name_bytes(mentions)};
+            entry_bytes(conv) + cid.size() + body.size() + name_bytes(mentions)
+              + (reply_to == message_seq{} ? 0 : row_bytes)};
   }
 
   [[nodiscard]] std::string_view field_for_services() const noexcept {
@@ -175,11 +182,37 @@ struct msg_history {
   bool linearizable = false;
   /// The log itself, with each edit, deletion, reaction and pin.
   bool entries = false;
+  /// Only the replies in the thread that begins with this message.
+  std::optional<message_seq> thread{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&msg_history::thread, 2}};
 
   static constexpr declaration declared{
     "msg.history",        runs_at::conversation,  user_role::member,
     needs::member,        effect::reads,          answers::in_pages,
     overlaps::with_reads, audited::unless_service};
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+/// Certain messages, such as those that replies quote.
+struct msg_get {
+  static constexpr unsigned wire_id = 39;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv;
+  std::vector<message_seq> seqs{};
+  std::optional<message_seq> seen{}; // as in msg_history
+
+  static constexpr declaration declared{"msg.get",
+                                        runs_at::conversation,
+                                        user_role::member,
+                                        needs::member,
+                                        effect::reads,
+                                        answers::in_pages,
+                                        overlaps::with_reads,
+                                        audited::unless_service};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
@@ -559,6 +592,12 @@ struct user_put {
   std::optional<std::string> password_hash{};
   /// Only creates the user, or changes one that has this origin. Empty: any.
   std::string origin{};
+  std::optional<bool> is_operator{}; // true also gives the role admin
+  bool by_operator = false;          // INTERNAL: the connection sets it
+
+  static constexpr std::tuple added_fields{
+    added_field{&user_put::is_operator, 2},
+    added_field{&user_put::by_operator, 2}};
 
   static constexpr declaration declared{
     "user.put",     runs_at::named_user, user_role::admin, needs::nothing,
@@ -600,14 +639,16 @@ struct user_list {
 
   std::string after; // the `next` of the page before; empty: from the start
   std::uint32_t limit = 0;
+  std::string text{}; // as in `user_search`; empty: all users, by id
+
+  static constexpr std::tuple added_fields{added_field{&user_list::text, 2}};
 
   static constexpr declaration declared{
     "user.list",          runs_at::all_shards,    user_role::admin,
     needs::nothing,       effect::reads,          answers::in_pages,
     overlaps::with_reads, audited::unless_service};
 
-  /// Every shard reads a few users.
-  [[nodiscard]] static quota_cost cost() { return {limits::shard_count}; }
+  [[nodiscard]] static quota_cost cost() { return {}; }
 };
 
 /// Makes a token with which this user's front end logs in.
@@ -622,6 +663,38 @@ struct user_token {
     effect::signals, answers::once,       overlaps::never,    audited::always};
 
   [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+/// Makes a link with which the user chooses a new password.
+struct user_reset {
+  static constexpr unsigned wire_id = 40;
+  static constexpr version_number added_in = 2;
+
+  user_id user;
+  // INTERNAL: the connection sets these.
+  user_id by{};
+  bool by_operator = false;
+
+  static constexpr declaration declared{
+    "user.reset",    runs_at::named_user, user_role::admin, needs::nothing,
+    effect::signals, answers::once,       overlaps::never,  audited::always};
+
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
+};
+
+/// Ends all tokens and sessions of the user.
+struct user_logout {
+  static constexpr unsigned wire_id = 41;
+  static constexpr version_number added_in = 2;
+
+  user_id user;
+  bool by_operator = false; // INTERNAL: the connection sets it
+
+  static constexpr declaration declared{
+    "user.logout",      runs_at::named_user, user_role::admin, needs::nothing,
+    effect::takes_away, answers::once,       overlaps::never,  audited::always};
+
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
 /// Creates the group with this id, or changes what is set. Everybody in
@@ -697,21 +770,27 @@ struct msg_import {
 
   [[nodiscard]] quota_cost cost() const {
     std::size_t bytes = 0;
-    for (const auto& one : messages)
+    for (const auto& one : messages) {
       bytes += row_bytes + one.cid.size() + one.body.size()
                + name_bytes(one.mentions);
+      for (const auto& reaction : one.reactions)
+        bytes += reaction.text.size() + name_bytes(reaction.users);
+    }
     return {1 + bytes / bytes_per_unit, bytes};
   }
 };
 
 using op = large_variant<std::variant<
-  hello, msg_send, msg_history, conv_pins, mark_delivered, mark_read,
+  hello, msg_send, msg_history, msg_get, conv_pins, mark_delivered, mark_read,
   typing_set, conv_create, conv_list, conv_members, presence_set, sync,
   msg_edit, msg_delete, msg_react, conv_add, conv_remove, conv_join, conv_leave,
   conv_update, conv_roles, conv_info, presence_watch, presence_unwatch,
   contact_add, contact_remove, contact_list, token_renew, push_register,
   push_unregister, msg_pin, user_put, user_info, user_list, user_token,
-  conv_put, conv_delete, event_list, msg_import>>;
+  conv_put, conv_delete, event_list, msg_import, user_reset, user_logout,
+  block_add, block_remove, block_list, conv_notify, mark_unread, profile_set,
+  profile_get, user_search, group_list, invite_create, invite_list,
+  invite_revoke, invite_accept, msg_report, report_list, report_close>>;
 
 [[nodiscard]] const declaration& declaration_of(const op& command);
 [[nodiscard]] quota_cost cost_of(const op& command);

@@ -39,6 +39,12 @@ inline constexpr std::size_t wrong_passwords_max = 64 * 1024;
 /// How long an invitation is valid: the default, and the longest time.
 inline constexpr auto invitation_default = std::chrono::days{7};
 inline constexpr auto invitation_max = std::chrono::days{365};
+/// How long a setup link and a reset link are valid. Beyond: `forbidden`.
+inline constexpr auto access_link_lifetime = 24h;
+/// Bytes of the code in such a link. Beyond: the link is not valid.
+inline constexpr std::size_t access_code_bytes_max = 256;
+/// How long `hello` tells a user who has reset the password.
+inline constexpr auto reset_notice_time = std::chrono::days{30};
 /// External issuers, the keys of each, and a file's bytes. Beyond: no start.
 inline constexpr std::size_t jwt_issuers_max = 16;
 inline constexpr std::size_t jwt_keys_max = 16;

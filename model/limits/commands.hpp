@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 // -- strings and lists from clients. Beyond: `bad_request`, or as stated ------
 
 inline constexpr std::size_t user_bytes_max = 64;
-inline constexpr std::size_t name_bytes_max = 128; // display name
+inline constexpr std::size_t name_bytes_max = 256; // 64 characters of any size
 inline constexpr std::size_t password_bytes_min = 8;
 inline constexpr std::size_t password_bytes_max = 256;
 inline constexpr std::size_t conv_bytes_max = 160;

@@ -85,6 +85,15 @@ struct grant_result {
   bool operator==(const grant_result&) const = default;
 };
 
+struct block_result {
+  static constexpr unsigned wire_id = 16;
+  static constexpr version_number added_in = 2;
+
+  std::uint64_t version = 0; // for `note_block`
+
+  bool operator==(const block_result&) const = default;
+};
+
 struct purge_result {
   static constexpr unsigned wire_id = 8;
 
@@ -101,9 +110,19 @@ struct admission_result {
   bool operator==(const admission_result&) const = default;
 };
 
-using result_content = large_variant<std::variant<
-  no_result, written_rows, entry_result, duplicate_result, import_result,
-  kept_result, new_user_result, grant_result, purge_result, admission_result>>;
+struct identity_result {
+  static constexpr unsigned wire_id = 18;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+
+  bool operator==(const identity_result&) const = default;
+};
+
+using result_content = large_variant<
+  std::variant<no_result, written_rows, entry_result, duplicate_result,
+               import_result, kept_result, new_user_result, grant_result,
+               purge_result, admission_result, identity_result, block_result>>;
 
 /// The result of applying one command. It is the same on every replica.
 struct apply_result {

@@ -12,6 +12,8 @@
 #include "model/feed.hpp"
 #include "model/ids.hpp"
 #include "model/log/apply_result.hpp"
+#include "model/log/invite_commands.hpp"
+#include "model/log/preference_commands.hpp"
 #include "model/message.hpp"
 #include "support/large_variant.hpp"
 
@@ -35,6 +37,13 @@ struct create_user {
   /// have an unclaimed account.
   bool claims = false;
   unix_ms invited_ms = 0; // when the invitation was made; 0: there is none
+  /// The setup link makes this user an operator. Never together with `claims`.
+  bool uses_setup = false;
+  key_list makers{}; // behind the invite link that lets the user in
+
+  static constexpr std::tuple added_fields{
+    added_field{&create_user::uses_setup, 2},
+    added_field{&create_user::makers, 2}};
 };
 
 /// Creates a user, or changes the fields that are set, in the user's shard.
@@ -56,6 +65,13 @@ struct put_user {
   /// With an origin, only a new user or an unclaimed member gets the password.
   std::string origin{};
   key_list makers{};
+  std::optional<bool> is_operator{};
+  /// Only then may the command make an operator, or change one's access.
+  bool by_operator = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&put_user::is_operator, 2},
+    added_field{&put_user::by_operator, 2}};
 };
 
 /// Moves `last_seen_ms` forward, in the user's shard, or back by more than a
@@ -124,6 +140,11 @@ struct append_message {
   /// The connection sent this message before, and had no answer yet. If it is
   /// not stored, the result is `unavailable`: no message overtakes a retry.
   std::optional<message_key> follows{};
+  /// 0: none. `message_not_found` unless it is a message, even a deleted one.
+  message_seq reply_to{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&append_message::reply_to, 2}};
 };
 
 /// Moves a member's marks, as `advance_marks` says. Result: `written_rows` with
@@ -137,6 +158,10 @@ struct advance_mark {
   message_seq read{};
   /// The user is invisible: others keep seeing the old marks.
   bool hidden = false;
+  bool clears_unread = false; // removes the member's `unread_mark`
+
+  static constexpr std::tuple added_fields{
+    added_field{&advance_mark::clears_unread, 2}};
 };
 
 /// Deletes outbox rows of any shard, because their work is done.
@@ -223,6 +248,10 @@ struct add_people {
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
+  /// `from` joins with the invite link that has this code. Empty: with none.
+  std::string invite{};
+
+  static constexpr std::tuple added_fields{added_field{&add_people::invite, 2}};
 };
 
 /// Whose share of the new members' lists the command takes.
@@ -376,6 +405,75 @@ struct grant_tokens {
   unix_ms now_ms = 0;
 };
 
+// -- single sign-on. An `identity` names one person at one provider.
+
+/// Lets a person into the account that has this identity, in the user's shard.
+/// `fresh` is true if it has created the account, or else changed the role.
+/// `user_exists`: the account is somebody else's. `forbidden`: it is disabled.
+struct sign_on {
+  static constexpr unsigned wire_id = 65;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  std::string identity{};
+  std::string name{}; // only for a new account
+  /// Only for an account that has the identity already. Absent: it stays.
+  std::optional<user_role> role{};
+  bool creates = false; // the account, if there is none
+  bool claims = false;  // as in `create_user`
+  unix_ms now_ms = 0;
+};
+
+/// Records the account of an identity, unless it has one. An empty `user` only
+/// asks. Result: `identity_result`, if the identity has an account now.
+struct link_identity {
+  static constexpr unsigned wire_id = 66;
+  static constexpr version_number added_in = 2;
+
+  std::string identity{};
+  user_id user{};
+};
+
+/// Identities are spread over the shards as users are.
+[[nodiscard]] inline shard_id shard_of_identity(const std::string& identity) {
+  return shard_of(user_id{identity});
+}
+
+/// `end_all_tokens` for somebody else. `forbidden`: the user belongs to a key,
+/// or is an operator and the sender is not.
+struct log_out_user {
+  static constexpr unsigned wire_id = 45;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  bool by_operator = false;
+  unix_ms now_ms = 0;
+};
+
+/// Stores a reset link in the user's shard, in place of an earlier one.
+/// `forbidden`: see `refusal_of_reset`.
+struct start_reset {
+  static constexpr unsigned wire_id = 46;
+  static constexpr version_number added_in = 2;
+
+  pending_reset reset{};
+  bool by_operator = false;
+  unix_ms now_ms = 0;
+};
+
+/// Uses the link up: sets the password, and revokes all tokens. `fresh` is
+/// false for a retry. `forbidden`: the account no longer has this link, or its
+/// maker could not make it now.
+struct finish_reset {
+  static constexpr unsigned wire_id = 47;
+  static constexpr version_number added_in = 2;
+
+  reset_link link{};
+  std::string password_hash{};
+  bool by_operator = false; // the link's maker is one now
+  unix_ms now_ms = 0;
+};
+
 // -- after the theft of a key -------------------------------------------------
 
 /// From now on, the shard refuses a command (`forbidden`) if its `makers` have
@@ -442,6 +540,11 @@ struct queue_push {
   conv_id conv{};
   message_seq seq{};
   unix_ms now_ms = 0;
+  /// There is no push if the user blocks all of them. Empty: they are unknown.
+  std::vector<user_id> authors{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&queue_push::authors, 2}};
 };
 
 /// The conversation has told its members' shards of the messages up to `seq`.
@@ -583,6 +686,25 @@ struct raise_version {
   std::uint64_t map_version = 0;
 };
 
+// -- profiles and the directory -----------------------------------------------
+
+/// Changes the fields that are set. `user_not_found`.
+struct set_profile {
+  static constexpr unsigned wire_id = 57;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  std::optional<std::string> name{};
+  std::optional<std::string> about{};
+  unix_ms now_ms = 0;
+};
+
+/// Starts a `directory_job`, unless the shard has its index already.
+struct start_directory {
+  static constexpr unsigned wire_id = 58;
+  static constexpr version_number added_in = 2;
+};
+
 using command = large_variant<std::variant<
   create_user, set_last_seen, put_membership, create_conversation,
   append_message, advance_mark, finish_outbox, admit_node, set_node_state,
@@ -592,8 +714,11 @@ using command = large_variant<std::variant<
   count_bytes, choose_status, pin_message, put_user, delete_conversation,
   trim_feed, import_messages, grant_tokens, fence_key, revoke_grants,
   advance_job, start_purge, raise_version, delete_message, remove_people,
-  remove_contact, end_all_tokens, unregister_device, finish_unpushed,
-  stop_feed>>;
+  remove_contact, end_all_tokens, unregister_device, finish_unpushed, stop_feed,
+  sign_on, link_identity, log_out_user, start_reset, finish_reset, set_block,
+  note_block, set_notify, set_unread, set_profile, start_directory,
+  create_invite, revoke_invite, reserve_invite, settle_invite, report_message,
+  close_reports>>;
 
 /// Whether a replica takes the command although its disk is nearly full. These
 /// take access or data away, or replace a small row.

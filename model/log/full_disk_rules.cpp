@@ -13,21 +13,29 @@ concept one_of = (std::is_same_v<T, Commands> || ...);
 /// row passes only if it undoes something, which it can do only once.
 struct full_disk_rules {
   // These add data.
-  bool
-  operator()(const one_of<create_conversation, append_message, import_messages,
-                          edit_message, add_people, add_contact,
-                          register_device, queue_push> auto&) const {
+  bool operator()(
+    const one_of<create_conversation, create_invite, reserve_invite,
+                 report_message, append_message, import_messages, edit_message,
+                 add_people, add_contact, register_device, queue_push> auto&)
+    const {
     return false;
   }
 
   // These delete rows, or replace a small one.
   bool operator()(
-    const one_of<delete_conversation, delete_message, remove_people,
-                 remove_contact, unregister_device, end_token, end_all_tokens,
-                 set_password, choose_status, set_last_seen, count_bytes,
-                 finish_outbox, finish_push, finish_unpushed, trim_feed,
-                 stop_feed, grant_tokens, fence_key, revoke_grants, advance_job,
+    const one_of<delete_conversation, revoke_invite, settle_invite,
+                 close_reports, delete_message, remove_people, remove_contact,
+                 unregister_device, end_token, end_all_tokens, set_password,
+                 choose_status, set_last_seen, count_bytes, finish_outbox,
+                 finish_push, finish_unpushed, trim_feed, stop_feed,
+                 grant_tokens, fence_key, revoke_grants, advance_job,
                  start_purge> auto&) const {
+    return true;
+  }
+
+  // These take an account back from an intruder, and add no row.
+  bool operator()(
+    const one_of<log_out_user, start_reset, finish_reset> auto&) const {
     return true;
   }
 
@@ -44,8 +52,21 @@ struct full_disk_rules {
     return command.role != user_role::member;
   }
 
+  // People who have an account can still log in.
+  bool operator()(const sign_on& command) const { return !command.creates; }
+  bool operator()(const link_identity& command) const {
+    return command.user.value().empty();
+  }
+
   // Marks would fill the Raft log while a client only reads.
   bool operator()(const advance_mark&) const { return false; }
+  bool operator()(const set_unread&) const { return false; }
+  bool operator()(const set_notify&) const { return true; }
+
+  // While no block can end, limits::blocks_max bounds the new rows.
+  bool operator()(const one_of<set_block, note_block> auto& command) const {
+    return command.on;
+  }
 
   bool operator()(const one_of<pin_message, note_reach> auto& command) const {
     return !command.on;
@@ -59,6 +80,10 @@ struct full_disk_rules {
   bool operator()(const note_watcher& command) const {
     return command.row.gone;
   }
+  bool operator()(const start_directory&) const { return false; }
+  bool operator()(const set_profile& command) const {
+    return !command.name && command.about.value_or("").empty();
+  }
   bool operator()(const set_roles& command) const {
     return command.role == member_role::member;
   }
@@ -71,7 +96,8 @@ struct full_disk_rules {
     const bool has_profile = command.name || command.data;
     return command.disabled == true
            || (!has_profile
-               && (command.role == user_role::member || command.password_hash));
+               && (command.role == user_role::member || command.password_hash
+                   || command.is_operator == false));
   }
 };
 

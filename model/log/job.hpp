@@ -8,6 +8,7 @@
 
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "support/version_marks.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -40,8 +41,20 @@ struct purge_job {
   bool operator==(const purge_job&) const = default;
 };
 
+/// Adds the users and groups to the directory that are older than its index.
+/// The job's `done` counts the `listed_ranges` that are finished.
+struct directory_job {
+  static constexpr unsigned wire_id = 4;
+  static constexpr version_number added_in = 2;
+  static constexpr std::string_view name = "directory";
+
+  std::string after{}; // the last id that was added
+
+  bool operator==(const directory_job&) const = default;
+};
+
 struct job_row {
-  std::variant<delete_entries_job, purge_job> work{};
+  std::variant<delete_entries_job, purge_job, directory_job> work{};
   unix_ms started_ms = 0;
   /// The job ends when `done` reaches `total`. Its kind chooses the unit.
   std::uint64_t total = 1;

@@ -1,6 +1,8 @@
 // Checks and normalises characters, with libunistring.
 #include "net/encoding/utf8.hpp"
 
+#include "model/limits/directory.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cstdint>
@@ -95,6 +97,24 @@ bool wants_selector(char32_t point, char32_t next) {
          && (point >= 0x80 || next == keycap); // needs keycap: 0-9, #, *
 }
 
+bool is_space(char32_t point) {
+  return uc_is_general_category_withtable(point, UC_CATEGORY_MASK_Z
+                                                   | UC_CATEGORY_MASK_Cc)
+         || is_blank_shape(point);
+}
+
+/// Whether an invisible character changes how the one before it looks: in an
+/// emoji, or in Arabic and the scripts of Asia.
+bool shapes_previous(char32_t previous, char32_t point) {
+  const auto is_tag = [](char32_t x) { return x >= 0xE0020 && x <= 0xE007F; };
+  if (is_tag(point))
+    return previous == black_flag || is_tag(previous);
+  if (point == emoji_selector)
+    return uc_is_property_emoji(previous);
+  return (is_joiner(point) || uc_is_property_variation_selector(point))
+         && previous >= 0x600 && !is_joiner(previous);
+}
+
 } // namespace
 
 bool valid_utf8(std::string_view text) noexcept {
@@ -128,6 +148,41 @@ std::string reaction_form(std::string_view text) {
       append_utf8(result, emoji_selector);
   }
   return result;
+}
+
+bool disturbs_line(std::string_view text) {
+  return std::ranges::any_of(points_of(text), [](char32_t point) {
+    return uc_is_general_category_withtable(point, UC_CATEGORY_MASK_Cc)
+           || (point >= 0x2028 && point <= 0x202E)
+           || (point >= 0x2066 && point <= 0x2069);
+  });
+}
+
+std::string line_form(std::string_view text, std::size_t characters_max) {
+  std::string line;
+  char32_t previous = U' ';
+  for (const auto point : points_of(text)) {
+    const bool is_kept = is_space(point)
+                           ? previous != U' '
+                           : !uc_is_property_default_ignorable_code_point(point)
+                               || shapes_previous(previous, point);
+    if (is_kept) {
+      previous = is_space(point) ? U' ' : point;
+      append_utf8(line, previous);
+    }
+  }
+  // NFC once more, because a dropped character may have split a letter.
+  auto points = points_of(line).substr(0, characters_max);
+  while (!points.empty() && is_blank(points.back()))
+    points.pop_back();
+  line.clear();
+  for (const auto point : points)
+    append_utf8(line, point);
+  return std::ranges::any_of(points, is_visible) ? line : std::string{};
+}
+
+std::string make_display_name(std::string_view text) {
+  return line_form(text, limits::name_characters_max);
 }
 
 } // namespace caucus::net

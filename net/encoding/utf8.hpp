@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -34,5 +35,18 @@ void append_utf8(std::string& out, char32_t point);
 /// wherever Unicode's "fully qualified" form has it, letters are in NFC, and
 /// nothing invisible is at the ends or in between. `text` is UTF-8.
 [[nodiscard]] std::string reaction_form(std::string_view text);
+
+/// Whether `text` has a character that breaks the line, or that changes the
+/// direction of the text after it.
+[[nodiscard]] bool disturbs_line(std::string_view text);
+
+/// One form for texts that look alike: NFC, single blanks between the words,
+/// and nothing invisible. Keeps the first `characters_max` code points. Empty
+/// if that shows nothing.
+[[nodiscard]] std::string line_form(std::string_view text,
+                                    std::size_t characters_max = SIZE_MAX);
+
+/// Turns any text into a valid display name, or into an empty one.
+[[nodiscard]] std::string make_display_name(std::string_view text);
 
 } // namespace caucus::net

@@ -94,7 +94,8 @@ bool write_parts(const resource& wanted, std::string_view path,
 void write_field(std::string_view name, std::string_view value,
                  std::string_view op, json_fields& put) {
   // These may be the name of a user, such as 123.
-  const bool is_text = name == "as" || (name == "after" && op != "msg.history");
+  const bool is_text = name == "as" || name == "text"
+                       || (name == "after" && op != "msg.history");
   if (name == "types") {
     std::vector<std::string_view> types;
     for (const auto type : std::views::split(value, ','))

@@ -22,6 +22,13 @@ std::string_view without_default_port(std::string_view host,
   return host;
 }
 
+/// Only files are cached. Browsers must revalidate those that can change.
+std::string_view cache_rule_of(const http_response& answer) noexcept {
+  if (answer.is_immutable)
+    return "public, max-age=31536000, immutable";
+  return answer.etag.empty() ? "no-store" : "no-cache";
+}
+
 /// Beast has the reason phrases from before RFC 9110.
 std::string_view phrase_of(unsigned status) {
   namespace http = boost::beast::http;
@@ -75,6 +82,17 @@ choose_subprotocol(std::string_view asked) noexcept {
         return known;
   }
   return std::nullopt;
+}
+
+bool accepts_gzip(std::string_view accept_encoding) noexcept {
+  while (!accept_encoding.empty()) {
+    auto element = take_part(accept_encoding, ',');
+    const auto name = trimmed(take_part(element, ';'));
+    if (boost::beast::iequals(name, "gzip")) // the rest is like "q=0.5"
+      return element.empty()
+             || element.find_first_of("123456789") != std::string_view::npos;
+  }
+  return false;
 }
 
 std::string_view bearer_token(std::string_view authorization) noexcept {
@@ -239,8 +257,8 @@ std::string head_of(const http_response& answer, bool keep_alive,
     put(name, value);
   put("X-Content-Type-Options", "nosniff");
   put("Referrer-Policy", "no-referrer");
-  // Browsers may cache a file but must revalidate it. Nothing else is cached.
-  put("Cache-Control", answer.etag.empty() ? "no-store" : "no-cache");
+  put("Cache-Control", cache_rule_of(answer));
+  put("Vary", answer.etag.empty() ? "" : "Accept-Encoding");
   put("ETag", answer.etag);
   put("Allow", answer.allow);
   if (answer.retry_after_s != 0)
@@ -249,6 +267,7 @@ std::string head_of(const http_response& answer, bool keep_alive,
   put("Upgrade", answer.status == 426 ? "websocket" : "");
   if (answer.status != 304) {
     put("Content-Type", answer.content_type);
+    put("Content-Encoding", answer.is_gzipped ? "gzip" : "");
     put("Content-Length", std::to_string(answer.bytes().size()));
   }
   return head.append("\r\n");

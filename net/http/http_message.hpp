@@ -42,6 +42,7 @@ struct http_request {
   std::string_view as;            // `Caucus-User`: for whom a service acts
   std::string_view body;
   caller from{};
+  std::string_view accept_encoding{};
 };
 
 /// A header of a response: its name and its value.
@@ -57,6 +58,8 @@ struct http_response {
   std::string_view etag{};    // empty: none
   std::string allow{};        // for 405: the allowed methods
   unsigned retry_after_s = 0; // 0: no header
+  bool is_gzipped = false;
+  bool is_immutable = false; // browsers may keep it without asking again
 
   [[nodiscard]] std::string_view bytes() const noexcept {
     return file.empty() ? std::string_view{body} : file;
@@ -79,6 +82,9 @@ inline constexpr std::string_view cbor_subprotocol = "caucus.v1.cbor";
 /// if the client asked for none, and nothing if it asked only for unknown ones.
 [[nodiscard]] std::optional<std::string_view>
 choose_subprotocol(std::string_view asked) noexcept;
+
+/// Whether a value of `Accept-Encoding` names gzip with a weight above zero.
+[[nodiscard]] bool accepts_gzip(std::string_view accept_encoding) noexcept;
 
 /// Returns the token in `Bearer TOKEN` (RFC 6750), or nothing (empty).
 [[nodiscard]] std::string_view

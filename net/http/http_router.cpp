@@ -4,7 +4,10 @@
 #include "model/limits.hpp"
 #include "model/limits/feed.hpp"
 #include "net/encoding/json_writer.hpp"
+#include "net/http/invite_preview.hpp"
+#include "net/http/operator_access.hpp"
 #include "net/http/other_nodes.hpp"
+#include "net/http/sign_on_request.hpp"
 #include "net/protocol/field_reader.hpp"
 #include "support/host_port.hpp"
 #include "support/text.hpp"
@@ -32,6 +35,8 @@ http_response refusal_of(field_reader& in) {
 
 // -- accounts -----------------------------------------------------------------
 
+constexpr std::string_view resets_prefix = "/api/v1/resets/";
+
 std::optional<token_request::kind>
 token_kind_of(std::string_view path) noexcept {
   using kind = token_request::kind;
@@ -51,7 +56,9 @@ credentials read_credentials(field_reader& in, bool fresh) {
   constexpr auto max = limits::http_body_bytes_max;
   credentials who{in.opaque("user", max), in.opaque("password", max)};
   if (fresh) {
-    who.name = in.label("name", limits::name_bytes_max, optional);
+    who.name = in.display_name("name");
+    who.setup = in.opaque("setup", limits::token_bytes_max, optional);
+    who.invite = in.opaque("invite", limits::token_bytes_max, optional);
     who.invitation = in.opaque("invitation", limits::token_bytes_max, optional);
   }
   // The exact limit is on the normalized password, which the accounts check.
@@ -71,6 +78,18 @@ credentials read_credentials(field_reader& in, bool fresh) {
   return who;
 }
 
+/// Tells the login page what to offer.
+http_response describe_ways_in(const http_service& service) {
+  std::string body = "{";
+  json_fields put{body};
+  put("registration", name_of(service.registration_mode()));
+  if (service.awaits_setup())
+    put("setup", true);
+  if (const auto label = service.sign_on_label(); !label.empty())
+    put.object("oidc", [&] { put("label", label); });
+  return http_json(body + '}');
+}
+
 /// Returns the token, if there is one. `status`: the HTTP status of a success.
 http_service::on_account answer_account(unsigned status, on_response done) {
   return [status, done = std::move(done)](const account_answer& answer) {
@@ -82,7 +101,14 @@ http_service::on_account answer_account(unsigned status, on_response done) {
     }
     std::string body = "{";
     json_fields put{body};
-    put("user", answer.user);
+    if (answer.url.empty())
+      put("user", answer.user);
+    else
+      put("url", answer.url);
+    if (!answer.conv.value().empty())
+      put("conv", answer.conv);
+    if (!answer.reset_by.value().empty())
+      put("by", answer.reset_by);
     if (!answer.token.empty()) {
       put("token", answer.token);
       put("expires_ms", answer.expires_ms);
@@ -95,10 +121,6 @@ http_service::on_account answer_account(unsigned status, on_response done) {
 }
 
 // -- operators ----------------------------------------------------------------
-
-/// Besides operators. An admin must not read direct conversations, so an
-/// admin's key gets nothing that leads there: no other key, and no backup.
-enum class also_for : std::uint8_t { nobody, admin_keys };
 
 struct operation {
   http_method method;
@@ -127,6 +149,8 @@ constexpr operation operations[] = {
    also_for::nobody, "key.trace"},
   {http_method::post, "keys/{key}/revoke", admin_action::revoke_key,
    also_for::nobody, "key.revoke"},
+  {http_method::post, "users/{user}/reset", admin_action::reset_password,
+   also_for::nobody, "user.reset"},
   {http_method::post, "nodes/{node}/drain", admin_action::drain,
    also_for::admin_keys, "node.drain"},
   {http_method::post, "nodes/{node}/undrain", admin_action::undrain,
@@ -156,25 +180,21 @@ std::string audit_text(const operation& found, const admin_request& asked) {
     add_field(line, "key", asked.key);
   if (asked.action == admin_action::add_key)
     add_field(line, "new_role", to_string(asked.role));
+  if (!asked.user.value().empty())
+    add_field(line, "user", asked.user.value());
   if (!asked.dir.empty())
     add_field(line, "dir", asked.dir);
   return line;
 }
 
-/// Refuses a request of another site's page, and one that acts for a user: no
-/// user may do any of this.
-std::optional<http_response> refusal_by_headers(const http_request& request) {
-  if (!same_origin(request.origin, request.host))
-    return http_error(errc::forbidden, "another site's page");
-  if (!request.as.empty() || query_has(request.target, "as"))
-    return http_error(errc::forbidden, "this cannot be done for a user");
-  return std::nullopt;
-}
-
-/// Reads the key or the node in the path. Returns false if that is no node.
+/// Reads the key, user or node in the path. Returns false if it is malformed.
 bool read_path(std::string_view path, admin_request& into) {
   const bool is_node = take_part(path) == "nodes";
   const auto name = take_part(path);
+  if (into.action == admin_action::reset_password) {
+    into.user = user_id{path_decoded(name).value_or("")};
+    return valid_user_id(into.user.value());
+  }
   if (!is_node) {
     into.key = name;
     return true;
@@ -203,6 +223,23 @@ void read_body(field_reader& in, admin_request& into) {
             "`expires_s` must be at most " + std::to_string(life_max.count()));
   else
     into.life = std::chrono::seconds{life};
+}
+
+/// Reads the body and the query. Returns the error to answer, if there is one.
+std::optional<http_response> read_arguments(const http_request& request,
+                                            admin_request& into) {
+  if (into.action == admin_action::backup
+      || into.action == admin_action::add_key) {
+    auto in = field_reader::of_body(request.body);
+    read_body(in, into);
+    if (!in.ok())
+      return refusal_of(in);
+  }
+  auto after = path_decoded(query_field(request.target, "after"));
+  if (!after || (!after->empty() && !valid_user_id(*after)))
+    return http_error(errc::bad_request, "`after` must name a user");
+  into.after = std::move(*after);
+  return std::nullopt;
 }
 
 admin_service::on_answer answer_api(on_response done) {
@@ -290,8 +327,10 @@ bool is_about_account(const http_request& request) noexcept {
   constexpr std::array<std::string_view, 4> paths{
     "/api/v1/login", "/api/v1/register", "/api/v1/password", "/api/v1/token"};
   const auto path = path_of(request.target);
+  if (path.starts_with(resets_prefix) || path.starts_with(invites_prefix))
+    return true;
   return request.method == http_method::post
-         && std::find(paths.begin(), paths.end(), path) != paths.end();
+         && (std::ranges::count(paths, path) > 0 || is_sign_on_path(path));
 }
 
 http_router::http_router(http_service& service, admin_service& admin,
@@ -311,7 +350,8 @@ allowed_origins http_router::origins_for(std::string_view origin,
 std::string http_router::content_policy(std::string_view target,
                                         std::string_view host) const {
   std::string policy{origins_.content_policy(target)};
-  if (const auto path = path_of(target); path == "/" || path == "/index.html")
+  if (const auto path = path_of(target);
+      path == "/" || path == "/index.html" || path == "/admin")
     policy += other_nodes{service_.client_urls(), host}.connect_policy();
   return policy;
 }
@@ -346,6 +386,11 @@ void http_router::route_api(std::string_view path, const http_request& request,
                         std::move(done));
   if (path == webhooks_path || path.starts_with(webhooks_prefix))
     return manage_webhooks(path, request, std::move(done));
+  if (path.starts_with(resets_prefix))
+    return use_reset_link(path.substr(resets_prefix.size()), request,
+                          std::move(done));
+  if (path.starts_with(invites_prefix))
+    return answer_invite_preview(service_, request, std::move(done));
   if (path == "/api/v1/route")
     return find_route(request, std::move(done));
   if (path == "/api/v1/nodes")
@@ -356,11 +401,9 @@ void http_router::route_api(std::string_view path, const http_request& request,
                   : http_bad_method("GET, HEAD"));
   const auto fresh = path == "/api/v1/register";
   if (fresh && reads(request))
-    return done(http_json(R"({"registration":")"
-                          + std::string{name_of(service_.registration_mode())}
-                          + "\"}"));
+    return done(describe_ways_in(service_));
   const auto with = token_kind_of(path);
-  if (!fresh && !with && path != "/api/v1/login")
+  if (!fresh && !with && path != "/api/v1/login" && !is_sign_on_path(path))
     return done(http_no_endpoint());
   if (request.method != http_method::post)
     return done(http_bad_method(fresh ? "GET, HEAD, POST" : "POST"));
@@ -370,6 +413,8 @@ void http_router::route_api(std::string_view path, const http_request& request,
     return done(http_error(errc::forbidden, "another site's page"));
   if (with)
     use_token(*with, request, std::move(done));
+  else if (is_sign_on_path(path))
+    use_sign_on(request, std::move(done));
   else
     log_in(fresh, request, std::move(done));
 }
@@ -386,6 +431,15 @@ void http_router::log_in(bool fresh, const http_request& request,
                            answer_account(201, std::move(done)));
   else
     service_.login(std::move(who), answer_account(200, std::move(done)));
+}
+
+void http_router::use_sign_on(const http_request& request,
+                              on_response done) const {
+  auto in = field_reader::of_body(request.body);
+  auto asked = read_sign_on(path_of(request.target), in);
+  if (!in.ok())
+    return done(refusal_of(in));
+  service_.use_sign_on(std::move(asked), answer_account(200, std::move(done)));
 }
 
 /// The body of `logout` is {"everywhere"?}, that of `password` {"password",
@@ -411,6 +465,26 @@ void http_router::use_token(token_request::kind action,
   service_.with_token(std::move(asked), answer_account(200, std::move(done)));
 }
 
+/// GET checks the link. POST {"password"} uses it, and logs the user in.
+void http_router::use_reset_link(std::string_view code,
+                                 const http_request& request,
+                                 on_response done) const {
+  if (request.method != http_method::get && request.method != http_method::post)
+    return done(http_bad_method("GET, POST"));
+  if (!origins_for(request.origin, request.host)
+         .may_use(request.origin, request.host))
+    return done(http_error(errc::forbidden, "another site's page"));
+  reset_request asked{.code = std::string{code}, .from = request.from};
+  if (request.method == http_method::post) {
+    auto in = field_reader::of_body(request.body);
+    asked.password = in.opaque("password", limits::password_typed_bytes_max);
+    if (!in.ok())
+      return done(refusal_of(in));
+  }
+  service_.use_reset_link(std::move(asked),
+                          answer_account(200, std::move(done)));
+}
+
 void http_router::administrate(std::string_view path,
                                const http_request& request,
                                on_response done) const {
@@ -422,60 +496,34 @@ void http_router::administrate(std::string_view path,
   admin_request asked{found->action, {}, {}};
   if (!read_path(path, asked))
     return done(http_no_endpoint());
-  if (auto refusal = refusal_by_headers(request))
-    return done(std::move(*refusal));
-  const auto token = bearer_token(request.authorization);
-  const auto code = admin_.check_admin(token);
-  if (code != errc::none && code != errc::forbidden)
-    return done(http_error(code, {}));
-  const auto owner = admin_.owner_of(token);
-  if (!owner)
-    return done(http_error(errc::bad_token, {}));
-  const bool is_for_admins = found->others == also_for::admin_keys;
-  if (code == errc::forbidden || (!owner->is_operator() && !is_for_admins))
-    return done(http_error(errc::forbidden,
-                           is_for_admins
-                             ? "only operators and admins' keys may do that"
-                             : "only operators may do that"));
-  if (asked.action == admin_action::backup
-      || asked.action == admin_action::add_key) {
-    auto in = field_reader::of_body(request.body);
-    read_body(in, asked);
-    if (!in.ok())
-      return done(refusal_of(in));
-  }
-  auto after = path_decoded(query_field(request.target, "after"));
-  if (!after || (!after->empty() && !valid_user_id(*after)))
-    return done(http_error(errc::bad_request, "`after` must name a user"));
-  asked.after = std::move(*after);
-  if (!found->name.empty())
-    admin_.audit(*owner, audit_text(*found, asked));
-  admin_.administrate(std::move(asked), answer_api(std::move(done)));
+  const auto mistake = read_arguments(request, asked);
+  auto proceed = [&admin = admin_, found, asked, mistake,
+                  done](const token_owner& owner) mutable {
+    if (mistake)
+      return done(*mistake);
+    asked.by = owner.person;
+    if (!found->name.empty())
+      admin.audit(owner, audit_text(*found, asked));
+    admin.administrate(std::move(asked), answer_api(std::move(done)));
+  };
+  authorize_operator(admin_, request, found->others, std::move(proceed),
+                     std::move(done));
 }
 
 void http_router::manage_webhooks(std::string_view path,
                                   const http_request& request,
                                   on_response done) const {
-  if (auto refusal = refusal_by_headers(request))
-    return done(std::move(*refusal));
-  const auto token = bearer_token(request.authorization);
-  const auto code = admin_.check_back_end(token);
-  if (code != errc::none && code != errc::forbidden)
-    return done(http_error(code, {}));
-  const auto owner = admin_.owner_of(token);
-  if (!owner)
-    return done(http_error(errc::bad_token, {}));
-  if (code == errc::forbidden
-      || (!owner->is_operator() && owner->role != user_role::service))
-    return done(
-      http_error(errc::forbidden, "only services and operators may do that"));
-  auto asked = read_webhook_call(path, request);
-  if (auto* refused = std::get_if<http_response>(&asked))
-    return done(std::move(*refused));
-  auto& call = std::get<webhook_call>(asked);
-  call.hook.makers = owner->makers;
-  admin_.audit(*owner, audit_text(call));
-  admin_.manage_webhooks(std::move(call), answer_api(std::move(done)));
+  auto proceed = [&admin = admin_, asked = read_webhook_call(path, request),
+                  done](const token_owner& owner) mutable {
+    if (auto* refused = std::get_if<http_response>(&asked))
+      return done(std::move(*refused));
+    auto& call = std::get<webhook_call>(asked);
+    call.hook.makers = owner.makers;
+    admin.audit(owner, audit_text(call));
+    admin.manage_webhooks(std::move(call), answer_api(std::move(done)));
+  };
+  authorize_operator(admin_, request, also_for::service_keys,
+                     std::move(proceed), std::move(done));
 }
 
 void http_router::find_route(const http_request& request,
@@ -496,12 +544,15 @@ http_response http_router::page(std::string_view path,
     return http_text(404, "not found\n");
   http_response result{.content_type = found->content_type,
                        .etag = found->etag};
+  result.is_immutable = found->is_immutable;
+  result.is_gzipped
+    = !found->gzipped.empty() && accepts_gzip(request.accept_encoding);
   if (!found->etag.empty()
       && (request.if_none_match == "*"
           || request.if_none_match.find(found->etag) != std::string_view::npos))
     result.status = 304;
   else
-    result.file = found->bytes;
+    result.file = result.is_gzipped ? found->gzipped : found->bytes;
   return result;
 }
 

@@ -46,8 +46,11 @@ private:
   void route_api(std::string_view path, const http_request& request,
                  on_response done) const;
   void log_in(bool fresh, const http_request& request, on_response done) const;
+  void use_sign_on(const http_request& request, on_response done) const;
   void use_token(token_request::kind action, const http_request& request,
                  on_response done) const;
+  void use_reset_link(std::string_view code, const http_request& request,
+                      on_response done) const;
   void administrate(std::string_view path, const http_request& request,
                     on_response done) const;
   void manage_webhooks(std::string_view path, const http_request& request,

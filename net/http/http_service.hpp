@@ -26,6 +26,23 @@ struct credentials {
   std::string name{};       // only to register; empty: the user's id
   std::string invitation{}; // only to register; empty: none
   caller from{};
+  std::string setup{};  // only to register: the code of the setup link
+  std::string invite{}; // only to register: the code of an invite link
+};
+
+/// Somebody has opened a reset link.
+struct reset_request {
+  std::string code;
+  std::optional<std::string> password{}; // absent: only checks the link
+  caller from{};
+};
+
+/// The start of a single sign-on, or its end.
+struct sign_on_request {
+  std::string redirect_uri{};
+  std::string verifier{};
+  std::string state{}; // only at the start
+  std::string code{};  // only at the end
 };
 
 /// A request of a user who has a token.
@@ -40,6 +57,15 @@ struct token_request {
   caller from{};
 };
 
+/// What anybody who has an invite link may know.
+struct invite_preview {
+  invite_state state = invite_state::active;
+  std::string creator_name{};
+  std::string title{};
+  std::optional<std::uint32_t> members{};
+  bool may_register = false;
+};
+
 /// The answer to `register_user`, `login` and `with_token`.
 struct account_answer {
   errc error = errc::none;
@@ -48,6 +74,10 @@ struct account_answer {
   std::string token; // empty: no new token
   unix_ms expires_ms = 0;
   std::uint32_t retry_after_ms = 0; // only of an error; 0: unknown
+  user_id reset_by{};               // who has made the reset link
+  std::string url{};                // only at the start of a single sign-on
+  conv_id conv{};                   // the group that a new user has joined
+  invite_preview invite{}; // only for `preview_invite`: `user` has made it
 };
 
 /// Views that live as long as the program.
@@ -55,6 +85,8 @@ struct static_file {
   std::string_view content_type;
   std::string_view etag; // quotes included
   std::string_view bytes;
+  std::string_view gzipped{}; // empty: the file has no such form
+  bool is_immutable = false;  // its path changes with its bytes
 };
 
 /// Returns the file at a URL path (with a leading slash, without a query), or
@@ -72,6 +104,32 @@ public:
   virtual void register_user(credentials who, on_account done) = 0;
   virtual void login(credentials who, on_account done) = 0;
   virtual void with_token(token_request request, on_account done) = 0;
+
+  /// The name of the provider for single sign-on. Empty: there is none. Thread
+  /// safe.
+  [[nodiscard]] virtual std::string sign_on_label() const { return {}; }
+  virtual void use_sign_on(sign_on_request /*request*/, on_account done) {
+    account_answer refusal;
+    refusal.error = errc::forbidden;
+    refusal.text = "This server has no single sign-on.";
+    done(std::move(refusal));
+  }
+
+  virtual void use_reset_link(reset_request /*request*/, on_account done) {
+    account_answer refusal;
+    refusal.error = errc::forbidden;
+    done(std::move(refusal));
+  }
+
+  /// Whether nobody has used the setup link yet. Thread safe.
+  [[nodiscard]] virtual bool awaits_setup() const { return false; }
+
+  virtual void preview_invite(std::string /*code*/, on_account done) {
+    account_answer refusal;
+    refusal.error = errc::conv_not_found;
+    refusal.text = unknown_invite_text;
+    done(std::move(refusal));
+  }
 
   /// Who may create an account. Thread safe.
   [[nodiscard]] virtual registration registration_mode() const {
@@ -121,6 +179,8 @@ enum class admin_action : std::uint8_t {
   /// One page of what a key has made: list it, or revoke it.
   trace_key,
   revoke_key,
+  /// Make a link with which a user chooses a new password.
+  reset_password,
   /// Take removed text out of the files of all nodes.
   purge
 };
@@ -134,6 +194,9 @@ struct admin_request {
   user_role role = user_role::service;
   std::chrono::seconds life{0}; // 0: the key never expires
   std::string after{};          // only for trace_key and revoke_key
+  // only for reset_password
+  user_id user{};
+  user_id by{}; // as `token_owner::person`
 };
 
 /// Who sends an operator's request.
@@ -141,6 +204,7 @@ struct token_owner {
   std::string key{}; // the key's name; empty: it is an operator's token
   user_role role = user_role::member; // of the key
   key_list makers{};                  // the keys behind it
+  user_id person{}; // an operator who has logged in. Empty: one at a terminal
 
   [[nodiscard]] bool is_operator() const noexcept { return key.empty(); }
 };
@@ -171,6 +235,20 @@ public:
 
   /// Returns errc::none for an operator's token and for a service key.
   [[nodiscard]] virtual errc check_back_end(std::string_view token) const = 0;
+
+  /// Whether the token comes from a person's login. Then `check_operator`
+  /// decides, instead of the two checks above. Thread safe, cheap.
+  [[nodiscard]] virtual bool is_login(std::string_view /*token*/) const {
+    return false;
+  }
+
+  using on_operator = std::function<void(errc, const user_id&)>;
+
+  /// Asks the person's shard each time, so a demotion or a logout holds at
+  /// once. errc::forbidden: the person is no operator.
+  virtual void check_operator(std::string_view /*token*/, on_operator done) {
+    done(errc::forbidden, {});
+  }
 
   /// Who owns a token that was accepted. Empty: its key was removed in the
   /// meantime.

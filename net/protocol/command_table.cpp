@@ -3,6 +3,8 @@
 // structs are in model/frames/frame_ops.hpp. `field_reader` writes the texts of
 // `bad_request`.
 #include "model/limits.hpp"
+#include "model/limits/directory.hpp"
+#include "model/limits/invites.hpp"
 #include "net/encoding/cbor.hpp"
 #include "net/encoding/utf8.hpp"
 #include "net/protocol/field_reader.hpp"
@@ -21,6 +23,14 @@ using enum field_reader::need;
 constexpr auto own_statuses
   = {presence_status::online, presence_status::away, presence_status::busy,
      presence_status::invisible};
+
+message_seq read_reply_to(field_reader& in) {
+  return in.has("reply_to") ? in.seq("reply_to", 1) : message_seq{};
+}
+
+std::string read_reaction(field_reader& in) {
+  return reaction_form(in.label("reaction", limits::reaction_bytes_max));
+}
 
 /// Reads `presence.watch` or `presence.unwatch`.
 template <class Command>
@@ -89,17 +99,42 @@ frame::op read_update(field_reader& in) {
   return result;
 }
 
+frame::op read_notify(field_reader& in) {
+  const auto until = in.number("until", optional);
+  if (until && (*until == 0 || *until > limits::import_time_max))
+    in.fail(errc::bad_request, "`until` must be a time in ms since 1970");
+  return frame::conv_notify{
+    .conv = in.conv("conv"),
+    .level = in.choice("level", {notify_level::all, notify_level::mentions,
+                                 notify_level::nothing}),
+    .until_ms = static_cast<unix_ms>(until.value_or(0)),
+  };
+}
+
+frame::op read_profile(field_reader& in) {
+  frame::profile_set result;
+  if (in.has("name"))
+    result.name = in.display_name("name");
+  if (result.name == "")
+    in.fail(errc::bad_request, "`name` is empty");
+  if (in.has("about"))
+    result.about = in.line("about", limits::about_characters_max);
+  return result;
+}
+
 // -- commands of back ends ----------------------------------------------------
 
 frame::op read_user(field_reader& in) {
   frame::user_put result{.user = in.user("user"), .data = in.data("data")};
   if (in.has("name"))
-    result.name = in.label("name", limits::name_bytes_max, optional);
+    result.name = in.display_name("name");
   if (in.has("role"))
     result.role = in.choice(
       "role", {user_role::member, user_role::admin, user_role::service});
   if (in.has("disabled"))
     result.disabled = in.flag("disabled");
+  if (in.has("operator"))
+    result.is_operator = in.flag("operator");
   if (in.has("password_hash"))
     result.password_hash
       = in.text("password_hash", limits::hash_bytes_max, optional);
@@ -122,6 +157,18 @@ frame::op read_group(field_reader& in) {
   return result;
 }
 
+std::vector<reaction_row> read_imported_reactions(field_reader& in) {
+  std::vector<reaction_row> result;
+  auto room = limits::reaction_users_max;
+  if (in.has("reactions"))
+    in.objects("reactions", limits::reactions_max, [&](field_reader& reaction) {
+      result.push_back(
+        {read_reaction(reaction), reaction.users("users", room, required)});
+      room -= result.back().users.size();
+    });
+  return result;
+}
+
 frame::op read_import(field_reader& in) {
   frame::msg_import result{in.conv("conv")};
   in.objects(
@@ -135,6 +182,9 @@ frame::op read_import(field_reader& in) {
         .body = message.object("body", limits::body_bytes_max),
         .mentions = message.users("mentions", limits::mentions_max, optional),
         .ts = static_cast<unix_ms>(ts),
+        .reply_to = read_reply_to(message),
+        .reactions = read_imported_reactions(message),
+        .pinned = message.flag("pinned", false),
       });
     });
   return result;
@@ -165,6 +215,7 @@ constexpr command_entry commands[] = {
        .body = in.object("body", limits::body_bytes_max),
        .mentions = in.users("mentions", limits::mentions_max, optional),
        .from = in.has("from") ? in.user("from") : user_id{},
+       .reply_to = read_reply_to(in),
      };
    }},
   {"mark.delivered",
@@ -187,6 +238,8 @@ constexpr command_entry commands[] = {
    [](field_reader& in) -> frame::op {
      if (in.has("before") && in.has("after"))
        in.fail(errc::bad_request, "`before` and `after` exclude each other");
+     if (in.has("thread") && in.flag("entries", false))
+       in.fail(errc::bad_request, "`thread` and `entries` exclude each other");
      return frame::msg_history{
        .conv = in.conv("conv"),
        .before = in.optional_seq("before"),
@@ -195,6 +248,7 @@ constexpr command_entry commands[] = {
        .seen = in.optional_seq("seen"),
        .linearizable = in.flag("linearizable", false),
        .entries = in.flag("entries", false),
+       .thread = in.optional_seq("thread"),
      };
    }},
   {"hello",
@@ -269,7 +323,7 @@ constexpr command_entry commands[] = {
      return frame::msg_react{
        .conv = in.conv("conv"),
        .seq = in.seq("seq", 1),
-       .text = reaction_form(in.label("reaction", limits::reaction_bytes_max)),
+       .text = read_reaction(in),
        .on = on,
        .cid = in.text("cid", limits::cid_bytes_max, optional),
      };
@@ -280,6 +334,14 @@ constexpr command_entry commands[] = {
        .conv = in.conv("conv"),
        .seq = in.seq("seq", 1),
        .on = in.flag("on", true),
+     };
+   }},
+  {"msg.get",
+   [](field_reader& in) -> frame::op {
+     return frame::msg_get{
+       .conv = in.conv("conv"),
+       .seqs = in.seqs("seqs", limits::history_page_max),
+       .seen = in.optional_seq("seen"),
      };
    }},
   {"conv.pins",
@@ -339,6 +401,27 @@ constexpr command_entry commands[] = {
        .limit = in.page("limit", limits::list_page_max),
      };
    }},
+  {"block.add",
+   [](field_reader& in) -> frame::op {
+     return frame::block_add{in.user("user")};
+   }},
+  {"block.remove",
+   [](field_reader& in) -> frame::op {
+     return frame::block_remove{in.user("user")};
+   }},
+  {"block.list",
+   [](field_reader& in) -> frame::op {
+     return frame::block_list{
+       .after = in.text("after", limits::user_bytes_max, optional),
+       .limit = in.page("limit", limits::list_page_max),
+     };
+   }},
+  {"conv.notify", read_notify},
+  {"mark.unread",
+   [](field_reader& in) -> frame::op {
+     return frame::mark_unread{.conv = in.conv("conv"),
+                               .seq = in.seq("seq", 1)};
+   }},
   {"token.renew",
    [](field_reader& in) -> frame::op {
      return frame::token_renew{in.opaque("token", limits::token_bytes_max)};
@@ -351,6 +434,31 @@ constexpr command_entry commands[] = {
    [](field_reader& in) -> frame::op {
      return frame::push_unregister{in.text("device", limits::device_bytes_max)};
    }},
+  {"profile.set", read_profile},
+  {"profile.get",
+   [](field_reader& in) -> frame::op {
+     if (!in.has("users"))
+       in.fail(errc::bad_request, "`users` is missing");
+     return frame::profile_get{
+       in.users("users", limits::list_page_max, optional)};
+   }},
+  {"user.search",
+   [](field_reader& in) -> frame::op {
+     return frame::user_search{
+       .text = in.prose("text", limits::name_bytes_max, optional),
+       .conv = in.has("conv") ? in.conv("conv") : conv_id{},
+       .limit = in.page("limit", limits::list_page_max),
+     };
+   }},
+  {"group.list",
+   [](field_reader& in) -> frame::op {
+     return frame::group_list{
+       .text = in.prose("text", limits::title_bytes_max, optional),
+       .all = in.flag("all", false),
+       .after = in.text("after", limits::list_cursor_bytes_max, optional),
+       .limit = in.page("limit", limits::list_page_max),
+     };
+   }},
   {"user.put", read_user},
   {"user.info",
    [](field_reader& in) -> frame::op {
@@ -359,8 +467,9 @@ constexpr command_entry commands[] = {
   {"user.list",
    [](field_reader& in) -> frame::op {
      return frame::user_list{
-       .after = in.text("after", limits::user_bytes_max, optional),
+       .after = in.text("after", limits::list_cursor_bytes_max, optional),
        .limit = in.page("limit", limits::list_page_max),
+       .text = in.prose("text", limits::name_bytes_max, optional),
      };
    }},
   {"user.token",
@@ -369,6 +478,14 @@ constexpr command_entry commands[] = {
        .user = in.user("user"),
        .ttl_s = read_seconds(in, limits::token_lifetime),
      };
+   }},
+  {"user.reset",
+   [](field_reader& in) -> frame::op {
+     return frame::user_reset{in.user("user")};
+   }},
+  {"user.logout",
+   [](field_reader& in) -> frame::op {
+     return frame::user_logout{in.user("user")};
    }},
   {"conv.put", read_group},
   {"conv.delete",
@@ -385,6 +502,57 @@ constexpr command_entry commands[] = {
      };
    }},
   {"msg.import", read_import},
+  {"invite.create",
+   [](field_reader& in) -> frame::op {
+     return frame::invite_create{
+       .conv = in.has("conv") ? in.conv("conv") : conv_id{},
+       .expires_s = in.positive("expires_s", limits::invite_life_max.count()),
+       .max_uses = in.positive("max_uses", limits::invite_uses_max),
+       .cid = in.text("cid", limits::cid_bytes_max, optional),
+     };
+   }},
+  {"invite.list",
+   [](field_reader& in) -> frame::op {
+     return frame::invite_list{
+       .conv = in.has("conv") ? in.conv("conv") : conv_id{},
+       .after = in.text("after", limits::list_cursor_bytes_max, optional),
+       .limit = in.page("limit", limits::list_page_max),
+     };
+   }},
+  {"invite.revoke",
+   [](field_reader& in) -> frame::op {
+     return frame::invite_revoke{
+       .code = in.text("code", limits::cid_bytes_max),
+     };
+   }},
+  {"invite.accept",
+   [](field_reader& in) -> frame::op {
+     return frame::invite_accept{
+       .code = in.text("code", limits::cid_bytes_max),
+     };
+   }},
+  {"msg.report",
+   [](field_reader& in) -> frame::op {
+     return frame::msg_report{
+       .conv = in.conv("conv"),
+       .seq = in.seq("seq", 1),
+       .reason = in.opaque("reason", limits::report_reason_bytes_max, optional),
+     };
+   }},
+  {"report.list",
+   [](field_reader& in) -> frame::op {
+     return frame::report_list{
+       .after = in.text("after", limits::list_cursor_bytes_max, optional),
+       .limit = in.page("limit", limits::list_page_max),
+     };
+   }},
+  {"report.close",
+   [](field_reader& in) -> frame::op {
+     return frame::report_close{
+       .conv = in.conv("conv"),
+       .seq = in.seq("seq", 1),
+     };
+   }},
 };
 
 template <class... Commands>

@@ -60,6 +60,14 @@ void write_data(json_fields& put, std::string_view data) {
     put("data", raw_json{data});
 }
 
+void write(json_fields& put, const thread_place& place) {
+  if (place.reply_to == message_seq{})
+    return put("replies", place.replies);
+  put("reply_to", place.reply_to);
+  put("thread", place.root);
+  put("reply_number", place.reply_number);
+}
+
 void write(json_fields& put, const message_entry& message) {
   put("cid", message.cid);
   put("body", raw_json{message.body});
@@ -76,6 +84,8 @@ void write(json_fields& put, const message_entry& message) {
     });
   if (message.pinned)
     put("pinned", true);
+  if (message.thread)
+    write(put, *message.thread);
 }
 
 void write(json_fields& put, const tombstone_entry& tombstone) {
@@ -83,6 +93,8 @@ void write(json_fields& put, const tombstone_entry& tombstone) {
   if (tombstone.imported)
     put("imported", true);
   put("deleted", tombstone.deleted_ms);
+  if (tombstone.thread)
+    write(put, *tombstone.thread);
 }
 
 void write(json_fields& put, const edit_entry& edit) {
@@ -189,6 +201,20 @@ void write_next(json_fields& put, std::string_view next) {
     put("next", next);
 }
 
+void write_preferences(json_fields& put, const std::optional<notify_rule>& rule,
+                       message_seq unread_from) {
+  if (rule)
+    put.object("notify", [&] {
+      put("level", to_string(rule->level));
+      if (rule->until_ms != 0) {
+        put("until", rule->until_ms);
+        put("then", to_string(rule->then));
+      }
+    });
+  if (unread_from != message_seq{})
+    put("unread_from", unread_from);
+}
+
 void write(json_fields& put, const frame::conv_summary& row) {
   put("conv", row.conv.conv);
   put("kind", to_string(row.conv.kind));
@@ -204,6 +230,13 @@ void write(json_fields& put, const frame::conv_summary& row) {
   put("delivered", row.delivered);
   put("read", row.read);
   put("unread", row.unread);
+  write_preferences(put, row.notify, row.unread_from);
+  if (!row.mentions.empty())
+    put.list("mentioned", row.mentions,
+             [](json_fields& put, const authored_seq& mention) {
+               put("seq", mention.seq);
+               put("from", mention.from);
+             });
   put("members", row.conv.member_count);
   put("created", row.conv.created_ms);
   write_data(put, row.conv.data);
@@ -259,6 +292,18 @@ void write(json_fields& put, const frame::hello_ok& reply) {
   put("resumed", reply.resumed);
   put("token_s", reply.token_s);
   put("status", to_string(reply.status));
+  if (reply.directory)
+    put("directory", to_string(*reply.directory));
+  put("role", to_string(reply.role));
+  put("may_invite", reply.may_invite);
+  if (reply.is_operator)
+    put("operator", true);
+  if (const auto& reset = reply.last_reset)
+    put.object("password_reset", [&] {
+      if (!reset->by.value().empty())
+        put("by", reset->by);
+      put("ts", reset->at_ms);
+    });
 }
 
 void write(json_fields& put, const frame::token_renewed& reply) {
@@ -325,6 +370,11 @@ void write(json_fields& put, const frame::contact_page& reply) {
   write_next(put, reply.next);
 }
 
+void write(json_fields& put, const frame::block_page& reply) {
+  put("users", reply.users);
+  write_next(put, reply.next);
+}
+
 void write(json_fields& put, const frame::sync_page& reply) {
   put.list("conversations", reply.conversations, write_sync_row);
   put("more", reply.more);
@@ -333,12 +383,54 @@ void write(json_fields& put, const frame::sync_page& reply) {
     put("gone", reply.gone);
 }
 
+// -- profiles and the directory -----------------------------------------------
+
+void write_profile(json_fields& put, const frame::profile& profile) {
+  put("user", profile.user);
+  put("name", profile.name);
+  put("about", profile.about);
+}
+
+void write(json_fields& put, const frame::profile& reply) {
+  write_profile(put, reply);
+}
+
+void write(json_fields& put, const frame::profile_page& reply) {
+  put.list("profiles", reply.profiles, write_profile);
+}
+
+void write(json_fields& put, const frame::search_page& reply) {
+  put.list("profiles", reply.profiles, write_profile);
+  put("more", !reply.next.empty());
+}
+
+void write(json_fields& put, const frame::group_page& reply) {
+  put.list("groups", reply.groups,
+           [](json_fields& put, const frame::group_brief& group) {
+             put("conv", group.conv);
+             put("title", group.title);
+             put("members", group.members);
+             put("open", group.open);
+             put("created", group.created_ms);
+           });
+  write_next(put, reply.next);
+}
+
+void write(json_fields& put, const frame::profile_event& event) {
+  put("ev", "profile");
+  write_profile(put, event.changed);
+}
+
 // -- replies to back ends -----------------------------------------------------
 
 void write_user(json_fields& put, const user_row& row) {
   put("user", row.user);
   put("name", row.name);
+  if (!row.about.empty())
+    put("about", row.about);
   put("role", to_string(row.role));
+  if (row.is_operator)
+    put("operator", true);
   put("disabled", row.disabled);
   put("claimed", !row.unclaimed);
   if (!row.origin.empty())
@@ -357,6 +449,12 @@ void write(json_fields& put, const frame::user_reply& reply) {
 void write(json_fields& put, const frame::user_page& reply) {
   put.list("users", reply.users, write_user);
   write_next(put, reply.next);
+}
+
+void write(json_fields& put, const frame::reset_made& reply) {
+  put("user", reply.link.user);
+  put("code", reply.code);
+  put("expires", reply.link.expires_ms);
 }
 
 void write(json_fields& put, const frame::token_made& reply) {
@@ -380,6 +478,55 @@ void write(json_fields& put, const frame::import_done& reply) {
   put("added", reply.added);
 }
 
+// -- invite links and reports -------------------------------------------------
+
+void write(json_fields& put, const frame::invite_info& info) {
+  const auto& link = info.link;
+  put("code", link.code);
+  if (link.has_group())
+    put("conv", link.conv);
+  if (!info.title.empty())
+    put("title", info.title);
+  put("creator", link.creator);
+  put("created", link.created_ms);
+  if (link.expires_ms != 0)
+    put("expires", link.expires_ms);
+  if (link.max_uses != 0)
+    put("max_uses", link.max_uses);
+  put("uses", link.uses);
+  put("state", to_string(info.state));
+}
+
+void write(json_fields& put, const frame::invite_page& reply) {
+  put.list(
+    "invites", reply.invites,
+    [](json_fields& put, const frame::invite_info& info) { write(put, info); });
+  write_next(put, reply.next);
+}
+
+void write(json_fields& put, const frame::invite_accepted& reply) {
+  if (!reply.conv.value().empty())
+    put("conv", reply.conv);
+}
+
+void write_report(json_fields& put, const frame::report_info& report) {
+  put("conv", report.conv);
+  put("seq", report.message.seq);
+  if (!report.title.empty())
+    put("title", report.title);
+  put("reporter", report.reporter);
+  if (!report.reason.empty())
+    put("reason", report.reason);
+  put("ts", report.at_ms);
+  put.object("message",
+             [&] { write_entry(put, report.conv, report.message, false); });
+}
+
+void write(json_fields& put, const frame::report_page& reply) {
+  put.list("reports", reply.reports, write_report);
+  write_next(put, reply.next);
+}
+
 // -- events -------------------------------------------------------------------
 
 void write(json_fields& put, const frame::entry_event& event) {
@@ -392,6 +539,20 @@ void write(json_fields& put, const frame::mark_event& event) {
   put("user", event.user);
   put("delivered", event.delivered);
   put("read", event.read);
+}
+
+void write(json_fields& put, const frame::preferences_event& event) {
+  put("ev", "conv.preferences");
+  put("conv", event.conv);
+  write_preferences(put, event.notify, event.unread_from);
+  put("unread", event.unread);
+  put("head", event.head);
+}
+
+void write(json_fields& put, const frame::block_event& event) {
+  put("ev", "block");
+  put("user", event.user);
+  put("on", event.on);
 }
 
 void write(json_fields& put, const frame::presence_event& event) {
@@ -497,10 +658,6 @@ std::size_t encoded_size(const frame::conv_summary& row) {
 
 std::size_t encoded_size(const frame::sync_row& row) {
   return measure([&](auto& put) { write_sync_row(put, row); });
-}
-
-std::size_t encoded_size(const user_row& row) {
-  return measure([&](auto& put) { write_user(put, row); });
 }
 
 std::string encode_event(const conv_id& conv, const conv_entry& entry) {

@@ -1,6 +1,7 @@
 // Checks the fields of a command, and writes the texts of `bad_request`.
 #include "net/protocol/field_reader.hpp"
 
+#include "model/limits/directory.hpp"
 #include "net/encoding/utf8.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/encoding.hpp"
@@ -173,6 +174,24 @@ std::string field_reader::label(std::string_view name, std::size_t bytes_max,
   return result;
 }
 
+std::string field_reader::line(std::string_view name,
+                               std::size_t characters_max) {
+  constexpr std::size_t character_bytes_max = 16; // before it is composed
+  const auto sent
+    = label(name, characters_max * character_bytes_max, need::optional);
+  auto result = line_form(sent, characters_max);
+  if (disturbs_line(sent))
+    wrong(name, "has control characters");
+  else if (result != line_form(sent))
+    wrong(name,
+          "has more than " + std::to_string(characters_max) + " characters");
+  return result;
+}
+
+std::string field_reader::display_name(std::string_view name) {
+  return line(name, limits::name_characters_max);
+}
+
 std::optional<std::uint64_t> field_reader::number(std::string_view name,
                                                   need how) {
   auto found = find_or_fail(name, how);
@@ -182,6 +201,13 @@ std::optional<std::uint64_t> field_reader::number(std::string_view name,
   if (!result)
     wrong(name, "must be a whole number, 0 or more");
   return result;
+}
+
+std::uint32_t field_reader::positive(std::string_view name, std::uint32_t max) {
+  const auto found = number(name, need::optional);
+  if (found && (*found == 0 || *found > max))
+    wrong(name, "must be 1 to " + std::to_string(max));
+  return static_cast<std::uint32_t>(found.value_or(0));
 }
 
 message_seq field_reader::seq(std::string_view name, std::uint64_t least) {
@@ -194,6 +220,22 @@ message_seq field_reader::seq(std::string_view name, std::uint64_t least) {
 std::optional<message_seq> field_reader::optional_seq(std::string_view name) {
   auto result = number(name, need::optional);
   return result ? std::optional{message_seq{*result}} : std::nullopt;
+}
+
+std::vector<message_seq> field_reader::seqs(std::string_view name,
+                                            std::size_t max) {
+  std::vector<message_seq> result;
+  const auto why = "must be a list of 1 to " + std::to_string(max) + " numbers";
+  auto walk = elements(name, need::required, json_kind::array, why);
+  while (ok() && walk.next()) {
+    if (const auto seq = json_uint(walk.value()); seq && result.size() < max)
+      result.emplace_back(*seq);
+    else
+      wrong(name, why);
+  }
+  if (result.empty())
+    wrong(name, why);
+  return result;
 }
 
 bool field_reader::flag(std::string_view name) {

@@ -47,6 +47,10 @@ public:
   std::string label(std::string_view name, std::size_t bytes_max,
                     need how = need::required);
 
+  /// A line of a profile, in its `line_form`. It may be absent or empty.
+  std::string line(std::string_view name, std::size_t characters_max);
+  std::string display_name(std::string_view name);
+
   /// Like `prose`, but allows control characters: a token or a password.
   std::string opaque(std::string_view name, std::size_t bytes_max,
                      need how = need::required);
@@ -67,9 +71,14 @@ public:
 
   std::optional<std::uint64_t> number(std::string_view name, need how);
 
+  /// A number from 1 to `max`. 0 if it is absent.
+  std::uint32_t positive(std::string_view name, std::uint32_t max);
+
   /// The `seq` of an entry. `least` is 1 if the entry must exist.
   message_seq seq(std::string_view name, std::uint64_t least = 0);
   std::optional<message_seq> optional_seq(std::string_view name);
+  /// A list of 1 to `max` seqs.
+  std::vector<message_seq> seqs(std::string_view name, std::size_t max);
 
   bool flag(std::string_view name);
   /// The same, but `absent` if there is no such field.

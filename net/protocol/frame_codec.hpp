@@ -43,7 +43,6 @@ namespace caucus::net {
                                        const conv_entry& entry);
 [[nodiscard]] std::size_t encoded_size(const frame::conv_summary& row);
 [[nodiscard]] std::size_t encoded_size(const frame::sync_row& row);
-[[nodiscard]] std::size_t encoded_size(const user_row& row);
 
 /// The names of all events that readers of the event feed may ask for.
 [[nodiscard]] std::vector<std::string_view> feed_event_names();

@@ -1,8 +1,9 @@
-// Makes plain text of Slack's messages. Blocks first become Slack's own markup,
+// Makes Markdown of Slack's messages. Blocks first become Slack's own markup,
 // so that one function reads all links, mentions and emoji.
 #include "net/slack/slack_text.hpp"
 
 #include "net/slack/emoji_codes.hpp"
+#include "net/slack/mrkdwn.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -12,14 +13,6 @@
 namespace caucus::net {
 
 namespace {
-
-void append_line(std::string& text, std::string_view line) {
-  if (line.empty())
-    return;
-  if (!text.empty() && !text.ends_with('\n'))
-    text += '\n';
-  text += line;
-}
 
 std::string quote_lines(std::string_view text) {
   std::string result;
@@ -68,7 +61,9 @@ std::string write_link(const std::string& address, const std::string& label) {
     return label;
   if (label.empty() || address == label || address.ends_with("://" + label))
     return address;
-  return label + " (" + address + ')';
+  const bool fits_markdown = label.find_first_of("[]\n") == label.npos
+                             && address.find_first_of("() ") == address.npos;
+  return (fits_markdown ? '[' + label + "](" : label + " (") + address + ')';
 }
 
 /// Whether the text between `<` and `>` is markup. Programs often forget to
@@ -100,12 +95,18 @@ std::string joined_markup(json_view elements, std::string_view separator = {}) {
 std::string styled_markup(json_view element) {
   constexpr std::pair<std::string_view, char> styles[]{
     {"code", '`'}, {"strike", '~'}, {"italic", '_'}, {"bold", '*'}};
-  auto markup = escape_markup(element["text"].text());
+  auto text = escape_markup(element["text"].text());
+  // A sign counts only if it touches its words.
+  const auto begin = text.find_first_not_of(" \n");
+  if (begin == text.npos)
+    return text;
+  const auto size = text.find_last_not_of(" \n") + 1 - begin;
+  auto markup = text.substr(begin, size);
   const auto style = element["style"];
   for (const auto& [name, sign] : styles)
     if (style[name].is_true())
       markup = sign + markup + sign;
-  return markup;
+  return text.replace(begin, size, markup);
 }
 
 std::string list_markup(json_view list) {
@@ -113,9 +114,8 @@ std::string list_markup(json_view list) {
   auto number = list["offset"].number().value_or(0);
   std::string result;
   for (const auto item : list["elements"])
-    append_line(result,
-                (is_ordered ? std::to_string(++number) + ". " : "\u2022 ")
-                  + block_markup(item));
+    append_line(result, (is_ordered ? std::to_string(++number) + ". " : "- ")
+                          + block_markup(item));
   return result;
 }
 
@@ -189,9 +189,12 @@ bool take_words_of(json_view block, std::string_view& text) {
 
 // -- messages -----------------------------------------------------------------
 
+enum class formatting { mrkdwn, markdown };
+
 class slack_reader {
 public:
-  explicit slack_reader(const slack_names& names) : names_(names) {}
+  slack_reader(const slack_names& names, formatting source)
+    : names_(names), source_(source) {}
 
   slack_text finish(std::string text) {
     return {std::move(text), {mentions_.begin(), mentions_.end()}, files_};
@@ -294,7 +297,8 @@ private:
         markup.remove_prefix(1);
       }
     }
-    return replace_emoji_codes(unescape_markup(result));
+    result = replace_emoji_codes(unescape_markup(result));
+    return source_ == formatting::mrkdwn ? mrkdwn_to_markdown(result) : result;
   }
 
   std::string read_tag(std::string_view tag) {
@@ -318,6 +322,7 @@ private:
   }
 
   const slack_names& names_;
+  formatting source_;
   std::set<std::string> mentions_;
   std::size_t files_ = 0;
 };
@@ -325,13 +330,13 @@ private:
 } // namespace
 
 slack_text read_slack_message(json_view message, const slack_names& names) {
-  slack_reader reader{names};
+  slack_reader reader{names, formatting::mrkdwn};
   return reader.finish(reader.read_message(message));
 }
 
-slack_text read_slack_attachments(json_view attachments,
-                                  const slack_names& names) {
-  slack_reader reader{names};
+slack_text read_mattermost_attachments(json_view attachments,
+                                       const slack_names& names) {
+  slack_reader reader{names, formatting::markdown};
   return reader.finish(reader.read_attachments(attachments));
 }
 

@@ -1,4 +1,4 @@
-// Makes plain text of a message in Slack's format: its markup, blocks,
+// Makes Markdown of a message in Slack's format: its markup, blocks,
 // attachments and files. Exports have such messages, and so have the requests
 // of programs that post to Slack or Mattermost.
 #pragma once
@@ -24,13 +24,14 @@ struct slack_text {
   std::size_t files = 0;               // the text has only their names
 };
 
-/// Each part of the message gets lines of its own. A link keeps its address:
-/// `label (https://...)`. Forwarded messages and previews of links are quoted.
+/// Each part of the message gets lines of its own. Forwarded messages and
+/// previews of links are quoted.
 [[nodiscard]] slack_text read_slack_message(json_view message,
                                             const slack_names& names = {});
 
-/// The same for a list of attachments alone.
-[[nodiscard]] slack_text read_slack_attachments(json_view attachments,
-                                                const slack_names& names = {});
+/// The same for Mattermost's attachments, whose texts are Markdown already.
+[[nodiscard]] slack_text read_mattermost_attachments(json_view attachments,
+                                                     const slack_names& names
+                                                     = {});
 
 } // namespace caucus::net

@@ -197,6 +197,7 @@ private:
     request.host = header(http::field::host);
     request.origin = header(http::field::origin);
     request.if_none_match = header(http::field::if_none_match);
+    request.accept_encoding = header(http::field::accept_encoding);
     request.authorization = header(http::field::authorization);
     // No name, or two, must not mean the service or the first of them. `?` is
     // no user's id.

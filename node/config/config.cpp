@@ -212,6 +212,44 @@ net::allowed_origins read_origins(const texts& given) {
   return origins;
 }
 
+void describe_sign_on(CLI::App& app, access_config& c) {
+  const auto read = [&c](const std::string& text) {
+    auto [settings, error] = auth::oidc::parse_options(text);
+    if (error.empty())
+      error = auth::oidc::load_client_secret(settings);
+    if (!error.empty())
+      refuse_option("oidc", error);
+    c.oidc = std::move(settings);
+  };
+  add_read<std::string>(app, "oidc", read,
+                        "issuer=URL,client_id=ID: single sign-on with this "
+                        "provider; see docs/guides/single_sign_on.md");
+}
+
+void describe_directory(CLI::App& app, access_config& c) {
+  const auto read = [&c](const std::string& text) {
+    using enum directory_mode;
+    for (const auto mode : {all, shared, off})
+      if (text == to_string(mode))
+        c.directory = mode;
+  };
+  add_read<std::string>(
+    app, "directory", read,
+    "whom members can find: all (everybody, and open "
+    "groups), shared (people in their conversations) or off")
+    ->check(CLI::IsMember(texts{"all", "shared", "off"}))
+    ->default_str("all");
+}
+
+void describe_invites(CLI::App& app, access_config& c) {
+  add_read<std::string>(
+    app, "invites",
+    [&c](const std::string& text) { c.members_invite = text == "members"; },
+    "who may make invite links that create accounts: admins (the default) or "
+    "members")
+    ->check(CLI::IsMember(texts{"admins", "members"}));
+}
+
 void describe_access(CLI::App& app, access_config& c) {
   add(app, "client-tls-cert", c.tls_cert,
       "certificate for clients, PEM; SIGHUP reads it again");
@@ -221,6 +259,8 @@ void describe_access(CLI::App& app, access_config& c) {
     [&c](const texts& given) { c.issuers = read_issuers(given); },
     "issuer=NAME,key=FILE: also accept the tokens of this identity provider; "
     "can be repeated; see docs/guides/accounts.md");
+  describe_sign_on(app, c);
+  describe_directory(app, c);
   constexpr auto& modes = registration_names;
   const auto registering = [&c](const std::string& text) {
     c.registering = static_cast<registration>(
@@ -230,8 +270,9 @@ void describe_access(CLI::App& app, access_config& c) {
     app, "registration", registering,
     "who may register with a password: open (everybody), invite (see `caucus "
     "admin invite`) or closed (nobody); default: open, but closed if there is "
-    "a --jwt-issuer")
+    "a --jwt-issuer or --oidc")
     ->check(CLI::IsMember(texts{modes.begin(), modes.end()}));
+  describe_invites(app, c);
   add_read<texts>(
     app, "allow-origin",
     [&c](const texts& given) { c.origins = read_origins(given); },

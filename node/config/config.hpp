@@ -3,6 +3,8 @@
 #pragma once
 
 #include "auth/issuer.hpp"
+#include "auth/oidc/options.hpp"
+#include "model/directory_mode.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/limits/feed.hpp"
@@ -47,15 +49,18 @@ struct access_config {
   std::filesystem::path tls_cert{};
   std::filesystem::path tls_key{};
   std::vector<auth::issuer_options> issuers{};
+  std::optional<auth::oidc::options> oidc{};
   client_limits limits{};
   net::address_rules addresses{};
   net::allowed_origins origins{};
   std::optional<registration> registering{}; // not set: `mode` decides
+  bool members_invite = false;
+  directory_mode directory = directory_mode::all;
 
   /// With external issuers, only they create accounts, unless told otherwise.
   [[nodiscard]] registration mode() const {
-    return registering.value_or(issuers.empty() ? registration::open
-                                                : registration::closed);
+    return registering.value_or(
+      issuers.empty() && !oidc ? registration::open : registration::closed);
   }
   [[nodiscard]] bool tls() const { return !tls_cert.empty(); }
   /// Whether there are files to read again on SIGHUP.

@@ -36,7 +36,6 @@ bool is_any_address(const std::string& host) {
 void check_alone(const cluster_config& cluster, const std::string& multicast) {
   const std::pair<const char*, bool> given[]{
     {"cluster-advertise", !cluster.advertise.empty()},
-    {"client-url", !cluster.client_url.empty()},
     {"bootstrap", cluster.bootstrap},
     {"discovery-seed", !cluster.seeds.empty()},
     {"discovery-dns", cluster.dns.has_value()},

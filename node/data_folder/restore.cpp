@@ -123,6 +123,8 @@ std::vector<command> read_back_ends(storage::state_store& from) {
   std::vector<command> out;
   for (const auto& key : from.cluster().keys)
     out.emplace_back(cluster::store_key(key));
+  if (const auto setup = from.setting(setting_setup)) // a used link stays used
+    out.emplace_back(set_setting{std::string{setting_setup}, *setup});
   const auto kept = from.setting(setting_webhooks);
   std::vector<webhook> hooks;
   if (!kept || !from_bytes(*kept, hooks))

@@ -12,7 +12,7 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
 
 use_node
-install_test_packages "$root/tests/process"
+install_npm_packages "$root/tests/process"
 for shape in pairs room; do
   CAUCUSD="$build/caucusd" TMPDIR="$work" \
     node "$root/bench/overload.mjs" "$results" 20 "$shape" 3

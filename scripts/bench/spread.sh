@@ -22,7 +22,7 @@ if [ "${counts[0]}" = full ]; then
 fi
 
 use_node
-install_test_packages "$root/tests/process"
+install_npm_packages "$root/tests/process"
 code=0
 for count in "${counts[@]}"; do
   CAUCUSD="$build/caucusd" TMPDIR="$work" \

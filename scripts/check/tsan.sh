@@ -16,7 +16,7 @@ fixed=(setarch "$(uname -m)" -R)
 say "three nodes with the thread sanitizer"
 . "$root/scripts/deps/node.sh"
 use_node
-install_test_packages "$root/tests/process"
+install_npm_packages "$root/tests/process"
 TSAN_OPTIONS="ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_error=1"
 CAUCUSD="$root/build/tsan/caucusd"
 export TSAN_OPTIONS CAUCUSD

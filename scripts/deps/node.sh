@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Prepares Node.js for the process and browser tests. Source lib.sh first.
+# Prepares Node.js for the bundler and the tests. Source lib.sh first.
 
 # Succeeds if node is installed and has at least this version.
 # Usage: has_node MAJOR.MINOR
@@ -17,13 +17,13 @@ use_node() {
 }
 
 # Installs the packages of package-lock.json; a second run needs no network.
-# Usage: install_test_packages FOLDER
-install_test_packages() {
+# Usage: install_npm_packages FOLDER
+install_npm_packages() {
   local dir="$1" want
   want="$(sha256sum <"$dir/package-lock.json")"
   [ "$(cat "$dir/node_modules/.installed" 2>/dev/null)" != "$want" ] || return 0
   say "installing the packages of ${dir#"$root"/}"
-  (cd "$dir" && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error) \
+  (cd "$dir" && npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error) \
     || fail "npm cannot install the packages of ${dir#"$root"/}; its error is above"
   printf '%s' "$want" >"$dir/node_modules/.installed"
 }

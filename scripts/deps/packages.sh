@@ -13,6 +13,9 @@ packages_of() {
       echo librocksdb-dev nlohmann-json3-dev doctest-dev libbenchmark-dev
       echo libsodium-dev libssl-dev libjwt-dev libcli11-dev libspdlog-dev libfmt-dev libncurses-dev liburing-dev
       echo libcurl4-openssl-dev libunistring-dev libzip-dev libhiredis-dev
+      # They bundle the page, and run the process and browser tests.
+      has_node 18.20 || echo nodejs
+      command -v npm >/dev/null || echo npm
       # Only its table of emoji codes is used; it needs no Go.
       echo golang-github-kyokomi-emoji-dev
       # Debian 12's default is Boost 1.74, whose Beast is too old for Caucus.
@@ -27,8 +30,6 @@ packages_of() {
       [ "$VERSION_ID" != 12 ] || echo clang-format-14
       ;;
     node)
-      has_node 18.20 || echo nodejs
-      command -v npm >/dev/null || echo npm
       # Some tests cut nodes off from each other with network namespaces.
       command -v ip >/dev/null || echo iproute2
       # One test installs the Python client.

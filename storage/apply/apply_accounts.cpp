@@ -3,6 +3,7 @@
 #include "model/key_grant.hpp"
 #include "model/limits.hpp"
 #include "model/token_rule.hpp"
+#include "storage/apply/access_rules.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/records.hpp"
 
@@ -32,6 +33,12 @@ struct account_rows {
     erase_grants(row.grants, grant_kind::tokens);
     erase_grants(row.grants, grant_kind::device);
     loses_devices = true;
+    drop_reset_link();
+  }
+
+  void drop_reset_link() {
+    login.reset.reset();
+    erase_grants(row.grants, grant_kind::reset);
   }
 
   /// An empty hash removes the password.
@@ -43,7 +50,16 @@ struct account_rows {
 
   void set_role(user_role role) {
     row.role = role;
+    row.is_operator = false;
     erase_grants(row.grants, grant_kind::role);
+  }
+
+  /// An operator owes nothing to a key, so revoking one never locks them out.
+  void make_operator() {
+    set_role(user_role::admin);
+    row.is_operator = true;
+    erase_grants(row.grants, grant_kind::enabled);
+    drop_reset_link();
   }
 
   void set_disabled(bool disabled) {
@@ -105,6 +121,7 @@ struct account_commands : state_machine {
   std::uint32_t store(const user_id& user, const account_rows& account) {
     view_.put(keys_.user(user), account.row);
     view_.put(keys_.credentials(user), account.login);
+    list_user(user, account.row);
     return account.loses_devices ? store_devices(user, {}) : 0;
   }
 
@@ -126,14 +143,6 @@ struct account_commands : state_machine {
                .name = user.value(),
                .at_ms = now_ms,
                .log_seconds = view_.clock(shard_, keys_).seconds});
-  }
-
-  bool is_fenced(const key_list& makers) {
-    return std::ranges::any_of(makers, [this](const key_ref& key) {
-      fence_row fence;
-      return view_.read(keys_.fence(key.name), fence)
-             && key.created_ms <= fence.until_ms;
-    });
   }
 
   // -- creating, claiming and changing ----------------------------------------
@@ -159,6 +168,15 @@ struct account_commands : state_machine {
     account.login.tokens.issuer = command.issuer;
     account.login.reset_ms = 0;
     account.login.invited_ms = command.invited_ms;
+    if (is_fenced(command.makers))
+      return key_is_revoked();
+    if (!account.grant_login(command.makers, grant_kind::password,
+                             command.now_ms))
+      return too_many_grants();
+    if (command.uses_setup) {
+      account.make_operator();
+      account.login.used_setup = true;
+    }
     store(user, account);
     put_user_event(user, command.now_ms);
     return {.fresh = true, .untold = true};
@@ -189,6 +207,8 @@ struct account_commands : state_machine {
     const auto before = account.row;
     if (!change_account(command, hash, account))
       return too_many_grants();
+    if (version_ >= 2 && before.role > account.row.role)
+      account.login.was_admin = !command.by_operator;
     if (!created && account.row == before && !account.loses_devices)
       return {};
     note_event(feed_kind::user_changed, user.value(), {}, command.now_ms);
@@ -222,12 +242,17 @@ struct account_commands : state_machine {
     const auto issuer = account.login.tokens.issuer;
     const auto role = command.role.value_or(row.role);
     const bool is_service = role == user_role::service;
+    if (const auto why
+        = refusal_of_put(row, account.login, command, sets_password);
+        !why.empty())
+      return refused(errc::forbidden, std::string{why});
     // The name of a program's key must not become the name of a person.
     if (is_service != (row.role == user_role::service))
       return refused(
         errc::conflict,
         "a person cannot become a service, nor a service a person");
-    if (sets_password && (issuer != 0 || is_service))
+    if (sets_password
+        && (issuer != 0 || is_service || !account.login.identity.empty()))
       return no_password_here();
     // Only the key decides what its user may do. To stop it, remove the key.
     const bool other_rights
@@ -258,6 +283,10 @@ struct account_commands : state_machine {
           && !account.grant_login(command.makers, grant_kind::password, now))
         return false;
     }
+    if (command.is_operator == true && !row.is_operator)
+      account.make_operator();
+    else if (command.is_operator == false)
+      row.is_operator = false;
     if (command.role && *command.role != row.role) {
       account.set_role(*command.role);
       if (row.role == user_role::admin && !grant(grant_kind::role))
@@ -287,7 +316,7 @@ struct account_commands : state_machine {
       return refused(errc::forbidden, "this user logs in with a password");
     if (rule.disabled)
       return refused(errc::forbidden, "this user is disabled");
-    if (rule.issuer != 0)
+    if (rule.issuer != 0 || !account.login.identity.empty())
       return refused(errc::forbidden,
                      "the tokens of this user come from another issuer");
     if (!account.grant_login(command.makers, grant_kind::tokens,
@@ -341,6 +370,112 @@ struct account_commands : state_machine {
     account.login.password_hash = command.password_hash;
     account.end_all_tokens(command.now_ms);
     return {.fresh = true, .outbox_rows = store(command.user, account)};
+  }
+
+  // -- an admin helps somebody ------------------------------------------------
+
+  apply_result on(const log_out_user& command) {
+    account_rows account;
+    if (!load(command.user, account))
+      return {.error = errc::user_not_found};
+    if (const auto why
+        = refusal_of_logout(account.row, account.login, command.by_operator);
+        !why.empty())
+      return refused(errc::forbidden, std::string{why});
+    auto result = on(end_all_tokens{command.user, command.now_ms});
+    result.units = result.outbox_rows * account.row.conversations.all;
+    return result;
+  }
+
+  apply_result on(const start_reset& command) {
+    const auto& [link, makers] = command.reset;
+    account_rows account;
+    if (!load(link.user, account))
+      return {.error = errc::user_not_found};
+    if (is_fenced(makers))
+      return key_is_revoked();
+    if (const auto why
+        = refusal_of_reset(account.row, account.login, command.by_operator);
+        !why.empty())
+      return refused(errc::forbidden, std::string{why});
+    account.drop_reset_link();
+    account.login.reset = command.reset;
+    if (!add_grants(account.row.grants, makers, grant_kind::reset,
+                    command.now_ms))
+      return too_many_grants();
+    store(link.user, account);
+    return {.fresh = true};
+  }
+
+  apply_result on(const finish_reset& command) {
+    const auto& link = command.link;
+    account_rows account;
+    if (!load(link.user, account))
+      return {.error = errc::user_not_found};
+    if (account.login.password_hash == command.password_hash)
+      return {}; // a retry, because each hash has a salt of its own
+    const auto reset = account.login.reset;
+    if (!reset || reset->link != link || is_fenced(reset->makers)
+        || !refusal_of_reset(account.row, account.login, command.by_operator)
+              .empty())
+      return refused(errc::forbidden, std::string{reset_link_is_gone});
+    account.row.last_reset
+      = password_reset{link.by, command.now_ms, account.login.tokens.epoch};
+    account.end_all_tokens(command.now_ms);
+    account.replace_password(command.password_hash, command.now_ms);
+    // Whoever made the link may have used it.
+    if (!account.grant_login(reset->makers, grant_kind::password,
+                             command.now_ms))
+      return too_many_grants();
+    return {.fresh = true, .outbox_rows = store(link.user, account)};
+  }
+
+  // -- single sign-on ---------------------------------------------------------
+
+  /// Never reaches an operator: only an account with a password can be one.
+  apply_result on(const sign_on& command) {
+    if (command.identity.empty())
+      return {.error = errc::bad_request};
+    account_rows account;
+    const bool exists = load(command.user, account);
+    const bool is_own = exists && account.login.identity == command.identity;
+    if (!is_own)
+      return command.creates ? create_for_identity(command)
+                             : apply_result{.error = errc::user_not_found};
+    if (account.row.disabled)
+      return refused(errc::forbidden, "This account is disabled.");
+    if (command.role.value_or(account.row.role) == account.row.role)
+      return {};
+    account.set_role(*command.role);
+    store(command.user, account);
+    put_user_event(command.user, command.now_ms);
+    return {.fresh = true, .untold = true};
+  }
+
+  apply_result create_for_identity(const sign_on& command) {
+    const auto& user = command.user;
+    auto result = on(
+      create_user{.user = user,
+                  .name = command.name.empty() ? user.value() : command.name,
+                  .now_ms = command.now_ms,
+                  .claims = command.claims});
+    if (account_rows account; result.fresh && load(user, account)) {
+      account.login.identity = command.identity;
+      store(user, account);
+    }
+    return result;
+  }
+
+  apply_result on(const link_identity& command) {
+    if (shard_of_identity(command.identity) != shard_)
+      return {.error = errc::internal};
+    const auto key = keys_.identity(command.identity);
+    if (identity_row row; view_.read(key, row))
+      return {.content = identity_result{row.user}};
+    if (command.user.value().empty())
+      return {};
+    view_.put(key, identity_row{command.user});
+    return {.fresh = true, .content = identity_result{command.user}};
   }
 
   // -- push devices -----------------------------------------------------------
@@ -459,6 +594,8 @@ struct account_commands : state_machine {
       account.end_all_tokens(command.now_ms);
     if (made(grant_kind::password))
       account.replace_password({}, command.now_ms);
+    if (made(grant_kind::reset))
+      account.drop_reset_link();
     if (made(grant_kind::role))
       account.set_role(user_role::member);
     if (made(grant_kind::enabled))

@@ -56,6 +56,9 @@ struct conversation_commands : state_machine {
       return {.error = errc::bad_request};
     if (shard_of(command.conv) != shard_)
       return {.error = errc::internal};
+    const bool blocked = has_block(command.conv);
+    if (blocked && !command.adder.value().empty())
+      return refused_by_block();
     if (const auto* there = view_.conversation(keys_, command.conv);
         there != nullptr)
       return there->row.unannounced ? join_unannounced(command)
@@ -74,10 +77,12 @@ struct conversation_commands : state_machine {
                          .owner_count = owned ? 1U : 0U,
                          .open = command.open,
                          .unannounced = unannounced,
-                         .data = command.data};
+                         .data = command.data,
+                         .blocked = blocked};
     view_.put(keys_.conversation(command.conv), row);
     note_event(feed_kind::conv_added, command.conv.value(), {}, command.now_ms);
     continue_former(command.conv);
+    list_group(command.conv);
     auto result = put_members(command);
     if (auto* changes = std::get_if<written_rows>(&result.content))
       changes->row = view_.conversation(keys_, command.conv)->row;
@@ -200,9 +205,11 @@ struct conversation_commands : state_machine {
                .started_ms = command.now_ms,
                .total = conv->row.head.value() - start.value()});
     view_.erase(*conv);
+    list_group(command.conv);
     view_.erase(keys_.unpushed(command.conv.value()));
-    for (const auto table : {data_table::member, data_table::dedupe,
-                             data_table::reach, data_table::deleted}) {
+    for (const auto table :
+         {data_table::member, data_table::dedupe, data_table::report,
+          data_table::reach, data_table::reply, data_table::deleted}) {
       const auto begin = keys_.begin_of(table, command.conv);
       view_.erase_range(begin, end_of(begin));
     }
@@ -220,11 +227,16 @@ struct conversation_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.conv == nullptr)
       return {.error = at.error};
-    if (auto verdict = check_add(command, at); verdict.error != errc::none)
+    const auto verdict
+      = command.invite.empty()
+          ? check_add(command, at)
+          : use_invite(command, snowflake::told_time(command.id, command.ts));
+    if (verdict.error != errc::none)
       return verdict;
     auto members = add_members(command, at);
     if (members.empty())
       return {};
+    list_group(command.conv);
     const auto users = users_in(members);
     return with_memberships(
       put_entry(at, entry_of(command, members_added_entry{users}),
@@ -242,6 +254,7 @@ struct conversation_commands : state_machine {
     const auto users = remove_members(command, at);
     if (users.empty())
       return {};
+    list_group(command.conv);
     return with_memberships(
       put_entry(at, entry_of(command, members_removed_entry{users}),
                 {.removed = users}),
@@ -433,6 +446,7 @@ struct conversation_commands : state_machine {
     row.title = title;
     row.open = open;
     row.data = data;
+    list_group(command.conv);
     return put_entry(at, entry_of(command, settings_entry{title, open, data}));
   }
 };

@@ -28,6 +28,10 @@ struct job_commands : state_machine {
     note_removed_text(job.started_ms);
   }
 
+  void step(directory_job& work, job_row& job, bool /*is_first*/) {
+    list_older_rows(work, job);
+  }
+
   void step(purge_job&, job_row& job, bool is_first) {
     if (!is_first)
       return;

@@ -69,6 +69,29 @@ unix_ms date_after_edits(conv_entry& change, const message_entry& message) {
   return snowflake::told_time(change.id, change.ts);
 }
 
+/// `message` must be one, but may be deleted.
+std::optional<thread_place>& thread_of(conv_entry& message) {
+  auto* tombstone = message.as<tombstone_entry>();
+  return tombstone != nullptr ? tombstone->thread
+                              : message.as<message_entry>()->thread;
+}
+
+apply_result no_original() {
+  return refused(errc::message_not_found,
+                 "`reply_to` names no message of this conversation");
+}
+
+message_entry content_of(const imported_message& message) {
+  message_entry content{.cid = message.cid,
+                        .body = message.body,
+                        .mentions = message.mentions,
+                        .imported = true};
+  for (const auto& reaction : message.reactions)
+    for (const auto& user : reaction.users)
+      put_on(content, {.from = user, .text = reaction.text});
+  return content;
+}
+
 struct message_commands : state_machine {
   apply_result on(const append_message& command) {
     auto* conv = view_.conversation(keys_, command.conv);
@@ -79,15 +102,11 @@ struct message_commands : state_machine {
         && !view_.exists(
           keys_.dedupe(command.conv, earlier->from, earlier->cid)))
       return refused(errc::unavailable, "an earlier message is not stored yet");
-    written_rows changes;
-    std::uint32_t outbox_rows = 0;
-    if (command.privileged ? conv->row.unannounced
-                           : may_write_first(conv->row, command.from))
-      outbox_rows = announce(*conv, changes);
     auto* sender = view_.member(keys_, command.conv, command.from);
-    if (sender == nullptr && !command.privileged)
+    if (sender == nullptr && !command.privileged
+        && !may_write_first(conv->row, command.from))
       return {.error = errc::conv_not_found};
-    auto hash = message_hash(command.body, command.mentions);
+    auto hash = message_hash(command.body, command.mentions, command.reply_to);
     auto dedupe_key = keys_.dedupe(command.conv, command.from, command.cid);
     const auto at_ms = snowflake::told_time(command.id, command.ts);
     const auto now = log_seconds(at_ms);
@@ -95,23 +114,45 @@ struct message_commands : state_machine {
       note_retry(command.conv, *first, at_ms);
       return std::move(*first);
     }
+    if (conv->row.blocked && !command.privileged)
+      return refused_by_block();
+    if (!has_original(conv->row, command.reply_to))
+      return no_original();
+    view_.put(
+      std::move(dedupe_key),
+      dedupe_row{next_seq(conv->row.head), command.id, hash, now, command.ts});
+    return charge_target(store_message(command, *conv, sender, now));
+  }
+
+  /// `sender` is null if the author is no member, or not yet.
+  apply_result store_message(const append_message& command,
+                             apply_view::cached_conversation& conv,
+                             apply_view::cached_member* sender,
+                             std::uint32_t now) {
+    written_rows changes;
+    std::uint32_t outbox_rows = 0;
+    if (conv.row.unannounced) {
+      outbox_rows = announce(conv, changes);
+      sender = view_.member(keys_, command.conv, command.from);
+    }
     auto entry = entry_of(
       command, message_entry{command.cid, command.body, command.mentions});
-    append_entry(*conv, entry);
+    thread_of(entry) = join_thread(conv.row, command.reply_to);
+    append_entry(conv, entry);
     put_event({.name = command.conv.value(),
                .seq = entry.seq,
-               .at_ms = at_ms,
+               .at_ms = snowflake::told_time(command.id, command.ts),
                .log_seconds = now});
-    view_.put(std::move(dedupe_key),
-              dedupe_row{entry.seq, command.id, hash, now, command.ts});
     if (sender != nullptr)
       mark_own(*sender, entry, changes);
+    note_mentions(command.conv, entry, command.mentions, true);
     // The pusher tells the shard of each member who can be reached.
     const bool wakes_pusher
-      = conv->row.reachable > 0 && put_unpushed(*conv) > 0;
+      = conv.row.reachable > 0
+        && put_unpushed(conv, entry.from, previous_seq(entry.seq)) > 0;
     return {.fresh = true,
             .outbox_rows = outbox_rows + (wakes_pusher ? 1 : 0),
-            .units = wakes_pusher ? conv->row.reachable : 0,
+            .units = wakes_pusher ? conv.row.reachable : 0,
             .content = entry_result{std::move(entry), std::move(changes)}};
   }
 
@@ -124,6 +165,9 @@ struct message_commands : state_machine {
     auto* conv = view_.conversation(keys_, command.conv);
     if (conv == nullptr)
       return {.error = errc::conv_not_found};
+    for (const auto& message : command.messages)
+      if (!has_original(conv->row, message.reply_to))
+        return no_original();
     import_result done;
     const auto outbox_rows
       = conv->row.unannounced ? announce(*conv, done.changes) : 0;
@@ -137,10 +181,12 @@ struct message_commands : state_machine {
         note_retry(command.conv, *first, at_ms);
         continue; // even if the content differs
       }
-      auto entry = entry_of(message, message_entry{.cid = message.cid,
-                                                   .body = message.body,
-                                                   .mentions = message.mentions,
-                                                   .imported = true});
+      auto entry = entry_of(message, content_of(message));
+      thread_of(entry) = join_thread(conv->row, message.reply_to);
+      if (message.pinned && conv->row.pins.size() < limits::pins_max) {
+        entry.as<message_entry>()->pinned = true;
+        conv->row.pins.push_back(next_seq(conv->row.head));
+      }
       append_entry(*conv, entry);
       view_.put(std::move(dedupe_key),
                 dedupe_row{entry.seq, message.id, hash, now, message.ts});
@@ -154,6 +200,36 @@ struct message_commands : state_machine {
     return {.fresh = done.added > 0,
             .outbox_rows = outbox_rows,
             .content = std::move(done)};
+  }
+
+  /// True also if the message is no reply.
+  bool has_original(const conversation_row& conv, message_seq reply_to) {
+    if (reply_to == message_seq{})
+      return true;
+    conv_entry original;
+    return find_target(conv, reply_to, original);
+  }
+
+  /// Makes the conversation's next entry a reply, and counts it in the first
+  /// message of its thread. Empty: the message is no reply.
+  std::optional<thread_place> join_thread(const conversation_row& conv,
+                                          message_seq reply_to) {
+    if (reply_to == message_seq{})
+      return std::nullopt;
+    conv_entry original;
+    find_target(conv, reply_to, original);
+    const auto above = thread_of(original).value_or(thread_place{});
+    thread_place place{.reply_to = reply_to,
+                       .root = above.reply_number > 0 ? above.root : reply_to,
+                       .reply_number = above.reply_number + 1};
+    if (conv_entry root; find_target(conv, place.root, root)) {
+      place.reply_number = thread_of(root).value_or(thread_place{}).replies + 1;
+      thread_of(root) = thread_place{.replies = place.reply_number};
+      view_.put(keys_.message(conv.conv, root.seq), root);
+    }
+    view_.put(keys_.reply(conv.conv, place.root, next_seq(conv.head)),
+              reply_row{});
+    return place;
   }
 
   /// A late retry has put a message's text into the log again. If the message
@@ -176,6 +252,7 @@ struct message_commands : state_machine {
                 written_rows& changes) {
     advance_marks(sender.row, {entry.seq, entry.seq}, entry.seq, false);
     sender.row.read_ordinal = entry.ordinal;
+    sender.row.unread.reset();
     view_.changed(sender);
     // After `announce`, the list may have the sender already.
     auto& members = changes.members;
@@ -232,25 +309,17 @@ struct message_commands : state_machine {
       return {.error = at.error};
     auto& row = at.self->row;
     const auto read_before = row.read;
+    const bool is_cleared
+      = command.clears_unread && std::exchange(row.unread, std::nullopt);
     if (!advance_marks(row, {command.delivered, command.read},
-                       at.conv->row.head, command.hidden))
+                       at.conv->row.head, command.hidden)
+        && !is_cleared)
       return {};
     if (row.read != read_before)
       row.read_ordinal
         = std::max(row.read_ordinal, ordinal_at(at.conv->row, row.read));
     view_.changed(*at.self);
     return {.fresh = true, .content = written_rows{.members = {row}}};
-  }
-
-  /// Counts the messages up to `seq`. At the head it needs no read from disk.
-  std::uint64_t ordinal_at(const conversation_row& conv, message_seq seq) {
-    if (seq >= conv.last_message)
-      return conv.ordinal;
-    conv_entry entry;
-    if (seq >= conv.first_seq
-        && !view_.read(keys_.message(conv.conv, seq), entry))
-      view_.read(keys_.change(conv.conv, seq), entry); // no row: 0
-    return entry.ordinal;
   }
 
   // -- edits, reactions and pins ---------------------------------------------
@@ -290,6 +359,8 @@ struct message_commands : state_machine {
   }
 
   apply_result edit(const context& at, const edit_message& command) {
+    if (at.is_blocked())
+      return refused_by_block();
     conv_entry target;
     if (!find_target(at.conv->row, command.target, target))
       return {.error = errc::message_not_found};
@@ -325,13 +396,16 @@ struct message_commands : state_machine {
     const auto* message = target.as<message_entry>();
     if (message == nullptr)
       return {};
+    note_mentions(command.conv, target, message->mentions, false);
     auto entry = entry_of(command, deletion_entry{target.seq});
-    target.content = tombstone_entry{message->cid, message->imported,
-                                     date_after_edits(entry, *message)};
+    target.content
+      = tombstone_entry{message->cid, message->imported,
+                        date_after_edits(entry, *message), message->thread};
     view_.put(keys_.message(command.conv, target.seq), target);
     if (target.is_counted())
       note_deleted(command.conv, target.ordinal);
     std::erase(at.conv->row.pins, target.seq);
+    erase_reports(command.conv, target.seq); // a reason may quote the message
     note_removed_text(snowflake::told_time(command.id, command.ts));
     return charge_target(put_entry(at, std::move(entry)));
   }
@@ -356,6 +430,8 @@ struct message_commands : state_machine {
   }
 
   apply_result react(const context& at, const react_message& command) {
+    if (at.is_blocked() && command.on)
+      return refused_by_block();
     conv_entry target;
     auto* message = find_message(at.conv->row, command.target, target);
     if (message == nullptr)
@@ -375,6 +451,8 @@ struct message_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
+    if (at.is_blocked())
+      return refused_by_block();
     if (at.is_group() && !at.is_admin() && !at.conv->row.open)
       return refused(
         errc::forbidden,
@@ -406,9 +484,10 @@ struct message_commands : state_machine {
                    conv_entry& out) {
     if (seq < conv.first_seq)
       return false;
-    target_bytes = view_.read_bytes(keys_.message(conv.conv, seq), out);
+    const auto bytes = view_.read_bytes(keys_.message(conv.conv, seq), out);
+    target_bytes += bytes;
     out.seq = seq;
-    return target_bytes != 0 && out.is_message();
+    return bytes != 0 && out.is_message();
   }
 
   /// Points into `out`. Null: there is no such message, or it was deleted.

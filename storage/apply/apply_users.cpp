@@ -218,15 +218,25 @@ struct user_commands : state_machine {
       view_.changed(*conv);
     }
     // A new member's first message may have been applied before this command.
-    const bool lacks = member->row.delivered < conv->row.last_message;
+    if (!command.on || member->row.delivered >= conv->row.last_message)
+      return {.fresh = true};
+    conv_entry last;
+    view_.read(keys_.message(command.conv, conv->row.last_message), last);
     return {.fresh = true,
-            .outbox_rows = command.on && lacks ? put_unpushed(*conv) : 0};
+            .outbox_rows
+            = put_unpushed(*conv, last.from, member->row.delivered)};
   }
 
   apply_result on(const queue_push& command) {
     if (shard_of(command.user) != shard_)
       return {.error = errc::internal};
     if (!view_.exists(keys_.devices(command.user)))
+      return {};
+    const auto is_blocked = [&](const user_id& author) {
+      return view_.exists(keys_.block(command.user, author.value()));
+    };
+    if (!command.authors.empty()
+        && std::ranges::all_of(command.authors, is_blocked))
       return {};
     const auto key = keys_.push(command.user.value(), command.conv.value());
     push_row row;
@@ -240,20 +250,25 @@ struct user_commands : state_machine {
   }
 
   apply_result on(const finish_unpushed& command) {
-    return erase_up_to<unpushed_row>(keys_.unpushed(command.conv.value()),
-                                     command.seq);
+    const auto key = keys_.unpushed(command.conv.value());
+    unpushed_row row;
+    if (!view_.read(key, row))
+      return {};
+    if (row.seq <= command.seq) {
+      view_.erase(key);
+      return {.fresh = true};
+    }
+    if (version_ >= authored_seq::added_in) {
+      row.after = std::max(row.after, command.seq);
+      view_.put(key, row);
+    }
+    return {};
   }
 
   apply_result on(const finish_push& command) {
-    return erase_up_to<push_row>(
-      keys_.push(command.user.value(), command.conv.value()), command.seq);
-  }
-
-  /// Keeps a row that names a newer message than `seq`.
-  template <class Row>
-  apply_result erase_up_to(const std::string& key, message_seq seq) {
-    Row row;
-    if (!view_.read(key, row) || row.seq > seq)
+    const auto key = keys_.push(command.user.value(), command.conv.value());
+    push_row row;
+    if (!view_.read(key, row) || row.seq > command.seq)
       return {};
     view_.erase(key);
     return {.fresh = true};

@@ -96,9 +96,11 @@ bool apply_view::is_erased(const std::string& key) const {
 }
 
 std::vector<std::string> apply_view::keys_in(const std::string& begin,
-                                             const std::string& end) {
+                                             const std::string& end,
+                                             std::size_t limit) {
   std::vector<std::string> keys;
-  if (error_.empty() && !finder_(begin, end, keys))
+  // Each change may hide a key, and replicas have different batches.
+  if (error_.empty() && !finder_(begin, end, limit + changes_.size(), keys))
     error_ = "cannot read the keys of a table";
   if (!error_.empty())
     return {};
@@ -110,6 +112,7 @@ std::vector<std::string> apply_view::keys_in(const std::string& begin,
     if (i->second)
       keys.push_back(i->first);
   std::sort(keys.begin(), keys.end());
+  keys.resize(std::min(keys.size(), limit));
   return keys;
 }
 

@@ -22,10 +22,11 @@ enum class row_found { yes, no, failed };
 using row_reader
   = std::function<row_found(const std::string& key, std::string& value)>;
 
-/// Appends the keys in [begin, end) of the same rows. False: it failed.
+/// Appends the first `limit` keys in [begin, end) of the same rows. False: it
+/// failed.
 using key_finder
   = std::function<bool(const std::string& begin, const std::string& end,
-                       std::vector<std::string>& keys)>;
+                       std::size_t limit, std::vector<std::string>& keys)>;
 
 /// The changes of a batch. No value: the row is deleted. They are sorted,
 /// because RocksDB inserts neighbours faster: that made sending a message an
@@ -79,9 +80,11 @@ public:
   void erase_range(std::string begin, std::string end);
 
   /// The keys of one table's rows in [begin, end), in order. Empty if they
-  /// cannot be read. Only for ranges that are known to be small.
-  [[nodiscard]] std::vector<std::string> keys_in(const std::string& begin,
-                                                 const std::string& end);
+  /// cannot be read. A range that may be large needs a `limit`, and that works
+  /// only in tables without `erase_range`.
+  [[nodiscard]] std::vector<std::string>
+  keys_in(const std::string& begin, const std::string& end,
+          std::size_t limit = UINT32_MAX);
 
   /// Return cached rows, or null if absent or unreadable. Valid until the batch
   /// ends. After changing a row, call `changed`.

@@ -23,7 +23,15 @@ apply_result state_machine::apply(const command& command, log_index index,
   if (!result)
     result = apply_to_user(command);
   if (!result)
+    result = apply_to_preferences(command);
+  if (!result)
     result = apply_to_account(command);
+  if (!result)
+    result = apply_to_directory(command);
+  if (!result)
+    result = apply_to_invites(command);
+  if (!result)
+    result = apply_to_reports(command);
   if (!result)
     result = apply_to_jobs(command);
   return result ? std::move(*result) : unknown();
@@ -38,6 +46,14 @@ state_machine::context state_machine::find_context(const conv_id& conv,
   if (at.conv == nullptr || (at.self == nullptr && !privileged))
     at.error = errc::conv_not_found;
   return at;
+}
+
+bool state_machine::is_fenced(const key_list& makers) {
+  return std::ranges::any_of(makers, [this](const key_ref& key) {
+    fence_row fence;
+    return view_.read(keys_.fence(key.name), fence)
+           && key.created_ms <= fence.until_ms;
+  });
 }
 
 void state_machine::append_entry(apply_view::cached_conversation& conv,
@@ -105,11 +121,29 @@ std::uint32_t state_machine::put_outbox(std::vector<outbox_row> rows) {
 }
 
 std::uint32_t
-state_machine::put_unpushed(const apply_view::cached_conversation& conv) {
+state_machine::put_unpushed(const apply_view::cached_conversation& conv,
+                            const user_id& from, message_seq after) {
   const auto key = keys_.unpushed(conv.row.conv.value());
-  const bool waits = view_.exists(key);
-  view_.put(key, unpushed_row{conv.row.last_message});
+  unpushed_row row;
+  const bool waits = view_.read(key, row);
+  row.seq = conv.row.last_message;
+  if (version_ >= authored_seq::added_in) {
+    row.after = waits ? std::min(row.after, after) : after;
+    note_author(row.authors, from, row.seq);
+  }
+  view_.put(key, row);
   return waits ? 0 : 1;
+}
+
+std::uint64_t state_machine::ordinal_at(const conversation_row& conv,
+                                        message_seq seq) {
+  if (seq >= conv.last_message)
+    return conv.ordinal;
+  conv_entry entry;
+  if (seq >= conv.first_seq
+      && !view_.read(keys_.message(conv.conv, seq), entry))
+    view_.read(keys_.change(conv.conv, seq), entry); // no row: 0
+  return entry.ordinal;
 }
 
 } // namespace caucus::storage

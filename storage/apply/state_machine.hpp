@@ -26,6 +26,10 @@ namespace caucus::storage {
                  "the limit is " + std::to_string(limit) + ' ' + things);
 }
 
+[[nodiscard]] inline apply_result refused_by_block() {
+  return refused(errc::forbidden, "one of you has blocked the other");
+}
+
 /// The entry that a command adds, still without its `seq`.
 template <class Command>
 [[nodiscard]] conv_entry entry_of(const Command& command,
@@ -67,6 +71,9 @@ protected:
     [[nodiscard]] bool is_owner() const noexcept {
       return privileged || self->row.role == member_role::owner;
     }
+    [[nodiscard]] bool is_blocked() const noexcept {
+      return conv->row.blocked && !privileged;
+    }
     /// Owners are admins too.
     [[nodiscard]] bool is_admin() const noexcept {
       return privileged || self->row.role != member_role::member;
@@ -101,8 +108,26 @@ protected:
   }
   /// Stores one unpushed row for the conversation, however many messages wait.
   /// Returns 1 if the row is new. Otherwise returns 0: the pusher notices by
-  /// itself that the row has changed.
-  std::uint32_t put_unpushed(const apply_view::cached_conversation& conv);
+  /// itself that the row has changed. `from` wrote the newest message, and
+  /// those up to `after` need no push.
+  std::uint32_t put_unpushed(const apply_view::cached_conversation& conv,
+                             const user_id& from, message_seq after);
+
+  /// Whether `conv` is direct, and one of its people blocks the other.
+  bool has_block(const conv_id& conv);
+  /// Counts the messages up to `seq`. At the head it needs no read from disk.
+  std::uint64_t ordinal_at(const conversation_row& conv, message_seq seq);
+  /// Adds a message to the `mentions` of these members, or takes it out.
+  void note_mentions(const conv_id& conv, const conv_entry& entry,
+                     const std::vector<user_id>& users, bool on);
+
+  /// Whether one of these service keys was revoked.
+  bool is_fenced(const key_list& makers);
+  /// Checks the command's invite link, and counts the use. Unless this fails,
+  /// the caller must add the user.
+  apply_result use_invite(const add_people& command, unix_ms now_ms);
+  /// Returns whether the message had reports.
+  bool erase_reports(const conv_id& conv, message_seq seq);
 
   /// Takes the first step of a job at once. If that does not end it, stores it
   /// behind the shard's other jobs.
@@ -111,6 +136,12 @@ protected:
   /// Every command that removes people's text must call this. The next purge
   /// then takes the text out of the log and the files.
   void note_removed_text(unix_ms at_ms);
+
+  /// Update the directory. Call them after changing a field that `listing_of`
+  /// reads, and after deleting a group.
+  void list_user(const user_id& user, const user_row& row);
+  void list_group(const conv_id& conv);
+  void list_older_rows(directory_job& work, job_row& job);
 
   apply_view& view_;
   shard_id shard_;
@@ -128,7 +159,11 @@ private:
   maybe_result apply_to_messages(const command& command);
   maybe_result apply_to_conversation(const command& command);
   maybe_result apply_to_user(const command& command);
+  maybe_result apply_to_preferences(const command& command);
   maybe_result apply_to_account(const command& command);
+  maybe_result apply_to_directory(const command& command);
+  maybe_result apply_to_invites(const command& command);
+  maybe_result apply_to_reports(const command& command);
   maybe_result apply_to_jobs(const command& command);
 };
 

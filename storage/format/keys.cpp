@@ -62,6 +62,13 @@ std::string data_keys::key(data_table which, names parts, Int number) const {
 template std::string data_keys::key(data_table, names, std::uint16_t) const;
 template std::string data_keys::key(data_table, names, std::uint64_t) const;
 
+std::string data_keys::reply(const conv_id& conv, message_seq root,
+                             message_seq seq) const {
+  auto result = key(data_table::reply, {conv.value(), {}}, root.value());
+  append_number(result, seq.value());
+  return result;
+}
+
 std::string shard_begin(shard_id shard) {
   std::string key;
   append_number(key, shard.value());

@@ -7,6 +7,7 @@
 #include "model/feed.hpp"
 #include "model/ids.hpp"
 
+#include <array>
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
@@ -76,7 +77,38 @@ enum class data_table : std::uint8_t {
   adder = 31,
   // More tables of conversations:
   change = 32,
+  reply = 33,
+  // In every shard: people who use single sign-on.
+  identity = 45,
+  // Blocks:
+  block = 42,
+  blocker = 43,
+  block_copy = 44,
+  // In every shard: the directory.
+  term = 39,
+  listing = 40,
+  directory = 41,
+  // In every shard: invite links, and reports of messages.
+  invite = 35,
+  invite_index = 36,
+  report = 37,
+  reporter = 38,
 };
+
+/// The parts of the table `term`. A search never steps over rows that it may
+/// not show. On disk: never renumber.
+enum class directory_section : std::uint8_t {
+  people = 0,
+  other_users = 1, // disabled ones and services
+  open_groups = 2,
+  other_groups = 3,
+  last = other_groups,
+};
+
+/// The rows that the directory lists: their table, and how their ids start.
+inline constexpr std::array listed_ranges{
+  std::pair{data_table::user, ""}, std::pair{data_table::conversation, "a:"},
+  std::pair{data_table::conversation, "g:"}};
 
 /// Each entry of a conversation's log is in one of these (`table_for`).
 inline constexpr data_table entry_tables[]
@@ -124,6 +156,9 @@ public:
   std::string fence(std::string_view service_key) const {
     return key(data_table::fence, {service_key});
   }
+  std::string identity(std::string_view hash) const {
+    return key(data_table::identity, {hash});
+  }
   std::string job(std::uint64_t number) const {
     return key(data_table::job, {}, number);
   }
@@ -145,6 +180,8 @@ public:
   std::string change(const conv_id& conv, message_seq seq) const {
     return entry(data_table::change, conv, seq);
   }
+  std::string reply(const conv_id& conv, message_seq root,
+                    message_seq seq) const;
   /// `run` is explained at `deleted_row`.
   std::string deleted(const conv_id& conv, std::uint64_t run) const {
     return key(data_table::deleted, {conv.value(), {}}, run);
@@ -198,6 +235,15 @@ public:
   std::string watcher(const user_id& user, std::string_view watcher) const {
     return key(data_table::watcher, {user.value(), watcher});
   }
+  std::string block(const user_id& user, std::string_view blocked) const {
+    return key(data_table::block, {user.value(), blocked});
+  }
+  std::string blocker(const user_id& user, std::string_view blocker) const {
+    return key(data_table::blocker, {user.value(), blocker});
+  }
+  std::string block_copy(const user_id& user, const user_id& blocked) const {
+    return key(data_table::block_copy, {user.value(), blocked.value()});
+  }
   std::string written(const user_id& user) const {
     return key(data_table::written, {user.value()});
   }
@@ -206,6 +252,33 @@ public:
   }
   std::string push(std::string_view user, std::string_view conv) const {
     return key(data_table::push, {user, conv});
+  }
+
+  /// `position` is explained in directory_terms.hpp.
+  std::string term(directory_section section, std::string_view position) const {
+    return (begin_of(data_table::term) + static_cast<char>(section))
+      .append(position);
+  }
+  /// `id`: of a user or a group.
+  std::string listing(std::string_view id) const {
+    return key(data_table::listing, {id});
+  }
+  std::string directory() const { return begin_of(data_table::directory); }
+
+  std::string invite(std::string_view code) const {
+    return key(data_table::invite, {code});
+  }
+  /// `owner`: the id of the link's creator, or of its group.
+  std::string invite_index(std::string_view owner,
+                           std::string_view code) const {
+    return key(data_table::invite_index, {owner, code});
+  }
+  std::string report(const conv_id& conv, message_seq seq,
+                     const user_id& reporter) const {
+    return entry(data_table::report, conv, seq) + '\0' + reporter.value();
+  }
+  std::string reporter(const user_id& user) const {
+    return key(data_table::reporter, {user.value()});
   }
 
   std::string control() const { return begin_of(data_table::control); }

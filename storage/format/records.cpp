@@ -84,7 +84,8 @@ bool decode_fact(std::string_view value, std::string& bytes) {
 }
 
 std::uint64_t message_hash(std::string_view body,
-                           const std::vector<user_id>& mentions) {
+                           const std::vector<user_id>& mentions,
+                           message_seq reply_to) {
   auto hash = stable_hash(body);
   for (const auto& user : mentions) {
     std::string both;
@@ -92,7 +93,7 @@ std::uint64_t message_hash(std::string_view body,
     both.append(user.value());
     hash = stable_hash(both);
   }
-  return hash;
+  return hash + reply_to.value();
 }
 
 bool log_clock::advance(unix_ms entry_ms) {
@@ -119,14 +120,22 @@ CAUCUS_ROW(log_clock)
 CAUCUS_ROW(conversation_row)
 CAUCUS_ROW(member_row)
 CAUCUS_ROW(conv_entry)
+CAUCUS_ROW(reply_row)
 CAUCUS_ROW(dedupe_row)
 CAUCUS_ROW(outbox_row)
 CAUCUS_ROW(user_row)
 CAUCUS_ROW(credentials_row)
+CAUCUS_ROW(identity_row)
 CAUCUS_ROW(membership_row)
 CAUCUS_ROW(online_row)
 CAUCUS_ROW(contact_row)
+CAUCUS_ROW(block_row)
+CAUCUS_ROW(block_copy_row)
 CAUCUS_ROW(fence_row)
+CAUCUS_ROW(invite_row)
+CAUCUS_ROW(invite_index_row)
+CAUCUS_ROW(report_row)
+CAUCUS_ROW(reporter_row)
 CAUCUS_ROW(adder_row)
 CAUCUS_ROW(written_row)
 CAUCUS_ROW(former_row)
@@ -139,6 +148,8 @@ CAUCUS_ROW(feed_row)
 CAUCUS_ROW(feed_bounds)
 CAUCUS_ROW(job_row)
 CAUCUS_ROW(job_queue)
+CAUCUS_ROW(listing_row)
+CAUCUS_ROW(directory_row)
 CAUCUS_ROW(purge_mark)
 CAUCUS_ROW(control_row)
 CAUCUS_ROW(node_record)

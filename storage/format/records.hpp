@@ -32,6 +32,24 @@ struct credentials_row {
   unix_ms reset_ms = 0;
   /// When the last invitation that was used was made.
   unix_ms invited_ms = 0;
+  std::optional<pending_reset> reset{};
+  /// Somebody who is no operator took the role admin away. Only operators may
+  /// reset this password, or an admin could demote, reset and promote another.
+  bool was_admin = false;
+  bool used_setup = false; // the setup link created this account
+  /// Only single sign-on opens the account, for this person. Empty: nobody.
+  std::string identity{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&credentials_row::reset, 2},
+    added_field{&credentials_row::was_admin, 2},
+    added_field{&credentials_row::used_setup, 2},
+    added_field{&credentials_row::identity, 2}};
+};
+
+/// The account of a person who uses single sign-on.
+struct identity_row {
+  user_id user{};
 };
 
 /// The result of the first command with a `cid`, for retries.
@@ -99,6 +117,19 @@ struct online_row {};
 
 /// Empty, because the key already says who is whose contact.
 struct contact_row {};
+
+/// Empty, because the key already says who blocks whom.
+struct block_row {
+  static constexpr version_number added_in = 2;
+};
+
+/// The newest `note_block`. It outlives the block, so that an older one loses.
+struct block_copy_row {
+  static constexpr version_number added_in = 2;
+
+  std::uint64_t version = 0;
+  bool on = false;
+};
 
 /// Service keys with this name are revoked if they were created up to then.
 struct fence_row {
@@ -172,9 +203,55 @@ struct deleted_row {
   return entry.target() ? data_table::change : data_table::message;
 }
 
+/// A message is a reply in a thread. The key says everything.
+struct reply_row {};
+
 /// Hashes the content, to tell apart two messages with the same `cid`.
 [[nodiscard]] std::uint64_t message_hash(std::string_view body,
-                                         const std::vector<user_id>& mentions);
+                                         const std::vector<user_id>& mentions,
+                                         message_seq reply_to = {});
+
+// -- the directory ------------------------------------------------------------
+
+/// What the index has of a user or a group. Its terms follow from this.
+struct listing_row {
+  static constexpr version_number added_in = 2;
+
+  directory_section section = directory_section::people;
+  std::string name{};
+
+  bool operator==(const listing_row&) const = default;
+};
+
+/// Empty, because the key says it all: a term, or that the shard has an index.
+struct directory_row {
+  static constexpr version_number added_in = 2;
+};
+
+// -- invite links and reports -------------------------------------------------
+
+/// Empty, because the key already says whose link it is.
+struct invite_index_row {
+  static constexpr version_number added_in = 2;
+};
+
+struct report_row {
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  message_seq seq{};
+  user_id reporter{};
+  std::string reason{};
+  unix_ms at_ms = 0;
+};
+
+/// The messages that one person has reported in a shard. Some of the reports
+/// may be closed.
+struct reporter_row {
+  static constexpr version_number added_in = 2;
+
+  std::vector<std::pair<conv_id, message_seq>> messages{};
+};
 
 // -- push notifications -------------------------------------------------------
 
@@ -196,6 +273,12 @@ struct reach_row {
 /// The newest message of a conversation that may need a push.
 struct unpushed_row {
   message_seq seq{};
+  message_seq after{};   // messages up to here need none
+  author_list authors{}; // of the messages in between
+
+  static constexpr std::tuple added_fields{
+    added_field{&unpushed_row::after, 2},
+    added_field{&unpushed_row::authors, 2}};
 };
 
 /// The newest message that a user may need a push for.

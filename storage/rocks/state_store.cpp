@@ -57,6 +57,33 @@ std::optional<user_id> name_only(std::string name, const Row&) {
   return user_id{std::move(name)};
 }
 
+/// Calls `take(seq, value)` for the rows in [begin, end), whose keys end with a
+/// seq, until it returns false.
+template <class Take>
+void scan_numbered(const rocks_handles& handles, const std::string& begin,
+                   const std::string& end, bool backwards, Take take) {
+  const rocksdb::Slice lower{begin};
+  const rocksdb::Slice upper{end};
+  rocksdb::ReadOptions options;
+  options.iterate_lower_bound = &lower;
+  options.iterate_upper_bound = &upper;
+  const std::unique_ptr<rocksdb::Iterator> at{
+    handles.db->NewIterator(options, handles.data)};
+  std::size_t rows = 0;
+  std::size_t bytes = 0;
+  for (backwards ? at->SeekToLast() : at->Seek(lower); at->Valid();
+       backwards ? at->Prev() : at->Next()) {
+    ++rows;
+    bytes += at->value().size();
+    if (!take(message_seq{last_number_of(at->key().ToStringView())},
+              at->value().ToStringView()))
+      break;
+  }
+  if (!at->status().ok())
+    fatal("cannot read: " + at->status().ToString());
+  handles.counts.add_read(rows, bytes);
+}
+
 /// Reads one conversation's rows in one of the `entry_tables`.
 struct entry_scan {
   const rocks_handles& handles;
@@ -73,28 +100,15 @@ struct entry_scan {
   void read(message_seq begin, message_seq end, bool backwards) {
     if (begin >= end || found.size() >= limit)
       return;
-    const auto begin_key = keys.entry(table, conv, begin);
-    const auto end_key = keys.entry(table, conv, end);
-    const rocksdb::Slice lower{begin_key};
-    const rocksdb::Slice upper{end_key};
-    rocksdb::ReadOptions options;
-    options.iterate_lower_bound = &lower;
-    options.iterate_upper_bound = &upper;
-    const std::unique_ptr<rocksdb::Iterator> at{
-      handles.db->NewIterator(options, handles.data)};
-    const auto rows_before = found.size();
-    const auto bytes_before = bytes;
-    for (backwards ? at->SeekToLast() : at->Seek(lower);
-         at->Valid() && found.size() < limit && bytes <= bytes_max;
-         backwards ? at->Prev() : at->Next()) {
-      auto& row = found.emplace_back();
-      decode_or_end(at->value().ToStringView(), row);
-      row.seq = message_seq{last_number_of(at->key().ToStringView())};
-      bytes += at->value().size();
-    }
-    if (!at->status().ok())
-      fatal("cannot read: " + at->status().ToString());
-    handles.counts.add_read(found.size() - rows_before, bytes - bytes_before);
+    scan_numbered(handles, keys.entry(table, conv, begin),
+                  keys.entry(table, conv, end), backwards,
+                  [this](message_seq seq, std::string_view value) {
+                    auto& row = found.emplace_back();
+                    decode_or_end(value, row);
+                    row.seq = seq;
+                    bytes += value.size();
+                    return found.size() < limit && bytes <= bytes_max;
+                  });
   }
 
   /// Finds the last rows of [begin, end), ascending. Stepping back is slow,
@@ -133,11 +147,11 @@ public:
                  : status.IsNotFound() ? row_found::no
                                        : row_found::failed;
         },
-        [this](const auto& begin, const auto& end, auto& keys) {
+        [this](const auto& begin, const auto& end, auto limit, auto& keys) {
           return visit_rows(handles_, handles_.data, begin, end,
-                            [&keys](std::string_view key, std::string_view) {
+                            [&](std::string_view key, std::string_view) {
                               keys.emplace_back(key);
-                              return true;
+                              return keys.size() < limit;
                             })
             .ok();
         }) {}
@@ -256,6 +270,27 @@ io_status state_store::apply(std::span<const apply_request> requests,
 
 // -- reading rows -------------------------------------------------------------
 
+std::vector<std::string> state_store::positions(shard_id shard,
+                                                const key_range& range,
+                                                std::string_view after,
+                                                std::size_t limit) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    const auto scope = keys.begin_of(range.table) + range.scope;
+    const auto first = scope + range.prefix;
+    const auto begin = after.empty()
+                         ? first
+                         : std::max(first, scope + std::string{after} + '\0');
+    std::vector<std::string> found;
+    if (const auto end = end_of(first); begin < end && limit > 0)
+      scan_rows(handles_, begin, end,
+                [&](std::string_view key, std::string_view) {
+                  found.emplace_back(rest_of(key, scope));
+                  return found.size() < limit;
+                });
+    return found;
+  });
+}
+
 std::optional<conversation_row> state_store::conversation(const conv_id& conv) {
   return table_.stable(shard_of(conv), [&](const data_keys& keys) {
     return find_row(handles_, keys.conversation(conv), &conversation_row::conv,
@@ -314,6 +349,23 @@ std::vector<conv_entry> state_store::changes(const conv_id& conv,
   });
 }
 
+std::vector<message_seq>
+state_store::replies(const conv_id& conv, message_seq root, message_seq begin,
+                     message_seq end, std::size_t limit, bool backwards) {
+  if (begin >= end || limit == 0)
+    return {};
+  return table_.stable(shard_of(conv), [&](const data_keys& keys) {
+    std::vector<message_seq> found;
+    scan_numbered(handles_, keys.reply(conv, root, begin),
+                  keys.reply(conv, root, end), backwards,
+                  [&](message_seq seq, std::string_view) {
+                    found.push_back(seq);
+                    return found.size() < limit;
+                  });
+    return found;
+  });
+}
+
 std::optional<conv_entry> state_store::message(const conversation_row& conv,
                                                message_seq seq) {
   if (seq < conv.first_seq)
@@ -353,15 +405,6 @@ std::uint64_t state_store::deleted_between(const conv_id& conv,
 std::optional<user_row> state_store::user(const user_id& user) {
   return table_.stable(shard_of(user), [&](const data_keys& keys) {
     return find_row(handles_, keys.user(user), &user_row::user, user);
-  });
-}
-
-std::vector<user_row> state_store::users_of(shard_id shard,
-                                            std::string_view after,
-                                            std::size_t limit) {
-  return table_.stable(shard, [&](const data_keys& keys) {
-    return read_page<user_row>(handles_, keys.begin_of(data_table::user), after,
-                               limit, with_name(&user_row::user));
   });
 }
 
@@ -506,6 +549,64 @@ std::vector<user_id> state_store::watchers_of(const user_id& user,
   });
 }
 
+// -- blocks -------------------------------------------------------------------
+
+bool state_store::blocks(const user_id& user, const user_id& other) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return find_row<block_row>(handles_, keys.block(user, other.value()))
+      .has_value();
+  });
+}
+
+bool state_store::is_blocked_by(const user_id& user, const user_id& other) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return find_row<block_row>(handles_, keys.blocker(user, other.value()))
+      .has_value();
+  });
+}
+
+std::vector<user_id> state_store::blocks_of(const user_id& user,
+                                            std::string_view after,
+                                            std::size_t limit) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return read_page<block_row>(handles_, keys.block(user, {}), after, limit,
+                                name_only<block_row>);
+  });
+}
+
+std::vector<user_id> state_store::blockers_of(const user_id& user,
+                                              std::size_t limit) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return read_page<block_row>(handles_, keys.blocker(user, {}), {}, limit,
+                                name_only<block_row>);
+  });
+}
+
+// -- invite links and reports -------------------------------------------------
+
+std::optional<invite_row> state_store::invite(std::string_view code) {
+  return table_.stable(shard_of_invite(code), [&](const data_keys& keys) {
+    return find_row<invite_row>(handles_, keys.invite(code));
+  });
+}
+
+bool state_store::is_fenced(shard_id shard, const key_list& makers) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    return std::ranges::any_of(makers, [&](const key_ref& key) {
+      const auto fence = find_row<fence_row>(handles_, keys.fence(key.name));
+      return fence && key.created_ms <= fence->until_ms;
+    });
+  });
+}
+
+std::optional<report_row> state_store::report(shard_id shard,
+                                              const std::string& position) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    return find_row<report_row>(handles_,
+                                keys.begin_of(data_table::report) + position);
+  });
+}
+
 // -- push notifications -------------------------------------------------------
 
 std::vector<push_device> state_store::devices_of(const user_id& user) {
@@ -534,7 +635,8 @@ state_store::unpushed(shard_id shard, const conv_id& after, std::size_t limit) {
     return read_page<unpushed_row>(
       handles_, keys.begin_of(data_table::unpushed), after.value(), limit,
       [](std::string name, const unpushed_row& row) {
-        return std::optional{unpushed_item{conv_id{std::move(name)}, row.seq}};
+        return std::optional{unpushed_item{conv_id{std::move(name)}, row.seq,
+                                           row.after, row.authors}};
       });
   });
 }
@@ -578,6 +680,7 @@ cluster_map state_store::cluster() {
       map.cluster = cluster_id{number(setting_cluster_id)};
       map.format.version = version_number(number(setting_cluster_version));
       map.format.shards = std::uint16_t(number(setting_shards));
+      map.setup = setting(setting_setup).value_or("");
       map.nodes = read_page<node_record>(
         handles_, keys.begin_of(data_table::node), {}, limits::node_count_max,
         [](const std::string&, node_record& found) {

@@ -42,6 +42,8 @@ struct applied_entry {
 struct unpushed_item {
   conv_id conv{};
   message_seq seq{};
+  message_seq after{}; // this and the next: as in unpushed_row
+  author_list authors{};
 };
 
 /// A user who has not received the newest messages of a conversation.
@@ -50,6 +52,13 @@ struct push_item {
   conv_id conv{};
   message_seq seq{};
   unix_ms since_ms = 0; // when the first of these messages was stored
+};
+
+/// The keys of a table that start with `scope` and then `prefix`.
+struct key_range {
+  data_table table{};
+  std::string scope{}; // for example an owner's name and a zero byte
+  std::string prefix{};
 };
 
 /// The tables of all shards on this node.
@@ -72,6 +81,9 @@ public:
 
   // -- reads: empty if the row does not exist ---------------------------------
 
+  /// The first keys of the range after `after`. Both lack the range's scope.
+  std::vector<std::string> positions(shard_id shard, const key_range& range,
+                                     std::string_view after, std::size_t limit);
   std::optional<conversation_row> conversation(const conv_id& conv);
   std::optional<member_row> member(const conv_id& conv, const user_id& user);
   /// Members sorted by name, starting after `after`, at most `limit`.
@@ -88,6 +100,11 @@ public:
   /// The first `limit` edits, deletions, reactions and pins in (after, before).
   std::vector<conv_entry> changes(const conv_id& conv, message_seq after,
                                   message_seq before, std::size_t limit);
+  /// Up to `limit` seqs in [begin, end) of the replies in the thread `root`:
+  /// the first ones, or the last ones `backwards`.
+  std::vector<message_seq> replies(const conv_id& conv, message_seq root,
+                                   message_seq begin, message_seq end,
+                                   std::size_t limit, bool backwards);
   /// A message or a notice.
   std::optional<conv_entry> message(const conversation_row& conv,
                                     message_seq seq);
@@ -98,9 +115,6 @@ public:
   std::uint64_t deleted_between(const conv_id& conv, std::uint64_t after,
                                 std::uint64_t last);
   std::optional<user_row> user(const user_id& user);
-  /// Users of a shard, sorted by name, starting after `after`.
-  std::vector<user_row> users_of(shard_id shard, std::string_view after,
-                                 std::size_t limit);
   std::optional<credentials_row> credentials(const user_id& user);
   /// The conversations that a user is in, sorted by id, starting after `after`.
   std::vector<membership_row> conversations_of(const user_id& user,
@@ -134,6 +148,22 @@ public:
   /// Users of a shard who are not `offline`, sorted by name, after `after`.
   std::vector<user_id> online_users(shard_id shard, std::string_view after,
                                     std::size_t limit);
+
+  // -- blocks: all from the shard of `user`, and sorted by name ---------------
+
+  bool blocks(const user_id& user, const user_id& other);
+  bool is_blocked_by(const user_id& user, const user_id& other);
+  std::vector<user_id> blocks_of(const user_id& user, std::string_view after,
+                                 std::size_t limit);
+  std::vector<user_id> blockers_of(const user_id& user, std::size_t limit);
+
+  // -- invite links and reports -----------------------------------------------
+
+  std::optional<invite_row> invite(std::string_view code);
+  /// Whether one of these service keys was revoked.
+  bool is_fenced(shard_id shard, const key_list& makers);
+  /// `position` comes from `positions`.
+  std::optional<report_row> report(shard_id shard, const std::string& position);
 
   // -- push notifications -----------------------------------------------------
 

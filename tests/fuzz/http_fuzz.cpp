@@ -69,6 +69,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     ask(http_method::post, std::string{"/api/v1/"} + path, body);
   (void)url_decoded(text);
   (void)query_field(target, "since");
+  (void)accepts_gzip(text);
   (void)bearer_token(text);
   if (json_fault(text, limits::json_depth_max).empty())
     (void)is_empty_page(read_reply(text).ok);

@@ -46,6 +46,12 @@ void read_rows(std::string_view value) {
   read_row<dedupe_row>(value);
   read_row<outbox_row>(value);
   read_row<user_row>(value);
+  read_row<invite_row>(value);
+  read_row<report_row>(value);
+  read_row<reporter_row>(value);
+  read_row<listing_row>(value);
+  read_row<identity_row>(value);
+  read_row<block_copy_row>(value);
   read_row<credentials_row>(value);
   read_row<membership_row>(value);
   read_row<devices_row>(value);

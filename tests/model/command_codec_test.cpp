@@ -17,11 +17,35 @@ using namespace caucus;
 
 namespace {
 
+std::vector<command> commands_about_people(const user_id& ann,
+                                           const user_id& bob,
+                                           const conv_id& conv) {
+  return {
+    sign_on{ann, "1f", "Ann", user_role::admin, true, true, 5},
+    link_identity{"1f", ann},
+    log_out_user{ann, true, 5},
+    start_reset{{{ann, bob, 9}, {{"shop", 4}}}, true, 5},
+    finish_reset{{ann, bob, 9}, "$argon2id$v=19$", true, 5},
+    set_block{ann, bob, true},
+    note_block{ann, bob, true, 7},
+    set_notify{conv, ann, notify_level::mentions, 5},
+    set_unread{conv, ann, message_seq{4}},
+    set_profile{ann, "Ann", "Tea", 5},
+    start_directory{},
+    create_invite{{"c0de", conv, ann, 5, 9, 2, true, {{"shop", 4}}}},
+    revoke_invite{"c0de", ann, true},
+    reserve_invite{"c0de", {bob, 3}, 5},
+    settle_invite{"c0de", {bob, 3}, true},
+    report_message{conv, ann, message_seq{4}, "spam", 5, true},
+    close_reports{conv, message_seq{4}, 5},
+  };
+}
+
 std::vector<command> one_of_each() {
   user_id ann{"ann"};
   user_id bob{"bob"};
   conv_id conv{"d:ann:bob"};
-  return {
+  std::vector<command> all{
     create_user{ann, "Ann", "$argon2id$v=19$", 1'700'000'000'000},
     set_last_seen{ann, 1'700'000'000'001, presence_status::invisible},
     put_membership{ann, {conv, conv_kind::direct, bob, -1}},
@@ -73,6 +97,9 @@ std::vector<command> one_of_each() {
     finish_unpushed{conv, message_seq{4}},
     stop_feed{},
   };
+  for (auto& one : commands_about_people(ann, bob, conv))
+    all.push_back(std::move(one));
+  return all;
 }
 
 std::string batch_of(const std::vector<command>& commands) {
@@ -101,12 +128,12 @@ TEST_CASE("the encoding of a command never changes") {
   const auto bytes = encode_command(
     advance_mark{conv_id{"g:1"}, user_id{"a"}, message_seq{2}, message_seq{1}});
   CHECK(bytes
-        == std::string_view{"\x05\x09\x03g:1\x01"
-                            "a\x02\x01\0",
-                            11});
+        == std::string_view{"\x05\x0a\x03g:1\x01"
+                            "a\x02\x01\0\0",
+                            12});
   // Fails too if a struct's fields change their order. After adding a field at
   // the end, put the new number here.
-  CHECK(stable_hash(batch_of(one_of_each())) == 0x8625180c1802cb07);
+  CHECK(stable_hash(batch_of(one_of_each())) == 0x1b92a749af2da562);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {

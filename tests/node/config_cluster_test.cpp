@@ -56,7 +56,6 @@ TEST_CASE("options that need a cluster are refused without one") {
         == "discovery-interface");
   CHECK(with([](auto& o) { o["cluster-advertise"] = "a:1"; })
         == "cluster-advertise");
-  CHECK(with([](auto& o) { o["client-url"] = "http://a"; }) == "client-url");
   CHECK(with([](auto& o) { o["tls-key"] = "key.pem"; }) == "tls-key");
 }
 

@@ -1,6 +1,5 @@
-// Finds unread messages that mention the user. The list has only the
-// newest message of each conversation, so this loads the unread messages of the
-// groups that were active last.
+// Finds unread messages that mention the user, for a server whose rows do not
+// name them. Loads the unread messages of the groups that were active last.
 
 /** Other groups get their mark when they are opened, or at the next mention. */
 const CONVERSATIONS_MAX = 20;

@@ -4,7 +4,11 @@
 import { Emitter } from "../client/emitter.js";
 import { isMessage } from "../client/entries.js";
 import { realTimers } from "../client/timers.js";
+import { nameOf } from "../ui/format.js";
+import { summaryOf } from "../ui/markdown.js";
+import { Blocks } from "./blocks.js";
 import { Contacts } from "./contacts.js";
+import { Profiles } from "./profiles.js";
 import { Watching } from "./watching.js";
 
 /** The node does not repeat events. If an "off" is lost, typing ends after this
@@ -19,6 +23,8 @@ export class People extends Emitter {
   /** user -> {status, last_seen} */
   presence = new Map();
   contacts;
+  profiles;
+  blocks;
   #watching;
   #client;
   /** conv -> {rows: Map user -> {role, delivered, read}, next?} */
@@ -31,6 +37,8 @@ export class People extends Emitter {
   constructor(client) {
     super();
     this.#client = client;
+    this.profiles = new Profiles(client, () => this.changed());
+    this.blocks = new Blocks(client, () => this.changed());
     const onRow = row => this.#onPresence(row);
     this.contacts = new Contacts(
       client, { onRow, onChange: () => this.changed() });
@@ -60,8 +68,25 @@ export class People extends Emitter {
     return this.#client.me;
   }
 
+  /** The title of a group, or the name of the other person. */
+  titleOf(conversation) {
+    return conversation.peer ? this.profiles.nameOf(conversation.peer)
+      : nameOf(conversation);
+  }
+
+  /** A message in one line, for previews and quotes. */
+  summaryOf(message, length) {
+    return this.blocks.folds(message) ? "Blocked message"
+      : summaryOf(message, length, user => this.profiles.nameOf(user));
+  }
+
+  /** Opens a person's card. */
+  showPerson(user) {
+    this.emit("person", user);
+  }
+
   presenceOf(user) {
-    return this.presence.get(user);
+    return this.blocks.has(user) ? undefined : this.presence.get(user);
   }
 
   /** Map user -> {role, delivered, read}; undefined until it is loaded. */
@@ -81,8 +106,11 @@ export class People extends Emitter {
     return this.#members.get(conv)?.next !== undefined;
   }
 
+  /** The names of the people who are typing. */
   typingIn(conv) {
-    return [...this.#typing.get(conv)?.keys() ?? []];
+    return [...this.#typing.get(conv)?.keys() ?? []]
+      .filter(user => !this.blocks.has(user))
+      .map(user => this.profiles.nameOf(user));
   }
 
   /** Call this with the members who are on screen. In large groups the page
@@ -144,6 +172,8 @@ export class People extends Emitter {
       });
       this.presence.set(user, { status, last_seen });
     }
+    // A silent member may have the same name as one who writes.
+    this.profiles.load(page.members.map(({ user }) => user));
     this.changed();
   }
 

@@ -2,28 +2,31 @@
 // conversation, where the new messages begin, and what the user does.
 
 import { usersOf } from "../client/entries.js";
+import { Reading } from "../reading/reading.js";
 import { lookBack } from "./look_back.js";
 import { People } from "./people.js";
 import { Pins } from "./pins.js";
-import { nameOf } from "../ui/format.js";
-import { mentionsIn } from "../ui/mentions.js";
+import { mentionsIn } from "../ui/markdown.js";
 
 const PAGE = 50;
 const RETRY_MS = 1000;
 
 /** Events: `change`, once for all changes of a moment; `messages`; `problem`
- * {text}, a short text to show. */
+ * {text}, a short text to show; `reached`, after a jump to a message. */
 export class Store extends People {
   /** The id of the open conversation, or null. */
   openConv = null;
   connection = { state: "stopped", retryMs: 0 };
   /** The pinned messages of the open conversation. */
   pins;
+  reading = new Reading(this);
   #dividers = new Map();
   #loading = new Set();
   #prepared = new Set();
   #reacting = new Set();
   #leaving = null;
+  /** The `unreadFrom` that the open conversation had when it was opened. */
+  #markAtOpen = null;
 
   constructor(client) {
     super(client);
@@ -36,11 +39,16 @@ export class Store extends People {
     client.on("restarted", one => this.#onRestarted(one));
     client.on("removed", one => this.#onRemoved(one));
     client.on("messages", event => this.emit("messages", event));
-    client.on("entries", () => this.#prepareCurrent());
+    client.on("entries", ({ conversation, entries, changed }) => {
+      if (conversation.conv === this.openConv)
+        this.reading.follow([...changed, ...entries]);
+      this.#prepareCurrent();
+    });
     client.on("heads", () => this.#refreshPeople());
     client.on("ready", () => {
       this.#refreshPeople();
-      lookBack(this);
+      if (!client.knows("conv.notify"))
+        lookBack(this);
     });
     client.on("state", state => {
       this.connection = state;
@@ -54,8 +62,20 @@ export class Store extends People {
     return this.client.conversations.get(this.openConv) ?? null;
   }
 
+  /** The unread messages that notify. */
   get totalUnread() {
-    return this.sorted().reduce((sum, one) => sum + one.unread, 0);
+    return this.sorted().reduce((sum, one) => sum + ({
+      all: one.unread, mentions: this.mentionsOf(one).length, nothing: 0,
+    })[this.levelOf(one)], 0);
+  }
+
+  levelOf(one) {
+    return one.levelAt(this.client.nodeTime());
+  }
+
+  /** The user's unread mentions, without those by blocked people. */
+  mentionsOf(one) {
+    return one.mentioned.filter(({ from }) => !this.blocks.has(from));
   }
 
   /** All conversations, the most recently active one first. */
@@ -81,13 +101,17 @@ export class Store extends People {
 
   // -- actions of the views ---------------------------------------------------
 
-  /** Opens a conversation; null closes the open one. */
-  open(conv) {
+  /** Opens a conversation; null closes the open one. `seq`: the message to
+   * show, if any. */
+  open(conv, seq) {
     if (this.openConv !== conv) {
       this.openConv = conv;
       this.#dividers.delete(conv);
       this.pins.open(conv);
+      this.reading = new Reading(this);
     }
+    if (seq)
+      this.reading.goTo(seq);
     this.#prepareCurrent();
     this.changed();
   }
@@ -96,23 +120,33 @@ export class Store extends People {
   markSeen() {
     const one = this.current;
     const last = one?.log.last;
-    if (last && one.unread > 0)
-      this.client.markRead(one.conv, last.seq);
+    if (!last || this.#staysUnread(one) || !(one.unread || one.unreadFrom))
+      return;
+    this.#markAtOpen = null;
+    this.client.markRead(one.conv, last.seq);
+  }
+
+  /** "Mark as unread", also on another device, lasts until the user opens the
+   * conversation again. */
+  #staysUnread(one) {
+    return one.unreadFrom !== null && one.unreadFrom !== this.#markAtOpen;
   }
 
   /** Call this when the user leaves the page: later messages count as new. */
   lookAway() {
     const one = this.current;
     if (one)
-      this.#dividers.set(one.conv, one.read);
+      this.#dividers.set(one.conv, one.firstUnread - 1);
   }
 
-  send(text) {
+  /** `reply_to`: the seq of the message that it answers, if any. */
+  send(text, reply_to) {
     const conv = this.openConv;
     this.#dividers.set(conv, null);
+    this.current?.clearUnreadMark(); // the node does the same
     const mentions = mentionsIn(text, name => this.canName(conv, name));
     // The list shows an error at the message itself.
-    this.client.send(conv, { text }, mentions).catch(() => {});
+    this.client.send(conv, { text }, mentions, { reply_to }).catch(() => {});
   }
 
   /** Loads the unread messages, but at most one page, and some before them. */
@@ -208,20 +242,26 @@ export class Store extends People {
     const one = this.current;
     if (!one || this.client.state !== "online")
       return;
-    if (!this.#dividers.has(one.conv))
-      this.#dividers.set(one.conv, one.unread > 0 ? one.read : null);
+    const isNew = !this.#dividers.has(one.conv);
+    if (isNew)
+      this.#markAtOpen = one.unreadFrom;
+    if (isNew || this.#staysUnread(one))
+      this.#dividers.set(one.conv, one.unread > 0 ? one.firstUnread - 1 : null);
     if (one.log.hasOlder && one.log.lines.length < PAGE)
       this.loadNewest(one.conv);
     else
       this.#prepared.add(one.conv);
+    this.reading.loadTarget();
     this.loadMembers(one.conv).catch(() => {});
   }
 
   #onRestarted(one) {
     this.#prepared.delete(one.conv);
     this.#dividers.delete(one.conv);
-    if (one.conv === this.openConv)
+    if (one.conv === this.openConv) {
+      this.reading.restart();
       this.#prepareCurrent();
+    }
     this.changed();
   }
 
@@ -229,9 +269,11 @@ export class Store extends People {
     const { conv } = one;
     this.#dividers.delete(conv);
     this.#prepared.delete(conv);
+    if (conv === this.openConv)
+      this.reading = new Reading(this);
     if (!one.unknown && conv !== this.#leaving)
       this.emit("problem",
-                { text: `You are no longer in “${nameOf(one)}”.` });
+                { text: `You are no longer in “${this.titleOf(one)}”.` });
     this.#leaving = null;
     this.changed();
   }

@@ -86,21 +86,22 @@ export class Written {
 
   // -- drafts -----------------------------------------------------------------
 
-  /** {text, edited?: {message, text}}: the text of a new message, and a message
-   * that is being edited, with its new text. */
+  /** {text, replyTo?, edited?: {message, text}}: the text of a new message, the
+   * seq that it answers, and a message that is being edited, with its new text.
+   * For a thread, `conv` is "CONV/SEQ". */
   draft(conv) {
     return { text: "", ...this.#read(this.#drafts + conv) };
   }
 
-  keepDraft(conv, { text, edited }) {
+  keepDraft(conv, { text, edited, replyTo }) {
     const key = this.#drafts + conv;
-    if (!text && !edited)
+    if (!text && !edited && !replyTo)
       return this.#storage.removeItem(key);
     if (this.#storage.getItem(key) === null)
       this.#dropDrafts(DRAFTS_MAX - 1);
     const cut = whole => whole.slice(0, DRAFT_MAX);
     this.#write(key, {
-      text: cut(text), at: Date.now(),
+      text: cut(text), replyTo, at: Date.now(),
       ...(edited && { edited: { ...edited, text: cut(edited.text) } }) });
   }
 

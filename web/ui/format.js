@@ -28,6 +28,11 @@ export function fullTimeOf(ms) {
     [], { dateStyle: "full", timeStyle: "medium" });
 }
 
+export function shortTimeOf(ms) {
+  return new Date(ms).toLocaleString(
+    [], { dateStyle: "medium", timeStyle: "short" });
+}
+
 function dateOf(ms, now) {
   const year = new Date(ms).getFullYear() !== new Date(now).getFullYear();
   return new Date(ms).toLocaleDateString(
@@ -107,6 +112,10 @@ export function listNames(names) {
   const parts = rest > 0 ? [...shown, `${rest} others`] : shown;
   return parts.length < 2 ? parts.join("")
     : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`;
+}
+
+export function membersText(count) {
+  return `${count} member${count === 1 ? "" : "s"}`;
 }
 
 export function typingText(users, kind) {

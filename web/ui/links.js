@@ -3,7 +3,8 @@
 
 /** An address ends before a blank, a quote, or punctuation that no address has,
  * such as “, （ or 。. It may have letters of all scripts. */
-const LINK = new RegExp("https?://[\\p{L}\\p{N}\\p{So}\\[]"
+const LINK = new RegExp("(?:https?://[\\p{L}\\p{N}\\p{So}\\[]"
+  + "|(?<![a-z0-9@./-])www\\.[\\p{L}\\p{N}])"
   + "[^\\s\\p{C}\"<>“”„«»‹›‘’‚…‥、。〈〉《》「」『』【】〔〕〖〗！，．：；？（）［］"
   + "｛｝｡｢｣､،؛؟۔।॥]*", "giu");
 
@@ -29,18 +30,19 @@ function lengthOf(address) {
   return length;
 }
 
-/** Splits a text at its links: [{text, href?}]. Only http and https count. */
+/** Splits a text at its links: [{text, href?}]. They begin with http://,
+ * https:// or www. */
 export function linkParts(text) {
   const parts = [];
   let end = 0;
   for (const { 0: address, index } of text.matchAll(LINK)) {
-    const href = address.slice(0, lengthOf(address));
-    if (href.endsWith("//"))
+    const typed = address.slice(0, lengthOf(address));
+    if (typed.endsWith("//"))
       continue;
     if (index > end)
       parts.push({ text: text.slice(end, index) });
-    parts.push({ text: href, href });
-    end = index + href.length;
+    parts.push({ text: typed, href: typed.replace(/^www/i, "https://$&") });
+    end = index + typed.length;
   }
   if (end < text.length)
     parts.push({ text: text.slice(end) });

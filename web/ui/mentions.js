@@ -1,5 +1,7 @@
 // Finds names after an @ in what people write. Plain functions.
 
+import { foldName } from "./names.js";
+
 /** The node's limit for one message. */
 export const MENTIONS_MAX = 50;
 const SUGGESTIONS_MAX = 6;
@@ -8,7 +10,7 @@ const NAME_MAX = 64;
 /** An @ inside a word does not count: mail and web addresses mention nobody. */
 const BEGIN = "(?<![\\p{L}\\p{N}_.@/|+=~-])@";
 const NAMED = new RegExp(`${BEGIN}([a-z0-9_.@|+=~-]+)`, "giu");
-const BEGUN = new RegExp(`${BEGIN}([a-z0-9_.@|+=~-]*)$`, "iu");
+const BEGUN = new RegExp(`${BEGIN}([\\p{L}\\p{M}\\p{N}_.@|+=~-]{0,64})$`, "iu");
 /** What may follow a name: the end of the sentence, or a sign such as the + of
  * "@ann+1", which could also be part of a name. */
 const BEHIND = /[._-]*(?:[@|+=~]|$)/y;
@@ -46,12 +48,6 @@ export function mentionParts(text, isUser) {
   return parts;
 }
 
-/** All users that a text mentions, without duplicates. */
-export function mentionsIn(text, isUser) {
-  const users = mentionParts(text, isUser).map(({ user }) => user);
-  return [...new Set(users)].filter(Boolean).slice(0, MENTIONS_MAX);
-}
-
 /** The unfinished name before the caret: {start, begun}, or null. `start` is
  * the position of its @. */
 export function begunAt(text, caret) {
@@ -59,11 +55,16 @@ export function begunAt(text, caret) {
   return match && { start: match.index, begun: match[1].toLowerCase() };
 }
 
-/** The users to suggest: first those whose name starts with `begun`, then those
- * whose name contains it. */
-export function suggestions(begun, users) {
-  const rank = name => name.toLowerCase().startsWith(begun) ? 0 : 1;
-  return users.filter(name => name.toLowerCase().includes(begun))
-    .sort((a, b) => rank(a) - rank(b) || (a < b ? -1 : 1))
-    .slice(0, SUGGESTIONS_MAX);
+/** The users to suggest for `begun`: the one with this id, then those whose id
+ * or a word of whose name starts with it, then those whose id contains it. */
+export function suggestions(begun, users, nameOf = () => "") {
+  const wanted = foldName(begun.slice(0, NAME_MAX + 1));
+  const rankOf = user => [
+    user === begun,
+    ` ${foldName(`${user} ${nameOf(user)}`)}`.includes(` ${wanted}`),
+    user.toLowerCase().includes(wanted)].indexOf(true);
+  return users.map(user => ({ user, rank: rankOf(user) }))
+    .filter(({ rank }) => rank >= 0)
+    .sort((a, b) => a.rank - b.rank || (a.user < b.user ? -1 : 1))
+    .slice(0, SUGGESTIONS_MAX).map(({ user }) => user);
 }

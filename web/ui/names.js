@@ -4,11 +4,19 @@
 import { claimsOf } from "../client/claims.js";
 
 const USER = /^(?!\.{1,2}$)[a-z0-9._@|+=~-]{1,64}$/i;
+const LINK = /#\/c\/([^\s/]+)(?:\/(\d{1,15}))?$/;
 
 export const NAME_RULES
   = "Names can only have letters, digits and these characters: . _ - + = ~ @ |";
 
-const isUserId = text => USER.test(text);
+export const isUserId = text => USER.test(text);
+
+/** A name without case, accents, invisible characters and repeated blanks. */
+export function foldName(name) {
+  return name.normalize("NFKD").toLowerCase()
+    .replace(/[\p{M}\p{Default_Ignorable_Code_Point}]/gu, "")
+    .replace(/\s+/g, " ").trim();
+}
 
 /** Runs `action(names)` with the names as they were typed, because `Bob` and
  * `bob` can be two people. But a phone begins a word with a capital. So if the
@@ -34,15 +42,25 @@ export function namesIn(text) {
            bad: words.filter(word => !isUserId(word)) };
 }
 
+/** The address of a conversation within the page, or of a message in it. */
+export function hashOf(conv, seq) {
+  return `#/c/${encodeURIComponent(conv)}${seq ? `/${seq}` : ""}`;
+}
+
 /** `base`: the address of the page, without a slash at the end. */
-export function linkOf(conv, base) {
-  return `${base}/#/c/${encodeURIComponent(conv)}`;
+export function linkOf(conv, base, seq) {
+  return `${base}/${hashOf(conv, seq)}`;
+}
+
+/** The message of a link, or null. */
+export function seqOf(text) {
+  return Number(LINK.exec(text)?.[2]) || null;
 }
 
 /** The conversation of a link, or a bare id; null if the text is neither. */
 export function convOf(text) {
   const trimmed = text.trim();
-  const link = /#\/c\/([^\s/]+)$/.exec(trimmed);
+  const link = LINK.exec(trimmed);
   if (!link)
     return /[\s/#]/.test(trimmed) || !trimmed ? null : trimmed;
   try {

@@ -6,17 +6,18 @@ const ROLES = { owner: "an owner", admin: "an admin", member: "a member" };
 /** For several people. */
 const ROLES_OF_MANY = { owner: "owners", admin: "admins", member: "members" };
 
-function namesOf(users, from, me) {
+function namesOf(users, from, me, nameOf) {
   const you = from === me ? "yourself" : "you";
-  return listNames(users.map(user => user === me ? you : user));
+  return listNames(users.map(user => user === me ? you : nameOf(user)));
 }
 
-function peopleText({ ev, from, members }, who, me) {
+function peopleText({ ev, from, members }, who, me, nameOf) {
   const alone = members.length === 1 && members[0] === from;
   const added = ev === "conv.member_added";
   if (alone)
     return `${who} ${added ? "joined" : "left"}`;
-  return `${who} ${added ? "added" : "removed"} ${namesOf(members, from, me)}`;
+  return `${who} ${added ? "added" : "removed"} `
+    + namesOf(members, from, me, nameOf);
 }
 
 /** An entry has the new title and openness, but not what has changed. The entry
@@ -34,13 +35,13 @@ function groupText({ title, open }, who, earlier) {
 }
 
 /** `earlier`: the previous entry with title and openness, if it is known. */
-export function noticeText(entry, me, earlier) {
-  const who = entry.from === me ? "You" : entry.from;
+export function noticeText(entry, me, earlier, nameOf = id => id) {
+  const who = entry.from === me ? "You" : nameOf(entry.from);
   if (entry.ev !== "conv.updated")
-    return peopleText(entry, who, me);
+    return peopleText(entry, who, me, nameOf);
   if (entry.role === undefined)
     return groupText(entry, who, earlier);
   const { role, members } = entry;
-  return `${who} made ${namesOf(members, entry.from, me)} `
+  return `${who} made ${namesOf(members, entry.from, me, nameOf)} `
     + (members.length > 1 ? ROLES_OF_MANY : ROLES)[role];
 }

@@ -16,13 +16,13 @@ const GROUP_MS = 5 * 60_000;
  * for new messages stands above the first later one; null for no line.
  * `nodeTime(at)`: the node's time for a time of this device.
  */
-export function rowsOf({ lines, pending, me, readUpTo, base,
+export function rowsOf({ lines, pending, me, readUpTo, base, nameOf,
                          nodeTime = at => at }) {
   const items = [
     ...lines,
     ...pending.map(entry => (
       { from: me, ts: nodeTime(entry.at), body: entry.body, cid: entry.cid,
-        mentions: entry.mentions, entry })),
+        mentions: entry.mentions, reply_to: entry.reply_to, entry })),
   ];
   const rows = [];
   let divided = readUpTo === null || readUpTo < base;
@@ -37,7 +37,7 @@ export function rowsOf({ lines, pending, me, readUpTo, base,
     day = line.ts;
     if (isNotice(line)) {
       rows.push({ type: "notice", seq: line.seq,
-                  text: noticeText(line, me, earlier) });
+                  text: noticeText(line, me, earlier, nameOf) });
       earlier = line.title === undefined ? earlier : line;
       previous = null;
       continue;

@@ -20,8 +20,9 @@ export function bannerView(store) {
 
   function countDown() {
     const seconds = Math.ceil((retryAt - performance.now()) / 1000);
-    text.textContent = seconds > 1 ? `No connection. Next try in ${seconds} s.`
-      : "No connection. Trying again…";
+    const cause = navigator.onLine ? "No connection." : "You are offline.";
+    text.textContent = seconds > 1 ? `${cause} Next try in ${seconds} s.`
+      : `${cause} Trying again…`;
   }
 
   function draw() {

@@ -1,11 +1,15 @@
 // The open conversation: its header, its pinned messages, its
-// messages and the composer.
+// messages, the composer, and the open thread.
 
+import { aloneBar } from "../invites/first_steps.js";
+import { blockedBar } from "../people/blocking.js";
+import { ThreadPanel } from "../reading/thread_panel.js";
+import { Timeline } from "../reading/timeline.js";
 import { avatarOf } from "../ui/avatar.js";
 import { h, iconButton } from "../ui/dom.js";
-import { nameOf, presenceText, typingText } from "../ui/format.js";
+import { membersText, presenceText, typingText } from "../ui/format.js";
+import { logo } from "../ui/logo.js";
 import { Composer } from "./composer.js";
-import { MessageList } from "./message_list.js";
 import { missingView } from "./missing.js";
 import { pinsView } from "./pins.js";
 
@@ -20,31 +24,33 @@ function subtitleOf(one, store) {
   const members = [...store.membersOf(one.conv)?.keys() ?? []];
   const online = members.filter(
     user => store.presenceOf(user)?.status === "online").length;
-  const count = `${one.members} member${one.members === 1 ? "" : "s"}`;
+  const count = membersText(one.members);
   return { text: online > 0 ? `${count}, ${online} online` : count };
 }
 
 function emptyView(onNew) {
   return h("div", { class: "empty" },
-    h("img", { src: "favicon.svg", alt: "", width: 72, height: 72 }),
+    logo(72),
     h("h2", {}, "Your conversations"),
     h("p", {}, "Pick one on the left, or start a new one."),
     h("button", { type: "button", class: "primary", onClick: onNew },
       "New conversation"));
 }
 
-/** Returns {element, draw, redrawDraft(conv)}. */
-export function chatView(store, { written, onNew, onBack, onMembers }) {
+/** Returns {element, draw, redrawDraft(key)}. */
+export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const composer = new Composer(store, {
-    written, onSent: () => list.follow() });
-  const list = new MessageList(store, {
-    onEdit: message => composer.edit(message),
-    onTakeBack: entry => {
-      composer.takeBack(entry);
-      store.client.discard(entry.cid);
-    } });
+    written, onSent: () => list.goToNewest(), onLeave: () => list.focus() });
+  const list = new Timeline(store, composer);
+  const thread = new ThreadPanel(store, {
+    written, onClosed: () => list.focus() });
   const pins = pinsView(store);
-  const face = h("span");
+  const alone = aloneBar(store);
+  const blocked = blockedBar(store);
+  const onClick = () => store.current.peer ? store.showPerson(store.current.peer)
+    : onMembers();
+  const face = h("button", { type: "button", class: "chat-face", onClick,
+                             title: "Details" });
   const title = h("h2", { class: "chat-title" });
   const subtitle = h("p", { class: "chat-subtitle", role: "status" });
   const people = iconButton("people", "Group and members", onMembers);
@@ -54,21 +60,22 @@ export function chatView(store, { written, onNew, onBack, onMembers }) {
     h("header", { class: "chat-head" },
       iconButton("back", "Back to the list", onBack,
                  { class: "icon-button back" }),
-      face, h("div", { class: "chat-names" }, title, subtitle), contact,
+      face, h("div", { class: "chat-names", onClick }, title, subtitle), bell, contact,
       people),
-    pins.element, list.element, composer.element);
+    alone.element, pins.element, list.element, composer.element, blocked.element);
   const empty = emptyView(onNew);
   const missing = missingView(store, onBack);
-  const element = h("main", { class: "main" }, empty, missing.element, chat);
+  const element = h("div", { class: "main" }, empty, missing.element, chat,
+                    thread.element);
   let drawnFace = "";
 
   function drawHead(one) {
     const status = store.presenceOf(one.peer)?.status;
-    const version = [one.conv, nameOf(one), status].join("\n");
+    const version = [one.conv, store.titleOf(one), status].join("\n");
     if (version !== drawnFace)
       face.replaceChildren(avatarOf(one, store));
     drawnFace = version;
-    title.textContent = nameOf(one);
+    title.textContent = store.titleOf(one);
     const { text, live } = subtitleOf(one, store);
     if (subtitle.textContent !== text)
       subtitle.textContent = text;
@@ -83,13 +90,18 @@ export function chatView(store, { written, onNew, onBack, onMembers }) {
     chat.hidden = !one;
     empty.hidden = store.openConv !== null;
     missing.draw(one === null ? store.openConv : null);
+    thread.draw();
     if (!one)
       return;
     drawHead(one);
+    alone.draw();
+    blocked.draw();
     pins.draw();
     composer.open(one.conv);
     list.draw();
   }
-  return { element, draw,
-           redrawDraft: conv => composer.redrawDraft(conv) };
+  return { element, draw, redrawDraft: key => {
+    composer.redrawDraft(key);
+    thread.composer.redrawDraft(key);
+  } };
 }

@@ -34,7 +34,8 @@ function card(node, cluster, groups) {
            h("p", { class: "node-facts" },
              `${plural(node.connections, "client")}, lag ${node.lag}`),
            h("p", { class: "node-address" }, node.client_url),
-           h("p", { class: "node-address" }, node.cluster_address));
+           node.cluster_address !== "none" // a node without a cluster port
+             && h("p", { class: "node-address" }, node.cluster_address));
 }
 
 function settledWords(cluster) {
@@ -49,8 +50,7 @@ export function clusterView() {
   const summary = h("p", { class: "cluster-summary" }, "Loading…");
   const problem = h("p", { class: "problem", role: "alert" });
   const nodes = h("ul", { class: "nodes" });
-  const element = h("main", { class: "cluster" },
-                    h("h1", {}, "Cluster"), summary, problem, nodes);
+  const element = h("div", { class: "cluster" }, summary, problem, nodes);
   function draw(cluster) {
     const groups = Math.max(...cluster.nodes.map(
       node => Math.max(node.leaders, node.replicas, node.placed)), 1);

@@ -3,10 +3,14 @@
 // draft, see state/written.js.
 
 import { isMessage } from "../client/entries.js";
+import { emojiSource } from "../emoji/emoji_source.js";
+import { EmojiPicker } from "../emoji/picker.js";
+import { mentionSource } from "../people/mention_source.js";
+import { quoteOf } from "../reading/quote.js";
 import { h, icon, iconButton } from "../ui/dom.js";
-import { beginningOf, textOf } from "../ui/format.js";
+import { textOf } from "../ui/format.js";
 import { isComposing, isTouchScreen } from "../ui/keys.js";
-import { MentionBox } from "./mention_box.js";
+import { SuggestionBox } from "./suggestion_box.js";
 
 /** How often to tell others that the user is typing, and the pause after which
  * typing has ended. */
@@ -19,30 +23,44 @@ export class Composer {
   #store;
   #written;
   #onSent;
+  #onLeave;
   #conv = null;
+  #thread; // the seq of the thread that the box belongs to, if any
+  #draftKey = null;
+  #replyTo; // the seq of the message that the draft answers, if any
   #toldAt = -Infinity;
   #pauseTimer = null;
   #edited = null; // the message that is being edited
   #below = ""; // the draft that comes back after an edit
-  #names;
+  #suggestions;
 
-  /** `written`: stores the drafts. `onSent()`: a new message was sent. */
-  constructor(store, { written, onSent }) {
+  /** `written`: stores the drafts. `onSent()`: a new message was sent.
+   * `onLeave()`: the user has pressed Escape, with nothing to cancel. */
+  constructor(store, { written, onSent, onLeave, ...names }) {
     this.#store = store;
     this.#written = written;
     this.#onSent = onSent;
-    this.#build();
+    this.#onLeave = onLeave;
+    this.#buildReplyBar();
+    this.#build(names);
   }
 
-  #build() {
+  #buildReplyBar() {
+    this.replyName = h("strong");
+    this.replyText = h("span", { class: "edit-text", dir: "auto" });
+    this.replyBar = h("div", { class: "edit-bar reply-bar", hidden: true },
+      icon("reply"), this.replyName, this.replyText,
+      iconButton("close", "Cancel the reply", () => this.reply(null)));
+  }
+
+  #build({ id = "composer", label = "Message",
+           placeholder = "Write a message" }) {
     this.input = h("textarea", {
-      id: "composer", rows: 1, placeholder: "Write a message",
-      "aria-label": "Message", dir: "auto",
+      id, rows: 1, placeholder, "aria-label": label, dir: "auto",
       enterkeyhint: isTouchScreen() ? "enter" : "send",
       onInput: () => this.#onInput(), onKeydown: e => this.#onKey(e),
     });
-    this.#names = new MentionBox(this.input, {
-      people: () => this.#people(), onPick: () => this.#onInput() });
+    this.#buildSuggestions();
     this.sendButton = h("button", {
       type: "submit", class: "send", "aria-label": "Send", disabled: true,
       // Keeps the focus in the box, so that a phone's keyboard stays open.
@@ -58,41 +76,62 @@ export class Composer {
         event.preventDefault();
         this.#send();
       },
-    }, this.problem, this.editBar,
-       h("div", { class: "composer-box" }, this.#names.element,
-         this.#names.count, this.input, this.sendButton));
+    }, this.problem, this.editBar, this.replyBar,
+       h("div", { class: "composer-box" }, this.#suggestions.element,
+         this.#suggestions.count, this.#buildEmojiPicker(), this.input,
+         this.sendButton));
   }
 
-  /** The people that the user can mention. None while editing, because an edit
-   * does not mention anybody. */
-  #people() {
-    const store = this.#store;
-    const members = store.membersOf(this.#conv)?.keys() ?? [];
-    return this.#edited ? [] : [...members].filter(name => name !== store.me)
-      .map(name => ({ name, status: store.presenceOf(name)?.status }));
+  #buildSuggestions() {
+    const update = () => this.#suggestions.update({ mayReplace: true });
+    // An edit does not mention anybody.
+    const findConv = () => this.#edited ? null : this.#conv;
+    this.#suggestions = new SuggestionBox(this.input, {
+      sources: [mentionSource(this.#store, findConv, update), emojiSource(update)],
+      onPick: () => this.#onInput() });
   }
 
-  /** Opens a conversation with its draft. */
-  open(conv) {
-    if (conv === this.#conv)
-      return;
+  #buildEmojiPicker() {
+    const { input } = this;
+    const button = iconButton("smile", "Emoji");
+    const picker = new EmojiPicker(button, { onPick: emoji => {
+      input.setRangeText(emoji, input.selectionStart, input.selectionEnd, "end");
+      input.focus();
+      this.#onInput();
+    } });
+    return [button, picker.element];
+  }
+
+  /** Opens a conversation, or a thread of it. Each has a draft of its own. */
+  open(conv, thread) {
+    const draftKey = thread ? `${conv}/${thread}` : conv;
+    if (draftKey === this.#draftKey)
+      return this.#drawReply();
     this.#stopTyping();
     this.#conv = conv;
+    this.#thread = thread;
+    this.#draftKey = draftKey;
     this.#load();
     // In a frame, this would take the focus from the page around it.
     if (matchMedia("(hover: hover)").matches && parent === window)
       this.input.focus();
   }
 
+  close() {
+    this.#stopTyping();
+    this.#draftKey = null;
+  }
+
   /** Another tab has changed a draft. Ignored while the user writes here. */
-  redrawDraft(conv) {
-    if (conv === this.#conv && !document.hasFocus())
+  redrawDraft(draftKey) {
+    if (draftKey === this.#draftKey && !document.hasFocus())
       this.#load();
   }
 
   #load() {
-    const { text, edited } = this.#written.draft(this.#conv);
-    this.#names.close();
+    const { text, edited, replyTo } = this.#written.draft(this.#draftKey);
+    this.#replyTo = replyTo;
+    this.#suggestions.close();
     this.#show(text, edited);
   }
 
@@ -103,16 +142,37 @@ export class Composer {
     this.#edited = edited?.message ?? null;
     this.editBar.hidden = !edited;
     this.editedText.textContent = edited
-      ? beginningOf(textOf(edited.message)) : "";
+      ? this.#store.summaryOf(edited.message) : "";
     this.input.value = edited?.text ?? text;
+    this.#drawReply();
     this.#fit();
+  }
+
+  #drawReply() {
+    // The composer keeps its conversation after the user has closed it.
+    this.replyBar.hidden = !this.#replyTo || this.#edited !== null
+      || this.#store.current?.conv !== this.#conv;
+    if (this.replyBar.hidden)
+      return;
+    const { name, text } = quoteOf(this.#replyTo, this.#store);
+    this.replyName.textContent = name;
+    this.replyText.textContent = text;
   }
 
   #keep() {
     const { value } = this.input;
-    this.#written.keepDraft(this.#conv, this.#edited
+    const draft = this.#edited
       ? { text: this.#below, edited: { message: this.#edited, text: value } }
-      : { text: value });
+      : { text: value };
+    this.#written.keepDraft(this.#draftKey, { ...draft, replyTo: this.#replyTo });
+  }
+
+  /** Makes the draft a reply to `message`; null makes it a plain message. */
+  reply(message) {
+    this.#replyTo = message?.seq;
+    this.#show(this.#edited ? this.#below : this.input.value);
+    this.#keep();
+    this.input.focus();
   }
 
   /** Starts to edit a message. The draft of a new one comes back afterwards. */
@@ -133,14 +193,16 @@ export class Composer {
   /** Puts a message that was not sent back into the box, before the draft. */
   takeBack(entry) {
     const begun = this.#edited ? this.#below : this.input.value;
+    this.#replyTo = entry.reply_to ?? this.#replyTo;
     this.#show([textOf(entry), begun].filter(Boolean).join("\n"));
     this.#keep();
     this.input.focus();
   }
 
   #editLast() {
-    const { me, current } = this.#store;
-    const last = current.log.lines.findLast(line => isMessage(line)
+    const { me, current, reading } = this.#store;
+    const { lines } = this.#thread ? reading.replies : current.log;
+    const last = lines.findLast(line => isMessage(line)
       && line.from === me && line.deleted === undefined);
     if (last)
       this.edit(last);
@@ -149,11 +211,11 @@ export class Composer {
 
   #onKey(event) {
     // A key that an input method uses is not a command for this page.
-    if (isComposing(event) || this.#names.onKey(event))
+    if (isComposing(event) || this.#suggestions.onKey(event))
       return;
-    if (event.key === "Escape" && this.#edited) {
+    if (event.key === "Escape") {
       event.preventDefault();
-      this.#endEdit();
+      this.#cancel();
     } else if (event.key === "ArrowUp" && !this.input.value
                && this.#editLast()) {
       event.preventDefault();
@@ -166,10 +228,19 @@ export class Composer {
     this.#send();
   }
 
+  #cancel() {
+    if (this.#edited)
+      this.#endEdit();
+    else if (this.#replyTo)
+      this.reply(null);
+    else
+      this.#onLeave();
+  }
+
   #onInput() {
     this.#fit();
     this.#keep();
-    this.#names.update();
+    this.#suggestions.update({ mayReplace: true });
     if (this.#edited || !this.input.value.trim())
       return this.#stopTyping();
     clearTimeout(this.#pauseTimer);
@@ -200,9 +271,10 @@ export class Composer {
       return;
     }
     this.#stopTyping();
-    this.#names.close();
+    this.#suggestions.close();
     // Send before the draft is deleted, so that the text is never lost.
-    this.#store.send(text);
+    this.#store.send(text, this.#replyTo ?? this.#thread);
+    this.#replyTo = undefined;
     this.#show("");
     this.#keep();
     this.#onSent();
@@ -210,19 +282,20 @@ export class Composer {
 
   async #saveEdit(text) {
     const message = this.#edited;
-    const { conv, seq } = message;
+    const key = this.#draftKey;
     const edited = { message, text };
     this.#endEdit();
     if (text === textOf(message))
       return;
     // Keep the edit until the node has it: no reload and no error may lose it.
-    this.#written.keepDraft(conv, { text: this.input.value, edited });
+    this.#written.keepDraft(key, { text: this.input.value, edited,
+                                   replyTo: this.#replyTo });
     const done = await this.#store.edit(message, text);
-    const { text: begun, edited: kept } = this.#written.draft(conv);
-    if (kept && kept.message.seq !== seq)
+    const { edited: kept, ...draft } = this.#written.draft(key);
+    if (kept && kept.message.seq !== message.seq)
       return; // another edit has begun
-    this.#written.keepDraft(conv, { text: begun, ...(!done && { edited }) });
-    if (conv === this.#conv && (!done || this.#edited))
+    this.#written.keepDraft(key, { ...draft, ...(!done && { edited }) });
+    if (key === this.#draftKey && (!done || this.#edited))
       this.#load();
   }
 

@@ -1,12 +1,11 @@
 // The dialog of the user's contacts: shows who is online, opens
 // conversations with them, adds and removes contacts.
 
-import { avatar } from "../ui/avatar.js";
+import { PeopleSearch } from "../people/search.js";
+import { personAvatar } from "../ui/avatar.js";
 import { h, iconButton, reconcile } from "../ui/dom.js";
 import { presenceText } from "../ui/format.js";
 import { NAME_RULES, namesIn, withNames } from "../ui/names.js";
-
-const SUGGESTIONS_MAX = 6;
 
 function textOf(error, user) {
   if (error.code === "user_not_found")
@@ -19,11 +18,13 @@ function textOf(error, user) {
 export class ContactsDialog {
   #store;
   #onTalk;
+  #search;
 
   /** `onTalk(conversation)`: opens the direct conversation with a contact. */
   constructor(store, { onTalk }) {
     this.#store = store;
     this.#onTalk = onTalk;
+    this.#search = new PeopleSearch(store, () => this.#draw());
     this.#build();
     store.on("change", () => this.#draw());
     store.client.on("heads", () => this.element.open && this.#load());
@@ -54,6 +55,7 @@ export class ContactsDialog {
   }
 
   open() {
+    this.#search.reset();
     this.input.value = "";
     this.problem.textContent = "";
     this.element.showModal();
@@ -128,27 +130,31 @@ export class ContactsDialog {
     this.empty.textContent = !contacts.loaded ? "Loading…"
       : "No contacts yet. Add people to see when they are online. Nobody is "
         + "told about it.";
-    const wanted = this.input.value.trim().toLowerCase();
-    const others = this.#store.knownPeople().filter(
-      user => !contacts.has(user) && user.toLowerCase().includes(wanted));
-    reconcile(this.suggestions, others.slice(0, SUGGESTIONS_MAX).map(
-      user => ({ key: user, version: "", build: () => h("button", {
-        type: "button", class: "suggestion",
-        "aria-label": `Add ${user} to your contacts`,
-        onClick: () => this.#add(user).then(() => this.input.focus()),
-      }, avatar(user, { size: "tiny" }), user) })));
+    const others = this.#search.find(this.input.value,
+                                     { skip: user => contacts.has(user) });
+    reconcile(this.suggestions, others.map(user => this.#suggestionOf(user)));
+  }
+
+  #suggestionOf(user) {
+    const name = this.#store.profiles.nameOf(user);
+    return { key: user, version: name, build: () => h("button", {
+      type: "button", class: "suggestion",
+      "aria-label": `Add ${name} to your contacts`,
+      onClick: () => this.#add(user).then(() => this.input.select()),
+    }, personAvatar(user, this.#store, { size: "tiny" }), name) };
   }
 
   #rowOf(user) {
+    const name = this.#store.profiles.nameOf(user);
     const presence = this.#store.presenceOf(user);
     const text = presenceText(presence, this.#store.client.nodeTime());
     const build = () => h("li", { "data-user": user },
       h("button", { type: "button", class: "talk",
-                    title: `Talk to ${user}`, onClick: () => this.#talk(user),
-      }, avatar(user, { status: presence?.status }),
+                    title: `Talk to ${name}`, onClick: () => this.#talk(user),
+      }, personAvatar(user, this.#store, { status: presence?.status }),
          h("span", { class: "person-text" },
-           h("strong", {}, user), h("span", {}, text))),
-      iconButton("close", `Remove ${user}`, () => this.#remove(user)));
-    return { key: user, build, version: `${presence?.status} ${text}` };
+           h("strong", {}, name), h("span", {}, text))),
+      iconButton("close", `Remove ${name}`, () => this.#remove(user)));
+    return { key: user, build, version: `${name} ${presence?.status} ${text}` };
   }
 }

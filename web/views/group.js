@@ -1,16 +1,18 @@
 // The dialog of a group: its title, who may join, its members, and the
 // button to leave.
 
-import { currentNode } from "../nodes.js";
+import { mayInviteTo, showInvites } from "../invites/invites.js";
+import { openText } from "../people/open_groups.js";
+import { PeoplePicker } from "../people/picker.js";
 import { ask } from "../ui/ask.js";
 import { h, icon, iconButton } from "../ui/dom.js";
-import { nameOf } from "../ui/format.js";
-import { linkOf, NAME_RULES, namesIn, withNames } from "../ui/names.js";
+import { membersText, nameOf } from "../ui/format.js";
+import { withNames } from "../ui/names.js";
 import { groupMembers } from "./group_members.js";
 
-/** Whether a link can open the group. The id of a group that a product has named
- * can be guessed, so the node lets nobody join by it. */
-function hasLink({ conv }) {
+/** Whether people can join the group while it is open. The id of a group that a
+ * product has named can be guessed, so the node lets nobody join by it. */
+function isJoinable({ conv }) {
   return !conv.startsWith("a:");
 }
 
@@ -35,16 +37,15 @@ export class GroupDialog {
   #build() {
     this.heading = h("h2", { id: "group-h" });
     this.#buildFacts();
-    this.people = h("input", {
-      id: "add-people", autocomplete: "off", spellcheck: "false",
-      autocapitalize: "none", placeholder: "Names",
+    this.people = new PeoplePicker(this.#store, {
+      id: "add-people", label: "Add people",
+      button: h("button", { type: "submit", class: "quiet" }, "Add"),
+      skip: user => this.#store.membersOf(this.#conv)?.has(user),
     });
-    this.addForm = h("form", { class: "field", onSubmit: event => {
+    this.addForm = h("form", { onSubmit: event => {
       event.preventDefault();
       this.#add();
-    } }, h("label", { for: "add-people" }, "Add people"),
-       h("div", { class: "input-row" }, this.people,
-         h("button", { type: "submit", class: "quiet" }, "Add")));
+    } }, this.people.element);
     this.problem = h("p", { class: "problem", role: "alert" });
     this.count = h("h3", { class: "people-count" });
     this.more = h("button", { type: "button", class: "quiet", onClick: () =>
@@ -82,9 +83,10 @@ export class GroupDialog {
     this.openRow = h("label", { class: "check-row", for: "group-open" },
                      this.openBox, this.openText);
     this.link = h("button", { type: "button", class: "quiet", onClick: () =>
-      this.#copyLink() }, icon("link"), h("span", {}, "Copy link"));
+      showInvites(this.#store, this.#store.current),
+    }, icon("link"), "Invite with a link");
     this.facts = h("div", { class: "facts" }, this.titleForm,
-                   h("div", { class: "open-row" }, this.openRow, this.link));
+                   this.openRow, this.link);
   }
 
   open() {
@@ -92,9 +94,8 @@ export class GroupDialog {
     this.#conv = one.conv;
     this.#choice = null;
     this.title.value = one.title;
-    this.people.value = "";
+    this.people.clear();
     this.problem.textContent = "";
-    this.link.lastChild.textContent = "Copy link";
     this.element.showModal();
     // Not the title: keys pressed by accident would change it.
     this.heading.tabIndex = -1;
@@ -118,12 +119,12 @@ export class GroupDialog {
     if (this.#choice?.seq <= one.log.seen)
       this.#choice = null;
     this.openBox.checked = this.#choice?.open ?? one.open;
-    this.openText.textContent = hasLink(one) ? "Anyone with the link can join"
+    this.openText.textContent = isJoinable(one) ? openText(this.#store.client)
       : "Every member can add people";
-    this.link.hidden = !one.open || !hasLink(one);
+    this.link.hidden = !mayInviteTo(one, this.#store.client);
     this.addForm.hidden = !governs && !one.open;
-    this.count.textContent
-      = `${one.members} member${one.members === 1 ? "" : "s"}`;
+    this.people.draw();
+    this.count.textContent = membersText(one.members);
     this.#members.draw(one);
     this.more.hidden = !this.#store.hasMoreMembers(one.conv);
   }
@@ -160,33 +161,20 @@ export class GroupDialog {
   }
 
   async #add() {
-    const { good, bad } = namesIn(this.people.value);
-    if (bad.length > 0) {
-      this.problem.textContent = NAME_RULES;
+    if (!this.people.takeTyped())
       return;
-    }
-    if (good.length > 0 && await this.#attempt(
-      () => withNames(good, names => this.#store.client.add(this.#conv, names))))
-      this.people.value = "";
-  }
-
-  async #copyLink() {
-    const link = linkOf(this.#conv, currentNode());
-    let text = "Copied";
-    try {
-      await navigator.clipboard.writeText(link);
-    } catch {
-      text = link; // plain http pages have no clipboard
-    }
-    this.link.lastChild.textContent = text;
+    const { users } = this.people;
+    if (users.length > 0 && await this.#attempt(
+      () => withNames(users, names => this.#store.client.add(this.#conv, names))))
+      this.people.clear();
   }
 
   async #leave() {
     const one = this.#store.current;
     const wanted = await ask({
       title: `Leave “${nameOf(one)}”?`, button: "Leave",
-      text: one.open && hasLink(one) ? "You can join again with its link."
-        : "You can only come back if someone in the group adds you.",
+      text: one.open && isJoinable(one) ? "You can join again at any time."
+        : "You can only come back if someone in the group invites you.",
     });
     if (!wanted)
       return;

@@ -1,7 +1,7 @@
 // The members of a group as rows: their presence, their roles, and
 // what the user may change.
 
-import { avatar } from "../ui/avatar.js";
+import { personAvatar } from "../ui/avatar.js";
 import { ask } from "../ui/ask.js";
 import { h, iconButton, reconcile } from "../ui/dom.js";
 import { presenceText } from "../ui/format.js";
@@ -14,9 +14,9 @@ function mayRemove(mine, other) {
   return mine === "owner" || (mine === "admin" && other === "member");
 }
 
-function rolePicker(user, role, onRole) {
+function rolePicker(person, role, onRole) {
   return h("select", {
-    class: "role-picker", "aria-label": `Role of ${user}`,
+    class: "role-picker", "aria-label": `Role of ${person}`,
     onChange: event => onRole(event.target.value, event.target),
   }, Object.entries(ROLES).map(([value, name]) =>
     h("option", { value, selected: value === role }, name)));
@@ -43,30 +43,34 @@ export function groupMembers(store, attempt) {
   }
 
   async function remove(conv, user) {
+    const name = store.profiles.nameOf(user);
     const wanted = await ask({
-      title: `Remove ${user}?`, button: "Remove",
-      text: `${user} will not see new messages in this group.`,
+      title: `Remove ${name}?`, button: "Remove",
+      text: `${name} will not see new messages in this group.`,
     });
     if (wanted)
       await attempt(() => store.client.remove(conv, [user]));
   }
 
   function rowOf({ conv, role: mine }, user, role) {
+    const name = store.profiles.nameOf(user);
     const own = user === store.me;
     const presence = store.presenceOf(user);
     const text = presenceText(presence, store.client.nodeTime());
     const build = () => h("li", { "data-user": user },
-      avatar(user, { status: presence?.status }),
-      h("span", { class: "person-text" },
-        h("strong", {}, own ? `${user} (you)` : user), h("span", {}, text)),
+      h("button", { type: "button", class: "talk",
+                    onClick: () => store.showPerson(user) },
+        personAvatar(user, store, { status: presence?.status }),
+        h("span", { class: "person-text" },
+          h("strong", {}, own ? `${name} (you)` : name), h("span", {}, text))),
       mine === "owner"
-        ? rolePicker(user, role, (wanted, picker) =>
+        ? rolePicker(name, role, (wanted, picker) =>
           give(conv, user, wanted, picker, role))
         : role !== "member" && h("span", { class: "role" }, ROLES[role]),
       !own && mayRemove(mine, role)
-        && iconButton("close", `Remove ${user}`, () => remove(conv, user)));
+        && iconButton("close", `Remove ${name}`, () => remove(conv, user)));
     return { key: user, build,
-             version: [role, mine, presence?.status, text].join("\n") };
+             version: [name, role, mine, presence?.status, text].join("\n") };
   }
 
   function draw(one) {

@@ -3,10 +3,12 @@
 // messages stay light.
 
 import { usersOf } from "../client/entries.js";
+import { EmojiPicker } from "../emoji/picker.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
 import { ask } from "../ui/ask.js";
 import { h, iconButton } from "../ui/dom.js";
-import { beginningOf, textOf } from "../ui/format.js";
+import { openMenu } from "../ui/menu.js";
+import { menuItemsOf } from "./message_menu.js";
 
 /** The reactions on offer, with names for screen readers. */
 const PALETTE = [["👍", "Thumbs up"], ["❤️", "Heart"], ["😂", "Laughing"],
@@ -15,24 +17,30 @@ const GAP = 6;
 
 export class MessageActions {
   #store;
-  #onEdit;
+  #composer;
   #node = null; // the message that has the buttons
   #message = null;
+  #paletteSeq = null; // the message for which the palette was opened
 
-  /** `onEdit(message)`: the user wants to edit it. */
-  constructor(store, { onEdit }) {
+  /** `composer`: gets edits and replies. */
+  constructor(store, { composer }) {
     this.#store = store;
-    this.#onEdit = onEdit;
+    this.#composer = composer;
     this.#build();
   }
 
   #build() {
     this.react = iconButton("smile", "React", () => this.openPalette(),
                             { "aria-haspopup": "true" });
+    this.reply = iconButton("reply", "Reply", () =>
+      this.#composer.reply(this.#message));
     this.edit = iconButton("edit", "Edit", () => this.#edit());
     this.pin = iconButton("pin", "Pin", () =>
       this.#store.togglePin(this.#message));
     this.erase = iconButton("trash", "Delete", () => this.#delete());
+    this.more = iconButton("more", "More", () => openMenu(
+      this.more, "More", menuItemsOf(this.#message, this.#store, this.more)),
+                           { "aria-haspopup": "menu" });
     this.element = arrowKeys(h("div", {
       class: "message-actions", role: "toolbar", hidden: true,
       "aria-label": "Message actions",
@@ -40,11 +48,14 @@ export class MessageActions {
         if (event.key === "Escape")
           this.#node?.focus();
       },
-    }, this.react, this.edit, this.pin, this.erase));
+    }, this.react, this.reply, this.edit, this.pin, this.erase, this.more));
     this.palette = arrowKeys(h("div", {
       class: "palette", popover: "auto", role: "toolbar",
       "aria-label": "Reactions",
     }));
+    this.moreEmoji = iconButton("more", "More emoji");
+    this.picker = new EmojiPicker(this.moreEmoji, {
+      anchor: this.palette, onPick: emoji => this.#toggleReaction(emoji) });
   }
 
   /** Shows the buttons beside the message of a node; null hides them. */
@@ -57,6 +68,7 @@ export class MessageActions {
       return;
     const own = message.from === this.#store.me;
     const { kind, role } = this.#store.current;
+    this.reply.hidden = !this.#store.client.knows("msg.get");
     this.edit.hidden = !own;
     this.pin.hidden = !this.#store.mayPin;
     this.pin.title = this.#store.pins.has(message.seq) ? "Unpin" : "Pin";
@@ -71,7 +83,8 @@ export class MessageActions {
   }
 
   get busy() {
-    return this.element.contains(document.activeElement)
+    return this.element.matches(":has(:focus-visible)")
+      || this.more.ariaExpanded === "true"
       || this.palette.matches(":popover-open");
   }
 
@@ -101,6 +114,7 @@ export class MessageActions {
 
   openPalette() {
     const { reactions = {}, seq } = this.#message;
+    this.#paletteSeq = seq;
     const names = new Map(PALETTE);
     const all = new Set([...names.keys(), ...Object.keys(reactions)]);
     this.palette.replaceChildren(...[...all].map(reaction => h("button", {
@@ -108,14 +122,8 @@ export class MessageActions {
       "data-reaction": reaction,
       "aria-pressed": String(
         usersOf(reactions, reaction).includes(this.#store.me)),
-      onClick: () => {
-        this.palette.hidePopover();
-        this.#node?.focus();
-        const message = this.#store.current?.log.at(seq);
-        if (message)
-          this.#store.toggleReaction(message, reaction);
-      },
-    }, reaction)));
+      onClick: () => this.#toggleReaction(reaction),
+    }, reaction)), this.moreEmoji);
     this.palette.showPopover();
     const anchor = this.react.getBoundingClientRect();
     const { offsetWidth, offsetHeight } = this.palette;
@@ -126,14 +134,22 @@ export class MessageActions {
     this.palette.firstChild.focus();
   }
 
+  #toggleReaction(reaction) {
+    this.palette.hidePopover();
+    this.#node?.focus();
+    const message = this.#store.reading.messageAt(this.#paletteSeq);
+    if (message)
+      this.#store.toggleReaction(message, reaction);
+  }
+
   #edit() {
-    this.#onEdit(this.#message);
+    this.#composer.edit(this.#message);
   }
 
   async #delete() {
     const message = this.#message;
     const node = this.#node;
-    const text = beginningOf(textOf(message), 80);
+    const text = this.#store.summaryOf(message, 80);
     const wanted = await ask({
       title: "Delete this message?", button: "Delete",
       text: `“${text}” will be deleted for everyone. `

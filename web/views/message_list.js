@@ -1,162 +1,175 @@
-// The scrolling list of messages. Keeps the scroll position when older
-// messages are added above, and follows the end when new ones arrive.
+// A scrolling list of messages with their actions. The conversation has one
+// (reading/timeline.js), and an open thread another (reading/thread_panel.js).
 
-import { h, icon, reconcile } from "../ui/dom.js";
-import { typingText } from "../ui/format.js";
+import { BASE } from "../base_url.js";
+import { receiptsOf, showReaders } from "../reading/readers.js";
+import { ScrollPosition } from "../reading/scroll_position.js";
+import { h, reconcile } from "../ui/dom.js";
 import { rowsOf, tickOf } from "../ui/rows.js";
 import { MessageActions } from "./message_actions.js";
 import { keyedRow } from "./message_row.js";
 
-/** This close to an edge, in CSS pixels, the reader counts as being there. */
-const NEAR_END = 60;
-const NEAR_START = 400;
-/** The node keeps no receipts for larger groups. */
-const RECEIPTS_MEMBERS_MAX = 100;
+/** How long a message stands out after a jump to it. */
+const REVEALED_MS = 3000;
 
 export class MessageList {
   #store;
   #list = h("ol", { class: "messages" });
   #start = h("div", { class: "history-start" });
-  #typing = h("div", { class: "typing-row", hidden: true });
-  #jumpCount = h("span", { class: "badge" });
-  #conv = null;
-  #follows = true;
-  #knownTop = 0;
-  #hasScrolled = false;
   #drawnSeen = 0;
   #actions;
-  #onTakeBack;
+  #rowActions;
+  #revealed = null; // {seq, timer}
 
-  /** `onEdit(message)`: the user wants to edit it. `onTakeBack(entry)`: the
-   * user wants to edit a message that was not sent. */
-  constructor(store, { onEdit, onTakeBack }) {
+  /** `composer`: gets edits and replies. `onMove()`: the list has scrolled.
+   * `onGoTo(seq)`: the user wants to see the original of a reply. */
+  constructor(store, { label, composer, onMove, onGoTo }) {
     this.#store = store;
-    this.#onTakeBack = onTakeBack;
-    this.#actions = new MessageActions(store, { onEdit });
+    this.#actions = new MessageActions(store, { composer });
+    this.#rowActions = {
+      retry: cid => store.client.retry(cid),
+      takeBack: entry => {
+        composer.takeBack(entry);
+        store.client.discard(entry.cid);
+      },
+      discard: cid => store.client.discard(cid),
+      react: (message, reaction) => store.toggleReaction(message, reaction),
+      goTo: onGoTo,
+      openThread: seq => store.reading.openThread(seq),
+      showReaders: (tick, seq) => showReaders(tick, seq, store),
+    };
+    this.#build(label);
+    this.position = new ScrollPosition(this.scroller, onMove);
+    new ResizeObserver(() => store.current
+      && this.#showActions(this.nodeOf(this.#actions.seq))).observe(this.scroller);
+  }
+
+  #build(label) {
+    const keys = h("span", { id: `${label.toLowerCase()}-keys`, hidden: true },
+      "Use the arrow keys to move between messages, and Enter to see what "
+      + "you can do with one.");
     this.scroller = h("div", {
-      class: "scroller", tabindex: 0, role: "region", "aria-label": "Messages",
-      "aria-describedby": "messages-keys",
-      onScroll: () => this.#onScroll(),
+      class: "scroller", tabindex: 0, role: "region", "aria-label": label,
+      "aria-describedby": keys.id,
       // Only a mouse points at a message before it clicks; a finger scrolls.
       onPointerover: event => event.pointerType === "mouse"
         && this.#pointAt(event.target),
-      onPointerleave: () => this.#actions.busy || this.#actions.show(null),
-      onClick: event => this.#pointAt(event.target),
-      onFocusin: event => this.#pointAt(event.target),
+      onPointerleave: event => event.pointerType === "mouse"
+        && !this.#actions.busy && this.#actions.show(null),
+      onClick: event => this.#onClick(event),
+      onFocusin: ({ target }) => target.matches(":focus-visible")
+        && this.#pointAt(target),
       onKeydown: event => this.#onKey(event),
-    }, this.#start, this.#list, this.#typing, this.#actions.element,
-       h("span", { id: "messages-keys", hidden: true },
-         "Use the arrow keys to move between messages, and Enter to see what "
-         + "you can do with one."));
-    this.jump = h("button", {
-      type: "button", class: "jump", "aria-label": "Go to the newest message",
-      onClick: () => this.toEnd(true),
-    }, icon("down"), this.#jumpCount);
+    }, this.#start, this.#list, this.#actions.element, keys);
     this.element = h("div", { class: "message-pane" }, this.scroller,
-                     this.jump, this.#actions.palette);
-    new ResizeObserver(() => {
-      this.#noticeScroll();
-      if (this.#follows)
-        this.toEnd();
-    }).observe(this.scroller);
+                     this.#actions.palette, this.#actions.picker.element);
   }
 
-  draw() {
-    const one = this.#store.current;
-    if (!one)
-      return;
-    if (one.conv !== this.#conv)
-      this.#begin(one);
-    this.#noticeScroll();
-    const anchor = this.#follows ? null : this.#rememberAnchor();
-    this.#drawRows(one);
-    this.#drawEdges(one);
-    if (this.#follows)
-      this.toEnd();
-    else
-      this.#restoreAnchor(anchor);
-    this.#scrollOnce(one);
-    this.#drawActions();
-    this.#afterMove();
-  }
-
-  toEnd(smooth = false) {
-    this.scroller.scrollTo({
-      top: this.scroller.scrollHeight, behavior: smooth ? "smooth" : "instant",
-    });
-    this.#knownTop = this.scroller.scrollTop;
-  }
-
-  /** Scrolls to the end, so that users see what they have sent. */
-  follow() {
-    this.#follows = true;
-    this.toEnd();
-  }
-
-  #begin(one) {
-    this.#conv = one.conv;
-    this.#follows = true;
-    this.#knownTop = 0;
-    this.#hasScrolled = false;
-    this.#drawnSeen = one.log.seen;
+  /** Call this before the list shows another conversation or thread. */
+  clear() {
+    this.#drawnSeen = this.#store.current.log.seen;
     this.#actions.show(null);
-    const fresh = h("ol", { class: "messages" });
-    this.#list.replaceWith(fresh);
-    this.#list = fresh;
+    this.#endReveal();
+    reconcile(this.#list, []);
+    this.position.toEnd();
   }
 
-  #drawRows(one) {
+  /** `start`: the text above the first row. `hasNewer`: the lines end before
+   * the newest one. `thread`: the seq of the thread that the list shows. The
+   * other fields are those of `rowsOf`. */
+  draw({ start, isLoading, hasNewer, thread, pending, ...shown }) {
     const store = this.#store;
     const rows = rowsOf({
-      lines: one.log.lines,
-      pending: store.client.outbox.of(one.conv),
+      ...shown, pending: hasNewer ? [] : pending, me: store.me,
       nodeTime: at => store.client.nodeTime(at),
-      me: store.me,
-      readUpTo: store.dividerOf(one.conv),
-      base: one.log.hasOlder ? one.log.base : 0,
+      nameOf: user => store.profiles.nameOf(user),
     });
-    const members = one.members > RECEIPTS_MEMBERS_MAX ? undefined
-      : store.membersOf(one.conv);
+    this.position.keep(this.#list, hasNewer, () => {
+      this.#drawRows(rows, thread);
+      this.#start.textContent = start;
+      this.#start.classList.toggle("loading", isLoading);
+      this.#start.classList.toggle("alone", rows.length === 0);
+      // These messages may have a new node now, or be gone.
+      this.#showActions(this.nodeOf(this.#actions.seq));
+      this.nodeOf(this.#revealed?.seq)?.classList.add("revealed");
+    });
+  }
+
+  /** Loads more of the Excerpt that the list shows, if an edge is near. */
+  extend(excerpt) {
+    if (this.#store.client.state !== "online")
+      return;
+    if (excerpt.hasOlder && this.position.isNearStart)
+      excerpt.loadOlder();
+    else if (excerpt.hasNewer && this.position.isNearEnd)
+      excerpt.loadNewer();
+  }
+
+  /** The line above new messages, if the list has it. */
+  get divider() {
+    return this.#list.knownRows.get("divider")?.node;
+  }
+
+  nodeOf(seq) {
+    return seq ? this.#list.querySelector(`[data-seq="${seq}"]`) : null;
+  }
+
+  /** Scrolls to a message of the list, and lets it stand out. */
+  reveal(seq) {
+    const node = this.nodeOf(seq);
+    this.#endReveal();
+    this.#revealed = {
+      seq, timer: setTimeout(() => this.#endReveal(), REVEALED_MS) };
+    this.#actions.show(null);
+    node.classList.add("revealed");
+    node.focus({ preventScroll: true });
+    this.position.toNode(node);
+  }
+
+  #endReveal() {
+    clearTimeout(this.#revealed?.timer);
+    this.nodeOf(this.#revealed?.seq)?.classList.remove("revealed");
+    this.#revealed = null;
+  }
+
+  #drawRows(rows, thread) {
+    const store = this.#store;
+    const { me, current: { kind, log } } = store;
     const context = {
-      kind: one.kind,
-      me: store.me,
+      store, kind, me, thread, actions: this.#rowActions,
       now: store.client.nodeTime(),
-      tickOf: seq => tickOf(seq, members, store.me),
+      tickOf: seq => tickOf(seq, receiptsOf(store), me),
       animate: ({ message, entry }) => entry || message.seq > this.#drawnSeen,
-      actions: {
-        retry: cid => store.client.retry(cid),
-        takeBack: this.#onTakeBack,
-        discard: cid => store.client.discard(cid),
-        react: (message, reaction) => store.toggleReaction(message, reaction),
-      },
     };
-    const focused = document.activeElement?.dataset.key;
+    const focused = document.activeElement;
     reconcile(this.#list, rows.map(row => keyedRow(row, context)));
-    if (focused && document.activeElement?.dataset.key !== focused)
-      this.#list.knownRows.get(focused)?.node.focus({ preventScroll: true });
-    this.#drawnSeen = Math.max(this.#drawnSeen, one.log.seen);
+    if (focused && !focused.isConnected)
+      this.#list.knownRows.get(focused.closest(".message")?.dataset.key)
+        ?.node.focus({ preventScroll: true });
+    this.#drawnSeen = Math.max(this.#drawnSeen, log.seen);
   }
 
   // -- one message ------------------------------------------------------------
 
-  #messageOf(node) {
-    return this.#store.current?.log.at(Number(node?.dataset.seq));
+  #showActions(node) {
+    this.#actions.show(
+      node, node && this.#store.reading.messageAt(Number(node.dataset.seq)));
   }
 
   /** Shows the buttons beside the message under the pointer or the focus. */
   #pointAt(target) {
     const node = target.closest?.(".message[data-seq]");
-    if (node && !this.#actions.busy)
-      this.#actions.show(node, this.#messageOf(node));
+    if (node?.isConnected && !this.#actions.busy)
+      this.#showActions(node);
   }
 
-  /** The message may have a new node after a redraw, or be gone. */
-  #drawActions() {
-    const { seq } = this.#actions;
-    if (seq === null)
-      return;
-    const node = this.#list.querySelector(`[data-seq="${seq}"]`);
-    this.#actions.show(node, this.#messageOf(node));
+  #onClick({ target }) {
+    const link = target.closest("a");
+    // A link to a message of this server needs no second tab.
+    if (link?.href.startsWith(`${BASE}/#/c/`) && parent === window)
+      link.target = "_self";
+    if (!target.closest("a, button"))
+      this.#pointAt(target);
   }
 
   #onKey(event) {
@@ -166,7 +179,7 @@ export class MessageList {
       return;
     if (key === "Enter" && target === node) {
       event.preventDefault();
-      this.#actions.show(node, this.#messageOf(node));
+      this.#showActions(node);
       this.#actions.focus();
     } else if (key === "ArrowUp" || key === "ArrowDown") {
       const all = [...this.#list.querySelectorAll(".message[data-seq]")];
@@ -177,89 +190,5 @@ export class MessageList {
       event.preventDefault();
       next.focus();
     }
-  }
-
-  #drawEdges(one) {
-    const { log } = one;
-    const loading = this.#store.isLoading(one.conv);
-    this.#start.classList.toggle("loading", loading);
-    this.#start.textContent = log.hasOlder ? ""
-      : log.lines.length > 0 ? "The beginning of the conversation"
-      : "No messages yet. Say hello.";
-    this.#start.classList.toggle("alone", log.head < log.firstSeq);
-    const users = this.#store.typingIn(one.conv);
-    this.#typing.hidden = users.length === 0;
-    if (users.length > 0)
-      this.#typing.replaceChildren(
-        h("span", { class: "typing-bubble", role: "status",
-                    "aria-label": typingText(users, "group") },
-          h("i"), h("i"), h("i")));
-    this.#jumpCount.textContent = one.unread || "";
-    this.#jumpCount.hidden = one.unread === 0;
-  }
-
-  /** Once per opened conversation: scrolls to where the new messages begin. */
-  #scrollOnce(one) {
-    if (this.#hasScrolled || !this.#store.isPrepared(one.conv))
-      return;
-    this.#hasScrolled = true;
-    const divider = this.#list.querySelector(".divider");
-    if (!divider)
-      return;
-    const above = divider.offsetTop - this.scroller.clientHeight / 3;
-    this.scroller.scrollTo({ top: Math.max(0, above), behavior: "instant" });
-    this.#follows = this.#atEnd();
-  }
-
-  #atEnd() {
-    const { scrollHeight, scrollTop, clientHeight } = this.scroller;
-    return scrollHeight - scrollTop - clientHeight < NEAR_END;
-  }
-
-  #onScroll() {
-    this.#follows = this.#atEnd();
-    this.#knownTop = this.scroller.scrollTop;
-    this.#afterMove();
-  }
-
-  /** The scroll event comes a frame late. A redraw before it must not pull
-   * readers back who have just left the end. */
-  #noticeScroll() {
-    if (this.#follows && this.scroller.scrollTop < this.#knownTop - 1)
-      this.#follows = this.#atEnd();
-  }
-
-  #afterMove() {
-    const one = this.#store.current;
-    if (!one || one.conv !== this.#conv)
-      return;
-    this.jump.classList.toggle("shown", !this.#follows);
-    if (this.#follows && this.#store.isPrepared(one.conv)
-        && !document.hidden)
-      this.#store.markSeen();
-    const wantsOlder = one.log.hasOlder && this.#hasScrolled
-      && this.scroller.scrollTop < NEAR_START
-      && this.#store.client.state === "online";
-    if (wantsOlder && !this.#store.isLoading(one.conv))
-      this.#store.loadOlder(one.conv);
-  }
-
-  /** The first message that begins in view, and its position. Uses rectangles,
-   * because `offsetTop` is rounded and the errors would add up. */
-  #rememberAnchor() {
-    const edge = this.scroller.getBoundingClientRect().top;
-    for (const node of this.#list.children) {
-      const { top } = node.getBoundingClientRect();
-      if (node.dataset.key && top >= edge)
-        return { key: node.dataset.key, top };
-    }
-    return null;
-  }
-
-  #restoreAnchor(anchor) {
-    const row = anchor && this.#list.knownRows.get(anchor.key);
-    if (row)
-      this.scroller.scrollTop
-        += row.node.getBoundingClientRect().top - anchor.top;
   }
 }

@@ -1,11 +1,12 @@
 // Builds a row of a conversation: a day, the line above new messages,
 // a notice about the group, or a bubble.
 
-import { avatar } from "../ui/avatar.js";
+import { quoteButton, repliesButton } from "../reading/quote.js";
+import { personAvatar } from "../ui/avatar.js";
 import { h, icon } from "../ui/dom.js";
-import { clockOf, dayLabel, fullTimeOf, hueOf, linkParts, listNames,
+import { clockOf, dayLabel, fullTimeOf, hueOf, listNames,
          textOf } from "../ui/format.js";
-import { mentionParts } from "../ui/mentions.js";
+import { formattedText } from "./formatted_text.js";
 
 const TICKS = {
   waiting: ["clock", "Waiting to be sent"],
@@ -14,49 +15,41 @@ const TICKS = {
   read: ["checks", "Read"],
 };
 
-/** Limit for links and mentions in one message; the rest stays plain text.
- * Thousands of them would block the browser for half a second. */
-const MARKS_MAX = 200;
-
-/** Splits a text into several nodes, which look like one. A browser's time to
- * break a word into lines grows with the square of the word's length. */
-function pieces(text) {
-  return text.match(/[^]{1,500}\p{M}*/gu) ?? [];
+function words(text, mentions, store) {
+  return formattedText(text, mentions, user => h("bdi", {
+    class: user === store.me ? "mention mine" : "mention", title: `@${user}`,
+    onClick: () => store.showPerson(user),
+  }, `@${store.profiles.nameOf(user)}`));
 }
 
-function marked(text, href, isMe) {
-  return href
-    ? h("a", { href, target: "_blank", rel: "noopener noreferrer nofollow" },
-        pieces(text))
-    : h("span", { class: isMe ? "mention mine" : "mention" }, text);
+function folded(message, store) {
+  return h("span", { class: "text gone folded" }, "Blocked message ",
+    h("button", { type: "button", onClick: () => store.blocks.unfold(message) },
+      "Show"));
 }
 
-/** Finds piles of accents on one letter, also of Thai and Lao vowels and emoji
- * modifiers. A browser's time to place them grows with the square of their
- * number, and no language has more than a few. */
-const PILED_UP = /([\p{M}\p{Emoji_Modifier}\u0e33\u0eb3]{10})[\p{M}\p{Emoji_Modifier}\u0e33\u0eb3]+/gu;
-
-/** Makes elements of links and mentions, and text nodes of the rest. */
-function words(whole, mentions, me) {
-  const text = whole.replace(PILED_UP, "$1");
-  const parts = linkParts(text).flatMap(part => part.href ? part
-    : mentionParts(part.text, name => mentions.includes(name)));
-  const nodes = [];
-  let marks = 0;
-  let end = 0;
-  for (const { text: part, href, user } of parts) {
-    if (marks === MARKS_MAX)
-      break;
-    const isPlain = !href && !user;
-    nodes.push(...isPlain ? pieces(part) : [marked(part, href, user === me)]);
-    marks += isPlain ? 0 : 1;
-    end += part.length;
-  }
-  return [...nodes, ...pieces(text.slice(end))];
+/** The people whom the label of a reaction names. It only counts the others. */
+function reactorsOf(users, { profiles }) {
+  return listNames(users.map((user, i) => i < 3 ? profiles.nameOf(user) : user));
 }
 
-function tick(state) {
+/** Changes when a name in the message changes, or when it is folded. */
+export function peopleVersionOf(message, store) {
+  const { from, mentions = [], reactions: putOn = {} } = message;
+  return [store.blocks.folds(message),
+          ...[from, ...mentions].map(user => store.profiles.nameOf(user)),
+          ...Object.values(putOn).map(users => reactorsOf(users, store))].join();
+}
+
+function tick(state, seq, actions) {
   const [name, label] = TICKS[state];
+  if (seq)
+    return h("button", {
+      // Not reached by Tab: from the keyboard, use the menu "More".
+      type: "button", class: `tick ${state}`, tabindex: -1, "aria-label": label,
+      title: `${label}. Click to see who has read it.`,
+      onClick: ({ currentTarget }) => actions.showReaders(currentTarget, seq),
+    }, icon(name));
   return h("span", { class: `tick ${state}`, role: "img", "aria-label": label,
                      title: label }, icon(name));
 }
@@ -74,14 +67,16 @@ function failure(entry, actions) {
 }
 
 /** The text of a message, with links and mentions. */
-export function wordsOf(message, me) {
+export function wordsOf(message, store) {
+  if (store.blocks.folds(message))
+    return folded(message, store);
   const gone = message.deleted !== undefined;
   return h("span", { class: gone ? "text gone" : "text", dir: "auto" },
            gone ? textOf(message)
-             : words(textOf(message), message.mentions ?? [], me));
+             : words(textOf(message), message.mentions ?? [], store));
 }
 
-function meta(row, ticks) {
+function meta(row, ticks, actions) {
   const { message, own, entry } = row;
   return h("span", { class: "meta", title: fullTimeOf(message.ts) },
     message.edited !== undefined && h("span", {
@@ -89,55 +84,75 @@ function meta(row, ticks) {
     }, "(edited)"),
     h("time", {}, clockOf(message.ts)),
     own && message.deleted === undefined && entry?.state !== "failed"
-      && tick(ticks));
+      && tick(ticks, message.seq, actions));
 }
 
-function reactions(message, { me, actions }) {
+function reactions(message, { store, me, actions }) {
   const all = Object.entries(message.reactions ?? {});
   return all.length > 0 && h("div", { class: "reactions" },
     all.map(([reaction, users]) => h("button", {
       // Not reached by Tab: from the keyboard, use the palette.
       type: "button", class: "reaction", tabindex: -1,
       "aria-pressed": String(users.includes(me)),
-      "aria-label": `${reaction} ${users.length}: ${listNames(users)}`,
-      title: listNames(users),
+      "aria-label": `${reaction} ${users.length}: ${reactorsOf(users, store)}`,
+      title: reactorsOf(users, store),
       onClick: () => actions.react(message, reaction),
     }, reaction, h("span", {}, users.length))));
 }
 
-function bubble(row, { kind, ticks, me, actions }) {
+/** In a thread, replies to its first message need no quote. */
+function hasQuote({ reply_to, deleted }, thread) {
+  return reply_to !== undefined && reply_to !== thread && deleted === undefined;
+}
+
+/** Changes with the original. Its summary would take a parse at each draw. */
+function quoteVersionOf(message, { store, thread }) {
+  const original = hasQuote(message, thread)
+    && store.reading.messageAt(message.reply_to);
+  return String(original && [original.edited, original.deleted,
+                             peopleVersionOf(original, store)]);
+}
+
+function bubble(row, { store, kind, ticks, me, thread, actions }) {
   const { message, own, first, last, entry } = row;
   const failed = entry?.state === "failed";
   const inGroup = kind === "group" && !own;
+  const name = store.profiles.nameOf(message.from);
+  const onClick = () => store.showPerson(message.from);
   const classes = ["message", own ? "own" : "other", first && "first",
                    last && "last", failed && "failed",
-                   message.mentions?.includes(me) && "names-me",
+                   message.mentions?.includes(me) && !store.blocks.folds(message)
+                     && "names-me",
                    inGroup && "has-side"].filter(Boolean);
   return h("li", { class: classes.join(" "), tabindex: message.seq ? -1 : null,
                    "data-seq": message.seq ?? null },
-    inGroup && h("span", { class: "side" },
-                 last && avatar(message.from, { size: "small" })),
+    inGroup && h("span", { class: "side", onClick },
+                 last && personAvatar(message.from, store, { size: "small" })),
     h("div", { class: "bubble" },
       inGroup && first && h("span", {
-        class: `author hue-text-${hueOf(message.from)}`,
-      }, message.from),
+        class: `author hue-text-${hueOf(message.from)}`, onClick,
+      }, name),
       h("span", { class: "visually-hidden" },
-        own ? "You: " : `${message.from}: `),
-      wordsOf(message, me), meta(row, ticks)),
-    reactions(message, { me, actions }),
+        own ? "You: " : `${name}: `),
+      hasQuote(message, thread) && !store.blocks.folds(message)
+        && quoteButton(message.reply_to, store, actions.goTo),
+      wordsOf(message, store), meta(row, ticks, actions),
+      message.replies > 0 && !thread
+        && repliesButton(message, actions.openThread)),
+    reactions(message, { store, me, actions }),
     failed && failure(entry, actions));
 }
 
 /** Everything that people see of a message. Any change builds the row again. */
 function versionOf({ message, first, last, entry }, ticks) {
-  const { seq, edited, deleted, reactions: putOn } = message;
+  const { seq, edited, deleted, replies, reactions: putOn } = message;
   return JSON.stringify([seq, first, last, ticks, entry?.state, edited,
-                         deleted, putOn]);
+                         deleted, replies, putOn]);
 }
 
 /**
- * A row of `ui/rows.js` for `reconcile`. `context`: {kind, me, now,
- * tickOf(seq), animate(row), actions: {retry, takeBack, discard, react}}.
+ * A row of `ui/rows.js` for `reconcile`. `context`: {store, kind, me, now,
+ * thread?, tickOf(seq), animate(row), actions}, see message_list.js.
  */
 export function keyedRow(row, context) {
   if (row.type === "day") {
@@ -147,7 +162,7 @@ export function keyedRow(row, context) {
   }
   if (row.type === "divider")
     return { key: "divider", version: row.seq,
-             build: () => h("li", { class: "divider", role: "separator" },
+             build: () => h("li", { class: "divider" },
                             h("span", {}, "New messages")) };
   if (row.type === "notice")
     return { key: `seq ${row.seq}`, version: row.text,
@@ -163,5 +178,7 @@ export function keyedRow(row, context) {
     node.classList.toggle("arrives", !rebuilt && context.animate(row));
     return node;
   };
-  return { key, version: versionOf(row, ticks), build };
+  return { key, build, version: versionOf(row, ticks)
+    + peopleVersionOf(message, context.store)
+    + quoteVersionOf(message, context) };
 }

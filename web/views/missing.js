@@ -29,7 +29,7 @@ export function missingView(store, onBack) {
     title.textContent = isLoaded ? "You are not in this conversation"
       : "Loading…";
     text.textContent = !isLoaded ? ""
-      : mayJoin ? "If it is open to everyone with the link, you can join. "
+      : mayJoin ? "If it is open to everyone, you can join. "
           + "Otherwise ask a member to add you."
         : "The link may be wrong or too old.";
     join.hidden = !isLoaded || !mayJoin;

@@ -1,10 +1,18 @@
 // The list of conversations with its search, and the account menu.
 
+import { ADMIN_URL } from "../admin/admin_page.js";
+import { levelText } from "../alerts/level_menu.js";
+import { firstSteps } from "../invites/first_steps.js";
+import { showInvites } from "../invites/invites.js";
+import { showKeys } from "../keyboard/shortcuts.js";
+import { showBlocked } from "../people/blocking.js";
+import { editProfile } from "../people/card.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
-import { avatar, avatarOf } from "../ui/avatar.js";
+import { avatarOf, personAvatar } from "../ui/avatar.js";
 import { h, icon, iconButton, reconcile } from "../ui/dom.js";
-import { beginningOf, listTime, nameOf, textOf, typingText }
-  from "../ui/format.js";
+import { listTime, typingText } from "../ui/format.js";
+import { isTouchScreen } from "../ui/keys.js";
+import { foldName } from "../ui/names.js";
 
 const STATUSES = [["online", "Online"], ["away", "Away"],
                   ["busy", "Do not disturb"], ["invisible", "Invisible"]];
@@ -17,29 +25,32 @@ function previewOf(one, store) {
   const waiting = store.client.outbox.of(one.conv).at(-1);
   if (waiting)
     return { text: (waiting.state === "failed" ? "Not sent: " : "You: ")
-                   + beginningOf(textOf(waiting)) };
+                   + store.summaryOf(waiting) };
   if (!one.last)
     return { text: "No messages yet", faint: true };
   const who = one.last.from === store.me ? "You: "
-    : one.kind === "group" ? `${one.last.from}: ` : "";
-  return { text: who + beginningOf(textOf(one.last)) };
+    : one.kind === "group" ? `${store.profiles.nameOf(one.last.from)}: ` : "";
+  return { text: who + store.summaryOf(one.last) };
 }
 
 function rowOf(one, store, now) {
-  const name = nameOf(one);
+  const name = store.titleOf(one);
   const preview = previewOf(one, store);
   const current = one.conv === store.openConv;
   const when = one.activeAt ? listTime(one.activeAt, now) : "";
   const status = store.presenceOf(one.peer)?.status;
-  const named = one.mentions(store.me);
+  const named = store.mentionsOf(one).length > 0;
+  const muted = store.levelOf(one) !== "all" && levelText(one, now);
   const build = () => h("li", {}, h("a", {
-    class: `row${one.unread ? " unread" : ""}`,
+    class: `row${one.unread ? " unread" : ""}${muted ? " muted" : ""}`,
     href: `#/c/${encodeURIComponent(one.conv)}`,
     "aria-current": current ? "true" : null, "data-conv": one.conv,
   }, avatarOf(one, store),
      h("span", { class: "row-main" },
        h("span", { class: "row-top" },
          h("span", { class: "row-name" }, name),
+         muted && h("span", { class: "row-level", role: "img", title: muted,
+                              "aria-label": muted }, icon("muted")),
          h("time", { class: "row-time" }, when)),
        h("span", { class: "row-bottom" },
          h("span", { class: `row-preview${preview.live ? " live" : ""}`
@@ -49,12 +60,23 @@ function rowOf(one, store, now) {
          one.unread > 0 && h("span", {
            class: "badge", "aria-label": `${one.unread} unread`,
          }, one.unread > 99 ? "99+" : one.unread)))));
-  const version = [name, preview.text, current, when, one.unread, named, status]
-    .join("\n");
+  const version = [name, preview.text, current, when, one.unread, named, status,
+                   muted].join("\n");
   return { key: one.conv, version, build };
 }
 
-function accountMenu(store, { user, onNotifications, onPassword, onLogout,
+function soundItem(alerts) {
+  return h("button", {
+    type: "button", class: "menu-item", role: "menuitemcheckbox",
+    "aria-checked": String(alerts.hasSound),
+    onClick: ({ currentTarget }) => {
+      alerts.toggleSound();
+      currentTarget.ariaChecked = String(alerts.hasSound);
+    },
+  }, icon("sound"), "Sound", icon("check"));
+}
+
+function accountMenu(store, { user, alerts, onPassword, onLogout,
                                 onLogoutEverywhere }) {
   const select = status => {
     store.client.setStatus(status);
@@ -71,13 +93,19 @@ function accountMenu(store, { user, onNotifications, onPassword, onLogout,
     type: "button", class: "menu-item", role: "menuitemradio",
     "data-status": status, onClick: () => select(status),
   }, h("span", { class: `dot still ${status}` }), label, icon("check")));
+  const admin = item("people", "Administration", () => location.assign(ADMIN_URL));
+  const invite = item("link", "Invite people", () => showInvites(store));
   const menu = arrowKeys(h("div", {
     class: "menu", id: "account-menu", popover: "auto", role: "menu",
     "aria-label": "Account",
     onToggle: ({ newState }) => newState === "open" && options.find(
       option => option.ariaChecked === "true")?.focus(),
   }, options, h("hr"),
-  item("bell", "Notifications", onNotifications), item("key", "Change password", onPassword),
+  item("person", "Your profile", () => editProfile(store)), invite, admin,
+  item("block", "Blocked people", () => showBlocked(store)),
+  item("bell", "Notifications", () => alerts.toggle()), soundItem(alerts),
+  !isTouchScreen() && item("keyboard", "Keyboard shortcuts", showKeys),
+  onPassword && item("key", "Change password", onPassword),
   item("logout", "Log out", onLogout),
   item("devices", "Log out everywhere", onLogoutEverywhere)));
   const face = h("span");
@@ -85,20 +113,23 @@ function accountMenu(store, { user, onNotifications, onPassword, onLogout,
   const name = h("span", { class: "me-name" });
   const button = h("button", { type: "button", class: "me",
                                popovertarget: menu.id,
-                               "aria-label": "Account and status" },
+                               title: "Account and status" },
                    face, h("span", { class: "me-text" }, name, statusText));
   let drawn = "";
   function draw() {
     const { status } = store.client;
+    admin.hidden = store.client.hello.role !== "admin";
+    invite.hidden = !store.client.hello.may_invite;
     const online = store.connection.state === "online";
     const shown = online ? status : "offline";
-    if (drawn === shown)
+    const ownName = store.profiles.bareNameOf(user);
+    if (drawn === `${shown} ${ownName}`)
       return;
-    drawn = shown;
-    name.textContent = user;
+    drawn = `${shown} ${ownName}`;
+    name.textContent = ownName;
     statusText.textContent = online
       ? STATUSES.find(([known]) => known === status)[1] : "Not connected";
-    face.replaceChildren(avatar(user, { status: shown }));
+    face.replaceChildren(personAvatar(user, store, { status: shown }));
     for (const option of options)
       option.setAttribute("aria-checked",
                           String(option.dataset.status === status));
@@ -114,27 +145,31 @@ export function sidebarView(store, { onNew, onContacts, ...accountDoes }) {
     type: "search", class: "filter", placeholder: "Search",
     "aria-label": "Search conversations", onInput: () => draw(),
   });
+  const steps = firstSteps(store, onNew);
   const empty = h("div", { class: "list-empty" });
-  const element = h("aside", { class: "sidebar", "aria-label": "Caucus" },
+  const element = h("section", { class: "sidebar", "aria-label": "Caucus" },
     h("header", { class: "sidebar-head" }, account.button, account.menu,
       iconButton("contacts", "Contacts", onContacts),
       iconButton("compose", "New conversation", onNew,
                  { id: "new-conversation" })),
     h("div", { class: "filter-box" }, icon("search"), filter),
-    h("nav", { class: "list", "aria-label": "Conversations" }, list, empty));
+    h("nav", { class: "list", "aria-label": "Conversations" }, list, empty,
+      steps.element));
 
   function draw() {
     account.draw();
-    const wanted = filter.value.trim().toLowerCase();
+    const wanted = foldName(filter.value);
     const now = store.client.nodeTime();
     const all = store.sorted();
-    const shown = all.filter(
-      one => nameOf(one).toLowerCase().includes(wanted));
+    const shown = all.filter(one => !wanted
+      || foldName(`${store.titleOf(one)} ${one.peer ?? ""}`).includes(wanted));
     reconcile(list, shown.map(one => rowOf(one, store, now)));
-    empty.hidden = shown.length > 0;
+    steps.draw();
+    empty.hidden = shown.length > 0 || !steps.element.hidden;
     empty.textContent = all.length > 0 ? "Nothing found."
       : store.me ? "No conversations yet. Start one with the button above."
-      : "Loading…";
+      : store.connection.state === "waiting"
+        ? "Your conversations appear when the connection is back." : "Loading…";
   }
   return { element, draw };
 }

@@ -1,8 +1,12 @@
 // Registers users and logs them in, and issues and revokes their tokens.
 #include "actors/client/accounts/accounts.hpp"
 
+#include "actors/client/accounts/invite_link.hpp"
+#include "actors/client/accounts/reset_link.hpp"
+#include "actors/client/accounts/setup_link.hpp"
 #include "actors/client/accounts/wrong_passwords.hpp"
 #include "actors/client/retries/retry_policy.hpp"
+#include "actors/client/sign_on/sign_on_account.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
@@ -39,28 +43,9 @@ std::string_view credentials_fault(const net::credentials& who,
   if (!(is_invited ? valid_user_id(who.user) : valid_own_name(who.user)))
     return "user: 1 to 64 of a-z 0-9 _ . -, the first a letter or a digit";
   if (who.name.size() > limits::name_bytes_max)
-    return "name: at most 128 bytes";
+    return "name: at most 64 characters";
   return auth::is_acceptable(who.password) ? std::string_view{}
                                            : "password: 8 to 256 bytes";
-}
-
-/// An empty `text` means the standard sentence for `code`.
-net::account_answer account_refusal(errc code, std::string_view text = {}) {
-  net::account_answer result;
-  result.error = code;
-  result.text = text.empty() ? describe(code) : text;
-  return result;
-}
-
-net::account_answer account_success(const user_id& user) {
-  net::account_answer result;
-  result.user = user;
-  return result;
-}
-
-/// An error handler that gives the error to whoever waits.
-auto refuse_with(account_callback done) {
-  return [done](errc why) { done(account_refusal(why)); };
 }
 
 class hasher_state {
@@ -85,7 +70,7 @@ public:
 /// works on one password at a time. Addresses take turns. Every second turn
 /// belongs to users with a valid token, so that a flood of logins from
 /// strangers does not delay them.
-class accounts_state {
+class accounts_state : account_steps {
   /// Comes first, because `make_behavior` needs its deduced type.
   template <class Request>
   auto handler() {
@@ -102,9 +87,13 @@ public:
       tokens_(std::move(deps.tokens)), mode_(deps.mode),
       idle_(std::move(deps.hashers)) {}
 
+  virtual ~accounts_state() = default;
+
   accounts_actor::behavior_type make_behavior() {
     return {handler<register_account>(), handler<login_account>(),
-            handler<logout_account>(), handler<refresh_token>(),
+            handler<sign_on_account>(),  handler<logout_account>(),
+            handler<refresh_token>(),    handler<open_invite_link>(),
+            handler<open_reset_link>(),  handler<identify_operator>(),
             handler<change_password>()};
   }
 
@@ -124,18 +113,23 @@ private:
   };
 
   using queue = fair_queue<std::uint64_t, job>;
-  using row_handler = std::function<void(const storage::credentials_row&)>;
   using result_handler = std::function<void(const apply_result&)>;
-  using error_handler = std::function<void(errc)>;
 
-  /// Asks the router, and retries while another try may help. Each try waits at
+  const router_actor& receiver_of(const auto&) const {
+    return services_->router;
+  }
+  const controller_actor& receiver_of(const admin_call&) const {
+    return services_->controller;
+  }
+
+  /// Sends a request, and retries while another try may help. Each try waits at
   /// most limits::command_timeout. Calls either `on_answer` with the answer or
   /// `on_failure` with an errc, unless the actor ends first.
   template <class Message, class Answer>
   void ask_with_retries(Message message, retry_policy policy,
                         std::function<void(const Answer&)> on_answer,
                         error_handler on_failure) {
-    self_->request(services_->router, limits::command_timeout, message)
+    self_->request(receiver_of(message), limits::command_timeout, message)
       .then([on_answer](const Answer& answer) { on_answer(answer); },
             [=, this](const caf::error& error) mutable {
               const auto why = to_errc(error);
@@ -154,8 +148,8 @@ private:
             });
   }
 
-  /// Reads the user's password hash and token rule.
-  void read(const user_id& user, row_handler f, error_handler on_failure) {
+  void read(const user_id& user, row_handler f,
+            error_handler on_failure) override {
     ask_with_retries(read_credentials{user}, retry_policy{mono_now(self_)}, f,
                      on_failure);
   }
@@ -170,10 +164,14 @@ private:
   void on(const register_account& request, const account_callback& done) {
     const auto& who = request.who;
     const user_id user{who.user};
+    if (!who.setup.empty())
+      return set_up(who, done);
     // Checked first, so that a closed server does not reveal which names exist.
     if (mode_ == registration::closed)
       return done(account_refusal(errc::forbidden,
                                   "Registration is closed on this server."));
+    if (!who.invite.empty())
+      return register_invited(who, done);
     create_user row{user, who.name.empty() ? who.user : who.name};
     row.claims = !who.invitation.empty()
                  && tokens_->verify_invitation(
@@ -214,7 +212,11 @@ private:
     row.now_ms = services_->now();
     propose_with_retries(
       user, row, retry_kind::idempotent,
-      [this, user, hash, done](const apply_result& result) {
+      [this, user, hash, done,
+       renames
+       = row.claims && row.name != user.value()](const apply_result& result) {
+        if (renames && result.fresh)
+          announce_profile(user);
         if (result.error == errc::none)
           done(account_success(user));
         else if (result.error != errc::user_exists)
@@ -259,6 +261,33 @@ private:
       else
         done(account_refusal(why));
     });
+  }
+
+  void on(const sign_on_account& person, const account_callback& done) {
+    open_sign_on_account(*this, person, done);
+  }
+
+  void announce_profile(const user_id& user) override {
+    if (services_->cluster_version() < frame::profile::added_in)
+      return;
+    self_
+      ->request(services_->router, caf::infinite,
+                user_call{user, {}, frame::profile_set{}})
+      .then([](const frame::reply&) {},
+            [](const caf::error&) {
+              // Clients read the name again when they reconnect.
+            });
+  }
+
+  void start_session(const user_id& user, account_callback done) override {
+    read(
+      user,
+      [this, done](const storage::credentials_row& row) {
+        end_sessions(self_, *services_, row);
+        done(row.tokens.disabled ? account_refusal(errc::forbidden)
+                                 : issue(row));
+      },
+      refuse_with(done));
   }
 
   net::account_answer issue(const storage::credentials_row& row) {
@@ -407,6 +436,104 @@ private:
                    services_->now()},
       retry_kind::once, done,
       [this, done](const storage::credentials_row& now) { done(issue(now)); });
+  }
+
+  // -- operators, the setup link and reset links ------------------------------
+
+  void on(const identify_operator& request, const account_callback& done) {
+    with_token(
+      request.token, done,
+      [this, done](const auth::claims& who, const storage::credentials_row&) {
+        read_user(
+          who.user,
+          [done](const user_row& row) {
+            done(row.is_operator ? account_success(row.user)
+                                 : account_refusal(errc::forbidden));
+          },
+          refuse_with(done));
+      });
+  }
+
+  void on(const open_reset_link& message, const account_callback& done) {
+    follow_reset_link(*this, message.request, done);
+  }
+
+  void on(const open_invite_link& request, const account_callback& done) {
+    preview_invite_link(*this, request.code, done);
+  }
+
+  void register_invited(const net::credentials& who,
+                        const account_callback& done) {
+    if (auto text = credentials_fault(who, false); !text.empty())
+      return done(account_refusal(errc::bad_request, text));
+    register_by_invite_link(*this, who, done);
+  }
+
+  void set_up(const net::credentials& who, const account_callback& done) {
+    if (auto text = credentials_fault(who, false); !text.empty())
+      return done(account_refusal(errc::bad_request, text));
+    register_first_operator(*this, who, done);
+  }
+
+  const node_services& services() const override { return *services_; }
+  const auth::token_authority& tokens() const override { return *tokens_; }
+
+  void read_user(const user_id& user, std::function<void(const user_row&)> then,
+                 error_handler on_failure) override {
+    ask_with_retries<user_call, frame::reply>(
+      {user, {}, frame::user_info{user}}, retry_policy{mono_now(self_)},
+      [then](const frame::reply& reply) {
+        then(std::get<frame::user_reply>(reply).row);
+      },
+      on_failure);
+  }
+
+  void hash_password(const net::credentials& who, account_callback done,
+                     std::function<void(std::string)> then) override {
+    make_password({done, who.from, who.user}, who.password, std::move(then));
+  }
+
+  void commit(const user_id& user, const command& command,
+              std::function<void(errc)> then) override {
+    propose_with_retries(
+      user, command, retry_kind::idempotent,
+      [then](const apply_result& result) { then(result.error); }, then);
+  }
+
+  void commit_in(shard_id shard, const command& command,
+                 result_handler then) override {
+    ask_with_retries(make_proposal(shard, command),
+                     retry_policy{mono_now(self_)}, then,
+                     [then](errc why) { then({.error = why}); });
+  }
+
+  void ask(const std::variant<read_list, conv_call>& question,
+           std::function<void(const frame::reply&)> then,
+           error_handler on_failure) override {
+    std::visit(
+      [&](const auto& message) {
+        ask_with_retries(message, retry_policy{mono_now(self_)}, then,
+                         on_failure);
+      },
+      question);
+  }
+
+  void replace_tokens(const user_id& user, const command& command,
+                      account_callback done) override {
+    revoke(
+      user, command, retry_kind::idempotent, done,
+      [this, done](const storage::credentials_row& row) { done(issue(row)); });
+  }
+
+  void change_setup(const std::string& before, const std::string& after,
+                    std::function<void(errc)> then) override {
+    admin_call call;
+    call.op = admin_op::change_setup;
+    call.setup_before = before;
+    call.setup_after = after;
+    ask_with_retries<admin_call, admin_answer>(
+      call, retry_policy{mono_now(self_)},
+      [then](const admin_answer&) { then(errc::none); }, then);
   }
 
   // -- which password the hashers work on next --------------------------------

@@ -120,7 +120,7 @@ void screen_view::resize() {
 
 pane_rows rows_of(const conversation* conversation,
                   const std::deque<remark>& remarks, const send_queue& unsent,
-                  pane_size size, std::size_t scroll) {
+                  pane_size size, std::size_t scroll, const name_book& book) {
   std::vector<std::string> rows; // from bottom to top
   const auto add = [&rows, &size](const std::string& line) {
     const auto wrapped = wrap(line, size.columns, indent);
@@ -147,7 +147,8 @@ pane_rows rows_of(const conversation* conversation,
     for (auto i = lines.rbegin(); i != lines.rend() && rows.size() < enough;
          ++i) {
       add_remarks(i->seq);
-      add(line_of(*i));
+      const auto own = lines_of(*i, conversation->log, book);
+      std::for_each(own.rbegin(), own.rend(), add);
     }
   }
   add_remarks(0);
@@ -211,7 +212,8 @@ void screen_view::remember(const std::string& text) {
 }
 
 void screen_view::entries(const conversation& conversation,
-                          const std::vector<entry>& entries, bool are_new) {
+                          const std::vector<entry>& entries,
+                          const name_book& book, bool are_new) {
   // `draw` takes them from the log.
   if (!are_new || scroll_ == 0 || conversation.conv() != shown_conv_)
     return;
@@ -219,7 +221,8 @@ void screen_view::entries(const conversation& conversation,
   const std::size_t columns = width() - list_width();
   for (const auto& one : entries)
     if (is_line(one))
-      scroll_ += wrap(line_of(one), columns, indent).size();
+      for (const auto& line : lines_of(one, conversation.log, book))
+        scroll_ += wrap(line, columns, indent).size();
 }
 
 int screen_view::list_width() const {
@@ -240,7 +243,8 @@ std::string screen_view::title() {
   std::size_t named = 0;
   for (const auto& [user, until] : conversation->typists)
     if (named < 3)
-      text += (named++ == 0 ? " - " : ", ") + safe_text(user);
+      text += (named++ == 0 ? " - " : ", ")
+              + of_->client().registry().names.label(user);
   return named == 0 ? text : text + " typing";
 }
 
@@ -269,7 +273,7 @@ void screen_view::draw_list(int columns) {
               : there == "away" || there == "busy" ? "-"
                                                    : " ";
     }
-    text += safe_text(one->name());
+    text += of_->client().registry().label(*one);
     const auto open = one == of_->current();
     if (one->unread > 0 && !open)
       text += " (" + std::to_string(one->unread) + ')';
@@ -290,13 +294,14 @@ void screen_view::draw_pane(int column, int columns) {
       conv != std::exchange(shown_conv_, conv))
     scroll_ = 0;
   const auto& unsent = of_->client().unsent();
-  auto found = rows_of(conversation, remarks_, unsent, size, scroll_);
+  const auto& book = of_->client().registry().names;
+  auto found = rows_of(conversation, remarks_, unsent, size, scroll_, book);
   if (std::exchange(wants_older_, false) && found.scroll < scroll_
       && conversation != nullptr && conversation->log.base() > 0) {
     loading_ = true;
     of_->load_page([this] { loading_ = false; });
-    found = rows_of(conversation, remarks_, unsent, size,
-                    scroll_); // perhaps an error
+    found = rows_of(conversation, remarks_, unsent, size, scroll_,
+                    book); // perhaps an error
   }
   if (!loading_) // the new page will fill the rows above
     scroll_ = found.scroll;

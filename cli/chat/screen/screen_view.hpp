@@ -35,7 +35,7 @@ struct pane_rows {
 [[nodiscard]] pane_rows rows_of(const conversation* conversation,
                                 const std::deque<remark>& remarks,
                                 const send_queue& unsent, pane_size size,
-                                std::size_t scroll);
+                                std::size_t scroll, const name_book& book = {});
 
 /// Draws the state of the presenter. Call `attach` before anything else. Create
 /// only one at a time.
@@ -61,7 +61,8 @@ public:
   void notice(const std::string& text) override { remember(text); }
   void problem(const std::string& text) override { remember("! " + text); }
   void entries(const conversation& conversation,
-               const std::vector<entry>& entries, bool are_new) override;
+               const std::vector<entry>& entries, const name_book& book,
+               bool are_new) override;
 
 private:
   [[nodiscard]] bool press(key pressed, char32_t point);

@@ -3,34 +3,44 @@
 // "http://127.0.0.1:8080" or "https://host.example/chat".
 
 import { bearer } from "./checks.js";
-import { fetchJson } from "./http.js";
-import { toJson } from "./json.js";
-
-function post(fetch, url, fields, headers) {
-  return fetchJson(fetch, url, {
-    method: "POST",
-    headers: { "Content-Type": "application/json", ...headers },
-    body: toJson(fields),
-  });
-}
+import { fetchJson, post } from "./http.js";
 
 async function postWith(token, fetch, url, fields) {
   return post(fetch, url, fields, { Authorization: bearer(token) });
 }
 
 /** Returns {registration}: "open" (everyone may register), "invite" (only with
- * an invitation) or "closed". */
+ * an invitation) or "closed". Also `setup` while the setup link works, and
+ * `oidc: {label}` with single sign-on. */
 export function registration(base, fetch = globalThis.fetch) {
   return fetchJson(fetch, `${base}/api/v1/register`, {});
 }
 
-/** Creates an account. Returns {user}. `invitation`: needed where registration
- * is "invite". */
-export function register(base, { user, password, name, invitation },
+/** Creates an account. Returns {user, conv?}. Unless registration is "open",
+ * this needs the code of an `invite` link, the code of a new server's `setup`
+ * link, or an `invitation` for this one user. */
+export function register(base, { user, password, name, invitation, invite, setup },
                          fetch = globalThis.fetch) {
-  return post(fetch, `${base}/api/v1/register`,
-              { user, password, ...(name ? { name } : {}),
-                ...(invitation ? { invitation } : {}) });
+  return post(fetch, `${base}/api/v1/register`, {
+    user, password, ...(name && { name }), ...(invitation && { invitation }),
+    ...(invite && { invite }), ...(setup && { setup }) });
+}
+
+/** Says who invites, and where to: {state, creator, creator_name, title?,
+ * members?, may_register}. */
+export function inviteInfo(base, { code }, fetch = globalThis.fetch) {
+  return fetchJson(fetch, `${base}/api/v1/invites/${encodeURIComponent(code)}`, {});
+}
+
+/** Says whose password a reset link sets, and who made it: {user, by?}. */
+export function resetInfo(base, { code }, fetch = globalThis.fetch) {
+  return fetchJson(fetch, `${base}/api/v1/resets/${encodeURIComponent(code)}`, {});
+}
+
+/** Uses a reset link, and logs in. Returns {user, token, expires_ms}. */
+export function resetPassword(base, { code, password }, fetch = globalThis.fetch) {
+  return post(fetch, `${base}/api/v1/resets/${encodeURIComponent(code)}`,
+              { password });
 }
 
 /** Logs in. Returns {user, token, expires_ms}. */

@@ -6,7 +6,7 @@ import { Emitter } from "./emitter.js";
 import { randomId } from "./timers.js";
 
 /** Leaves out fields that are undefined. */
-function given(fields) {
+export function given(fields) {
   return Object.fromEntries(Object.entries(fields)
     .filter(([, value]) => value !== undefined));
 }
@@ -46,8 +46,15 @@ export class Commands extends Emitter {
   /** Returns one page of `msg.history`. The client does not keep it. */
   async history(conv, options = {}) {
     checkedOptions(options, "before", "after", "limit", "entries", "seen",
-                   "linearizable");
+                   "linearizable", "thread");
     return this.request("msg.history", { conv, ...given(options) });
+  }
+
+  /** Returns up to 100 messages as they are now, in this order: {messages,
+   * more}. `more`: the page was full, so ask again for the others. */
+  getMessages(conv, seqs) {
+    const seen = this.conversations.get(conv)?.log.head;
+    return this.request("msg.get", { conv, seqs, ...given({ seen }) });
   }
 
   // -- people -----------------------------------------------------------------
@@ -68,6 +75,21 @@ export class Commands extends Emitter {
   /** `role`: "owner", "admin" or "member". */
   setRole(conv, members, role) {
     return this.enter("conv.update", { conv, members, role });
+  }
+
+  // -- the user's own preferences, for all devices ----------------------------
+  // The event `conversation` follows each change.
+
+  /** Counts messages as unread from `seq` on, until the user reads or writes. */
+  markUnread(conv, seq) {
+    return this.persist("mark.unread", { conv, seq });
+  }
+
+  /** Sets which messages notify: "all", "mentions" or "nothing". At `until`, a
+   * time of the node, the level before returns. */
+  async setNotify(conv, level, options = {}) {
+    checkedOptions(options, "until");
+    return this.persist("conv.notify", { conv, level, ...given(options) });
   }
 
   // -- the group --------------------------------------------------------------

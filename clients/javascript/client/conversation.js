@@ -22,6 +22,13 @@ export class Conversation {
   /** How far the user has read and received. These marks only rise. */
   read = 0;
   delivered = 0;
+  /** {level, until?, then?}, or null if all messages notify. See `levelAt`. */
+  notify = null;
+  /** The seq from which the user has marked messages as unread, or null. */
+  unreadFrom = null;
+  /** Unread mentions according to a row. The run may not have them. */
+  #listedMentions = [];
+  #user;
   /** Set until the node has sent the row. Entries may arrive before it. */
   unknown = true;
   #early = []; // notices that came while it was unknown
@@ -35,16 +42,29 @@ export class Conversation {
   /** The seq up to which the fields of the row are up to date. */
   #asOf = 0;
 
-  constructor(conv, start) {
+  constructor(conv, start, user = null) {
+    this.#user = user;
     this.conv = conv;
     this.log = new MessageLog(start);
   }
 
-  /** How many messages are above the user's read mark. Deleted messages and
+  /** The seq at which unread messages begin, if there are any. */
+  get firstUnread() {
+    return this.unreadFrom ?? this.read + 1;
+  }
+
+  /** Which messages notify at this time of the node: "all", "mentions" or
+   * "nothing". */
+  levelAt(ms) {
+    const { level = "all", until = Infinity, then } = this.notify ?? {};
+    return ms < until ? level : then;
+  }
+
+  /** How many messages there are from `firstUnread` on. Deleted messages and
    * other entries do not count. */
   get unread() {
     if (this.#readIsHeld)
-      return this.#messagesAbove(this.read);
+      return this.#messagesAbove(this.firstUnread - 1);
     return this.#counted.unread + this.#messagesAbove(this.#counted.head);
   }
 
@@ -53,15 +73,30 @@ export class Conversation {
     return this.#unsure && !this.#readIsHeld;
   }
 
-  /** Whether a loaded unread message mentions the user. */
+  /** The known messages after `read` that mention the client's user: [{seq,
+   * from}], the oldest first. */
+  get mentioned() {
+    return this.#mentionsOf(this.#user);
+  }
+
+  /** Whether a known message after `read` mentions this user. */
   mentions(user) {
-    const names = ({ seq, mentions, imported }) =>
-      seq > this.read && !imported && (mentions?.includes(user) ?? false);
+    return this.#mentionsOf(user).length > 0;
+  }
+
+  #mentionsOf(user) {
     const { lines } = this.log;
-    for (let i = lines.length - 1; i >= 0 && lines[i].seq > this.read; --i)
-      if (names(lines[i]))
-        return true;
-    return this.#listed !== null && names(this.#listed);
+    const loaded = lines.slice(
+      lines.findLastIndex(({ seq }) => seq <= this.read) + 1);
+    const found = [...user === this.#user ? this.#listedMentions : [],
+                   ...[...loaded, this.#listed].filter(line =>
+                     line?.mentions?.includes(user) && !line.imported)];
+    return [...new Map(found.map(({ seq, from }) => [seq, { seq, from }])).values()]
+      .filter(({ seq }) => seq > this.read).sort((a, b) => a.seq - b.seq);
+  }
+
+  #forgetMention(seq) {
+    this.#listedMentions = this.#listedMentions.filter(one => one.seq !== seq);
   }
 
   /** The newest known message, or null. */
@@ -89,8 +124,33 @@ export class Conversation {
     // Notices may have overtaken the first row.
     for (const [notice, me] of this.#early.splice(0))
       this.follow(notice, me);
-    this.#count(row);
+    this.#listedMentions = row.mentioned ?? [];
+    this.takePreferences(row);
     this.#raise(row);
+  }
+
+  /** Takes a row, or the event `conv.preferences`. */
+  takePreferences(row) {
+    this.notify = row.notify ?? null;
+    this.unreadFrom = row.unread_from ?? null;
+    this.#count(row);
+  }
+
+  /** Removes the mark of `unreadFrom`. Returns whether there was one. */
+  clearUnreadMark() {
+    if (this.unreadFrom === null)
+      return false;
+    this.unreadFrom = null;
+    this.#recount();
+    return true;
+  }
+
+  /** Call this when `firstUnread` has risen. */
+  #recount() {
+    if (this.firstUnread > this.#counted.head)
+      this.#counted.unread = 0;
+    else
+      this.#unsure = true;
   }
 
   #count({ unread, head, read }) {
@@ -114,7 +174,9 @@ export class Conversation {
     }
     switch (entry.ev) {
       case "message.deleted":
-        if (entry.target > this.read && entry.target <= this.#counted.head)
+        this.#forgetMention(entry.target);
+        if (entry.target >= this.firstUnread
+            && entry.target <= this.#counted.head)
           this.#counted.unread = Math.max(0, this.#counted.unread - 1);
         break;
       case "conv.member_added":
@@ -140,9 +202,11 @@ export class Conversation {
     for (const message of [...older, ...messages]) {
       if (message.seq === this.#listed?.seq)
         this.#listed = changed(this.#listed, message);
+      if (message.deleted !== undefined)
+        this.#forgetMention(message.seq);
       // Only the node knows whether it counted before or after the deletion.
       this.#unsure ||= message.deleted !== undefined && to_seq > head
-        && message.seq > this.read && message.seq <= head;
+        && message.seq >= this.firstUnread && message.seq <= head;
     }
   }
 
@@ -158,10 +222,8 @@ export class Conversation {
   raiseMarks(marks) {
     const { read } = this;
     const rose = this.#raise(marks);
-    if (this.read > read && this.read >= this.#counted.head)
-      this.#counted.unread = 0;
-    else if (this.read > read)
-      this.#unsure = true;
+    if (this.read > read)
+      this.#recount();
     return rose;
   }
 
@@ -200,6 +262,6 @@ export class Conversation {
   }
 
   get #readIsHeld() {
-    return this.read >= this.log.base || !this.log.hasOlder;
+    return this.firstUnread > this.log.base || !this.log.hasOlder;
   }
 }

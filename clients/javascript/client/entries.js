@@ -43,17 +43,25 @@ function withReaction({ reactions = {}, ...message }, change) {
     : { ...message, reactions: left };
 }
 
+/** The number of replies only rises, so a reply may be counted twice. */
+function withReplies(message, replies) {
+  return replies > (message.replies ?? 0) ? { ...message, replies } : message;
+}
+
 /**
- * Returns the message after a change, or after a page has brought it again.
+ * Returns the message after a change, after a reply in the thread that it
+ * starts, or after a page has brought it again.
  * Messages from a page are up to date, so they may include a later change
  * already: an older edit does not undo a newer one, and nothing restores a
  * deleted message.
  */
 export function changed(message, change) {
+  if (isMessage(change) && change.thread === message.seq)
+    return withReplies(message, change.reply_number);
   if (message.deleted !== undefined)
     return message;
   if (isMessage(change))
-    return change;
+    return withReplies(change, message.replies);
   switch (change.ev) {
     case "message.edited":
       // No body: the message was deleted later, and that entry comes too.

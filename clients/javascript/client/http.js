@@ -1,6 +1,7 @@
 // One request over HTTP.
 
 import { CaucusError } from "./errors.js";
+import { toJson } from "./json.js";
 
 /** Returns the JSON of a successful answer, or throws a CaucusError. */
 export async function fetchJson(fetch, url, options) {
@@ -20,4 +21,12 @@ export async function fetchJson(fetch, url, options) {
     throw new CaucusError("cannot_connect",
                           "The answer is not JSON. Is this the address of Caucus?");
   }
+}
+
+export function post(fetch, url, fields, headers) {
+  return fetchJson(fetch, url, {
+    method: "POST",
+    headers: { "Content-Type": "application/json", ...headers },
+    body: toJson(fields),
+  });
 }

@@ -53,7 +53,7 @@ export class Inbox {
   ensure(conv, start) {
     let one = this.conversations.get(conv);
     if (!one) {
-      one = new Conversation(conv, start);
+      one = new Conversation(conv, start, this.me);
       this.conversations.set(conv, one);
       this.loadRow(conv).catch(() => {});
     }
@@ -79,8 +79,8 @@ export class Inbox {
       conv => this.#askRow(conv, connection).catch(() => {})));
   }
 
-  /** Loads the marks of other devices: `sync` leaves out conversations that
-   * were only read elsewhere. */
+  /** Loads the marks and levels that other devices have set: `sync` leaves out
+   * conversations without new entries. */
   loadMarks() {
     this.loadList().catch(() => {
       if (this.#socket.online)
@@ -160,7 +160,7 @@ export class Inbox {
     const { conv, head } = row;
     let one = this.conversations.get(conv);
     if (!one) {
-      one = new Conversation(conv, startOf(row));
+      one = new Conversation(conv, startOf(row), this.me);
       this.conversations.set(conv, one);
       isFirst = true;
     }
@@ -235,6 +235,17 @@ export class Inbox {
       this.raiseMarks(one, event);
   }
 
+  /** Takes the event `conv.preferences`. */
+  takePreferences(event) {
+    const { conv } = event;
+    // A row that is on its way may be older than this event.
+    (this.#listing ?? this.#asked.get(conv))
+      ?.then(() => this.loadRow(conv)).catch(() => {});
+    const one = this.ensure(conv, event.head);
+    one.takePreferences(event);
+    this.#emit("conversation", one);
+  }
+
   /** Raises the user's marks. Returns whether one of them rose. */
   raiseMarks(one, marks) {
     if (!one.raiseMarks(marks))
@@ -246,10 +257,13 @@ export class Inbox {
   }
 
   /** Adds a sent message at the seq of its ack. Its event may never come. */
-  takeAck({ conv, cid, body, mentions }, ack) {
+  takeAck({ conv, cid, body, mentions, reply_to }, ack) {
     const one = this.ensure(conv, ack.seq - 1);
     const message = { ...ack, conv, from: this.me, cid, body, mentions };
-    this.deliver(one, [message]);
+    if (reply_to === undefined)
+      this.deliver(one, [message]);
+    else // only the node knows its thread and its number
+      this.noteSeq(message);
     if (ack.seq <= one.log.seen)
       this.#settle([message]);
   }

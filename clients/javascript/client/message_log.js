@@ -111,18 +111,19 @@ export class MessageLog {
       this.lines.push(entry);
     else if (isChange(entry))
       this.#change(entry);
+    if (entry.thread !== undefined)
+      this.#change(entry, entry.thread);
   }
 
   /** Applies a change to its message, or replaces a message. If the message is
    * older than the run, keeps the change: a page that was requested before it
    * may lack it. */
-  #change(entry) {
-    const target = entry.target ?? entry.seq;
+  #change(entry, target = entry.target ?? entry.seq) {
     const index = this.#indexOf(target);
     if (index >= 0)
       this.lines[index] = changed(this.lines[index], entry);
     else if (target <= this.base)
-      this.#early = [...this.#early.slice(1 - EARLY_MAX), entry];
+      this.#early = [...this.#early.slice(1 - EARLY_MAX), [entry, target]];
   }
 
   #indexOf(seq) {
@@ -155,7 +156,7 @@ export class MessageLog {
     this.lines.unshift(...older);
     const early = this.#early;
     this.#early = [];
-    early.forEach(entry => this.#change(entry));
+    early.forEach(([entry, target]) => this.#change(entry, target));
     return this.lines.slice(0, older.length);
   }
 

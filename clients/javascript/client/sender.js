@@ -77,13 +77,14 @@ export class Sender {
     this.pump(conv);
   }
 
-  async #send({ conv, cid, body, mentions, at }) {
+  async #send({ conv, cid, body, mentions, reply_to, at }) {
     if (this.#timers.now() - at > AGE_MAX_MS)
       throw new CaucusError("expired", "It has waited for days. Check whether "
                             + "an earlier attempt has arrived.");
     return this.#socket.request(
       "msg.send",
-      { conv, cid, body, ...(mentions?.length ? { mentions } : {}) });
+      { conv, cid, body, ...(mentions?.length ? { mentions } : {}),
+        ...(reply_to !== undefined && { reply_to }) });
   }
 
   #onFailure(entry, error) {

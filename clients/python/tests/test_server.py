@@ -57,6 +57,22 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await self.caucus.send("a:1", {}), {"seq": 1})
         self.assertEqual(len({json.loads(one.content)["cid"] for one in self.asked}), 1)
 
+    async def test_repeats_an_invite_with_the_same_cid(self) -> None:
+        self.answers = [LOST, {"ok": {"code": "c"}}]
+        await self.caucus.create_invite()
+        self.assertEqual(len({json.loads(one.content)["cid"] for one in self.asked}), 1)
+
+    async def test_a_list_goes_on_after_an_empty_page(self) -> None:
+        self.answers = [{"ok": {"groups": [], "next": "n"}}, {"ok": {"groups": [{}]}}]
+        self.assertEqual([group async for group in self.caucus.groups()], [{}])
+        self.assertEqual(json.loads(self.asked[1].content)["after"], "n")
+
+    async def test_gets_the_messages_that_did_not_fit_into_a_page(self) -> None:
+        self.answers = [{"ok": {"messages": [{"seq": 4}], "more": True}},
+                        {"ok": {"messages": [{"seq": 2}], "more": False}}]
+        self.assertEqual(len(await self.caucus.get_messages("a:1", [9, 4, 2])), 2)
+        self.assertEqual(json.loads(self.asked[1].content)["seqs"], [2])
+
     async def test_imports_messages_until_there_is_an_answer(self) -> None:
         self.answers = [LOST, {"ok": {"conv": "a:1", "added": 1}}]
         old = ImportedMessage({"from": "ann", "ts": 1, "cid": "c", "body": {}})
@@ -80,7 +96,8 @@ class Server(unittest.IsolatedAsyncioTestCase):
             await self.caucus.delete_conversation("a:1")
 
     async def test_a_wrong_id_is_an_error_in_each_place(self) -> None:
-        good = {"user": "ann", "conv": "a:1", "body": {}, "messages": []}
+        good = {"user": "ann", "conv": "a:1", "body": {}, "messages": [], "seq": 1,
+                "seqs": [1], "level": "all"}
         tried = 0
         for _, method in inspect.getmembers(self.caucus, inspect.ismethod):
             names = good.keys() & inspect.signature(method).parameters

@@ -65,6 +65,7 @@ std::vector<frame::op> everything(const conv_id& conv) {
     frame::msg_react{conv, first, "+1"},
     frame::msg_pin{conv, first},
     frame::msg_history{conv, {}, {}, 0, {}, true},
+    frame::msg_get{conv, {message_seq{1}}},
     frame::conv_pins{conv},
     frame::mark_read{conv, first},
     frame::mark_delivered{conv, first},

@@ -116,4 +116,19 @@ TEST_CASE("a session can watch a limited number of groups") {
   CHECK(groups.ask(1, conv_id{"g:one more"}));
 }
 
+TEST_CASE("a block keeps a change from one watcher, even if it waits already") {
+  group_watches groups;
+  watch(groups, 1, tea);
+  groups.changed(row("ann"), {tea}, 0, {user_id{"cat"}});
+  groups.changed(row("bob"), {tea}, 0);
+  groups.withdraw(user_id{"bob"}, user_id{"dan"});
+  const auto batch = groups.due(batch_ms).at(0);
+  CHECK_FALSE(batch.filter_for(user_id{"eve"}));
+  for (const auto& names : {std::pair{"cat", "bob"}, std::pair{"dan", "ann"}}) {
+    const auto rows = batch.filter_for(user_id{names.first}).value().rows;
+    REQUIRE(rows.size() == 1);
+    CHECK(rows.front().user == user_id{names.second});
+  }
+}
+
 } // namespace group_watches_test

@@ -44,7 +44,7 @@ public:
         return self_->delegate(to_->at(proposal.shard), proposal);
       },
       [](const find_users&) { return std::vector<user_id>{}; },
-      test::no_list_users,
+      test::no_lists,
       [](const presence_query&) { return std::vector<frame::presence_row>{}; },
       [](const read_summaries&) { return std::vector<frame::conv_summary>{}; },
       [](const read_sync&) { return sync_rows{}; },

@@ -80,6 +80,14 @@ struct fixture {
                                         .on = on,
                                         .id = next_id()});
   }
+  void reply(std::uint64_t seq) {
+    fill.put(shard_of(tea), append_message{.conv = tea,
+                                           .from = bob,
+                                           .cid = "r" + std::to_string(ms),
+                                           .body = "{}",
+                                           .id = next_id(),
+                                           .reply_to = message_seq{seq}});
+  }
   void erase(std::uint64_t seq) {
     fill.put(shard_of(tea),
              delete_message{tea, ann, message_seq{seq}, next_id()});
@@ -303,6 +311,39 @@ TEST_CASE_FIXTURE(fixture, "sync and the unread count begin at first_seq") {
   const auto listed = load_summaries(store, {bob, {{.conv = tea}}}).at(0);
   CHECK(listed.unread == 0);
   CHECK_FALSE(listed.last);
+}
+
+TEST_CASE_FIXTURE(fixture, "a thread's pages read only its own replies") {
+  say(2);
+  reply(1);
+  reply(2);
+  say(500);
+  reply(3);
+  reply(1);
+  const auto read_thread = [&](frame::msg_history request) {
+    request.thread = message_seq{1};
+    return read(request);
+  };
+  const auto last = read_thread(newest(2));
+  CHECK(seqs(last.messages) == seq_list{505, 506});
+  CHECK(last.more);
+  CHECK(last.range == range(505, 506));
+  CHECK(rows_read < 10);
+  CHECK(seqs(read_thread(before(505)).messages) == seq_list{3});
+  CHECK(read_thread(after(0, 2)).range == range(1, 505));
+  CHECK_FALSE(read_thread(after(3, 2)).more);
+  set_first_seq(4);
+  CHECK(seqs(read_thread(newest()).messages) == seq_list{505, 506});
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "msg.get returns only messages, in the asked order") {
+  say(3);
+  erase(1);
+  frame::msg_get request{tea};
+  for (const std::uint64_t seq : {3, 4, 99, 0, 1})
+    request.seqs.emplace_back(seq);
+  CHECK(seqs(read(request).messages) == seq_list{3, 1});
 }
 
 } // namespace history_test

@@ -89,9 +89,9 @@ TEST_CASE("users that no node knows are returned as missing, in the order of "
 }
 
 TEST_CASE("members from all nodes are sorted and listed once") {
-  CHECK(
-    merge_members({{user_id{"b"}, user_id{"c"}}, {user_id{"a"}, user_id{"b"}}})
-    == std::vector{user_id{"a"}, user_id{"b"}, user_id{"c"}});
+  CHECK(merge_members(
+          {{user_id{"b"}, user_id{"c"}}, {user_id{"a"}, user_id{"b"}}}, 9)
+        == std::vector{user_id{"a"}, user_id{"b"}, user_id{"c"}});
 }
 
 TEST_CASE("rows come in the order of the request, without missing ones") {
@@ -139,21 +139,6 @@ TEST_CASE("sync is complete if every node had enough space") {
     = merge_sync(shared, all, {synced({"a2"}, false), synced({}, false)});
   CHECK(ids(merged) == list{"a2"});
   CHECK(!merged.more);
-}
-
-TEST_CASE("a page of users ends early if their data is long") {
-  std::vector<user_row> users;
-  for (const auto* name : {"a", "b", "c"})
-    users.push_back({.user = user_id{name},
-                     .data = std::string(limits::page_bytes_max / 2, 'x')});
-  auto page = make_user_page({users}, 100);
-  CHECK(page.users.size() == 1);
-  CHECK(page.next == "a");
-  users.resize(1);
-  users[0].data.resize(limits::page_bytes_max + 1);
-  page = make_user_page({users, {}}, 100); // at least one
-  CHECK(page.users.size() == 1);
-  CHECK(page.next.empty());
 }
 
 } // namespace scatter_test

@@ -70,29 +70,6 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(setting->value == "value");
 }
 
-TEST_CASE_FIXTURE(fixture, "the first users of some shards are read by name") {
-  std::vector<user_id> all;
-  for (int i = 0; i < 300; ++i) {
-    all.emplace_back("U" + std::to_string(i) + "@example.com");
-    fill.put(shard_of(all.back()), put_user{.user = all.back()});
-  }
-  std::sort(all.begin(), all.end());
-  const std::vector shards{shard_id{1}, shard_id{2}, shard_id{7}};
-  std::erase_if(all, [&](const user_id& user) {
-    return std::count(shards.begin(), shards.end(), shard_of(user)) == 0;
-  });
-  REQUIRE(all.size() > 3);
-  for (std::size_t limit = 1; limit <= all.size() + 1; ++limit)
-    for (std::size_t from = 0; from < all.size(); ++from) {
-      const auto found = ask<std::vector<user_row>>(
-        reader, read_user_page{shards, all[from].value(), limit});
-      REQUIRE(found);
-      REQUIRE(found->size() == std::min(limit, all.size() - from - 1));
-      for (std::size_t i = 0; i < found->size(); ++i)
-        REQUIRE(found->at(i).user == all[from + 1 + i]);
-    }
-}
-
 TEST_CASE_FIXTURE(fixture,
                   "a page is not read for a client that has disconnected") {
   fill.converse(tea, {ann, bob});

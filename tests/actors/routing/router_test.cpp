@@ -152,8 +152,8 @@ namespace {
 
 frame::user_page list(with_router& node, const std::string& after,
                       std::uint32_t limit) {
-  const auto page
-    = node.ask<frame::reply>(node.router, list_users{{after, limit}});
+  const auto page = node.ask<frame::reply>(
+    node.router, read_list{all_users_query{}, after, limit});
   REQUIRE(page);
   return std::get<frame::user_page>(*page);
 }
@@ -179,8 +179,9 @@ TEST_CASE_FIXTURE(with_router, "users of all shards are listed by name") {
 TEST_CASE_FIXTURE(with_router, "users on several nodes are merged") {
   const auto heard = std::make_shared<record>();
   heard->answer = [](const caf::message&) {
-    return caf::make_message(std::vector<user_row>{{.user = user_id{"bob"}},
-                                                   {.user = user_id{"dan"}}});
+    const frame::user_page page{
+      {{.user = user_id{"bob"}}, {.user = user_id{"dan"}}}, {}};
+    return caf::make_message(list_part{page, {"bob", "dan"}});
   };
   other->links.put(node_id{5},
                    caf::actor_cast<link_actor>(spawn<recorder>("link", heard)));
@@ -199,17 +200,17 @@ TEST_CASE_FIXTURE(with_router, "users on several nodes are merged") {
   CHECK(page.users[1].user == user_id{"bob"});
   CHECK(page.users[2].user == user_id{"cat"});
   CHECK(page.next == "cat");
-  const auto asked = heard->all<read_user_page>();
+  const auto asked = heard->all<read_list>();
   REQUIRE(asked.size() == 1); // once for both shards
   CHECK(asked[0].shards == std::vector{shard_id{5}, shard_id{6}});
-  CHECK(asked[0].limit == 4);
+  CHECK(asked[0].limit == 3);
 }
 
 TEST_CASE_FIXTURE(with_router,
                   "users cannot be listed while a shard has no leader") {
   tell(router, leadership{shard_id{9}, false, false, log_term{2}});
   run();
-  CHECK(error_of(ask<frame::reply>(router, list_users{})) == errc::unavailable);
+  CHECK(error_of(ask<frame::reply>(router, read_list{})) == errc::unavailable);
 }
 
 TEST_CASE_FIXTURE(with_router,

@@ -127,10 +127,15 @@ describe("a wrong argument of the back end's client", () => {
                                     server.addMember("a:1", id)]),
       removeMember: id => Promise.any([server.removeMember(id, "ann"),
                                        server.removeMember("a:1", id)]),
+      profiles: id => server.profiles([id]),
+      searchUsers: conv => server.searchUsers({ conv }),
+      createInvite: conv => server.createInvite({ conv }),
+      invites: conv => server.invites({ conv }),
     };
     // A new method is tried with the id as its first argument.
     const names = Object.getOwnPropertyNames(CaucusServer.prototype)
-      .filter(name => !["users", "events", "command"].includes(name));
+      .filter(name => !["users", "events", "command", "setProfile", "groups",
+                        "blocks", "reports"].includes(name));
     for (const name of names)
       for (const id of BAD_IDS)
         await assert.rejects(calls[name]?.(id) ?? server[name](id, {}), error =>

@@ -13,7 +13,10 @@ const DAY_MS = 24 * 3600 * 1000;
 const WEB = new URL("../../../web/", import.meta.url);
 
 it("no file of the page reads the browser's date, except for its drafts", () => {
-  const readers = ["", "ui/", "state/", "views/"]
+  const folders = readdirSync(WEB, { withFileTypes: true })
+    .filter(entry => entry.isDirectory() && entry.name !== "node_modules")
+    .map(({ name }) => `${name}/`);
+  const readers = ["", ...folders]
     .flatMap(folder => readdirSync(new URL(folder, WEB)).map(name => folder + name))
     .filter(path => path.endsWith(".js")
       && /Date\.now|new Date\(\)/.test(readFileSync(new URL(path, WEB), "utf8")));

@@ -10,6 +10,7 @@ import { after, before, describe, it } from "node:test";
 
 import { Caucusd } from "../support/caucusd.mjs";
 import { launchBrowser, Person } from "../support/person.mjs";
+import { checkScreen } from "../support/screens.mjs";
 
 const CAUCUSD = process.env.CAUCUSD;
 const LIMIT_MS = 600_000;
@@ -75,6 +76,7 @@ describe("the status page", {
     const { person, page, card, enter, sees } = await arrive();
     await enter("rubbish");
     await page.locator(".problem", { hasText: /\w/ }).waitFor();
+    await checkScreen(page, "cluster_token");
     await enter(await adminToken());
     await sees("all groups settled");
     await card(0).getByText("65 of 65").waitFor();
@@ -98,6 +100,7 @@ describe("the status page", {
     await card(1).getByText("draining").waitFor();
     await card(1).getByText("3 clients, lag 7").waitFor();
     await sees("12 groups on the move");
+    await checkScreen(page, "cluster");
     answer = { status: 503, json: { detail: "nobody leads" } };
     await sees("nobody leads");
     assert.equal(await page.locator(".cluster.stale .node").count(), 3);
@@ -110,7 +113,8 @@ describe("the status page", {
     await page.route(PATH, route => route.fulfill(answer));
     await enter("any");
     await sees("all groups settled");
-    answer = { status: 401, json: { detail: "the token is old" } };
+    answer = { status: 401,
+               json: { code: "token_expired", detail: "the token is old" } };
     await sees("the token is old");
     await page.reload();
     await page.getByLabel("Token").waitFor();

@@ -214,11 +214,18 @@ describe("pages of other sites", {
       await frame.locator("#composer").press("Enter");
       await heard;
     };
+    await frame.locator(".bubble").hover();
+    await frame.getByRole("button", { name: "Reply", exact: true }).click();
     await write("Hello Ben");
+    await frame.getByRole("button", { name: "1 reply" }).click();
+    await frame.locator(".thread").getByText("Hello Ben").waitFor();
+    await frame.getByRole("button", { name: "Close the thread" }).click();
     await isRenewed;
     await write("Are you still there?");
     await ben.send(conv, { text: "Sure" });
     await shown("Sure");
+    await ben.setProfile({ name: "Ben Ott" });
+    await frame.locator(".chat-title", { hasText: "Ben Ott" }).waitFor();
     assert.equal(await frame.locator(".sidebar").count(), 0);
     ben.close();
     await ann.leave();

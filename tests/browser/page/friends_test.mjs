@@ -29,8 +29,7 @@ withNode("users who know each other", scene => {
     await clara.connected();
     const mark = person => person.row("Lunch")
       .getByRole("img", { name: "You are mentioned" });
-    // The mention is older than the newest message, so the page had to search
-    // for it.
+    // The mention is older than the newest message.
     await mark(clara).waitFor();
     assert.equal(await mark(anna).count(), 0);
     await clara.open("Lunch");

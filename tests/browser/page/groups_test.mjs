@@ -124,7 +124,7 @@ withNode("a group", scene => {
     await join.click();
     await wasTold(clara, /\w/);
     const dialog = await anna.openGroup();
-    await dialog.getByLabel("Anyone with the link can join").check();
+    await dialog.getByLabel("listed for everyone").check();
     await ben.seesNotice(
       `${anna.name} changed the group: “Lunch”, open to everyone`);
     await join.click();

@@ -3,7 +3,9 @@
 
 import assert from "node:assert/strict";
 import { after, before, it } from "node:test";
+import { fileURLToPath } from "node:url";
 
+import { buildSync } from "../../../web/node_modules/esbuild/lib/main.js";
 import { FakeNode } from "../support/fake_node.mjs";
 import { arriveAt } from "../support/fake_page.mjs";
 import { chromiumIsHere, launchBrowser } from "../support/person.mjs";
@@ -19,16 +21,20 @@ const MIXED_DIRECTIONS = { unit: "aא", drawnMs: 1500 };
 
 let browser;
 
+/** The bundle exports nothing, so the test makes a script of its own. */
+const { outputFiles: [SCRIPT] } = buildSync({
+  entryPoints: [fileURLToPath(
+    new URL("../../../web/views/formatted_text.js", import.meta.url))],
+  bundle: true, write: false, globalName: "window.view" });
+
 /** Runs in the page: builds a message, makes the browser lay it out, and
  * removes it. */
-async function draw({ text, mentions }) {
-  const { keyedRow } = await import("/views/message_row.js");
-  const message = { seq: 9, from: "ben", ts: 1, cid: "x", body: { text },
-                    mentions };
-  const context = { kind: "group", me: "anna", now: 2, animate: () => false,
-                    tickOf: () => "", actions: {} };
-  const row = { type: "message", message, first: true, last: true };
-  const node = keyedRow(row, context).build(false);
+function draw({ text, mentions }) {
+  const node = document.querySelector(".message").cloneNode(true);
+  const buildMention = textContent => Object.assign(
+    document.createElement("span"), { className: "mention", textContent });
+  node.querySelector(".text").replaceChildren(
+    ...window.view.formattedText(text, mentions, buildMention));
   document.querySelector(".messages").append(node);
   node.getBoundingClientRect(); // forces a layout
   node.remove();
@@ -55,6 +61,7 @@ it("the page draws the slowest messages quickly", {
   node.addConversation("c", 1);
   const anna = await arriveAt(node, browser, { hash: "#/c/c" });
   await anna.sees("text 1");
+  await anna.page.evaluate(SCRIPT.text);
   const clockMs = await clockOf(anna.page);
   const mentions = Array.from({ length: 50 }, (_, i) => `a${i}`)
     .concat("anna", "a");

@@ -96,7 +96,7 @@ describe("the login page", {
         await page.getByRole("tab", { name: "Register" }).click();
       await page.getByText("You need an invitation").waitFor();
       if (hash)
-        assert.equal(await page.getByLabel("Name").inputValue(), "anna");
+        assert.equal(await page.getByLabel("Username").inputValue(), "anna");
       else
         await page.getByLabel("Invitation").fill(
           ` https://chat.example/#invitation=${token} `);

@@ -155,7 +155,7 @@ describe("the page", {
     await anna.openGroup();
     const dialog = anna.page.getByRole("dialog");
     await dialog.getByRole("button", { name: "Leave group" }).waitFor();
-    for (const label of ["Title", "Add people", "Anyone with the link",
+    for (const label of ["Title", "Add people", "Open:",
                          "Role of ben", "Remove ben"])
       assert.equal(await dialog.getByLabel(label).filter({ visible: true })
         .count(), 0, label);

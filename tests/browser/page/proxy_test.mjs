@@ -32,11 +32,12 @@ withNode("behind a proxy that serves the node in a folder", scene => {
   it("the page installs itself and its push worker for that folder only",
      { timeout: LIMIT_MS }, async () => {
     const anna = await Person.arrive(scene.browser, proxy.url,
-                                     scene.name("anna"));
+                                     scene.name("anna"),
+                                     { serviceWorkers: "allow" });
     const { start, scope } = await anna.page.evaluate(async () => {
       const link = document.querySelector("link[rel=manifest]").href;
       const manifest = await (await fetch(link)).json();
-      const worker = await navigator.serviceWorker.register("push_worker.js");
+      const worker = await navigator.serviceWorker.ready;
       return { start: new URL(manifest.start_url, link).href,
                scope: worker.scope };
     });

@@ -7,8 +7,10 @@ import { describe, it } from "node:test";
 import { toJson } from "../../../clients/javascript/client/json.js";
 import { beginningOf, hueOf, initialsOf, linkParts, textOf }
   from "../../../web/ui/format.js";
-import { begunAt, mentionParts, mentionsIn, suggestions }
+import { begunAt, mentionParts, suggestions }
   from "../../../web/ui/mentions.js";
+import { codeAt } from "../../../web/emoji/search.js";
+import { parseText } from "../../../web/ui/markdown.js";
 import { convOf, namesIn } from "../../../web/ui/names.js";
 import { MESSAGE_LENGTH, textOfLength, TEXTS }
   from "../support/worst_texts.mjs";
@@ -18,6 +20,8 @@ const LONGER = 8;
 const MESSAGE_MAX_MS = 100;
 /** Shorter times are too inexact to compare. */
 const NOISE_MS = 2;
+/** The parser makes many objects, and only a long text pays for collecting them. */
+const PARSER_NOISE_MS = 15;
 
 const USERS = Array.from({ length: 50 }, (_, i) => `a${i}`).concat("anna", "a");
 const isUser = name => USERS.includes(name);
@@ -25,16 +29,18 @@ const isUser = name => USERS.includes(name);
 const FORMATTERS = {
   linkParts, initialsOf, hueOf, namesIn, convOf, toJson,
   beginningOf: text => beginningOf(text),
+  parseText: text => parseText(text, isUser),
+  codeAt: text => codeAt(text, text.length),
   textOf: text => textOf({ body: { text } }),
   mentionParts: text => mentionParts(text, isUser),
-  mentionsIn: text => mentionsIn(text, isUser),
   begunAt: text => begunAt(text, text.length),
   suggestions: text => suggestions(text, USERS),
 };
 
 /** The CPU time of this process, so that other programs do not count. */
 function nowMs() {
-  return process.cpuUsage().user / 1000;
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
 }
 
 /** The shortest of several attempts, because garbage collection can delay some
@@ -52,14 +58,15 @@ function timeOf(format, text, goodEnoughMs) {
 describe("the time for a text is in proportion to its length", () => {
   for (const [name, format] of Object.entries(FORMATTERS))
     it(name, () => {
+      const noiseMs = name === "parseText" ? PARSER_NOISE_MS : NOISE_MS;
       for (const parts of TEXTS) {
         const what = `${name} of ${JSON.stringify(parts)}`;
         const shortMs = timeOf(
-          format, textOfLength(MESSAGE_LENGTH, parts), NOISE_MS);
+          format, textOfLength(MESSAGE_LENGTH, parts), noiseMs);
         assert.ok(shortMs < MESSAGE_MAX_MS, `${what}: ${shortMs} ms`);
         // Allows four times more than proportional time. Quadratic time would
         // be eight times more.
-        const allowedMs = 4 * LONGER * Math.max(shortMs, NOISE_MS);
+        const allowedMs = 4 * LONGER * Math.max(shortMs, noiseMs);
         const longMs = timeOf(
           format, textOfLength(LONGER * MESSAGE_LENGTH, parts), allowedMs);
         assert.ok(longMs < allowedMs,

@@ -6,7 +6,8 @@ import { describe, it } from "node:test";
 
 import { lookBack } from "../../../web/state/look_back.js";
 import { Store } from "../../../web/state/store.js";
-import { begunAt, mentionParts, mentionsIn, suggestions }
+import { mentionsIn } from "../../../web/ui/markdown.js";
+import { begunAt, mentionParts, suggestions }
   from "../../../web/ui/mentions.js";
 import { connected, oneGroup, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
@@ -109,6 +110,22 @@ describe("a message with a mention", () => {
     assert.equal(one.mentions("anna"), true);
     node.tellEntry(group.erase("ben", seq));
     assert.equal(one.mentions("anna"), false);
+  });
+
+  it("comes with the row, like preferences that changed while offline", async () => {
+    const { node, group } = oneGroup();
+    const { seq } = group.say("ben", "@anna");
+    group.say("ben", "and more");
+    const { client, timers } = await connected(node);
+    node.drop();
+    Object.assign(group.row, { mentioned: [{ seq, from: "ben" }], unread_from: seq,
+      notify: { level: "nothing", until: 100, then: "mentions" } });
+    await reconnect(node, timers);
+    const one = client.conversations.get("c");
+    assert.deepEqual([one.mentioned, one.unreadFrom, one.levelAt(99), one.levelAt(100)],
+                     [[{ seq, from: "ben" }], seq, "nothing", "mentions"]);
+    node.tellEntry(group.erase("ben", seq));
+    assert.deepEqual(one.mentioned, []);
   });
 
   it("is searched for in the unread messages at the start", async () => {

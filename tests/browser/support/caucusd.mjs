@@ -11,6 +11,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
 import { preload } from "../../process/lib/faults/preload.mjs";
+import { until } from "../../process/lib/wait.mjs";
 
 const READY_WITHIN_MS = 120_000;
 const POLL_MS = 25;
@@ -68,6 +69,16 @@ export class Caucusd {
       // Polls, because the node has no other way to say that it is ready.
       await pause(POLL_MS);
     }
+  }
+
+  /** Waits until the node has printed this, and returns the match. */
+  prints(pattern) {
+    return until(`the node prints ${pattern}`, () => pattern.exec(this.#output));
+  }
+
+  /** The link that makes the first person an operator. */
+  async setupLink() {
+    return (await this.prints(/http\S+#setup=[\w-]+/))[0];
   }
 
   /** Ends the process without a warning, like a crash. */

@@ -12,7 +12,8 @@ export class FakeConversation {
   pins = [];
 
   constructor(conv, fields = {}) {
-    this.row = { conv, kind: "direct", title: "", peer: "ben", created: 1,
+    this.row = { conv, kind: "direct", title: "", created: 1,
+                 ...(fields.kind !== "group" && { peer: "ben" }),
                  first_seq: 1, delivered: 0, read: 0, ...fields };
   }
 

@@ -168,6 +168,10 @@ export class FakeNode {
       case "presence.set":
         this.status = status;
         return {};
+      case "profile.get":
+        return { profiles: [] };
+      case "block.list":
+        return { users: [] };
       case "contact.add":
         this.contacts.add(user);
         return row(user);

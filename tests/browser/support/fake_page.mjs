@@ -1,16 +1,19 @@
-// Opens the page in a browser. Its files come from this tree, and its
-// WebSocket leads to a fake node.
+// Opens the page in a browser. Its files come from the bundle that the build
+// leaves beside CAUCUSD, and its WebSocket leads to a fake node.
 
 import { readFile } from "node:fs/promises";
+import { pathToFileURL } from "node:url";
 
 import { Person } from "./person.mjs";
 
-const FILES = new URL("../../../web/", import.meta.url);
+const FILES = process.env.CAUCUSD
+  ? new URL("web/", pathToFileURL(process.env.CAUCUSD))
+  : new URL("../../../build/quick/web/", import.meta.url);
 const ORIGIN = "http://caucus.test";
 const TYPES = { js: "text/javascript", css: "text/css", html: "text/html",
                 svg: "image/svg+xml" };
 
-/** Answers a request with a file from web/. `root` is the path of the page. */
+/** Answers a request with a file of the bundle. `root` is the path of the page. */
 async function answerFile(route, root) {
   const { pathname } = new URL(route.request().url());
   const path = pathname === root ? "index.html" : pathname.slice(root.length);

@@ -47,8 +47,10 @@ export class Person {
     const person = new Person();
     person.name = name;
     // Without a GPU, animations cost much CPU, and each click waits for them.
+    // A service worker would hide requests from `page.route`.
     person.context = await browser.newContext(
-      { viewport: DESK, reducedMotion: "reduce", ...options });
+      { viewport: DESK, reducedMotion: "reduce", serviceWorkers: "block",
+        ...options });
     person.context.setDefaultTimeout(WITHIN_MS);
     person.page = await person.context.newPage();
     person.page.on("pageerror", error => person.faults.push(error.stack));
@@ -66,6 +68,14 @@ export class Person {
     await this.logIn();
   }
 
+  /** Fills in the form for a new account, with the username that it suggests. */
+  async createAccount(displayName) {
+    await this.page.getByLabel("Your name").fill(displayName);
+    await this.page.getByLabel("Password", { exact: true }).fill(PASSWORD);
+    await this.page.keyboard.press("Enter");
+    await this.connected();
+  }
+
   async logIn(password = PASSWORD) {
     await this.knock(password);
     await this.connected();
@@ -73,7 +83,9 @@ export class Person {
 
   /** Fills in the login form and sends it. The login may fail. */
   async knock(password) {
-    await this.page.getByLabel("Name", { exact: true }).fill(this.name);
+    await this.page.getByLabel("Username").fill(this.name);
+    if (await this.page.locator("#name[required]").count() > 0)
+      await this.page.getByLabel("Your name").fill(this.name);
     await this.page.getByLabel("Password", { exact: true }).fill(password);
     await this.page.locator("form .primary").click();
   }
@@ -203,13 +215,13 @@ export class Person {
   }
 
   async chooseStatus(text) {
-    await this.page.getByLabel("Account and status").click();
+    await this.page.getByTitle("Account and status").click();
     await this.page.getByRole("menuitemradio", { name: text }).click();
   }
 
   /** Clicks an entry of the account's menu. */
   async choose(text) {
-    await this.page.getByLabel("Account and status").click();
+    await this.page.getByTitle("Account and status").click();
     await this.page.getByRole("menuitem", { name: text, exact: true }).click();
   }
 
@@ -219,7 +231,7 @@ export class Person {
   }
 
   async disconnected() {
-    await this.page.locator(".banner.shown").waitFor();
+    await this.page.locator(".banner.shown[data-state]").waitFor();
   }
 
   texts() {

@@ -14,7 +14,7 @@ export const LIMIT_MS = 600_000;
 
 /** Runs in the page at each load. Stores the session only on the first load,
  * because the user may log out. */
-function storeSessionOnce(session) {
+export function storeSessionOnce(session) {
   if (location.href === "about:blank" || sessionStorage.hasArrived)
     return;
   localStorage.setItem("caucus.session", JSON.stringify(session));

@@ -146,15 +146,15 @@ TEST_CASE("a program's message has its name") {
 
 TEST_CASE("links keep their addresses, and channels get their names") {
   CHECK(imported{"slack-link-label"}.history(general)
-        == texts{"ann: report.pdf (https://files.example/2023/report.pdf)",
-                 "ann: 17 (https://shop.example/orders/17)",
+        == texts{"ann: [report.pdf](https://files.example/2023/report.pdf)",
+                 "ann: [17](https://shop.example/orders/17)",
                  "ann: https://shop.example",
                  "ann: see #general and #general"});
 }
 
 TEST_CASE("a file without a name is told in words") {
   CHECK(imported{"slack-hidden-file"}.history(general)
-        == texts{"ann: [a file]", "bob: > [a file]\nsee this\n[a file]"});
+        == texts{"ann: [a file]", "bob: see this\n[a file]"});
 }
 
 TEST_CASE("emoji codes become emoji") {

@@ -236,13 +236,41 @@ TEST_CASE_FIXTURE(with_node, "the parts of a long message are all of it") {
   CHECK(tea().messages.size() == 19);
 }
 
-TEST_CASE_FIXTURE(with_node, "a reply quotes its thread") {
-  auto reply = post("c2", "yes");
-  reply.parent_cid = "c1";
-  reply.parent_text = "tea?";
-  posts = {reply};
+TEST_CASE_FIXTURE(with_node, "a reply finds its thread, also in a later run") {
+  auto reply = post("c3", "yes");
+  reply.parent_cid = "c2";
+  posts = {post("c1"), post("c2"), reply};
   run(from);
-  CHECK(tea().messages[0].body == R"({"text":"> tea?\nyes","reply_to":"c1"})");
+  CHECK(tea().messages.at(2).reply_to == 2);
+  tea().messages.pop_back();
+  run(from);
+  CHECK(tea().messages.at(2).reply_to == 2);
+}
+
+TEST_CASE_FIXTURE(with_node, "replies to a missing message stay together") {
+  for (const auto* cid : {"c2", "c3"}) {
+    auto reply = post(cid);
+    reply.parent_cid = "c1";
+    posts.push_back(reply);
+  }
+  run(from);
+  CHECK(tea().messages.at(0).reply_to == 0);
+  CHECK(tea().messages.at(1).reply_to == 1);
+}
+
+TEST_CASE_FIXTURE(with_node, "pins and reactions beyond a limit are counted") {
+  for (std::size_t i = 0; i <= limits::pins_max; ++i) {
+    auto pinned = post(std::to_string(i));
+    pinned.is_pinned = true;
+    for (std::size_t n = 0; i == 0 && n <= limits::reactions_max; ++n)
+      pinned.reactions.push_back({"own" + std::to_string(n), pinned.author});
+    posts.push_back(pinned);
+  }
+  auto left_out = run(from).extras_left_out;
+  CHECK(left_out["pins beyond the limit of a conversation"] == 1);
+  CHECK(left_out["reactions beyond the limits of a message"] == 1);
+  CHECK(tea().messages.front().is_pinned);
+  CHECK_FALSE(tea().messages.back().is_pinned);
 }
 
 TEST_CASE_FIXTURE(with_node, "a body keeps its bytes if a node accepts it") {

@@ -39,22 +39,26 @@ TEST_CASE_FIXTURE(with_export, "people and channels get ids from Slack's") {
   CHECK(conversations.at("a:slack-C1").title == "tea");
 }
 
-TEST_CASE_FIXTURE(with_export, "messages come by time, and replies quote") {
+TEST_CASE_FIXTURE(with_export, "messages come by time, with their extras") {
   day = R"([
     {"user":"U2","ts":"1512085950.000300","text":"me","thread_ts":"1512085950.000216"},
     {"user":"U1","ts":"1512085950.000216","text":"tea?\nnow","thread_ts":"1512085950.000216",
-     "reactions":[{"name":"tea","users":["U2","U3"]}]},
+     "pinned_to":["C1"],"reactions":[{"name":"tea","users":["U2","U99"]}]},
     {"subtype":"channel_join","user":"U2","ts":"1512085940.000100","text":"joined"},
     {"bot_id":"B1","subtype":"bot_message","ts":"1512085970.000100","text":"news"},
     {"subtype":"file_comment","comment":{"user":"U1"},"ts":"1512085980","text":"nice"},
     {"user":"U1","ts":"never","text":"lost"}, [], null])";
   auto summary = import_files();
-  CHECK(
-    history("a:slack-C1")
-    == texts{"ann: tea?\nnow", "U2: > tea?\nme", "B1~bot: news", "ann: nice"});
+  CHECK(history("a:slack-C1")
+        == texts{"ann: tea?\nnow", "U2: me", "B1~bot: news", "ann: nice"});
   CHECK(conversations.at("a:slack-C1").messages[0].cid
         == "slack-1512085950.000216");
-  CHECK(summary.extras_left_out["reactions"] == 2);
+  const auto& messages = conversations.at("a:slack-C1").messages;
+  CHECK(messages[0].is_pinned);
+  CHECK(messages[0].reactions
+        == "[{\"reaction\":\"\U0001F375\",\"users\":[\"U2\"]}]");
+  CHECK(messages[1].reply_to == 1);
+  CHECK(summary.extras_left_out["reactions of unknown people"] == 1);
   CHECK(summary.messages.found == 8);
   CHECK(summary.messages.left_out
         == reason_counts{{reasons::notice, 1}, {"messages without a time", 3}});

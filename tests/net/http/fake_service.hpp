@@ -88,6 +88,8 @@ public:
 
 inline static_files fake_files() {
   return [](std::string_view path) -> std::optional<static_file> {
+    if (path == "/app-1.js")
+      return static_file{"text/javascript", "W/\"2\"", "long", "zip", true};
     if (path != "/")
       return std::nullopt;
     return static_file{"text/html; charset=utf-8", "\"1\"", "<p>page"};

@@ -218,6 +218,22 @@ TEST_CASE_FIXTURE(rig, "files are served with their type and ETag") {
   CHECK(get("/../etc/passwd").status == 404);
 }
 
+TEST_CASE_FIXTURE(rig, "only a client that accepts gzip gets it") {
+  http_request request;
+  request.method = http_method::get;
+  request.target = "/app-1.js";
+  for (const auto* list : {"", "br", "gzipped", "gzip;q=0", "gzip; q=0.0,x1"}) {
+    request.accept_encoding = list;
+    CHECK(ask(request).bytes() == "long");
+  }
+  for (const auto* list : {"gzip", "br, GZip , zstd", "br;q=0, gzip;q=0.01"}) {
+    request.accept_encoding = list;
+    CHECK(ask(request).bytes() == "zip");
+  }
+  request.target = "/"; // has no compressed form
+  CHECK_FALSE(ask(request).is_gzipped);
+}
+
 TEST_CASE_FIXTURE(rig, "304 is returned if the client has the current file") {
   http_request request;
   request.method = http_method::get;

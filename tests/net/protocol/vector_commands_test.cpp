@@ -47,6 +47,7 @@ struct meaning {
       result["mentions"] = names(request.mentions);
     if (!request.from.value().empty())
       result["from"] = request.from.value();
+    put(result, "reply_to", request.reply_to.value());
     return result;
   }
 
@@ -100,6 +101,13 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::msg_get& request) const {
+    auto result = common(request);
+    for (const auto seq : request.seqs)
+      result["seqs"].push_back(seq.value());
+    return result;
+  }
+
   json operator()(const frame::conv_pins& request) const {
     auto result = common(request);
     if (request.before)
@@ -134,6 +142,7 @@ struct meaning {
     auto result = common(request);
     for (const auto& [name, seq] : {std::pair{"before", request.before},
                                     {"after", request.after},
+                                    {"thread", request.thread},
                                     {"seen", request.seen}})
       if (seq)
         result[name] = seq->value();
@@ -239,6 +248,87 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::block_add& request) const {
+    return {{"op", "block.add"}, {"user", request.user.value()}};
+  }
+
+  json operator()(const frame::block_remove& request) const {
+    return {{"op", "block.remove"}, {"user", request.user.value()}};
+  }
+
+  json operator()(const frame::block_list& request) const {
+    json result{{"op", "block.list"}};
+    put(result, "after", request.after);
+    put(result, "limit", request.limit);
+    return result;
+  }
+
+  json operator()(const frame::conv_notify& request) const {
+    json result{{"op", "conv.notify"},
+                {"conv", request.conv.value()},
+                {"level", to_string(request.level)}};
+    if (request.until_ms != 0)
+      result["until"] = request.until_ms;
+    return result;
+  }
+
+  json operator()(const frame::mark_unread& request) const {
+    return {{"op", "mark.unread"},
+            {"conv", request.conv.value()},
+            {"seq", request.seq.value()}};
+  }
+
+  json operator()(const frame::invite_create& request) const {
+    json result{{"op", "invite.create"}};
+    put(result, "conv", request.conv.value());
+    put(result, "expires_s", request.expires_s);
+    put(result, "max_uses", request.max_uses);
+    put(result, "cid", request.cid);
+    return result;
+  }
+
+  json operator()(const frame::invite_list& request) const {
+    json result{{"op", "invite.list"}};
+    put(result, "conv", request.conv.value());
+    put(result, "after", request.after);
+    put(result, "limit", request.limit);
+    return result;
+  }
+
+  json operator()(const frame::invite_revoke& request) const {
+    json result{{"op", "invite.revoke"}};
+    put(result, "code", request.code);
+    return result;
+  }
+
+  json operator()(const frame::invite_accept& request) const {
+    json result{{"op", "invite.accept"}};
+    put(result, "code", request.code);
+    return result;
+  }
+
+  json operator()(const frame::msg_report& request) const {
+    json result{{"op", "msg.report"}};
+    put(result, "conv", request.conv.value());
+    put(result, "seq", request.seq.value());
+    put(result, "reason", request.reason);
+    return result;
+  }
+
+  json operator()(const frame::report_list& request) const {
+    json result{{"op", "report.list"}};
+    put(result, "after", request.after);
+    put(result, "limit", request.limit);
+    return result;
+  }
+
+  json operator()(const frame::report_close& request) const {
+    json result{{"op", "report.close"}};
+    put(result, "conv", request.conv.value());
+    put(result, "seq", request.seq.value());
+    return result;
+  }
+
   json operator()(const frame::sync& request) const {
     json result{{"op", "sync"}, {"since", numbers(request.since)}};
     put(result, "after", request.after);
@@ -250,6 +340,7 @@ struct meaning {
     put_set(result, "name", request.name);
     put_set(result, "data", request.data);
     put_set(result, "disabled", request.disabled);
+    put_set(result, "operator", request.is_operator);
     put_set(result, "password_hash", request.password_hash);
     put(result, "origin", request.origin);
     if (request.role)
@@ -261,11 +352,54 @@ struct meaning {
     return {{"op", "user.info"}, {"user", request.user.value()}};
   }
 
+  json operator()(const frame::profile_set& request) const {
+    json result{{"op", "profile.set"}};
+    if (request.name)
+      result["name"] = *request.name;
+    if (request.about)
+      result["about"] = *request.about;
+    return result;
+  }
+
+  json operator()(const frame::profile_get& request) const {
+    json result{{"op", "profile.get"}};
+    for (const auto& user : request.users)
+      result["users"].push_back(user.value());
+    return result;
+  }
+
+  json operator()(const frame::user_search& request) const {
+    json result{{"op", "user.search"}};
+    put(result, "text", request.text);
+    put(result, "conv", request.conv.value());
+    put(result, "limit", request.limit);
+    return result;
+  }
+
+  json operator()(const frame::group_list& request) const {
+    json result{{"op", "group.list"}};
+    put(result, "text", request.text);
+    put(result, "after", request.after);
+    put(result, "limit", request.limit);
+    if (request.all)
+      result["all"] = true;
+    return result;
+  }
+
   json operator()(const frame::user_list& request) const {
     json result{{"op", "user.list"}};
+    put(result, "text", request.text);
     put(result, "after", request.after);
     put(result, "limit", request.limit);
     return result;
+  }
+
+  json operator()(const frame::user_reset& request) const {
+    return {{"op", "user.reset"}, {"user", request.user.value()}};
+  }
+
+  json operator()(const frame::user_logout& request) const {
+    return {{"op", "user.logout"}, {"user", request.user.value()}};
   }
 
   json operator()(const frame::user_token& request) const {

@@ -48,6 +48,10 @@ entry_content message_content(const json& from) {
                        .body = from.at("body").dump(),
                        .imported = imported,
                        .pinned = from.value("pinned", false)};
+  if (from.contains("thread") || from.contains("replies"))
+    result.thread
+      = thread_place{seq(from, "reply_to"), seq(from, "thread"),
+                     from.value("reply_number", 0U), from.value("replies", 0U)};
   if (from.contains("mentions"))
     result.mentions = users(from["mentions"]);
   if (from.contains("edited"))
@@ -107,6 +111,16 @@ conversation_row conversation(const json& from) {
   return result;
 }
 
+std::optional<notify_rule> notify(const json& from) {
+  if (!from.contains("notify"))
+    return std::nullopt;
+  const auto& rule = from["notify"];
+  const auto levels
+    = {notify_level::all, notify_level::mentions, notify_level::nothing};
+  return notify_rule{named(rule, "level", levels), rule.at("until"),
+                     named(rule, "then", levels)};
+}
+
 frame::conv_summary summary(const json& from) {
   frame::conv_summary result;
   result.conv = conversation(from);
@@ -115,6 +129,10 @@ frame::conv_summary summary(const json& from) {
   result.delivered = seq(from, "delivered");
   result.read = seq(from, "read");
   result.unread = number(from, "unread");
+  result.notify = notify(from);
+  result.unread_from = seq(from, "unread_from");
+  for (const auto& mention : from.value("mentioned", json::array()))
+    result.mentions.push_back({user(mention, "from"), seq(mention)});
   if (from.contains("role"))
     result.role = role(from);
   if (from.contains("last"))
@@ -178,6 +196,10 @@ frame::heads_event heads(const json& from) {
   return result;
 }
 
+frame::profile profile(const json& from) {
+  return {user(from, "user"), text(from, "name"), text(from, "about")};
+}
+
 user_row user_of(const json& from) {
   user_row result;
   result.user = user(from, "user");
@@ -201,6 +223,12 @@ frame::event event_of(const json& from) {
   if (ev == "mark")
     return frame::mark_event{conv(from), user(from, "user"),
                              seq(from, "delivered"), seq(from, "read")};
+  if (ev == "block")
+    return frame::block_event{user(from, "user"), from.at("on")};
+  if (ev == "conv.preferences")
+    return frame::preferences_event{conv(from), notify(from),
+                                    seq(from, "unread_from"),
+                                    number(from, "unread"), seq(from, "head")};
   if (ev == "presence")
     return frame::presence_event{presence(from)};
   if (ev == "presence.batch")
@@ -214,6 +242,8 @@ frame::event event_of(const json& from) {
     return frame::conv_removed_event{conv(from)};
   if (ev == "user.changed")
     return frame::user_changed_event{user_of(from)};
+  if (from.at("ev") == "profile")
+    return frame::profile_event{profile(from)};
   if (ev == "heads")
     return heads(from);
   if (ev == "sync")
@@ -243,6 +273,13 @@ frame::conv_page conv_page(const json& from) {
   return result;
 }
 
+std::optional<password_reset> last_reset(const json& from) {
+  if (!from.contains("password_reset"))
+    return std::nullopt;
+  const auto& reset = from["password_reset"];
+  return password_reset{user(reset, "by"), reset.at("ts")};
+}
+
 frame::hello_ok hello_ok(const json& from) {
   return {user(from, "user"),
           session_id{decimal(text(from, "session"))},
@@ -251,7 +288,41 @@ frame::hello_ok hello_ok(const json& from) {
           from.at("resumed"),
           static_cast<std::uint32_t>(number(from, "token_s")),
           {},
-          status(from)};
+          status(from),
+          named(from, "role", {user_role::member, user_role::admin}),
+          from.value("operator", false),
+          last_reset(from)};
+}
+
+frame::invite_info invite(const json& from) {
+  return {{.code = text(from, "code"),
+           .conv = conv_id{text(from, "conv")},
+           .creator = user(from, "creator"),
+           .created_ms = from.at("created"),
+           .expires_ms = from.value("expires", unix_ms{0}),
+           .max_uses = from.value("max_uses", 0U),
+           .uses = from.at("uses")},
+          named(from, "state", {invite_state::active, invite_state::used}),
+          text(from, "title")};
+}
+
+std::optional<frame::reply> invite_or_report_reply(const std::string& op,
+                                                   const json& from) {
+  if (op == "invite.create")
+    return invite(from);
+  if (op == "invite.list")
+    return frame::invite_page{{invite(from.at("invites").at(0))},
+                              text(from, "next")};
+  if (op == "invite.accept")
+    return frame::invite_accepted{conv(from)};
+  if (op != "report.list")
+    return std::nullopt;
+  frame::report_page page;
+  for (const auto& row : from.at("reports"))
+    page.reports.push_back({conv(row), text(row, "title"),
+                            user(row, "reporter"), text(row, "reason"),
+                            row.at("ts"), entry(row.at("message"))});
+  return page;
 }
 
 frame::user_page user_page(const json& from) {
@@ -271,6 +342,26 @@ frame::event_page event_page(const json& from) {
   return result;
 }
 
+std::optional<frame::reply> directory_reply(const std::string& op,
+                                            const json& from) {
+  std::vector<frame::profile> profiles;
+  for (const auto& row : from.value("profiles", json::array()))
+    profiles.push_back(profile(row));
+  if (op == "profile.set")
+    return profile(from);
+  if (op == "profile.get")
+    return frame::profile_page{profiles};
+  if (op == "user.search")
+    return frame::search_page{profiles, from.at("more") == true ? "x" : ""};
+  if (op != "group.list")
+    return std::nullopt;
+  frame::group_page page{{}, text(from, "next")};
+  for (const auto& row : from.at("groups"))
+    page.groups.push_back({conv(row), text(row, "title"), row.at("members"),
+                           row.at("open"), row.at("created")});
+  return page;
+}
+
 /// The replies to the commands of back ends.
 std::optional<frame::reply> backend_reply(const std::string& op,
                                           const json& from) {
@@ -278,6 +369,9 @@ std::optional<frame::reply> backend_reply(const std::string& op,
     return frame::user_reply{user_of(from), from.value("is_new", false)};
   if (op == "user.list")
     return user_page(from);
+  if (op == "user.reset")
+    return frame::reset_made{{user(from, "user"), {}, from.at("expires")},
+                             text(from, "code")};
   if (op == "user.token")
     return frame::token_made{user(from, "user"), text(from, "token"),
                              from.at("expires_ms")};
@@ -285,10 +379,12 @@ std::optional<frame::reply> backend_reply(const std::string& op,
     return event_page(from);
   if (op == "msg.import")
     return frame::import_done{conv(from), from.at("added")};
-  return std::nullopt;
+  return invite_or_report_reply(op, from);
 }
 
 frame::reply reply_of(const std::string& op, const json& from) {
+  if (auto reply = directory_reply(op, from))
+    return std::move(*reply);
   if (auto reply = backend_reply(op, from))
     return std::move(*reply);
   if (op == "hello")
@@ -298,7 +394,7 @@ frame::reply reply_of(const std::string& op, const json& from) {
       static_cast<std::uint32_t>(number(from, "token_s"))};
   if (op == "msg.send")
     return frame::msg_sent{conv(from), seq(from), id(from)};
-  if (op == "msg.history" || op == "conv.pins")
+  if (op == "msg.history" || op == "msg.get" || op == "conv.pins")
     return history_page(from);
   if (op == "conv.create" || op == "conv.put")
     return frame::conv_created{conv(from), from.at("created")};
@@ -314,6 +410,8 @@ frame::reply reply_of(const std::string& op, const json& from) {
     return frame::presence_list{presences(from.at("presence"))};
   if (op == "contact.add")
     return presence(from);
+  if (op == "block.list")
+    return frame::block_page{users(from.at("users")), text(from, "next")};
   if (op == "contact.list")
     return frame::contact_page{presences(from.at("contacts")),
                                text(from, "next")};

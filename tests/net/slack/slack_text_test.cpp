@@ -1,4 +1,4 @@
-// Makes plain text of Slack's markup, blocks and attachments.
+// Makes Markdown of Slack's markup, blocks and attachments.
 #include "net/slack/emoji_codes.hpp"
 #include "net/slack/slack_text.hpp"
 
@@ -24,18 +24,35 @@ std::string from_markup(const std::string& markup) {
 
 } // namespace
 
-TEST_CASE("Slack's markup becomes plain text") {
+TEST_CASE("Slack's tags become names and links") {
   CHECK(from_markup("a &lt;b&gt; &amp;amp;") == "a <b> &amp;");
   CHECK(from_markup("<@U1>, <@U9|eve>: <#C1|tea> <!here>")
         == "@ann, @eve: #tea @here");
   CHECK(from_markup("<https://x.org?a&amp;b|the page>")
-        == "the page (https://x.org?a&b)");
+        == "[the page](https://x.org?a&b)");
   CHECK(from_markup("<https://x.org> <mailto:a@x.org|a@x.org>")
         == "https://x.org a@x.org");
   for (const auto* text : {"1 < 2 <", "a < b and c > d", "set<std::string> <>"})
     CHECK(from_markup(text) == text);
   CHECK(convert(R"({"text":"<@U1> <@U9> <@U1>"})").mentions
         == std::vector<std::string>{"U1"});
+}
+
+TEST_CASE("Slack's formatting becomes Markdown") {
+  CHECK(from_markup("*a b* _c_ ~d~, *_e_*") == "**a b** _c_ ~~d~~, **_e_**");
+  CHECK(from_markup("run```a *b*\\nc```now") == "run\n```\na *b*\nc\n```\nnow");
+  CHECK(from_markup("\u2022 a\\n\u2022 b\\nc") == "- a\n- b\n\nc");
+  CHECK(from_markup("&gt; a\\nb\\n\\nc") == "> a\n\nb\n\nc");
+  CHECK(from_markup("*<https://x.org/_a_>*") == "**https://x.org/_a_**");
+}
+
+TEST_CASE("plain text of Slack does not become formatting") {
+  CHECK(from_markup("2*3*4 __init__") == R"(2\*3\*4 \_\_init\_\_)");
+  CHECK(from_markup("# a\\n---") == "\\# a\n\\---");
+  CHECK(from_markup(R"(\\_(o)_/)") == R"(\\\_(o)\_/)");
+  for (const auto* text :
+       {"a_b_c", "2 * 3", "`*a*`", "~5 #tea", "**a**", "```"})
+    CHECK(from_markup(text) == text);
 }
 
 TEST_CASE("rich text keeps its links, lists, quotes and code") {
@@ -49,7 +66,7 @@ TEST_CASE("rich text keeps its links, lists, quotes and code") {
         {"type":"text","text":":tada:","style":{"code":true}}]}]},
     {"type":"rich_text_quote","elements":[{"type":"text","text":"a\nb"}]}]}]})")
           .text
-        == "@ann <@U1> see (https://x.org)\U0001F44D\U0001F3FC\n"
+        == "@ann <@U1> [see](https://x.org)\U0001F44D\U0001F3FC\n"
            "1. `:tada:`\n> a\n> b");
 }
 
@@ -57,7 +74,7 @@ TEST_CASE("blocks that repeat the text are not shown twice") {
   const std::string blocks = R"(,"blocks":[{"type":"rich_text","elements":[
     {"type":"rich_text_quote","elements":[{"type":"text","text":"a & b\nc"}]}]}]})";
   CHECK(convert(R"({"text":"&gt; a &amp; b\n&gt; *c*")" + blocks).text
-        == "> a & b\n> *c*");
+        == "> a & b\n> **c**");
   CHECK(convert(R"({"text":"News")" + blocks).text == "News\n> a & b\n> c");
   CHECK(convert(R"({"text":"Down","blocks":[
     {"type":"header","text":{"type":"plain_text","text":"Down"}},
@@ -74,7 +91,7 @@ TEST_CASE("all words and addresses of an attachment arrive") {
     "footer":"Grafana","blocks":[{"type":"actions","elements":[{"type":"button",
       "text":{"type":"plain_text","text":"Visit"},"url":"https://x.org/3"}]}]}]})")
           .text
-        == "@channel\nDisk (https://x.org/1)\nfull\nVisit (https://x.org/3)\n"
+        == "@channel\n[Disk](https://x.org/1)\nfull\n[Visit](https://x.org/3)\n"
            "Node: 3\nhttps://x.org/2\nGrafana");
 }
 

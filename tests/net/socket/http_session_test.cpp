@@ -308,7 +308,7 @@ TEST_CASE("without allowed origins, the answers have no headers for them") {
                "\r\n\r\n");
   CHECK(has(rig.received_raw(), "200 OK"));
   CHECK_FALSE(has(rig.received_raw(), "Access-Control"));
-  CHECK_FALSE(has(rig.received_raw(), "Vary"));
+  CHECK_FALSE(has(rig.received_raw(), "Vary: Origin"));
 }
 
 TEST_CASE("a full node refuses upgrades with 503") {

@@ -21,7 +21,7 @@ async function invite(...args) {
 
 test("an invitation creates one account, with its name", async () => {
   const mode = await fetch(`${node.http}/api/v1/register`);
-  assert.deepEqual(await mode.json(), { registration: "invite" });
+  assert.deepEqual(await mode.json(), { registration: "invite", setup: true });
   const uninvited = await register("carol");
   assert.equal(uninvited.status, 403);
   assert.match(uninvited.body.detail, /invitation/);

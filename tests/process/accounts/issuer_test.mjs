@@ -195,7 +195,7 @@ test("with an external issuer, registration is closed by default", async () => {
     "--jwt-issuer", `issuer=pem,key=${join(dir, "ec.pem")}`] });
   try {
     const mode = await fetch(`${closed.http}/api/v1/register`);
-    assert.deepEqual(await mode.json(), { registration: "closed" });
+    assert.deepEqual(await mode.json(), { registration: "closed", setup: true });
     const { status, body } = await closed.post("/api/v1/register", { user: "carol", password });
     assert.equal(status, 403);
     assert.equal(body.code, "forbidden");

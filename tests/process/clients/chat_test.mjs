@@ -9,6 +9,7 @@ import { after, before, describe, test } from "node:test";
 import tls from "node:tls";
 import { caucus } from "../lib/caucus.mjs";
 import { Chat, FileChat, ScreenChat } from "../lib/chat.mjs";
+import { Client } from "../lib/client.mjs";
 import { Node, freePort, password, tempDir } from "../lib/node.mjs";
 
 let node;
@@ -115,6 +116,27 @@ test("a group can be created, renamed and left; its messages edited and deleted"
     one.signal("SIGTERM");
     assert.equal(await one.ends(), 0, one.errors);
   }
+});
+
+test("people have their display names, and a reply quotes an old message", async () => {
+  const [account] = await node.accounts("kim", "lee");
+  const kim = await Client.open(node, account);
+  await kim.ask("profile.set", { name: "Kim Öz" });
+  const { conv } = await kim.ask("conv.create", { kind: "direct", members: ["lee"] });
+  await kim.send(conv, "tea?");
+  await kim.sendMany(conv, 100, () => "more");
+  const chat = open(node, "lee");
+  chat.write("/dm kim\n/reply 1 yes\n/who\n");
+  await chat.says(/^\[kim\] > #1 Kim Öz: tea\?\n\[kim\] #102 .* lee: yes\n[^]*Kim Öz \(kim\),/m);
+  await kim.ask("profile.set", { name: "Lee" });
+  await kim.event("the new name", ({ name }) => name === "Lee");
+  await kim.send(conv, "guess who");
+  await chat.says(/ Lee \(kim\): guess who$/m);
+  await open(node, "lee", "--ids", "--open", "kim").says(/ kim: guess who$/m);
+  const screen = new ScreenChat(node, "lee", { more: ["--open", "kim"] });
+  running.push(screen);
+  await screen.shows(/> #1 Lee \(kim\): tea\?/);
+  kim.terminate();
 });
 
 describe("a script", () => {

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, before, describe, test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { addKey } from "../lib/back_end.mjs";
 import { adminAt } from "../lib/caucus.mjs";
 import { freePort, Node, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
@@ -51,6 +52,14 @@ describe("the Python package", () => {
   test("passes its own tests", () => {
     assert.match(run(python, "-m", "unittest", "discover", "-s", join(home, "tests")),
       /^Ran \d\d tests/m);
+  });
+
+  test("has the commands about people", async (t) => {
+    const node = await Node.start();
+    t.after(() => node.remove());
+    const [ann] = await node.accounts("ann", "bob");
+    assert.match(run(python, join(home, "tests/people.py"), node.http, node.ws,
+      await addKey(node, "shop"), ann.token), /all worked/);
   });
 
   test("loses and repeats nothing while its server is killed", async () => {

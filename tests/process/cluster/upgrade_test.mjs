@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { addKey } from "../lib/back_end.mjs";
 import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
@@ -122,6 +123,20 @@ test("after `upgrade finish`, every node takes what is new", async () => {
   await until("all nodes to hear of it", async () => `${await pin()}` === "ok");
   assert.deepEqual(await setData(), ["ok"]);
   assert.equal(await registerDevices(), "ok");
+});
+
+test("the directory finds the users and groups from before the upgrade", async () => {
+  const [node] = cluster.nodes;
+  const token = await addKey(node, "shop");
+  const shop = await until("the key", () =>
+    Client.open(node, { user: "shop", token }).catch(() => null));
+  const { users } = await shop.ask("user.list");
+  for (const { user } of users)
+    await until(`${user} to be found`, async () =>
+      (await shop.ask("user.list", { text: user })).users.some((row) => row.user === user));
+  await until("the groups to be found", async () =>
+    (await shop.ask("group.list", { all: true })).groups.length > groups.length);
+  shop.terminate();
 });
 
 test("then the older program refuses the folder, and leaves it as it is",

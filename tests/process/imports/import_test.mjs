@@ -46,17 +46,19 @@ test("an export of Slack arrives with its authors and times", async () => {
   const { code, text } = await run("slack", zip);
   assert.equal(code, 0, text);
   assert.match(text, /new: 3 users and 6 messages, in 3 conversations/);
-  assert.match(text, /2 {2}reactions/);
   const general = await history("a:slack-C01");
   assert.deepEqual(general.map(({ from, ts, body }) => [from, ts, body.text]), [
     ["ann", 1512085950000, "Who wants tea & cake, @bob.jones?"],
-    ["cat", 1512085960000, "See the menu (https://tea.example/menu)"],
-    ["bob.jones", 1512172350000,
-      "> Who wants tea & cake, @bob.jones?\nMe!"],
+    ["cat", 1512085960000, "See [the menu](https://tea.example/menu)"],
+    ["bob.jones", 1512172350000, "Me!"],
     ["clock~bot", 1512172360000, "It is five o'clock"],
   ]);
   assert(general.every(({ imported }) => imported));
   assert.deepEqual(general[0].mentions, ["bob.jones"]);
+  assert.deepEqual([general[0].replies, general[2].thread], [1, general[0].seq]);
+  assert.deepEqual(general[0].reactions, { "\u{1F375}": ["bob.jones", "cat"] });
+  assert.deepEqual((await service.ask("conv.pins", { conv: "a:slack-C01" })).messages,
+    [general[0]]);
   assert.equal((await history("d:ann:bob.jones")).length, 1);
   assert((await service.ask("user.info", { user: "cat" })).disabled);
 });
@@ -111,9 +113,11 @@ test("an export of Mattermost arrives", async () => {
   assert.deepEqual(square.map(({ from, body }) => [from, body.text]), [
     ["dan@example.org", "first, @eve."],
     ["eve@example.org", "second"],
-    ["eve@example.org", "> first, @eve.\nthird"],
+    ["eve@example.org", "third"],
   ]);
-  assert.equal(square[2].body.reply_to, square[0].cid);
+  assert.equal(square[2].reply_to, square[0].seq);
+  assert.deepEqual([square[0].pinned, square[0].reactions],
+    [true, { "\u{1F44D}": ["eve@example.org"] }]);
   assert.equal((await history("d:dan@example.org:eve@example.org")).length, 1);
 });
 

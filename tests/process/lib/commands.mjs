@@ -3,14 +3,19 @@
 // A command without a case here makes all these tests fail.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { password_hash } from "./back_end.mjs";
 import { readText } from "./contract/contract_files.mjs";
 
 const text = (scene) => ({ text: scene.text ?? "hello" });
+
+/// A user with a password, whom each test creates with `user.put`.
+export const forgetful = { user: "forgetful", password_hash };
 
 /// A scene is what a command finds:
 /// - `conv`: a group with the message `seq`, and with the users `members`
 /// - `strangers`: users who are not in it
 /// - `user`: the user whom a back end manages
+/// - `code`: an invite link to the group, if the case `needsLink`
 /// - `token`: a valid one of the sender
 /// - `text`, `data`, `crowd`, `since`: optional, to make the command large
 /// - `newCid()`: optional, gives a `cid` to a command that needs none
@@ -57,6 +62,8 @@ const cases = {
     fields: ({ conv, members }) => ({ conv, members, role: "admin" }),
     takesAway: ({ conv, members }) => ({ conv, members, role: "member" }) },
   "conv.info": { fields: ({ conv }) => ({ conv }) },
+  "msg.get": { fields: ({ conv }) => ({ conv,
+    seqs: Array.from({ length: 100 }, (_, i) => i + 1) }) },
   "conv.pins": { fields: ({ conv }) => ({ conv }) },
   "conv.members": { fields: ({ conv }) => ({ conv }) },
   "conv.list": { fields: () => ({}) },
@@ -67,13 +74,32 @@ const cases = {
   "contact.add": { fields: (s) => ({ user: s.strangers[0] }), undo: "contact.remove" },
   "contact.remove": { fields: (s) => ({ user: s.strangers[0] }), undo: "contact.add" },
   "contact.list": { fields: () => ({}) },
+  "block.add": { fields: (s) => ({ user: s.strangers[0] }), undo: "block.remove" },
+  "block.remove": { fields: (s) => ({ user: s.strangers[0] }), undo: "block.add" },
+  "block.list": { fields: () => ({}) },
+  "conv.notify": { fields: ({ conv }) => ({ conv, level: "mentions" }) },
+  "mark.unread": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "mark.read" },
+  "invite.create": { fields: ({ conv, cid }) => ({ conv, cid }) },
+  "invite.list": { fields: () => ({}) },
+  "invite.revoke": { fields: ({ code }) => ({ code }), needsLink: true },
+  "invite.accept": { fields: ({ code }) => ({ code }), needsLink: true, undo: "conv.leave" },
+  "msg.report": { fields: ({ conv, seq }) => ({ conv, seq, reason: "r".repeat(1024) }) },
+  "report.list": { fields: () => ({}) },
+  "report.close": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "msg.report" },
   "push.register": { undo: "push.unregister", fields: () => ({ device: "phone",
     kind: "webhook", url: "http://127.0.0.1:9/push", secret: "s".repeat(16) }) },
   "push.unregister": { fields: () => ({ device: "phone" }), undo: "push.register" },
   "user.put": { fields: ({ user, data }) => ({ user, name: "New", data }),
     takesAway: ({ user }) => ({ user, disabled: true }) },
+  "profile.set": { fields: () => ({ name: "a b c d e f g h i", about: "Tea" }),
+    takesAway: () => ({ about: "" }) },
+  "profile.get": { fields: (s) => ({ users: s.crowd?.slice(0, 100) ?? s.members }) },
+  "user.search": { fields: (s) => ({ text: "u", limit: 100, conv: s.crowd && s.conv }) },
+  "group.list": { fields: (s) => ({ text: s.crowd ? "" : "no such title" }) },
   "user.info": { fields: ({ user }) => ({ user }) },
   "user.list": { fields: () => ({}) },
+  "user.reset": { fields: () => ({ user: forgetful.user }) },
+  "user.logout": { fields: () => ({ user: forgetful.user }) },
   "user.token": { fields: ({ user }) => ({ user }) },
   "event.list": { fields: () => ({ after: "@0", limit: 500 }) },
 };

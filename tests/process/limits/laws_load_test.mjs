@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
-import { commandNamed, commands, outcome } from "../lib/commands.mjs";
+import { commandNamed, commands, forgetful, outcome } from "../lib/commands.mjs";
 import { Node } from "../lib/node.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
@@ -48,6 +48,7 @@ before(async () => {
   shop = await Client.open(node, { user: "shop", token: tokens.shop });
   await parallel(["whale", ...crowd, ...longNames], 100,
     (user) => shop.ask("user.put", { user, data }));
+  await shop.ask("user.put", forgetful);
   tokens.whale = (await shop.ask("user.token", { user: "whale" })).token;
   await connect(node);
   const groups = await parallel(range(GROUPS, (i) => i < 100 ? crowd.slice(0, 99) : []),
@@ -64,7 +65,7 @@ before(async () => {
 after(() => cluster.remove());
 
 /// Makes a scene in which the command has as much to do as it can.
-async function prepare({ op, undo, effect, site }) {
+async function prepare({ op, needsLink, undo, effect, site }) {
   const conv = op === "conv.delete" ? await newHall() : hub;
   const scene = { conv, text, data, crowd, since, strangers, user: "whale",
     members: longNames.slice(0, 25), token: tokens.whale,
@@ -81,6 +82,8 @@ async function prepare({ op, undo, effect, site }) {
     const { messages: [{ seq }] } = await whale.ask("conv.pins", { conv });
     await whale.ask(op, { conv, seq, on: false });
   }
+  if (needsLink) // by another owner, so that it outlasts the whale's leaving
+    scene.code = (await shop.ask("invite.create", { conv, as: crowd[0] })).code;
   if (undo) await run(commandNamed(undo), scene);
   whale.events = [];
   return scene;

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
-import { commands, outcome } from "../lib/commands.mjs";
+import { commands, forgetful, outcome } from "../lib/commands.mjs";
 import { Node } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { parallel, until } from "../lib/wait.mjs";
@@ -33,6 +33,7 @@ before(async () => {
   await connect();
   for (const user of [...people, "heir", "victim", "guest"])
     await shop.ask("user.put", { user, role: user === "root" ? "admin" : "member" });
+  await shop.ask("user.put", forgetful);
   for (const user of people)
     tokens[user] = (await shop.ask("user.token", { user })).token;
   await connect();
@@ -53,6 +54,13 @@ async function newScene({ open = false, author = "author" } = {}) {
   return { conv, seq, user, members: ["victim"], strangers: ["guest"], cid: "c1" };
 }
 
+/// Gives the scene an invite link by `as`, if one of the commands needs it.
+async function withLink(scene, list, as = "owner") {
+  if (!list.some(({ needsLink }) => needsLink)) return scene;
+  await shop.ask("conv.join", { conv: scene.conv, as });
+  return { ...scene, code: (await shop.ask("invite.create", { conv: scene.conv, as })).code };
+}
+
 // -- laws 3 and 7 -------------------------------------------------------------
 
 const senders = [
@@ -70,6 +78,8 @@ function refusal(command, { as, who }, open) {
   if (as && command.site === "session") return "bad_request";
   if (command.op === "hello") return "already_hello";
   if (!roleAllows(command, who)) return "forbidden";
+  if (command.op === "invite.revoke" && ["stranger", "member", "author"].includes(who))
+    return "forbidden";
   if (command.rank === "") return undefined;
   const isOwner = ["owner", "root", "shop"].includes(who);
   const isAdmin = isOwner || who === "admin";
@@ -85,10 +95,12 @@ function refusal(command, { as, who }, open) {
 /// How many lines the command must leave in the audit log.
 function linesFor(command, { by, as, who }, open) {
   if (!roleAllows(command, who) || (as && command.site === "session")) return 0;
-  const needsRole = command.rank !== "" && !(command.op === "conv.join" && open);
+  const isAboutOthersLinks = ["invite.list", "invite.revoke"].includes(command.op);
+  const needsRole = isAboutOthersLinks
+    || (command.rank !== "" && !(command.op === "conv.join" && open));
   if (by !== "shop")
     return who === "root" && (needsRole || command.sender !== "everybody") ? 1 : 0;
-  const isOwn = !as && ["own user", "session"].includes(command.site);
+  const isOwn = !as && !isAboutOthersLinks && ["own user", "session"].includes(command.site);
   return (command.audit === "logged" && !isOwn ? 1 : 0)
     + (who === "root" && needsRole ? 1 : 0);
 }
@@ -113,7 +125,8 @@ for (const command of commands)
   test(`laws 3 and 7: ${command.name} has the rights of the table, and each use `
     + "of a privilege leaves a line", async () => {
     for (const open of command.rank.includes("open") ? [false, true] : [false]) {
-      const scenes = await parallel(senders, 8, () => newScene({ open }));
+      const scenes = await parallel(senders, 8,
+        async () => withLink(await newScene({ open }), [command]));
       const lines = await audited(() => parallel([...senders.keys()], 4, async (i) => {
         const { by, as } = senders[i];
         const { error } = await outcome(clients[by].ask(command.op,
@@ -137,7 +150,9 @@ test("law 3: an admin can do nothing in a direct conversation of others", async 
   const { seq } = await clients.author.send(conv, "secret");
   const scene = { conv, seq, members: ["member"], strangers: ["root"] };
   for (const sender of [{ by: "root" }, { by: "helpdesk" }, { by: "shop", as: "root" }])
-    await parallel(commands.filter(({ fields }) => fields(scene).conv), 4,
+    // `report.close` answers the same whether there is such a conversation or not.
+    await parallel(commands.filter(({ op, fields }) =>
+      fields(scene).conv && op !== "report.close"), 4,
       async ({ op, fields }) => assert.match(await clients[sender.by].refusal(op,
         { ...fields(scene), as: sender.as }), /conv_not_found|forbidden|bad_request/, op));
 });
@@ -187,7 +202,7 @@ test("laws 3 and 7: keys, webhooks and backups are not for admins, and leave a l
 
 /// Leaves out what differs between two scenes with the same history.
 const comparable = (value, { conv, user }) => JSON.parse(JSON.stringify(value,
-  (key, part) => /^(id|ts|created|last_seen|edited|deleted|status|token|expires_ms|token_s)$/
+  (key, part) => /^(id|ts|created|last_seen|edited|deleted|status|token|code|expires|expires_ms|token_s)$/
     .test(key) ? undefined : part)
   .replaceAll(conv, "CONV").replaceAll(user, "USER").replace(/g:\w{20,}/g, "NEW"));
 
@@ -197,7 +212,9 @@ async function play(list, { together }) {
   const isAboutUser = list[0].site.endsWith("user") || list[0].op === "conv.create";
   const by = isAboutUser || list.some(({ sender }) => sender !== "everybody")
     ? "shop" : "owner";
-  const scene = { ...await newScene({ open: true, author: by }), token: tokens[by] };
+  const plain = { ...await newScene({ open: true, author: by }), token: tokens[by] };
+  const scene = await withLink(plain, list,
+    list.some(({ op }) => op === "invite.revoke") ? plain.user : "owner");
   const { conv, user } = scene;
   const steps = list.map(({ op, fields, sender }) => ({ op, rid: 1e6 + ++count,
     ...fields(scene), as: isAboutUser && sender === "everybody" ? user : undefined }));
@@ -288,7 +305,10 @@ test("law 5: sending a command twice stores the same as sending it once", async 
 test("law 6: whatever takes access or data away works on a full disk", async () => {
   const sender = ({ sender }) => sender === "everybody" ? clients.owner : shop;
   const scenes = await parallel(commands, 4, async (command) => {
-    const scene = await newScene({ open: true, author: "owner" });
+    const scene = await withLink(await newScene({ open: true, author: "owner" }),
+      [command], "heir");
+    if (command.op === "invite.accept") // a member would store nothing
+      await clients.owner.ask("conv.leave", { conv: scene.conv });
     if (command.takesAway) // stores what will be taken away
       await sender(command).ask(command.op, command.fields(scene));
     return { ...scene, token: tokens.owner, cid: undefined };

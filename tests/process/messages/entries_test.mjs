@@ -139,6 +139,26 @@ describe("on one node", () => {
       assert.equal((await history(ann, conv)).length, 2);
     });
 
+  test("replies form a thread, which outlives edits and deletions", async () => {
+    const conv = await group(ann, ["bob"]);
+    const reply = (cid, reply_to) => bob.ask("msg.send", { conv, cid, body: {}, reply_to });
+    await ann.send(conv, "tea?");
+    await reply("a", 1);
+    await ann.ask("msg.delete", { conv, seq: 1 });
+    await reply("b", 2);
+    const place = ({ reply_to, thread, reply_number }) => [reply_to, thread, reply_number];
+    assert.deepEqual(place(await hears(ann, conv, 4)), [2, 1, 2]);
+    assert.equal((await reply("b", 2)).seq, 4);
+    await assert.rejects(reply("b", 1), /conflict/);
+    for (const seq of [3, 5]) await assert.rejects(reply("c", seq), /message_not_found/);
+    await bob.ask("msg.delete", { conv, seq: 2 });
+    await bob.ask("msg.edit", { conv, seq: 4, body: { text: "yes" } });
+    const { messages } = await ann.ask("msg.history", { conv, thread: 1 });
+    assert.deepEqual(messages.map(place), [[1, 1, 1], [2, 1, 2]]);
+    assert.equal((await ann.ask("msg.get", { conv, seqs: [1] })).messages[0].replies, 2);
+    assert.equal((await ann.ask("conv.info", { conv })).unread, 1);
+  });
+
   test("pinned messages are reported and listed", async () => {
     const conv = await group(ann, ["bob"]);
     for (const text of ["one", "two", "three"]) await ann.send(conv, text);

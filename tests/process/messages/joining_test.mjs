@@ -27,6 +27,7 @@ const questions = (conv) => [
   ["msg.delete", { conv, seq: 1 }],
   ["msg.react", { conv, seq: 1, reaction: "👍" }],
   ["msg.pin", { conv, seq: 1 }],
+  ["msg.get", { conv, seqs: [1] }],
   ["conv.pins", { conv }],
   ["msg.history", { conv }],
   ["msg.history", { conv, linearizable: true }],

@@ -102,6 +102,7 @@ describe("an operator", () => {
 describe("anybody else", () => {
   test("is refused", async (t) => {
     const role = { ...claims("ann", 60), role: "admin" };
+    const [user, admin] = await node.accounts("somebody", "admin");
     const rows = {
       "without a token": [undefined, 401, "bad_token"],
       "with rubbish": ["rubbish", 401, "bad_token"],
@@ -110,8 +111,9 @@ describe("anybody else", () => {
       "with an old token": [
         sign({ ...claims("", -1), sub: undefined, role: "admin" },
           keyOf(node)), 401, "token_expired"],
-      "as a user": [mint(node, "ann").token, 403, "forbidden"],
-      "as a user called admin": [mint(node, "admin").token, 403, "forbidden"],
+      "as a user": [user.token, 403, "forbidden"],
+      "as a user called admin": [admin.token, 403, "forbidden"],
+      "as a user who does not exist": [mint(node, "ghost").token, 401, "bad_token"],
     };
     for (const [what, [token, status, code]] of Object.entries(rows))
       await t.test(what, async () => {

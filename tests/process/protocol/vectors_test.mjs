@@ -67,7 +67,13 @@ describe("the examples in tests/vectors", () => {
     const free = new Set(["body", "data", "heads", "reactions"]); // objects with any keys
     const optional = new Set(["mentions", "edited", "reactions", "last",
       "next", "gone", "url", "members", "body", "presence", "data", "is_new",
-      "cursor", "imported", "origin", "changed", "pinned"]);
+      "cursor", "imported", "origin", "changed", "pinned", "notify", "until", "then",
+      "unread_from", "mentioned", "reply_to", "thread", "reply_number", "replies"]);
+    const ofInvites = ["conv", "title", "expires", "max_uses"];
+    const optionalIn = {
+      "hello": ["role", "may_invite", "operator", "password_reset", "by"],
+      "invite.create": ofInvites, "invite.list": ofInvites, "invite.accept": ["conv"],
+      "report.list": ["title", "reason"] };
     let lacking = 0;
     for (const { name, value, op } of [...events, ...replies])
       for (const [node, path] of nodes(value)) {
@@ -88,7 +94,7 @@ describe("the examples in tests/vectors", () => {
             node[key] = typeof had[key] === "boolean" ? 1 : true;
           }));
           const less = fault(key, () => { delete node[key]; });
-          if (!optional.has(key)) refused(less);
+          if (!optional.has(key) && !optionalIn[op]?.includes(key)) refused(less);
           else if (!less.found) ++lacking;
         }
       }

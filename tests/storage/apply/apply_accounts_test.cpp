@@ -273,4 +273,29 @@ TEST_CASE_FIXTURE(of_ann, "a full account forgets only expired tokens") {
   CHECK(user().grants.size() == 2);
 }
 
+// -- single sign-on -----------------------------------------------------------
+
+TEST_CASE_FIXTURE(of_ann, "only its identity opens an account of sign-on") {
+  sign_on first{.user = ann, .identity = "1", .creates = true, .claims = true};
+  CHECK(run(first).fresh);
+  CHECK(run(first) == apply_result{}); // as after the loss of the link
+  first.identity = "2";
+  CHECK(run(first).error == errc::user_exists);
+  CHECK(by_issuer() == errc::user_exists);
+  CHECK(by_invitation() == errc::user_exists);
+  CHECK(by_token() == errc::forbidden);
+  CHECK(put({.password_hash = "eve"}) == errc::forbidden);
+  put({.disabled = true});
+  CHECK(run(sign_on{ann, "1"}).error == errc::forbidden);
+}
+
+TEST_CASE("the first link of an identity stays") {
+  test::machine_fixture shard{shard_of_identity("1")};
+  CHECK(shard.run(link_identity{"1"}) == apply_result{});
+  for (const auto& user : {ann, user_id{"bob"}, user_id{}})
+    CHECK(std::get<identity_result>(shard.run(link_identity{"1", user}).content)
+            .user
+          == ann);
+}
+
 } // namespace apply_accounts_test

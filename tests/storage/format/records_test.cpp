@@ -80,6 +80,19 @@ std::vector<conv_entry> all_entries() {
   return entries;
 }
 
+std::vector<sample> samples_about_people() {
+  return {
+    {encode(invite_row{.code = "c0de", .reservations = {{user_id{"bob"}, 3}}}),
+     readable<invite_row>},
+    {encode(report_row{.reason = "spam"}), readable<report_row>},
+    {encode(reporter_row{{{conv_id{"g:1"}, message_seq{4}}}}),
+     readable<reporter_row>},
+    {encode(listing_row{directory_section::open_groups, "Tea"}),
+     readable<listing_row>},
+    {encode(identity_row{user_id{"ann"}}), readable<identity_row>},
+  };
+}
+
 std::vector<sample> samples() {
   log_entry entry{log_index{1}, log_term{2}, entry_kind::change,
                   std::make_shared<const std::string>("payload")};
@@ -140,6 +153,8 @@ std::vector<sample> samples() {
        return decode_fact(value, bytes);
      }},
   };
+  for (const auto& one : samples_about_people())
+    all.push_back(one);
   for (const auto& one : all_entries())
     all.push_back({encode(one), readable<conv_entry>});
   return all;
@@ -199,7 +214,7 @@ TEST_CASE("the encoding of a row never changes") {
   std::string all;
   for (const auto& one : samples())
     all += one.value;
-  CHECK(stable_hash(all) == 0x83ebbf0e1228656e);
+  CHECK(stable_hash(all) == 0x240d6ed0b0d9108c);
 }
 
 TEST_CASE("a log entry can be encoded in parts") {

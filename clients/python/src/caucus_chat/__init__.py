@@ -7,10 +7,12 @@ product: users, tokens, conversations and the event feed.
 from .client import CaucusClient
 from .errors import CaucusError
 from .server import CaucusServer
-from .types import Ack, Event, ImportedMessage, Page, Token, User
+from .types import (Ack, Event, Group, ImportedMessage, Invite, Notify, NotifyLevel,
+                    Page, Profile, Report, Reset, SearchResult, Token, User)
 from .webhook import sign_webhook, verify_webhook
 
 __all__ = [
-    "Ack", "CaucusClient", "CaucusError", "CaucusServer", "Event",
-    "ImportedMessage", "Page", "Token", "User", "sign_webhook", "verify_webhook",
+    "Ack", "CaucusClient", "CaucusError", "CaucusServer", "Event", "Group",
+    "ImportedMessage", "Invite", "Notify", "NotifyLevel", "Page", "Profile", "Report",
+    "Reset", "SearchResult", "Token", "User", "sign_webhook", "verify_webhook",
 ]

@@ -40,3 +40,8 @@ def checked_fields(fields: dict[str, Any]) -> dict[str, Any]:
         if name in fields:
             checked_id(fields[name], name)
     return fields
+
+
+def given(**fields: Any) -> dict[str, Any]:
+    """Returns the optional fields that are not None."""
+    return {name: value for name, value in fields.items() if value is not None}

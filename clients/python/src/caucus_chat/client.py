@@ -7,18 +7,19 @@ import itertools
 import logging
 import time
 import uuid
-from collections.abc import Awaitable, Callable, Iterable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
 from typing import Any, Self, cast
 
 from websockets.asyncio.client import connect
 from websockets.exceptions import InvalidStatus, InvalidURI, WebSocketException
 from websockets.typing import Subprotocol
 
-from .checks import checked_fields, checked_id, checked_list
+from .checks import checked_fields, checked_id, checked_list, given
 from .connection import Connection
 from .errors import CaucusError, backoff, retry_wait
 from .inbox import Inbox
-from .types import Ack, Event, Page
+from .people import PeopleCommands
+from .types import Ack, Event, Page, User
 
 _PATIENCE_S = 30.0
 """Nobody waits longer for a command, and later it may no longer be wanted."""
@@ -39,7 +40,7 @@ def _error_of(error: OSError | WebSocketException) -> CaucusError:
         isinstance(error, InvalidURI) or (status < 500 and status not in (408, 429))))
 
 
-class CaucusClient:
+class CaucusClient(PeopleCommands):
     """A user's connection to Caucus.
 
         async with CaucusClient("ws://127.0.0.1:8080/ws", token) as client:
@@ -69,6 +70,7 @@ class CaucusClient:
                  since: Mapping[str, int] | None = None,
                  device: str = "") -> None:
         self.user = ""  # the user's own id, once connected
+        self.hello: dict[str, Any] = {}  # its last answer: `role`, `may_invite`, ...
         self._urls = [url] if isinstance(url, str) else list(url)
         if not self._urls:
             raise ValueError("the client needs an address")
@@ -125,7 +127,8 @@ class CaucusClient:
     # -- commands --------------------------------------------------------------
 
     async def send(self, conv: str, body: dict[str, Any], *,
-                   mentions: Iterable[str] = (), cid: str | None = None) -> Ack:
+                   mentions: Iterable[str] = (), cid: str | None = None,
+                   reply_to: int | None = None) -> Ack:
         """Sends a message, and returns once it is on disk.
 
         Tries again until the server accepts or refuses it. If your program may
@@ -135,7 +138,8 @@ class CaucusClient:
         return cast(Ack, await self._ask_for_ever("msg.send", {
             "conv": checked_id(conv, "conv"),
             "cid": uuid.uuid4().hex if cid is None else cid, "body": body,
-            "mentions": checked_list(mentions, "mentions")}))
+            "mentions": checked_list(mentions, "mentions"),
+            **given(reply_to=reply_to)}))
 
     async def create(self, members: Iterable[str], *, kind: str = "group",
                      title: str = "", open: bool = False) -> str:
@@ -149,9 +153,18 @@ class CaucusClient:
 
     async def history(self, conv: str, **options: Any) -> Page:
         """Returns a page of messages, by default the newest. Options: before,
-        after, limit, entries, seen, linearizable."""
+        after, limit, thread, entries, seen, linearizable."""
         return cast(Page, await self.command(
             "msg.history", repeat=True, conv=conv, **options))
+
+    def users(self, text: str | None = None) -> AsyncIterator[User]:
+        """For admins: all users, or those whose id or name matches `text`."""
+        return self._rows("user.list", "users", text=text)
+
+    async def put_user(self, user: str, **fields: Any) -> User:
+        """For admins: changes a user's name, data, role or disabled. Operators
+        may also set operator."""
+        return cast(User, await self._persist("user.put", user=user, **fields))
 
     async def command(self, op: str, /, *, repeat: bool = False,
                       **fields: Any) -> dict[str, Any]:
@@ -160,6 +173,9 @@ class CaucusClient:
         With `repeat`, sends it again for up to 30 s if its answer is lost.
         """
         return await self._ask(op, checked_fields(fields), repeat, _PATIENCE_S)
+
+    async def _persist(self, op: str, /, **fields: Any) -> Any:
+        return await self.command(op, repeat=True, **fields)
 
     async def _ask_for_ever(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
         return await self._ask(op, fields, True, None)
@@ -247,6 +263,7 @@ class CaucusClient:
             "agent": "caucus-python"})
         self._refusals = 0
         self.user = hello["user"]
+        self.hello = hello
         if self._begins_now:
             self._inbox.start_at(await self._heads(connection))
             self._begins_now = False

@@ -22,8 +22,9 @@ from urllib.parse import quote
 
 import httpx
 
-from .checks import checked_fields, checked_id, checked_list
+from .checks import checked_fields, checked_id, checked_list, given
 from .errors import CaucusError, retry_wait
+from .people import PeopleCommands
 from .types import Ack, Event, ImportedMessage, Page, Token, User
 
 _WAIT_S = 30
@@ -44,10 +45,6 @@ def _checked_url(url: str) -> str:
     return url.rstrip("/")
 
 
-def _given(**fields: Any) -> dict[str, Any]:
-    return {name: value for name, value in fields.items() if value is not None}
-
-
 def _error_of(response: httpx.Response) -> CaucusError:
     try:
         problem = response.json()
@@ -62,7 +59,7 @@ def _error_of(response: httpx.Response) -> CaucusError:
         retry_after=float(wait) if wait.isdecimal() else 0)
 
 
-class CaucusServer:
+class CaucusServer(PeopleCommands):
     """A Caucus server, as the back end of a product uses it.
 
         async with CaucusServer("http://127.0.0.1:8080", key) as caucus:
@@ -113,18 +110,19 @@ class CaucusServer:
         """Creates a user, or changes the fields that are given."""
         return cast(User, await self._ask(
             "PUT", _path("users", user),
-            _given(name=name, data=data, role=role, disabled=disabled,
-                   password_hash=password_hash, origin=origin)))
+            given(name=name, data=data, role=role, disabled=disabled,
+                  password_hash=password_hash, origin=origin)))
 
     async def user(self, user: str) -> User:
         """Returns a user."""
         return cast(User, await self._ask("GET", _path("users", user)))
 
-    async def users(self) -> AsyncIterator[User]:
-        """All users, by their ids."""
+    async def users(self, text: str | None = None) -> AsyncIterator[User]:
+        """All users by their ids, or those whose id or name matches `text`."""
         after: str | None = None
         while True:
-            page = await self._ask("GET", "users", _given(after=after, limit=100))
+            page = await self._ask("GET", "users",
+                                   given(text=text, after=after, limit=100))
             for user in page["users"]:
                 yield user
             if not (after := page.get("next")):
@@ -133,7 +131,7 @@ class CaucusServer:
     async def token(self, user: str, *, ttl_s: int | None = None) -> Token:
         """Makes a token with which the user's front end connects."""
         return cast(Token, await self._ask(
-            "POST", _path("users", user, "token"), _given(ttl_s=ttl_s)))
+            "POST", _path("users", user, "token"), given(ttl_s=ttl_s)))
 
     # -- conversations ---------------------------------------------------------
 
@@ -145,7 +143,7 @@ class CaucusServer:
         fields that are given. Nobody is removed."""
         people = None if members is None else checked_list(members, "members")
         await self._ask("PUT", _path("conversations", conv),
-                        _given(title=title, members=people, open=open, data=data))
+                        given(title=title, members=people, open=open, data=data))
 
     async def conversation(self, conv: str) -> dict[str, Any]:
         """Returns the row of a conversation, as `conv.info` does."""
@@ -167,7 +165,7 @@ class CaucusServer:
 
     async def send(self, conv: str, body: dict[str, Any], *,
                    mentions: Iterable[str] = (), cid: str | None = None,
-                   author: str | None = None) -> Ack:
+                   author: str | None = None, reply_to: int | None = None) -> Ack:
         """Sends a message, and returns once it is on disk.
 
         If your program may repeat the call after a crash, choose the `cid`:
@@ -178,17 +176,19 @@ class CaucusServer:
         return cast(Ack, await self._ask(
             "POST", _path("conversations", conv, "messages"),
             {"cid": uuid.uuid4().hex if cid is None else cid, "body": body,
-             "mentions": checked_list(mentions, "mentions"), **named}))
+             "mentions": checked_list(mentions, "mentions"), **named,
+             **given(reply_to=reply_to)}))
 
     async def messages(self, conv: str, *, before: int | None = None,
                        after: int | None = None, limit: int | None = None,
-                       entries: bool = False) -> Page:
+                       entries: bool = False, thread: int | None = None) -> Page:
         """Returns a page of messages, by default the newest. With `entries`, it
-        has the log itself: also each edit, reaction and pin."""
+        has the log itself: also each edit, reaction and pin. With `thread`, it has
+        the replies to that message."""
         return cast(Page, await self._ask(
             "GET", _path("conversations", conv, "messages"),
-            _given(before=before, after=after, limit=limit,
-                   entries="true" if entries else None)))
+            given(before=before, after=after, limit=limit, thread=thread,
+                  entries="true" if entries else None)))
 
     async def import_messages(self, conv: str,
                               messages: Iterable[ImportedMessage]) -> int:
@@ -229,7 +229,7 @@ class CaucusServer:
         wanted = ",".join(checked_list(types, "types")) or None
         while True:
             # The first answer only says where "now" is. Save that at once.
-            page = await self._ask("GET", "events", _given(
+            page = await self._ask("GET", "events", given(
                 after=after or None, types=wanted, wait_s=_WAIT_S if after else 0),
                 math.inf)
             for event in page["events"]:
@@ -241,6 +241,10 @@ class CaucusServer:
             after = page["next"]
 
     # -- requests --------------------------------------------------------------
+
+    async def _persist(self, op: str, /, **fields: Any) -> Any:
+        command = {"op": op, **checked_fields(fields)}
+        return (await self._ask("POST", "commands", command))["ok"]
 
     async def _ask(self, method: str, path: str,
                    fields: dict[str, Any] | None = None,

@@ -1,6 +1,17 @@
 """The objects of the protocol. Newer servers may add fields to all of them."""
 
-from typing import Any, NotRequired, TypedDict
+from typing import Any, Literal, NotRequired, TypedDict
+
+NotifyLevel = Literal["all", "mentions", "nothing"]
+
+
+class Notify(TypedDict):
+    """Which messages notify a user: `level` before `until`, and `then` after."""
+
+    level: NotifyLevel
+    until: NotRequired[int]
+    then: NotRequired[NotifyLevel]
+
 
 # `from` is a keyword, so this needs the functional form.
 Event = TypedDict("Event", {
@@ -13,6 +24,10 @@ Event = TypedDict("Event", {
     "cid": str,
     "body": dict[str, Any],
     "mentions": list[str],
+    "reply_to": int,
+    "thread": int,
+    "reply_number": int,
+    "replies": int,
     "edited": int,
     "deleted": int,
     "reactions": dict[str, list[str]],
@@ -30,11 +45,24 @@ Event = TypedDict("Event", {
     "status": str,
     "delivered": int,
     "read": int,
+    "name": str,
+    "about": str,
+    "notify": Notify,
+    "unread_from": int,
+    "unread": int,
+    "head": int,
     "cursor": str,
 }, total=False)
 """Something that happened. `ev` names it, and says which fields it has: see the
 events in docs/reference/protocol.md. Those with a `seq` are entries of a
 conversation, such as `message`. Events of the feed have a `cursor`."""
+
+
+class ImportedReaction(TypedDict):
+    """The people who have reacted to an old message in one way."""
+
+    reaction: str
+    users: list[str]
 
 
 ImportedMessage = TypedDict("ImportedMessage", {
@@ -43,6 +71,9 @@ ImportedMessage = TypedDict("ImportedMessage", {
     "cid": str,
     "body": dict[str, Any],
     "mentions": NotRequired[list[str]],
+    "reply_to": NotRequired[int],
+    "reactions": NotRequired[list[ImportedReaction]],
+    "pinned": NotRequired[bool],
 })
 """A message from another system. `ts`: when it was written, in ms since 1970."""
 
@@ -85,6 +116,7 @@ class User(TypedDict):
     user: str
     name: str
     role: str
+    operator: NotRequired[bool]
     disabled: bool
     claimed: bool
     origin: NotRequired[str]
@@ -92,3 +124,62 @@ class User(TypedDict):
     last_seen: int
     data: NotRequired[dict[str, Any]]
     is_new: NotRequired[bool]
+
+
+class Profile(TypedDict):
+    """What everybody sees of a user. Fields that are not set are empty."""
+
+    user: str
+    name: str
+    about: str
+
+
+class SearchResult(TypedDict):
+    """`more`: further people match, so ask with a longer text."""
+
+    profiles: list[Profile]
+    more: bool
+
+
+class Group(TypedDict):
+    """A group in the directory."""
+
+    conv: str
+    title: str
+    members: int
+    open: bool
+    created: int
+
+
+class Invite(TypedDict):
+    """An invite link. Its address is `BASE/#i=CODE`."""
+
+    code: str
+    conv: NotRequired[str]
+    title: NotRequired[str]
+    creator: str
+    created: int
+    expires: NotRequired[int]
+    max_uses: NotRequired[int]
+    uses: int
+    state: Literal["active", "used", "expired", "revoked"]
+
+
+class Reset(TypedDict):
+    """A link for a new password. Its address is `BASE/#reset=CODE`."""
+
+    user: str
+    code: str
+    expires: int
+
+
+class Report(TypedDict):
+    """One person's report, with the message as it is now."""
+
+    conv: str
+    seq: int
+    title: NotRequired[str]
+    reporter: str
+    reason: NotRequired[str]
+    ts: int
+    message: Event

@@ -1,0 +1,56 @@
+// Decides whom and what a client may find, and asks for that list.
+#include "actors/client/directory_commands.hpp"
+
+#include "model/limits/directory.hpp"
+
+namespace caucus {
+
+namespace {
+
+/// Whether the sender may see more than a member. An admin who does leaves a
+/// line in the audit log.
+bool use_directory_privilege(command_parts parts, const person& by,
+                             const frame::op& op) {
+  if (by.role == user_role::admin)
+    parts.client.audit(op, by.user == parts.client.user ? user_id{} : by.user);
+  return by.role != user_role::member;
+}
+
+} // namespace
+
+void run_for_back_end(command_parts parts, command_ref ref, const person&,
+                      frame::profile_get request) {
+  parts.calls.call_list(
+    ref, {.query = profiles_query{sorted_unique(request.users)}});
+}
+
+void run_for_back_end(command_parts parts, command_ref ref, const person& by,
+                      frame::user_search request) {
+  const auto mode = parts.client.node().directory;
+  const bool has_conv = !request.conv.value().empty();
+  if (request.limit == 0)
+    request.limit = limits::search_page_default;
+  if (!has_conv
+      && (mode == directory_mode::all
+          || use_directory_privilege(parts, by, request)))
+    parts.calls.call_list(
+      ref, {.query = people_query{request.text}, .limit = request.limit});
+  else if (has_conv || mode == directory_mode::shared)
+    parts.calls.call_user(ref, by.user, std::move(request));
+  else
+    parts.commands.fail(
+      ref, {errc::forbidden, "the directory is turned off on this server"});
+}
+
+void run_for_back_end(command_parts parts, command_ref ref, const person& by,
+                      frame::group_list request) {
+  const bool is_public
+    = !request.all && parts.client.node().directory == directory_mode::all;
+  if (!is_public && !use_directory_privilege(parts, by, request))
+    return parts.commands.fail(
+      ref, {errc::forbidden, "only services and admins may list these groups"});
+  parts.calls.call_list(ref, {groups_query{request.text, request.all},
+                              request.after, request.limit});
+}
+
+} // namespace caucus

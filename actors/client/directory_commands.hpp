@@ -1,0 +1,18 @@
+// Runs the commands that find people and groups, as far as `--directory`
+// allows. Each function answers `ref` exactly once.
+#pragma once
+
+#include "actors/client/back_end_commands.hpp"
+
+namespace caucus {
+
+void run_for_back_end(command_parts parts, command_ref ref, const person& by,
+                      frame::profile_get request);
+
+void run_for_back_end(command_parts parts, command_ref ref, const person& by,
+                      frame::user_search request);
+
+void run_for_back_end(command_parts parts, command_ref ref, const person& by,
+                      frame::group_list request);
+
+} // namespace caucus

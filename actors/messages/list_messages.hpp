@@ -1,0 +1,108 @@
+// Lists whose rows are spread over all shards. They are read a page at a time.
+// These messages go to other nodes, so the rule of support/codec.hpp holds.
+#pragma once
+
+#include "model/frames/frame.hpp"
+#include "support/cancel_token.hpp"
+
+#include <string>
+#include <variant>
+#include <vector>
+
+namespace caucus {
+
+// -- the lists ----------------------------------------------------------------
+// A query names its reply as `page`: a struct with exactly two fields, a vector
+// of rows and the string `next`. Its loader is in
+// actors/reading/lists/loaders.hpp.
+
+/// All users, by id.
+struct all_users_query {
+  static constexpr unsigned wire_id = 0;
+  using page = frame::user_page;
+};
+
+/// Users whose id or name matches, also disabled ones and services.
+struct matching_users_query {
+  static constexpr unsigned wire_id = 1;
+  static constexpr version_number added_in = 2;
+  using page = frame::user_page;
+
+  std::string text{};
+};
+
+/// People whose id or name matches.
+struct people_query {
+  static constexpr unsigned wire_id = 2;
+  static constexpr version_number added_in = 2;
+  using page = frame::search_page;
+
+  std::string text{};
+  std::optional<std::vector<user_id>> among{}; // sorted; absent: everybody
+};
+
+/// The profiles of these users, by id.
+struct profiles_query {
+  static constexpr unsigned wire_id = 3;
+  static constexpr version_number added_in = 2;
+  using page = frame::profile_page;
+
+  std::vector<user_id> users{}; // without duplicates
+};
+
+/// Groups whose title matches.
+struct groups_query {
+  static constexpr unsigned wire_id = 4;
+  static constexpr version_number added_in = 2;
+  using page = frame::group_page;
+
+  std::string text{};
+  bool with_closed = false;
+};
+
+/// Invite links, by code. Each of the first three fields narrows the list.
+struct invites_query {
+  static constexpr unsigned wire_id = 5;
+  static constexpr version_number added_in = 2;
+  using page = frame::invite_page;
+
+  std::string code{}; // never together with the next two
+  user_id creator{};
+  conv_id conv{};
+  user_id viewer{}; // rows have this user's membership and reservation
+  unix_ms now_ms = 0;
+};
+
+/// Open reports, by conversation and message.
+struct reports_query {
+  static constexpr unsigned wire_id = 6;
+  static constexpr version_number added_in = 2;
+  using page = frame::report_page;
+};
+
+using list_query
+  = std::variant<all_users_query, matching_users_query, people_query,
+                 profiles_query, groups_query, invites_query, reports_query>;
+
+// -- reading a page -----------------------------------------------------------
+
+/// The router answers the query's `page`. A reader answers a `list_part`.
+struct read_list {
+  list_query query{};
+  std::string after{};            // the `next` of the page before
+  std::uint32_t limit = 0;        // 0: limits::list_page_max
+  std::vector<shard_id> shards{}; // empty: all that may have rows
+  user_id user{};                 // whose turn it is at a reader
+  cancel_token by{};
+};
+
+/// The first rows of one node's shards.
+struct list_part {
+  frame::reply_content page{};          // without `next`
+  std::vector<std::string> positions{}; // of the rows, ascending
+  /// The last position that the node looked at. Empty: it got to the end.
+  std::string stopped_at{};
+  reading work{};
+};
+
+} // namespace caucus

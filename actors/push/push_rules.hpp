@@ -1,0 +1,47 @@
+// Decides which messages cause a push, by the member's notification level.
+#pragma once
+
+#include "storage/rocks/state_store.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+/// Returns the authors of the new messages that notify the member, or nothing
+/// if no message does. At cluster version 1 the list is empty.
+[[nodiscard]] inline std::optional<std::vector<user_id>>
+find_notifying_authors(const storage::unpushed_item& news,
+                       const member_row& member, unix_ms now) {
+  const auto level = level_at(member.notify, now);
+  if (member.delivered >= news.seq || level == notify_level::nothing)
+    return std::nullopt;
+  const bool wants_all = level == notify_level::all;
+  std::vector<user_id> authors;
+  for (const auto& [from, seq] : wants_all ? news.authors : member.mentions)
+    if (seq > std::max(news.after, member.delivered) && seq <= news.seq)
+      authors.push_back(from);
+  if (authors.empty() && !wants_all)
+    return std::nullopt;
+  return authors;
+}
+
+/// Returns the author whom a waiting push names, or nothing if the user no
+/// longer wants the push. The name is empty if a blocked person wrote last.
+template <class IsBlocked>
+[[nodiscard]] std::optional<user_id>
+find_push_author(const frame::conv_summary& row, unix_ms now,
+                 IsBlocked is_blocked) {
+  const auto level = level_at(row.notify, now);
+  if (row.unread == 0 || row.delivered >= row.conv.last_message
+      || row.conv.blocked || level == notify_level::nothing)
+    return std::nullopt;
+  if (level == notify_level::all)
+    return row.last && !is_blocked(row.last->from) ? row.last->from : user_id{};
+  std::optional<user_id> newest;
+  for (const auto& [from, seq] : row.mentions)
+    if (seq > row.delivered && !is_blocked(from))
+      newest = from;
+  return newest;
+}
+
+} // namespace caucus

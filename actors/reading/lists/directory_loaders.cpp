@@ -1,0 +1,174 @@
+// The lists of users and groups.
+#include "actors/reading/lists/loaders.hpp"
+#include "storage/format/directory_terms.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+namespace {
+
+using storage::directory_section;
+
+/// About so many neighbouring keys are as cheap to read as one row elsewhere.
+constexpr std::size_t keys_per_row = 4;
+
+storage::key_range matching_terms(directory_section section,
+                                  std::string_view text) {
+  return {storage::data_table::term, std::string(1, static_cast<char>(section)),
+          storage::directory_prefix(text)};
+}
+
+list_ranges matching_user_terms(std::string_view text) {
+  return {matching_terms(directory_section::people, text),
+          matching_terms(directory_section::other_users, text)};
+}
+
+/// False if an earlier term matches too, or if the row was renamed just now.
+bool is_shown_at(const std::string& position,
+                 const storage::listing_row& listing, std::string_view text) {
+  return position
+         == storage::first_match(storage::id_at(position), listing,
+                                 storage::directory_prefix(text));
+}
+
+/// Both are sorted.
+std::vector<std::string> ids_in_shard(const std::vector<user_id>& users,
+                                      shard_id shard) {
+  std::vector<std::string> ids;
+  for (const auto& user : users)
+    if (shard_of(user) == shard)
+      ids.push_back(user.value());
+  return ids;
+}
+
+/// Empty if so many other users match that `match_by_rows` is cheaper.
+std::optional<std::vector<std::string>>
+match_by_index(list_source source, const std::vector<std::string>& ids,
+               std::string_view text) {
+  const auto limit = ids.size() * keys_per_row;
+  std::vector<std::string> matches;
+  for (const auto& range : matching_user_terms(text)) {
+    auto found = source.store.positions(source.shard, range, {}, limit);
+    source.work.rows += 1 + found.size() / keys_per_row;
+    if (found.size() == limit)
+      return std::nullopt;
+    for (auto& position : found)
+      if (std::ranges::binary_search(ids, storage::id_at(position)))
+        matches.push_back(std::move(position));
+  }
+  return matches;
+}
+
+std::vector<std::string> match_by_rows(list_source source,
+                                       const std::vector<std::string>& ids,
+                                       std::string_view text) {
+  const auto prefix = storage::directory_prefix(text);
+  source.work.rows += ids.size();
+  std::vector<std::string> matches;
+  for (const auto& id : ids)
+    if (const auto user = source.store.user(user_id{id}))
+      matches.push_back(
+        storage::first_match(id, storage::listing_of(*user), prefix));
+  std::erase(matches, "");
+  return matches;
+}
+
+} // namespace
+
+// -- user.list ----------------------------------------------------------------
+
+list_ranges ranges_of(const all_users_query&) {
+  return {storage::key_range{storage::data_table::user}};
+}
+
+std::optional<user_row> load_row(list_source source, const all_users_query&,
+                                 const std::string& position) {
+  return source.store.user(user_id{position});
+}
+
+list_ranges ranges_of(const matching_users_query& query) {
+  return matching_user_terms(query.text);
+}
+
+std::optional<user_row> load_row(list_source source,
+                                 const matching_users_query& query,
+                                 const std::string& position) {
+  auto user = source.store.user(user_id{storage::id_at(position)});
+  if (!user || !is_shown_at(position, storage::listing_of(*user), query.text))
+    return std::nullopt;
+  return user;
+}
+
+// -- user.search --------------------------------------------------------------
+
+list_ranges ranges_of(const people_query& query) {
+  if (query.among)
+    return {};
+  return {matching_terms(directory_section::people, query.text)};
+}
+
+/// The work depends on the size of `among`, and not on the number of all users.
+std::vector<std::string> find_positions(list_source source,
+                                        const people_query& query) {
+  if (!query.among)
+    return {};
+  const auto ids = ids_in_shard(*query.among, source.shard);
+  if (query.text.empty())
+    return ids; // sorting by name would read all of them
+  if (ids.size() > keys_per_row)
+    if (auto matches = match_by_index(source, ids, query.text))
+      return std::move(*matches);
+  return match_by_rows(source, ids, query.text);
+}
+
+std::optional<frame::profile> load_row(list_source source,
+                                       const people_query& query,
+                                       const std::string& position) {
+  const auto user
+    = query.among && query.text.empty()
+        ? source.store.user(user_id{position})
+        : load_row(source, matching_users_query{query.text}, position);
+  if (!user || user->disabled)
+    return std::nullopt;
+  return frame::profile_of(*user);
+}
+
+// -- profile.get --------------------------------------------------------------
+
+std::vector<std::string> find_positions(list_source source,
+                                        const profiles_query& query) {
+  return ids_in_shard(query.users, source.shard);
+}
+
+std::optional<frame::profile> load_row(list_source source,
+                                       const profiles_query&,
+                                       const std::string& position) {
+  const auto user = source.store.user(user_id{position});
+  return user ? std::optional{frame::profile_of(*user)} : std::nullopt;
+}
+
+// -- group.list ---------------------------------------------------------------
+
+list_ranges ranges_of(const groups_query& query) {
+  list_ranges ranges{
+    matching_terms(directory_section::open_groups, query.text)};
+  if (query.with_closed)
+    ranges.push_back(
+      matching_terms(directory_section::other_groups, query.text));
+  return ranges;
+}
+
+std::optional<frame::group_brief> load_row(list_source source,
+                                           const groups_query& query,
+                                           const std::string& position) {
+  const auto group
+    = source.store.conversation(conv_id{storage::id_at(position)});
+  if (!group || !(group->open || query.with_closed)
+      || !is_shown_at(position, storage::listing_of(*group), query.text))
+    return std::nullopt;
+  return frame::group_brief{group->conv, group->title, group->member_count,
+                            group->open, group->created_ms};
+}
+
+} // namespace caucus

@@ -1,0 +1,209 @@
+// Pages of lists across shards: a merge of sorted keys, first on each node, and
+// then between the nodes.
+#include "actors/reading/lists/list_pages.hpp"
+
+#include "actors/reading/lists/loaders.hpp"
+#include "actors/reading/page_budget.hpp"
+#include "actors/reading/user_lists.hpp"
+#include "model/limits/directory.hpp"
+#include "net/protocol/frame_codec.hpp"
+#include "support/encoding.hpp"
+
+#include <map>
+#include <set>
+
+namespace caucus {
+
+namespace {
+
+/// Back ends may start the list of all users after any id.
+bool has_plain_cursor(const read_list& request) {
+  return std::holds_alternative<all_users_query>(request.query);
+}
+
+std::optional<std::string> start_position(const read_list& request) {
+  return has_plain_cursor(request) ? std::optional{request.after}
+                                   : from_base64url(request.after);
+}
+
+std::vector<shard_id> shards_of_users(const std::vector<user_id>& users) {
+  std::set<shard_id> shards;
+  for (const auto& user : users)
+    shards.insert(shard_of(user));
+  return {shards.begin(), shards.end()};
+}
+
+/// Gives the positions of a list in all asked shards, in ascending order.
+class position_merge {
+public:
+  template <class Query>
+  position_merge(storage::state_store& store, const Query& query,
+                 const read_list& request, reading& work)
+    : store_(store), work_(work) {
+    const auto after = start_position(request).value_or("");
+    if constexpr (requires { ranges_of(query); })
+      ranges_ = ranges_of(query);
+    for (const auto shard : request.shards) {
+      for (const auto& range : ranges_)
+        read_head({shard, &range}, after);
+      if constexpr (requires(list_source in) { find_positions(in, query); })
+        for (auto& position : find_positions({store, shard, work}, query))
+          if (position > after)
+            heads_.emplace(std::move(position), origin{shard, nullptr});
+    }
+  }
+
+  [[nodiscard]] bool empty() const { return heads_.empty(); }
+
+  std::pair<std::string, shard_id> take() {
+    auto head = heads_.extract(heads_.begin());
+    if (head.mapped().range != nullptr)
+      read_head(head.mapped(), head.key());
+    return {std::move(head.key()), head.mapped().shard};
+  }
+
+private:
+  struct origin {
+    shard_id shard;
+    const storage::key_range* range; // null: from `find_positions`
+  };
+
+  void read_head(origin from, const std::string& after) {
+    ++work_.rows;
+    for (auto& position : store_.positions(from.shard, *from.range, after, 1))
+      heads_.emplace(std::move(position), from);
+  }
+
+  storage::state_store& store_;
+  reading& work_;
+  list_ranges ranges_;
+  std::multimap<std::string, origin> heads_;
+};
+
+template <class Page>
+auto& rows_in_page(Page& page) {
+  auto& [rows, next] = page;
+  return rows;
+}
+
+/// Fills a page up to its limits of rows and bytes.
+template <class Page>
+struct page_filler {
+  std::size_t limit;
+  Page page{};
+  page_budget budget{};
+
+  /// False: the page is full, and does not have the row.
+  template <class Row>
+  bool add(Row row) {
+    Page alone{};
+    rows_in_page(alone).push_back(row);
+    if (rows_in_page(page).size() == limit
+        || !budget.take(net::encode_reply(0, std::move(alone)).size()))
+      return false;
+    rows_in_page(page).push_back(std::move(row));
+    return true;
+  }
+};
+
+template <class Query>
+list_part load_part_of(storage::state_store& store, const Query& query,
+                       const read_list& request) {
+  list_part part;
+  page_filler<typename Query::page> filler{page_rows(request.limit)};
+  position_merge positions{store, query, request, part.work};
+  for (std::size_t keys = 0; keys < limits::list_keys_max; ++keys) {
+    if (positions.empty()) {
+      part.stopped_at.clear();
+      break;
+    }
+    const auto [position, shard] = positions.take();
+    ++part.work.rows;
+    if (auto row = load_row({store, shard, part.work}, query, position)) {
+      if (!filler.add(std::move(*row))) {
+        part.stopped_at = part.positions.back();
+        break;
+      }
+      part.positions.push_back(position);
+    }
+    part.stopped_at = position;
+  }
+  part.page = std::move(filler.page);
+  return part;
+}
+
+/// Rows after this position may be missing. Empty: all nodes got to the end.
+std::string first_stop(const std::vector<list_part>& parts) {
+  std::string stop;
+  for (const auto& part : parts)
+    if (!part.stopped_at.empty() && (stop.empty() || part.stopped_at < stop))
+      stop = part.stopped_at;
+  return stop;
+}
+
+template <class Page>
+Page merge_pages(const read_list& request, std::vector<list_part>& parts) {
+  page_filler<Page> filler{page_rows(request.limit)};
+  auto stop = first_stop(parts);
+  std::map<std::string_view, decltype(rows_in_page(filler.page).data())> sorted;
+  for (auto& part : parts) {
+    auto* page = std::get_if<Page>(&part.page);
+    if (page == nullptr || rows_in_page(*page).size() != part.positions.size())
+      continue; // the peer is faulty
+    for (std::size_t i = 0; i < part.positions.size(); ++i)
+      if (stop.empty() || part.positions[i] <= stop)
+        sorted.emplace(part.positions[i], &rows_in_page(*page)[i]);
+  }
+  std::string_view last;
+  for (const auto& [position, row] : sorted) {
+    if (!filler.add(std::move(*row))) {
+      stop = last;
+      break;
+    }
+    last = position;
+  }
+  filler.page.next = has_plain_cursor(request) ? stop : to_base64url(stop);
+  return std::move(filler.page);
+}
+
+} // namespace
+
+bool has_valid_cursor(const read_list& request) {
+  return start_position(request).has_value();
+}
+
+std::vector<shard_id> shards_to_ask(const read_list& request) {
+  if (!request.shards.empty())
+    return request.shards;
+  if (const auto* profiles = std::get_if<profiles_query>(&request.query))
+    return shards_of_users(profiles->users);
+  if (const auto* people = std::get_if<people_query>(&request.query);
+      people != nullptr && people->among)
+    return shards_of_users(*people->among);
+  std::vector<shard_id> all;
+  for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+    all.emplace_back(i);
+  return all;
+}
+
+list_part load_list_part(storage::state_store& store,
+                         const read_list& request) {
+  return std::visit(
+    [&](const auto& query) { return load_part_of(store, query, request); },
+    request.query);
+}
+
+frame::reply merge_list_parts(const read_list& request,
+                              std::vector<list_part> parts) {
+  reading work;
+  for (const auto& part : parts)
+    work += part.work;
+  return std::visit(
+    [&]<class Query>(const Query&) {
+      return frame::with_units(
+        merge_pages<typename Query::page>(request, parts), work.units());
+    },
+    request.query);
+}
+
+} // namespace caucus

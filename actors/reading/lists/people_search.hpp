@@ -1,0 +1,14 @@
+// Searches among the people in a user's conversations.
+#pragma once
+
+#include "actors/services/services.hpp"
+
+namespace caucus {
+
+/// Answers a `user.search` in its `conv`, or else in all conversations of the
+/// user. The shard's actor `self` waits for the readers.
+[[nodiscard]] caf::result<frame::reply>
+search_known_people(shard_actor::pointer self, const services_ptr& services,
+                    const user_call& call, const frame::user_search& request);
+
+} // namespace caucus

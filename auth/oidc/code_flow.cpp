@@ -1,0 +1,260 @@
+// The authorization code flow of OpenID Connect, with PKCE (RFC 7636).
+#include "auth/oidc/code_flow.hpp"
+
+#include "model/limits.hpp"
+#include "model/limits/sign_on.hpp"
+#include "support/encoding.hpp"
+#include "support/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <sodium.h>
+#include <utility>
+
+namespace caucus::auth::oidc {
+
+namespace {
+
+using nlohmann::json;
+
+json parse_json(std::string_view text) {
+  return json::parse(text, nullptr, false);
+}
+
+/// Null if it is absent. `realm_access.roles` looks into an object, unless a
+/// field has this whole name.
+const json& find_field(const json& object, std::string_view name) {
+  static const json absent;
+  if (const auto whole = object.find(std::string{name}); whole != object.end())
+    return *whole;
+  const auto inner = object.find(std::string{take_part(name, '.')});
+  return inner == object.end() ? absent : find_field(*inner, name);
+}
+
+std::string find_text(const json& object, std::string_view name) {
+  const auto& value = find_field(object, name);
+  return value.is_string() ? value.get<std::string>() : std::string{};
+}
+
+/// Whether a field is `wanted`, or is a list that has it.
+bool has_value(const json& field, const std::string& wanted) {
+  if (field.is_boolean())
+    return field.dump() == wanted;
+  return field.is_array()
+           ? std::find(field.begin(), field.end(), wanted) != field.end()
+           : field == wanted;
+}
+
+std::string sha256(std::string_view text) {
+  std::string hash(crypto_hash_sha256_BYTES, '\0');
+  crypto_hash_sha256(reinterpret_cast<unsigned char*>(hash.data()),
+                     reinterpret_cast<const unsigned char*>(text.data()),
+                     text.size());
+  return hash;
+}
+
+std::string nonce_of(const attempt& login) {
+  return to_base64url(sha256("nonce " + login.verifier));
+}
+
+std::string url_encoded(std::string_view text) {
+  std::string result;
+  for (const char c : text) {
+    const std::string_view byte{&c, 1};
+    if (is_plain_name(byte) || c == '~')
+      result += c;
+    else
+      result.append("%").append(to_hex(byte));
+  }
+  return result;
+}
+
+using form_field = std::pair<std::string_view, std::string_view>;
+
+std::string encode_form(std::initializer_list<form_field> fields) {
+  std::string form;
+  for (const auto& [name, value] : fields)
+    form.append(form.empty() ? "" : "&")
+      .append(name)
+      .append("=")
+      .append(url_encoded(value));
+  return form;
+}
+
+void add_claims(const options& settings, const json& fields, person& known) {
+  // Many providers let people enter any address, and verify it later.
+  const bool is_unverified
+    = settings.trusts_user && settings.user_claim == "email"
+      && !has_value(find_field(fields, "email_verified"), "true");
+  if (known.user.empty() && !is_unverified)
+    known.user = find_text(fields, settings.user_claim);
+  if (known.name.empty())
+    known.name = find_text(fields, settings.name_claim);
+  const auto& roles = find_field(fields, settings.admin_claim);
+  if (!known.is_admin.has_value() && !roles.is_null())
+    known.is_admin = has_value(roles, settings.admin_value);
+}
+
+/// `Ann.Lee@example.org` becomes `ann.lee`. Leaves room for a suffix.
+std::string make_plain_id(std::string_view text) {
+  std::string id;
+  for (const char c : take_part(text, '@')) {
+    if (c >= 'A' && c <= 'Z')
+      id += static_cast<char>(c - 'A' + 'a');
+    else if (is_letter_or_digit(c) || (!id.empty() && is_plain_name({&c, 1})))
+      id += c;
+  }
+  return id.substr(0, limits::user_bytes_max / 2);
+}
+
+} // namespace
+
+std::string discovery_url(const options& settings) {
+  return settings.issuer + (settings.issuer.ends_with('/') ? "" : "/")
+         + ".well-known/openid-configuration";
+}
+
+parsed<provider> read_discovery(const options& settings,
+                                std::string_view text) {
+  const auto fields = parse_json(text);
+  if (find_text(fields, "issuer") != settings.issuer)
+    return {.error = "`issuer` in " + discovery_url(settings)
+                     + " must equal issuer=, also in a final slash"};
+  const auto& methods
+    = find_field(fields, "token_endpoint_auth_methods_supported");
+  provider found{find_text(fields, "authorization_endpoint"),
+                 find_text(fields, "token_endpoint"),
+                 find_text(fields, "jwks_uri"),
+                 find_text(fields, "userinfo_endpoint"),
+                 has_value(methods, "client_secret_post")
+                   && !has_value(methods, "client_secret_basic")};
+  const auto is_usable = [&settings](const std::string& url) {
+    return is_secure_url(url)
+           && (url.starts_with("https:")
+               || !settings.issuer.starts_with("https:"));
+  };
+  if (!is_usable(found.authorization_url) || !is_usable(found.token_url)
+      || !is_usable(found.keys_url)
+      || !(found.userinfo_url.empty() || is_usable(found.userinfo_url)))
+    return {.error = "an endpoint in " + discovery_url(settings)
+                     + " is missing, or does not begin with https://"};
+  return {.value = std::move(found)};
+}
+
+std::vector<issuer_key> read_public_keys(std::string_view text) {
+  auto keys = read_jwks(text);
+  std::erase_if(keys, [](const issuer_key& key) {
+    return key.kind == signature_kind::hs256;
+  });
+  keys.resize(std::min(keys.size(), limits::oidc_keys_max));
+  return keys;
+}
+
+std::string make_login_url(const options& settings, const provider& endpoints,
+                           const attempt& login, std::string_view state) {
+  const auto& url = endpoints.authorization_url;
+  return url + (url.find('?') == std::string::npos ? '?' : '&')
+         + encode_form(
+           {{"response_type", "code"},
+            {"client_id", settings.client_id},
+            {"redirect_uri", login.redirect_uri},
+            {"scope", settings.scope},
+            {"state", state},
+            {"nonce", nonce_of(login)},
+            {"code_challenge", to_base64url(sha256(login.verifier))},
+            {"code_challenge_method", "S256"}});
+}
+
+form_post make_token_request(const options& settings, const provider& endpoints,
+                             const attempt& login, std::string_view code) {
+  form_post post{{"Content-Type: application/x-www-form-urlencoded"},
+                 encode_form({{"grant_type", "authorization_code"},
+                              {"code", code},
+                              {"redirect_uri", login.redirect_uri},
+                              {"code_verifier", login.verifier}})};
+  const auto client = url_encoded(settings.client_id);
+  const auto password = url_encoded(settings.secret);
+  if (password.empty())
+    post.body += "&client_id=" + client;
+  else if (endpoints.wants_secret_in_body)
+    post.body += "&client_id=" + client + "&client_secret=" + password;
+  else // RFC 6749, section 2.3.1
+    post.headers.push_back("Authorization: Basic "
+                           + to_base64(client + ':' + password));
+  return post;
+}
+
+parsed<provider_tokens> read_tokens(std::string_view text) {
+  const auto fields = parse_json(text);
+  if (const auto error = find_text(fields, "error").substr(0, 64);
+      !error.empty() && is_plain_name(error))
+    return {.error = "the token endpoint answers " + error};
+  provider_tokens tokens{find_text(fields, "id_token"),
+                         find_text(fields, "access_token")};
+  // The access token becomes part of a header.
+  const auto is_printable = [](char c) { return c >= ' ' && c <= '~'; };
+  if (tokens.id_token.empty()
+      || !std::ranges::all_of(tokens.access_token, is_printable))
+    return {.error = "the token endpoint has sent no usable tokens"};
+  return {.value = std::move(tokens)};
+}
+
+checked_id_token check_id_token(const options& settings,
+                                const std::vector<issuer_key>& keys,
+                                const attempt& login, std::string_view token,
+                                unix_ms now) {
+  token_refusal refusal;
+  const auto text = verified_claims(
+    {settings.issuer, settings.client_id, {}, keys}, token, now, refusal);
+  if (!text && refusal.fault == token_fault::signature)
+    return {.error = "no RS256 or ES256 key at jwks_uri signed the ID token",
+            .needs_other_key = true};
+  if (!text && refusal.fault == token_fault::issuer)
+    return {.error = "the ID token has the `iss` of another provider"};
+  if (!text)
+    return {.error = "the ID token is refused: " + refusal.why};
+  const auto fields = parse_json(*text);
+  if (find_text(fields, "nonce") != nonce_of(login))
+    return {.error = "the ID token has the `nonce` of another login"};
+  if (fields.contains("azp") && find_text(fields, "azp") != settings.client_id)
+    return {.error = "the ID token has the `azp` of another client"};
+  person known{find_text(fields, "sub")};
+  if (known.subject.empty())
+    return {.error = "the ID token has no `sub`"};
+  add_claims(settings, fields, known);
+  return {.value = std::move(known)};
+}
+
+bool lacks_claims(const options& settings, const person& known) {
+  return known.user.empty() || known.name.empty()
+         || (!settings.admin_value.empty() && !known.is_admin.has_value());
+}
+
+parsed<person> add_userinfo(const options& settings, person known,
+                            std::string_view text) {
+  const auto fields = parse_json(text);
+  if (find_text(fields, "sub") != known.subject)
+    return {.error = "UserInfo is no JSON with the `sub` of the ID token"};
+  add_claims(settings, fields, known);
+  return {.value = std::move(known)};
+}
+
+std::string identity_of(const options& settings, const person& known) {
+  return to_hex(
+    sha256(settings.issuer + ' ' + known.subject)); // no URL has ' '
+}
+
+std::vector<user_id> suggest_ids(const options& settings, const person& known) {
+  auto plain = make_plain_id(known.user);
+  if (plain.empty())
+    plain = make_plain_id(known.name);
+  if (plain.empty())
+    plain = "user";
+  const bool is_exact = settings.trusts_user && valid_user_id(known.user);
+  return {user_id{is_exact ? known.user : plain}, user_id{plain + '2'},
+          user_id{plain + '3'},
+          user_id{plain + '-' + identity_of(settings, known).substr(0, 8)}};
+}
+
+} // namespace caucus::auth::oidc

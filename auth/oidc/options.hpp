@@ -1,0 +1,41 @@
+// The option `--oidc`: the provider for single sign-on.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace caucus::auth::oidc {
+
+struct options {
+  std::string issuer{};
+  std::string client_id{};
+  std::string secret_file{}; // empty: a public client
+  std::string label = "single sign-on";
+  std::string scope = "openid profile email";
+  std::string user_claim = "preferred_username";
+  std::string name_claim = "name";
+  std::string admin_claim = "groups";
+  /// People with this value in `admin_claim` are admins, and the others are
+  /// not. Empty: claims do not decide roles.
+  std::string admin_value{};
+  /// People cannot choose their `user_claim`, so it may claim an account.
+  bool trusts_user = false;
+  std::string secret{}; // from `load_client_secret`
+};
+
+struct parsed_options {
+  options value;
+  std::string error; // one line for people; empty on success
+};
+
+/// Parses `issuer=URL,client_id=...`, in any order.
+[[nodiscard]] parsed_options parse_options(std::string_view text);
+
+/// Reads `secret_file`, if there is one. Returns one line if it fails.
+[[nodiscard]] std::string load_client_secret(options& settings);
+
+/// Whether codes and secrets may go to this URL: it has TLS, or it is on this
+/// machine.
+[[nodiscard]] bool is_secure_url(std::string_view url);
+
+} // namespace caucus::auth::oidc

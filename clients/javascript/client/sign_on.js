@@ -1,0 +1,35 @@
+// Single sign-on. The node talks to the provider; the caller moves the browser,
+// and keeps the attempt in the meantime.
+
+import { CaucusError } from "./errors.js";
+import { post } from "./http.js";
+
+function randomText() {
+  return Array.from(crypto.getRandomValues(new Uint8Array(32)),
+                    byte => byte.toString(16).padStart(2, "0")).join("");
+}
+
+/** Returns {url, attempt}. Keep `attempt` secret, and send the browser to `url`.
+ * It comes back to `redirect_uri`. */
+export async function startSignOn(base, { redirect_uri },
+                                  fetch = globalThis.fetch) {
+  const attempt = { redirect_uri, state: randomText(), verifier: randomText() };
+  const { url } = await post(fetch, `${base}/api/v1/oidc/start`, attempt);
+  return { url, attempt };
+}
+
+/** `url`: the address that the browser came back to. Returns {user, token,
+ * expires_ms}. */
+export async function finishSignOn(base, { attempt, url },
+                                   fetch = globalThis.fetch) {
+  const answer = new URL(url).searchParams;
+  const { state, verifier, redirect_uri } = attempt ?? {};
+  if (!state || answer.get("state") !== state)
+    throw new CaucusError(
+      "forbidden", "This login did not begin here. Please start again.");
+  if (!answer.get("code"))
+    throw new CaucusError("forbidden", `The identity provider says: ${
+      answer.get("error_description") ?? answer.get("error")}`);
+  return post(fetch, `${base}/api/v1/oidc/finish`,
+              { redirect_uri, verifier, code: answer.get("code") });
+}

@@ -1,0 +1,56 @@
+"""Uses each command about people with a real server.
+
+Usage: people.py HTTP_URL WS_URL KEY ANN_TOKEN. The users ann and bob have
+passwords. tests/process/clients/clients_test.mjs starts the server.
+"""
+
+import asyncio
+import sys
+
+from caucus_chat import CaucusClient, CaucusServer
+
+
+async def meet(ann: CaucusClient, bob: CaucusServer) -> str:
+    assert ann.hello["role"] == "member"
+    profile = await ann.set_profile(name="Ann Lee", about="tea")
+    assert await bob.profiles([*(f"u{i}" for i in range(100)), "ann"]) == [profile]
+    assert (await bob.search_users("lee"))["profiles"] == [profile]
+    conv = await ann.create([], title="Tea", open=True)
+    assert [group["conv"] async for group in bob.groups("te")] == [conv]
+    code = (await ann.create_invite(conv=conv, max_uses=2))["code"]
+    assert await bob.accept_invite(code) == conv
+    await ann.revoke_invite(code)
+    assert [link["state"] async for link in ann.invites()] == ["revoked"]
+    return conv
+
+
+async def quarrel(ann: CaucusClient, bob: CaucusServer, conv: str) -> None:
+    first = (await ann.send(conv, {"text": "Tea?"}))["seq"]
+    reply = (await bob.send(conv, {"text": "No"}, reply_to=first))["seq"]
+    await ann.send(conv, {"text": "Oh"}, reply_to=reply)
+    assert len((await bob.messages(conv, thread=first))["messages"]) == 2
+    assert (await ann.get_messages(conv, [first]))[0]["replies"] == 2
+    await bob.set_notify(conv, "mentions")
+    await bob.mark_unread(conv, first)
+    row = await bob.conversation(conv)
+    assert (row["notify"]["level"], row["unread_from"]) == ("mentions", first)
+    await ann.report(conv, reply, "rude")
+    await ann.block("bob")
+    assert [user async for user in ann.blocks()] == ["bob"]
+    await ann.unblock("bob")
+
+
+async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
+    async with CaucusServer(http_url, key) as shop, CaucusClient(ws_url, token) as ann:
+        bob = shop.as_user("bob")
+        await quarrel(ann, bob, await meet(ann, bob))
+        [report] = [row async for row in shop.reports()]
+        await shop.close_report(report["conv"], report["seq"])
+        assert [user["user"] async for user in shop.users("lee")] == ["ann"]
+        assert (await shop.create_reset("bob"))["code"]
+        await shop.log_out_user("bob")
+    print("all worked")
+
+
+if __name__ == "__main__":
+    asyncio.run(main(*sys.argv[1:]))

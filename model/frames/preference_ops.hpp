@@ -1,0 +1,84 @@
+// The commands for a user's own preferences: blocks, notification levels and
+// unread marks.
+#pragma once
+
+#include "model/frames/cost.hpp"
+#include "model/frames/declaration.hpp"
+
+namespace caucus::frame {
+
+struct block_add {
+  static constexpr unsigned wire_id = 54;
+  static constexpr version_number added_in = 2;
+
+  user_id user;
+
+  static constexpr declaration declared{
+    "block.add",        runs_at::own_user, user_role::member, needs::nothing,
+    effect::takes_away, answers::once,     overlaps::never,   audited::always};
+
+  /// Three shards take part. A user beyond the daily limit can still block.
+  [[nodiscard]] static quota_cost cost() { return {8, 0}; }
+};
+
+struct block_remove {
+  static constexpr unsigned wire_id = 55;
+  static constexpr version_number added_in = 2;
+
+  user_id user;
+
+  static constexpr declaration declared{
+    "block.remove", runs_at::own_user, user_role::member, needs::nothing,
+    effect::stores, answers::once,     overlaps::never,   audited::always};
+
+  /// Two shards remember for good that the block has ended.
+  [[nodiscard]] static quota_cost cost() { return {8, 2 * row_bytes}; }
+};
+
+struct block_list {
+  static constexpr unsigned wire_id = 56;
+  static constexpr version_number added_in = 2;
+
+  std::string after; // the `next` of the page before; empty: from the start
+  std::uint32_t limit = 0;
+
+  static constexpr declaration declared{
+    "block.list",         runs_at::own_user,      user_role::member,
+    needs::nothing,       effect::reads,          answers::in_pages,
+    overlaps::with_reads, audited::unless_service};
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct conv_notify {
+  static constexpr unsigned wire_id = 57;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv;
+  notify_level level = notify_level::all;
+  unix_ms until_ms = 0; // 0: no end
+
+  static constexpr declaration declared{
+    "conv.notify",   runs_at::conversation,  user_role::member,
+    needs::member,   effect::signals,        answers::once,
+    overlaps::never, audited::unless_service};
+
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
+};
+
+struct mark_unread {
+  static constexpr unsigned wire_id = 58;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv;
+  message_seq seq;
+
+  static constexpr declaration declared{
+    "mark.unread",   runs_at::conversation,  user_role::member,
+    needs::member,   effect::signals,        answers::once,
+    overlaps::never, audited::unless_service};
+
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
+};
+
+} // namespace caucus::frame

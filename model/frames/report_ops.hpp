@@ -1,0 +1,79 @@
+// The commands about reported messages, and their replies.
+#pragma once
+
+#include "model/entry.hpp"
+#include "model/frames/cost.hpp"
+#include "model/frames/declaration.hpp"
+
+namespace caucus::frame {
+
+/// Lets the admins of the server read this one message.
+struct msg_report {
+  static constexpr unsigned wire_id = 47;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  message_seq seq{};
+  std::string reason{};
+
+  static constexpr declaration declared{
+    "msg.report",   runs_at::conversation, user_role::member, needs::member,
+    effect::stores, answers::once,         overlaps::never,   audited::always};
+  static constexpr bool is_compound = true;
+
+  [[nodiscard]] quota_cost cost() const {
+    return {4, entry_bytes(conv) + reason.size()};
+  }
+};
+
+struct report_list {
+  static constexpr unsigned wire_id = 48;
+  static constexpr version_number added_in = 2;
+
+  std::string after{};
+  std::uint32_t limit = 0;
+
+  static constexpr declaration declared{
+    "report.list", runs_at::all_shards, user_role::admin,     needs::nothing,
+    effect::reads, answers::in_pages,   overlaps::with_reads, audited::always};
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+/// Deletes all reports of a message, also in a direct conversation.
+struct report_close {
+  static constexpr unsigned wire_id = 49;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  message_seq seq{};
+
+  static constexpr declaration declared{
+    "report.close",  runs_at::conversation, user_role::admin,
+    needs::nothing,  effect::takes_away,    answers::once,
+    overlaps::never, audited::always};
+  static constexpr bool is_compound = true;
+
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
+};
+
+// -- replies ------------------------------------------------------------------
+
+struct report_info {
+  conv_id conv{};
+  std::string title{};
+  user_id reporter{};
+  std::string reason{};
+  unix_ms at_ms = 0;
+  conv_entry message{}; // as it is now
+};
+
+struct report_page {
+  static constexpr unsigned wire_id = 25;
+  static constexpr version_number added_in = 2;
+
+  std::vector<report_info> reports{};
+  std::string next{};
+};
+
+} // namespace caucus::frame

@@ -1,0 +1,80 @@
+// Decides whether an invite link works.
+#include "model/invite.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+namespace {
+
+/// A link adds people in its creator's name, so it needs the right to do that.
+bool leads_into_group(const invite_row& link, const invite_facts& facts) {
+  if (facts.group == nullptr || facts.group->start != link.group_start)
+    return false;
+  return link.privileged
+         || (facts.creator != nullptr
+             && (facts.group->open
+                 || facts.creator->role != member_role::member));
+}
+
+} // namespace
+
+bool valid_invite_code(std::string_view code) noexcept {
+  return code.size() == invite_code_size
+         && code.find_first_not_of(invite_alphabet) == std::string_view::npos;
+}
+
+shard_id shard_of_invite(std::string_view code) noexcept {
+  return shard_id{
+    static_cast<std::uint16_t>(stable_hash(code) % limits::shard_count)};
+}
+
+std::string describe(invite_state state) {
+  return std::string{
+    name_in({"This invite link works.",
+             "This invite link has been used. Ask for a new one.",
+             "This invite link has expired. Ask for a new one.",
+             "This invite link was revoked. Ask for a new one."},
+            state)};
+}
+
+bool invite_row::is_reserved_for(const user_id& user) const {
+  return std::ranges::count(reservations, user, &invite_reservation::user) > 0;
+}
+
+invite_state state_of(const invite_row& link, const invite_facts& facts,
+                      unix_ms now) {
+  if (link.revoked || facts.is_fenced
+      || (link.has_group() && !leads_into_group(link, facts)))
+    return invite_state::revoked;
+  if (link.expires_ms != 0 && now >= link.expires_ms)
+    return invite_state::expired;
+  return link.max_uses != 0 && link.uses >= link.max_uses
+           ? invite_state::used
+           : invite_state::active;
+}
+
+bool admits(const invite_row& link, invite_state state, const user_id& user) {
+  return state == invite_state::active
+         || (state == invite_state::used && link.is_reserved_for(user));
+}
+
+bool invite_policy::may_invite(user_role role) const noexcept {
+  return mode != registration::closed
+         && (members_invite || role != user_role::member);
+}
+
+bool invite_policy::may_register(user_role role) const noexcept {
+  return mode == registration::open || may_invite(role);
+}
+
+bool invite_policy::allows(const invite_row& link,
+                           const user_row& creator) const noexcept {
+  if (creator.disabled)
+    return false;
+  return link.has_group()
+           ? !link.privileged || creator.role != user_role::member
+           : may_invite(creator.role);
+}
+
+} // namespace caucus

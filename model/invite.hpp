@@ -1,0 +1,103 @@
+// Invite links: what is stored, and when a link works
+// (docs/internals/decisions/0055-invite-links-and-reports.md).
+#pragma once
+
+#include "model/message.hpp"
+#include "model/registration.hpp"
+#include "support/version_marks.hpp"
+
+namespace caucus {
+
+/// A code has 80 bits, of which 6 choose the shard. No two of its letters look
+/// alike, so people can type it.
+inline constexpr std::string_view invite_alphabet
+  = "0123456789abcdefghjkmnpqrstvwxyz";
+inline constexpr std::size_t invite_code_size = 16;
+
+[[nodiscard]] bool valid_invite_code(std::string_view code) noexcept;
+
+/// That of the link's group, or else that of its creator.
+[[nodiscard]] shard_id shard_of_invite(std::string_view code) noexcept;
+
+enum class invite_state : std::uint8_t {
+  active = 0,
+  used = 1,
+  expired = 2,
+  revoked = 3, // also: the group is gone, or the creator has lost the right
+  last = revoked,
+};
+
+[[nodiscard]] constexpr std::string_view
+to_string(invite_state state) noexcept {
+  return name_in({"active", "used", "expired", "revoked"}, state);
+}
+
+/// One sentence for whoever has opened the link.
+[[nodiscard]] std::string describe(invite_state state);
+
+inline constexpr const char* unknown_invite_text
+  = "This invite link does not exist. Check that you have all of it.";
+
+/// A use that is counted already, while another shard creates the account.
+struct invite_reservation {
+  user_id user{};
+  /// Only this attempt may give the use back. 0: none, because several share
+  /// it.
+  std::uint64_t attempt = 0;
+};
+
+struct invite_row {
+  static constexpr version_number added_in = 2;
+
+  std::string code{};
+  conv_id conv{}; // empty: the link leads to the server
+  user_id creator{};
+  unix_ms created_ms = 0;
+  unix_ms expires_ms = 0;     // 0: never
+  std::uint32_t max_uses = 0; // 0: no limit
+  /// The creator has used the rights of a service or of a server's admin.
+  bool privileged = false;
+  key_list makers{};
+  /// Tells the group from a later one with the same id.
+  message_seq group_start{};
+  std::uint32_t uses = 0;
+  bool revoked = false;
+  std::vector<invite_reservation> reservations{};
+
+  [[nodiscard]] bool has_group() const noexcept {
+    return !conv.value().empty();
+  }
+  [[nodiscard]] bool is_reserved_for(const user_id& user) const;
+};
+
+/// What else the link's own shard knows about it.
+struct invite_facts {
+  const conversation_row* group = nullptr; // null: there is none
+  const member_row* creator = nullptr;     // null: not in the group
+  bool is_fenced = false;                  // one of its `makers` was revoked
+};
+
+/// The state as far as the link's own shard can tell.
+[[nodiscard]] invite_state state_of(const invite_row& link,
+                                    const invite_facts& facts, unix_ms now);
+
+/// A link is not used up for somebody whose use it has counted already.
+[[nodiscard]] bool admits(const invite_row& link, invite_state state,
+                          const user_id& user);
+
+/// The options `--registration` and `--invites`. Their rules need the creator's
+/// account, which is in another shard, so apply cannot check them.
+struct invite_policy {
+  registration mode = registration::open;
+  bool members_invite = false;
+
+  /// Whether this role may invite people to the server.
+  [[nodiscard]] bool may_invite(user_role role) const noexcept;
+  /// Whether a link by this role creates accounts.
+  [[nodiscard]] bool may_register(user_role role) const noexcept;
+  /// Whether the creator still has the rights that the link needs.
+  [[nodiscard]] bool allows(const invite_row& link,
+                            const user_row& creator) const noexcept;
+};
+
+} // namespace caucus

@@ -1,0 +1,32 @@
+// Limits of profiles, of the directory, and of all lists across shards.
+#pragma once
+
+#include <cstddef>
+
+namespace caucus::limits {
+
+/// Characters (code points) of a display name, and of the line about oneself.
+/// Beyond: `bad_request`. Names from imports and providers are cut.
+inline constexpr std::size_t name_characters_max = 64;
+inline constexpr std::size_t about_characters_max = 200;
+
+/// Words by which the directory finds a name or a title. Beyond: a search
+/// cannot start at the later ones.
+inline constexpr std::size_t directory_words_max = 8;
+/// Bytes of a folded text that the directory compares. Beyond: ignored.
+inline constexpr std::size_t directory_term_bytes_max = 64;
+/// Users or groups that one step of the job `directory` adds to the index.
+inline constexpr std::size_t directory_step_rows = 200;
+/// People in an answer to `user.search` without a `limit`.
+inline constexpr std::size_t search_page_default = 20;
+/// The sender's conversations that `--directory shared` looks into. Beyond:
+/// people in further ones are not found.
+inline constexpr std::size_t shared_conversations_max = 2000;
+
+/// Keys that one node looks at for a page of a list. Beyond: the page ends,
+/// even if it is empty.
+inline constexpr std::size_t list_keys_max = 1000;
+/// The `after` of such a list. Beyond: `bad_request`.
+inline constexpr std::size_t list_cursor_bytes_max = 512;
+
+} // namespace caucus::limits

@@ -1,0 +1,55 @@
+// Commands of the log for blocks, notification levels and unread marks. The
+// rules at the top of command.hpp hold.
+#pragma once
+
+#include "model/preferences.hpp"
+
+namespace caucus {
+
+/// Starts or ends a block, in the shard of `user`. A change writes an outbox
+/// row. Result: `block_result`. `too_large`: the user blocks too many people.
+struct set_block {
+  static constexpr unsigned wire_id = 60;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  user_id blocked{};
+  bool on = false;
+};
+
+/// Copies a block to the shard of `blocked`, or to that of the two people's
+/// direct conversation. `fresh` is false if the copy is at least as new.
+struct note_block {
+  static constexpr unsigned wire_id = 61;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  user_id blocked{};
+  bool on = false;
+  std::uint64_t version = 0;
+};
+
+/// Sets a member's level. After `until_ms`, the last level without an end holds
+/// again. Result: `written_rows` with this member, if anything has changed.
+struct set_notify {
+  static constexpr unsigned wire_id = 62;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  user_id user{};
+  notify_level level = notify_level::all;
+  unix_ms until_ms = 0;
+};
+
+/// Sets a member's `unread_mark`, at the latest to the entry after `read`.
+/// Result: as for `set_notify`. `message_not_found`: there is no such entry.
+struct set_unread {
+  static constexpr unsigned wire_id = 63;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  user_id user{};
+  message_seq seq{};
+};
+
+} // namespace caucus

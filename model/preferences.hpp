@@ -1,0 +1,100 @@
+// What users decide for themselves: whom they block, which messages notify
+// them, and what they want to read again. These structs are stored
+// (support/codec.hpp).
+#pragma once
+
+#include "model/ids.hpp"
+#include "model/limits/preferences.hpp"
+#include "model/time.hpp"
+#include "support/version_marks.hpp"
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+namespace caucus {
+
+/// Which messages notify a member. Numbers are on disk: never renumber.
+enum class notify_level : std::uint8_t {
+  all = 0,
+  mentions = 1,
+  nothing = 2,
+  last = nothing,
+};
+
+[[nodiscard]] constexpr std::string_view
+to_string(notify_level level) noexcept {
+  switch (level) {
+    case notify_level::all: return "all";
+    case notify_level::mentions: return "mentions";
+    case notify_level::nothing: return "nothing";
+  }
+  return "unknown";
+}
+
+/// A level ends without a timer or a command: its readers look at the clock.
+struct notify_rule {
+  static constexpr version_number added_in = 2;
+
+  notify_level level = notify_level::all;
+  unix_ms until_ms = 0;                  // 0: `level` has no end
+  notify_level then = notify_level::all; // from `until_ms` on
+
+  bool operator==(const notify_rule&) const = default;
+};
+
+[[nodiscard]] inline notify_level
+level_at(const std::optional<notify_rule>& rule, unix_ms now) noexcept {
+  if (!rule)
+    return notify_level::all;
+  return rule->until_ms != 0 && now >= rule->until_ms ? rule->then
+                                                      : rule->level;
+}
+
+/// A member wants to read again from the entry `from` on.
+struct unread_mark {
+  static constexpr version_number added_in = 2;
+
+  message_seq from{};
+  std::uint64_t read_ordinal = 0; // of the entry before `from`
+
+  bool operator==(const unread_mark&) const = default;
+};
+
+struct authored_seq {
+  static constexpr version_number added_in = 2;
+
+  user_id from{};
+  message_seq seq{};
+
+  bool operator==(const authored_seq&) const = default;
+};
+
+/// The newest message of each of the last few authors, the oldest first. With
+/// only one, a blocked person's message would hide the one before it.
+using author_list = std::vector<authored_seq>;
+
+inline void note_author(author_list& authors, const user_id& from,
+                        message_seq seq) {
+  std::erase_if(authors, [&](const auto& known) { return known.from == from; });
+  if (authors.size() >= limits::listed_authors_max)
+    authors.erase(authors.begin());
+  authors.push_back({from, seq});
+}
+
+inline void drop_up_to(author_list& authors, message_seq seq) {
+  std::erase_if(authors, [seq](const auto& known) { return known.seq <= seq; });
+}
+
+/// The user of an outbox row has blocked somebody, or no longer does.
+struct block_change {
+  static constexpr unsigned wire_id = 5; // in outbox_row
+  static constexpr version_number added_in = 2;
+
+  user_id blocked{};
+  bool on = false;
+
+  bool operator==(const block_change&) const = default;
+};
+
+} // namespace caucus

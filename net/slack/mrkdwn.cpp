@@ -1,0 +1,167 @@
+// Translates Slack's formatting into Markdown, line by line.
+#include "net/slack/mrkdwn.hpp"
+
+#include "support/text.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <map>
+#include <vector>
+
+namespace caucus::net {
+
+namespace {
+
+constexpr std::string_view code_fence = "```";
+
+bool is_letter_or_digit(char next) {
+  return std::isalnum(static_cast<unsigned char>(next)) != 0;
+}
+
+bool is_quote_or_item(std::string_view line) {
+  line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
+  const auto digits
+    = std::min(line.find_first_not_of("0123456789"), line.size());
+  return line.starts_with('>') || line.starts_with("- ")
+         || (digits > 0 && line.substr(digits).starts_with(". "));
+}
+
+/// Slack's emphasis never spans lines.
+class line_translator {
+public:
+  explicit line_translator(std::string_view line) : rest_(line) {}
+
+  std::string translate() {
+    take_line_start();
+    while (!rest_.empty())
+      take_next();
+    std::string result;
+    for (const auto piece : pieces_)
+      result += piece;
+    return result;
+  }
+
+private:
+  /// Slack has bullets as characters, and neither headings nor rules.
+  void take_line_start() {
+    keep(rest_.find_first_not_of("> "));
+    for (const std::string_view bullet : {"\u2022 ", "\u25E6 "})
+      if (rest_.starts_with(bullet))
+        return replace(bullet.size(), "- ");
+    const auto word = rest_.substr(0, rest_.find(' '));
+    if (!word.empty()
+        && (word.find_first_not_of('#') == word.npos
+            || rest_.find_first_not_of("-=") == rest_.npos))
+      pieces_.emplace_back("\\");
+  }
+
+  void take_next() {
+    const char sign = rest_.front();
+    const char next = rest_.size() > 1 ? rest_[1] : ' ';
+    if (rest_.starts_with("https://") || rest_.starts_with("http://"))
+      take_address();
+    else if (sign == '`' && rest_.find('`', 1) != rest_.npos)
+      keep(rest_.find('`', 1) + 1);
+    else if (sign == '\\' && std::ispunct(static_cast<unsigned char>(next)))
+      replace(1, "\\\\");
+    else if ((sign == '*' || sign == '~') && next == sign)
+      keep(rest_.find_first_not_of(sign)); // programs write Markdown anyway
+    else if (sign == '*' || sign == '~' || sign == '_')
+      take_emphasis(sign, next);
+    else
+      keep(1);
+  }
+
+  /// Signs belong to the address, unless they close an emphasis behind it.
+  void take_address() {
+    const auto word = rest_.substr(0, rest_.find(' '));
+    std::string trailing = ".,:;!?";
+    for (const auto& [sign, piece] : open_)
+      trailing += sign;
+    keep(word.find_last_not_of(trailing) + 1);
+  }
+
+  /// A sign is plain text until another one closes it.
+  void take_emphasis(char sign, char next) {
+    const bool is_single = previous_ != sign && next != sign;
+    if (is_single && open_.contains(sign) && previous_ != ' '
+        && !is_letter_or_digit(next)) {
+      const auto* markdown = sign == '*' ? "**" : sign == '~' ? "~~" : "_";
+      pieces_[open_.extract(sign).mapped()] = markdown;
+      return replace(1, markdown);
+    }
+    if (is_single && next != ' ' && previous_ != '\\'
+        && !is_letter_or_digit(previous_))
+      open_[sign] = pieces_.size();
+    const bool is_in_word
+      = is_letter_or_digit(previous_) && is_letter_or_digit(next);
+    if (sign == '~' || (previous_ == ' ' && next == ' ')
+        || (sign == '_' && is_in_word))
+      keep(1);
+    else
+      replace(1, sign == '*' ? "\\*" : "\\_");
+  }
+
+  void keep(std::size_t size) {
+    if (const auto piece = rest_.substr(0, size); !piece.empty())
+      replace(piece.size(), piece);
+  }
+
+  void replace(std::size_t size, std::string_view markdown) {
+    pieces_.push_back(markdown);
+    previous_ = rest_[size - 1];
+    rest_.remove_prefix(size);
+  }
+
+  std::string_view rest_;
+  char previous_ = ' ';
+  std::vector<std::string_view> pieces_;
+  std::map<char, std::size_t> open_; // the piece of each sign that may open
+};
+
+void append_prose(std::string& markdown, std::string_view text) {
+  while (!text.empty()) {
+    const auto line = take_part(text, '\n');
+    if (line.empty() && !markdown.empty())
+      markdown += markdown.ends_with('\n') ? "\n" : "\n\n";
+    append_line(markdown, line_translator{line}.translate());
+  }
+}
+
+std::string_view without_first_newline(std::string_view text) {
+  return text.substr(text.starts_with('\n') ? 1 : 0);
+}
+
+} // namespace
+
+std::string mrkdwn_to_markdown(std::string_view text) {
+  std::string markdown;
+  for (auto begin = text.find(code_fence); begin != text.npos;
+       begin = text.find(code_fence)) {
+    const auto rest = text.substr(begin + code_fence.size());
+    const auto end = rest.find(code_fence);
+    if (end == rest.npos)
+      break;
+    append_prose(markdown, text.substr(0, begin));
+    const std::string code{without_first_newline(rest.substr(0, end))};
+    append_line(markdown,
+                "```\n" + code + (code.ends_with('\n') ? "```" : "\n```"));
+    text = without_first_newline(rest.substr(end + code_fence.size()));
+  }
+  append_prose(markdown, text);
+  return markdown;
+}
+
+void append_line(std::string& markdown, std::string_view line) {
+  if (line.empty())
+    return;
+  if (!markdown.empty() && !markdown.ends_with('\n')) {
+    const auto last
+      = std::string_view{markdown}.substr(markdown.rfind('\n') + 1);
+    markdown
+      += is_quote_or_item(last) && !is_quote_or_item(line) ? "\n\n" : "\n";
+  }
+  markdown += line;
+}
+
+} // namespace caucus::net

@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# Fetches the page's libraries if they are missing, and bundles the page. The build
+# runs this. Usage: bundle_web.sh FOLDER
+set -euo pipefail
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+. "$root/scripts/lib.sh"
+. "$root/scripts/deps/node.sh"
+
+has_node 18.20 && command -v npm >/dev/null \
+  || fail "building the page needs npm, and Node.js 18.20 or newer as the first node on the PATH; to install them, run: scripts/deps/install.sh"
+{
+  flock 9 # all presets share web/node_modules
+  install_npm_packages "$root/web"
+} 9<"$root/web"
+exec node "$root/web/bundler/bundle.js" "$1"

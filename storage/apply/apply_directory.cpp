@@ -1,0 +1,106 @@
+// Applies changes of profiles, and keeps the index of the directory equal to
+// the shard's users and groups.
+#include "model/limits/directory.hpp"
+#include "storage/apply/state_machine.hpp"
+#include "storage/format/directory_terms.hpp"
+
+namespace caucus::storage {
+
+namespace {
+
+struct directory_commands : state_machine {
+  apply_result on(const set_profile& command) {
+    const auto& user = command.user;
+    user_row row;
+    if (!view_.read(keys_.user(user), row))
+      return {.error = errc::user_not_found};
+    const auto before = row;
+    row.name = command.name.value_or(row.name);
+    row.about = command.about.value_or(row.about);
+    if (row == before)
+      return {};
+    view_.put(keys_.user(user), row);
+    list_user(user, row);
+    if (!before.about.empty() && row.about != before.about)
+      note_removed_text(command.now_ms);
+    note_event(feed_kind::user_changed, user.value(), {}, command.now_ms);
+    return {.fresh = true, .untold = true};
+  }
+
+  apply_result on(const start_directory&) { return {.fresh = ensure_index()}; }
+
+  /// Starts the index if the shard has none. False: the cluster is too old.
+  bool ensure_index() {
+    if (view_.exists(keys_.directory()))
+      return true;
+    if (version_ < start_directory::added_in)
+      return false;
+    view_.put(keys_.directory(), directory_row{});
+    start_job({.work = directory_job{},
+               .started_ms = view_.clock(shard_, keys_).wall_ms,
+               .total = listed_ranges.size()});
+    return true;
+  }
+
+  /// Without a `listing`, removes the user or group from the index.
+  void update_index(const std::string& id,
+                    const std::optional<listing_row>& listing) {
+    if (!ensure_index())
+      return;
+    const auto key = keys_.listing(id);
+    if (listing_row old; view_.read(key, old)) {
+      if (old == listing)
+        return;
+      for (const auto& position : directory_positions(id, old))
+        view_.erase(keys_.term(old.section, position));
+      view_.erase(key);
+    }
+    if (!listing)
+      return;
+    view_.put(key, *listing);
+    for (const auto& position : directory_positions(id, *listing))
+      view_.put(keys_.term(listing->section, position), directory_row{});
+  }
+};
+
+} // namespace
+
+void state_machine::list_user(const user_id& user, const user_row& row) {
+  directory_commands{*this}.update_index(user.value(), listing_of(row));
+}
+
+void state_machine::list_group(const conv_id& conv) {
+  if (is_direct(conv))
+    return;
+  const auto* group = view_.conversation(keys_, conv);
+  directory_commands{*this}.update_index(
+    conv.value(),
+    group == nullptr ? std::nullopt : std::optional{listing_of(group->row)});
+}
+
+void state_machine::list_older_rows(directory_job& work, job_row& job) {
+  auto room = limits::directory_step_rows;
+  for (; job.done < listed_ranges.size(); ++job.done, work.after.clear()) {
+    const auto [table, prefix] = listed_ranges[job.done];
+    const auto start = keys_.begin_of(table);
+    const auto range = start + prefix;
+    const auto begin = std::max(range, start + work.after + '\0');
+    for (const auto& key : view_.keys_in(begin, end_of(range), room)) {
+      work.after = rest_of(key, start);
+      if (table == data_table::conversation)
+        list_group(conv_id{work.after});
+      else if (user_row row; view_.read(key, row))
+        list_user(user_id{work.after}, row);
+      --room;
+    }
+    if (room == 0)
+      return;
+  }
+}
+
+std::optional<apply_result>
+state_machine::apply_to_directory(const command& command) {
+  return apply_with(directory_commands{*this}, command);
+}
+
+} // namespace caucus::storage

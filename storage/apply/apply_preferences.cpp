@@ -1,0 +1,134 @@
+// Applies the commands for blocks, notification levels and unread marks
+// (decision 0057).
+#include "model/frames/cost.hpp"
+#include "storage/apply/state_machine.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace caucus::storage {
+
+namespace {
+
+bool are_two_users(const user_id& user, const user_id& other) {
+  return valid_user_id(user.value()) && valid_user_id(other.value())
+         && user != other;
+}
+
+struct preference_commands : state_machine {
+  apply_result on(const set_block& command) {
+    const auto& [user, blocked, is_wanted] = command;
+    if (!are_two_users(user, blocked))
+      return {.error = errc::bad_request};
+    if (!view_.exists(keys_.user(user)))
+      return {.error = errc::user_not_found};
+    const auto key = keys_.block(user, blocked.value());
+    apply_result result{.fresh = view_.exists(key) != is_wanted};
+    if (result.fresh && is_wanted) {
+      const auto begin = keys_.block(user, {});
+      const auto count = view_.keys_in(begin, end_of(begin)).size();
+      if (count >= limits::blocks_max)
+        return too_many(limits::blocks_max, "blocked people");
+      result.units = reading{.members = count}.units();
+    }
+    if (result.fresh) {
+      is_wanted ? view_.put(key, block_row{}) : view_.erase(key);
+      result.outbox_rows = put_outbox(
+        {{.user = user, .work = block_change{blocked, is_wanted}}});
+    }
+    // A later change gets a higher outbox row, so this also suits a retry.
+    shard_counters counters;
+    view_.read(keys_.counters(), counters);
+    result.content = block_result{counters.outbox_last};
+    return result;
+  }
+
+  /// One shard may have both the blocked user and the conversation.
+  apply_result on(const note_block& command) {
+    if (!are_two_users(command.user, command.blocked))
+      return {.error = errc::bad_request};
+    const auto key = keys_.block_copy(command.user, command.blocked);
+    block_copy_row before;
+    if (view_.read(key, before) && before.version >= command.version)
+      return {};
+    view_.put(key, block_copy_row{command.version, command.on});
+    if (shard_of(command.blocked) == shard_) {
+      const auto blocker = keys_.blocker(command.blocked, command.user.value());
+      command.on ? view_.put(blocker, block_row{}) : view_.erase(blocker);
+    }
+    const auto direct = direct_conv_id(command.user, command.blocked);
+    if (auto* conv = view_.conversation(keys_, direct)) {
+      conv->row.blocked = has_block(direct);
+      view_.changed(*conv);
+    }
+    return {.fresh = true};
+  }
+
+  apply_result on(const set_notify& command) {
+    const auto at = find_context(command.conv, command.user);
+    if (at.error != errc::none)
+      return {.error = at.error};
+    const auto before = at.self->row.notify.value_or(notify_rule{});
+    const auto lasting = before.until_ms != 0 ? before.then : before.level;
+    notify_rule rule{.level = command.level};
+    if (command.until_ms != 0 && command.level != lasting)
+      rule = {command.level, command.until_ms, lasting};
+    if (rule == before)
+      return {};
+    at.self->row.notify
+      = rule == notify_rule{} ? std::nullopt : std::optional{rule};
+    return put_member(*at.self);
+  }
+
+  apply_result on(const set_unread& command) {
+    const auto at = find_context(command.conv, command.user);
+    if (at.error != errc::none)
+      return {.error = at.error};
+    const auto& conv = at.conv->row;
+    if (command.seq < conv.first_seq || command.seq > conv.head)
+      return {.error = errc::message_not_found};
+    const auto read = std::min(previous_seq(command.seq), at.self->row.read);
+    const unread_mark mark{next_seq(read), ordinal_at(conv, read)};
+    if (std::exchange(at.self->row.unread, mark) == mark)
+      return {};
+    return put_member(*at.self);
+  }
+
+  apply_result put_member(apply_view::cached_member& member) {
+    view_.changed(member);
+    return {.fresh = true, .content = written_rows{.members = {member.row}}};
+  }
+};
+
+} // namespace
+
+bool state_machine::has_block(const conv_id& conv) {
+  return std::ranges::any_of(people_in(conv), [&](const user_id& user) {
+    block_copy_row copy;
+    return view_.read(keys_.block_copy(user, peer_in(conv, user)), copy)
+           && copy.on;
+  });
+}
+
+void state_machine::note_mentions(const conv_id& conv, const conv_entry& entry,
+                                  const std::vector<user_id>& users, bool on) {
+  if (version_ < authored_seq::added_in)
+    return;
+  for (const auto& user : users) {
+    auto* member = view_.member(keys_, conv, user);
+    if (member == nullptr || member->row.read >= entry.seq)
+      continue;
+    if (on)
+      note_author(member->row.mentions, entry.from, entry.seq);
+    else
+      std::erase(member->row.mentions, authored_seq{entry.from, entry.seq});
+    view_.changed(*member);
+  }
+}
+
+std::optional<apply_result>
+state_machine::apply_to_preferences(const command& command) {
+  return apply_with(preference_commands{*this}, command);
+}
+
+} // namespace caucus::storage

@@ -1,0 +1,78 @@
+// Applies the commands that report a message, or close its reports. A report
+// has no copy of the message, so a deletion leaves none behind.
+#include "model/limits/invites.hpp"
+#include "storage/apply/state_machine.hpp"
+
+namespace caucus::storage {
+
+namespace {
+
+struct report_commands : state_machine {
+  apply_result on(const report_message& command) {
+    const auto& conv = command.conv;
+    const auto at = find_context(conv, command.from, command.privileged);
+    if (at.error != errc::none)
+      return {.error = at.error};
+    conv_entry target;
+    if (command.target < at.conv->row.first_seq
+        || !view_.read(keys_.message(conv, command.target), target)
+        || target.as<message_entry>() == nullptr)
+      return {.error = errc::message_not_found};
+    const auto key = keys_.report(conv, command.target, command.from);
+    if (view_.exists(key)
+        || find_reports(conv, command.target).size()
+             >= limits::reports_per_message_max)
+      return {};
+    if (!count_report(command))
+      return too_many(limits::reports_per_reporter_max,
+                      "reports that no admin has closed yet");
+    view_.put(key, report_row{conv, command.target, command.from,
+                              command.reason, command.now_ms});
+    return {.fresh = true};
+  }
+
+  /// Forgets closed reports only here, so that deleting a conversation need not
+  /// find its reporters. False: the reporter has too many open ones.
+  bool count_report(const report_message& command) {
+    const auto key = keys_.reporter(command.from);
+    reporter_row row;
+    view_.read(key, row); // no row: none so far
+    std::erase_if(row.messages, [&](const auto& message) {
+      return !view_.exists(
+        keys_.report(message.first, message.second, command.from));
+    });
+    if (row.messages.size() >= limits::reports_per_reporter_max)
+      return false;
+    row.messages.emplace_back(command.conv, command.target);
+    view_.put(key, row);
+    return true;
+  }
+
+  std::vector<std::string> find_reports(const conv_id& conv, message_seq seq) {
+    const auto begin = keys_.report(conv, seq, {});
+    return view_.keys_in(begin, end_of(begin));
+  }
+
+  apply_result on(const close_reports& command) {
+    if (!erase_reports(command.conv, command.target))
+      return {};
+    note_removed_text(command.now_ms);
+    return {.fresh = true};
+  }
+};
+
+} // namespace
+
+bool state_machine::erase_reports(const conv_id& conv, message_seq seq) {
+  const auto keys = report_commands{*this}.find_reports(conv, seq);
+  for (const auto& key : keys)
+    view_.erase(key);
+  return !keys.empty();
+}
+
+std::optional<apply_result>
+state_machine::apply_to_reports(const command& command) {
+  return apply_with(report_commands{*this}, command);
+}
+
+} // namespace caucus::storage

@@ -1,0 +1,130 @@
+// Tests lists across shards with a real store, whose shards two nodes share.
+#include "actors/reading/lists/list_pages.hpp"
+#include "model/limits/directory.hpp"
+#include "tests/storage/store_fixture.hpp"
+
+#include <doctest/doctest.h>
+
+#include <cstdlib>
+#include <map>
+
+namespace list_pages_test {
+
+using namespace caucus;
+
+namespace {
+
+user_id numbered(std::size_t number) {
+  return user_id{"u" + std::to_string(number)};
+}
+
+struct fixture {
+  void add_users(std::size_t count, const std::string& name,
+                 const std::string& data = {}) {
+    std::map<shard_id, std::vector<command>> batches;
+    for (std::size_t i = 0; i < count; ++i) {
+      const auto user = numbered(users++);
+      batches[shard_of(user)].push_back(
+        put_user{.user = user, .name = name, .data = data});
+    }
+    for (const auto& [shard, commands] : batches)
+      test::applier{db->state()}(shard, commands);
+  }
+
+  template <class Query>
+  auto read(Query query, std::uint32_t limit, const std::string& after = {}) {
+    read_list request{query, after, limit};
+    std::vector<list_part> parts;
+    for (const int node : {0, 1}) {
+      request.shards.clear();
+      for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+        if (i % 2 == node)
+          request.shards.emplace_back(i);
+      parts.push_back(load_list_part(db->state(), request));
+    }
+    const auto reply = merge_list_parts(request, std::move(parts));
+    units = reply.units;
+    return std::get<typename Query::page>(reply);
+  }
+
+  template <class Query>
+  std::vector<user_id> read_all(Query query, std::uint32_t limit) {
+    std::vector<user_id> found;
+    frame::user_page page;
+    do {
+      const auto before = rows_read();
+      page = read(query, limit, page.next);
+      REQUIRE(rows_read() - before
+              <= 4 * limits::list_keys_max + 2 * limits::shard_count);
+      REQUIRE(page.users.size() <= limit);
+      for (const auto& row : page.users)
+        found.push_back(row.user);
+    } while (!page.next.empty());
+    return found;
+  }
+
+  /// The store's own count.
+  std::size_t rows_read() const {
+    const auto text = db->counters();
+    return std::stoul(text.substr(text.find(' ', text.rfind("rows_read"))));
+  }
+
+  std::unique_ptr<storage::database> db = test::open_in_memory();
+  std::size_t users = 0;
+  std::uint32_t units = 0; // of the last page
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(fixture, "pages of any size have each user once, in order") {
+  add_users(30, "Ann");
+  for (const std::uint32_t limit : {1, 7, 30, 31}) {
+    const auto found = read_all(all_users_query{}, limit);
+    CHECK(found.size() == 30);
+    CHECK(found == sorted_unique(found));
+  }
+  CHECK(read(all_users_query{}, 30).next.empty());
+}
+
+TEST_CASE_FIXTURE(fixture, "a page of users ends early if their data is long") {
+  add_users(3, "Ann", std::string(limits::page_bytes_max / 2, 'x'));
+  const auto page = read(all_users_query{}, 100);
+  CHECK(page.users.size() == 1);
+  CHECK(page.next == "u0");
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "paging gets past many terms of users already shown") {
+  add_users(limits::list_keys_max / 3, "aa ab ac ad ae af ag ah");
+  add_users(1, "az");
+  const auto found = read_all(matching_users_query{"a"}, 100);
+  CHECK(found.size() == users);
+  CHECK(sorted_unique(found).size() == users);
+}
+
+// DIRECTORY_USERS=100000 meets the same bounds, but takes too long for CI.
+TEST_CASE_FIXTURE(fixture,
+                  "a search reads few rows, however many users match") {
+  const auto* wanted = std::getenv("DIRECTORY_USERS");
+  while (users < (wanted != nullptr ? std::stoul(wanted) : 5000))
+    add_users(1000, "Ann Smith");
+  add_users(1, "Zoë");
+  std::vector<user_id> group;
+  for (auto i = users - 400; i < users; ++i)
+    group.push_back(numbered(i));
+  const std::map<std::string, std::size_t> matches{
+    {"", 20}, {"a", 20}, {"smi", 20}, {"u", 20}, {"zoe", 1}, {"ann x", 0}};
+  for (const auto& [text, count] : matches) {
+    auto before = rows_read();
+    CHECK(read(people_query{text}, 20).profiles.size() == count);
+    CHECK(rows_read() - before >= limits::shard_count);
+    CHECK(rows_read() - before <= 150);
+    CHECK(units <= 20);
+    before = rows_read();
+    CHECK(read(people_query{text, sorted_unique(group)}, 20).profiles.size()
+          == count);
+    CHECK(rows_read() - before <= 6 * group.size());
+  }
+}
+
+} // namespace list_pages_test

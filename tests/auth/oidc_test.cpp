@@ -1,0 +1,128 @@
+// Tests what a real provider cannot show: answers that a node must refuse.
+#include "auth/oidc/code_flow.hpp"
+#include "tests/auth/issuer_rig.hpp"
+
+#include <doctest/doctest.h>
+
+namespace oidc_test {
+
+using namespace caucus;
+using namespace caucus::auth::oidc;
+namespace rig = auth::test;
+
+namespace {
+
+struct with_provider {
+  options settings{.issuer = "https://id.example", .client_id = "chat"};
+  attempt login{"https://chat.example/",
+                "dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk"};
+  std::string url = make_login_url(settings, {"https://a/?p=1"}, login, "a&b");
+  std::vector<auth::issuer_key> keys{
+    {"", auth::signature_kind::es256, rig::ec().pem(false)}};
+
+  /// Checks a good ID token, in whose claims `after` has replaced `before`.
+  checked_id_token check(const std::string& before = "",
+                         const std::string& after = "") const {
+    auto claims = R"({"iss":"https://id.example","sub":"7","aud":"chat",)"
+                  R"("azp":"chat","exp":1800000060,"name":"Ann","nonce":")"
+                  + url.substr(url.find("nonce=") + 6, 43) + "\"}";
+    claims.replace(claims.find(before), before.size(), after);
+    auto token = rig::signed_by(rig::ec(), JWT_ALG_ES256);
+    token.claims = claims.c_str();
+    return check_id_token(settings, keys, login, token.make(), rig::now);
+  }
+
+  person userinfo(const std::string& fields) const {
+    return add_userinfo(settings, {"7"}, R"({"sub":"7",)" + fields + '}').value;
+  }
+};
+
+} // namespace
+
+TEST_CASE("--oidc refuses mistakes, and a provider without TLS") {
+  const std::string start = "client_id=c,issuer=";
+  for (const auto* good : {"https://a,scope=x openid", "http://[::1]:1/a"})
+    CHECK(parse_options(start + good).error == "");
+  for (const std::string bad :
+       {"", "http://a", "http://localhost.a", "http://localhost:1@a",
+        "https://a,client_id=d", "https://a,scope=email", "https://a,x=1",
+        "https://a,trust_user=no"})
+    CHECK_MESSAGE(parse_options(start + bad).error != "", bad);
+}
+
+TEST_CASE_FIXTURE(with_provider, "the login URL has RFC 7636's challenge") {
+  CHECK(url.starts_with("https://a/?p=1&response_type=code&"));
+  CHECK(url.find("&state=a%26b&") != url.npos);
+  CHECK(url.find("=E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM&") != url.npos);
+  CHECK(url.find(login.verifier) == url.npos);
+}
+
+TEST_CASE_FIXTURE(with_provider, "discovery needs the issuer, and TLS") {
+  const auto read = [this](const std::string& endpoint) {
+    return read_discovery(
+      settings,
+      R"({"issuer":"https://id.example","token_endpoint":"https://t",)"
+      R"("token_endpoint_auth_methods_supported":["client_secret_post"],)"
+      R"("jwks_uri":"https://k","authorization_endpoint":")"
+        + endpoint + "\"}");
+  };
+  settings.secret = "s&";
+  CHECK(make_token_request(settings, read("https://a").value, login, "c")
+          .body.ends_with("&client_id=chat&client_secret=s%26"));
+  for (const auto* bad : {"", "javascript://%0a1", "http://127.0.0.1"})
+    CHECK(read(bad).error != "");
+  settings.issuer += '/';
+  CHECK(read("https://a").error != "");
+}
+
+TEST_CASE("a secret in the provider's public keys is ignored") {
+  const auto set
+    = R"({"keys":[{"kty":"oct","k":")" + std::string(44, 'A') + "\"}]}";
+  REQUIRE(auth::read_jwks(set).size() == 1);
+  CHECK(read_public_keys(set).empty());
+}
+
+TEST_CASE_FIXTURE(with_provider, "an ID token must be for this very login") {
+  CHECK(check().value.subject == "7");
+  CHECK(check("Ann", std::string(20'000, 'a')).error == "");
+  for (const std::string claim : {"iss", "aud", "azp", "nonce"}) {
+    const auto checked = check(claim + R"(":")", claim + R"(":"x)");
+    CHECK_MESSAGE(checked.error != "", claim);
+    CHECK_FALSE(checked.needs_other_key);
+  }
+  CHECK(check("sub", "bus").error != "");
+  CHECK(check("1800000060", "1800000000").error != "");
+  keys[0].bytes = rig::key_pair{EVP_EC_gen("P-256")}.pem(false);
+  CHECK(check().needs_other_key);
+}
+
+TEST_CASE_FIXTURE(with_provider, "UserInfo must be about the same person") {
+  CHECK(add_userinfo(settings, {"7"}, R"({"sub":"8"})").error != "");
+}
+
+TEST_CASE_FIXTURE(with_provider, "the admin claim may be nested") {
+  settings.admin_claim = "a.b";
+  settings.admin_value = "true";
+  for (const auto* yes : {R"("a":{"b":["x","true"]})", R"("a.b":true)"})
+    CHECK(userinfo(yes).is_admin.value_or(false));
+  for (const auto* no : {R"("a":{"b":"untrue"})", R"("a":1)", R"("a.b":false)"})
+    CHECK_FALSE(userinfo(no).is_admin.value_or(false));
+}
+
+TEST_CASE_FIXTURE(with_provider, "only a trusted claim is an id as it is") {
+  const auto first_id = [this](const std::string& more) {
+    return suggest_ids(settings, userinfo(R"("email":"Ann@x.org")" + more))[0]
+      .value();
+  };
+  settings.user_claim = "email";
+  CHECK(first_id("") == "ann");
+  settings.trusts_user = true;
+  CHECK(first_id("") == "user");
+  CHECK(first_id(R"(,"email_verified":true)") == "Ann@x.org");
+}
+
+TEST_CASE_FIXTURE(with_provider, "two providers never share an identity") {
+  CHECK(identity_of(settings, {"7"}) != identity_of({"https://b"}, {"7"}));
+}
+
+} // namespace oidc_test

@@ -1,0 +1,120 @@
+// /admin: people, keys, webhooks and the cluster. The tests tell one story on
+// one node, because a page costs more than its test.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { login, register } from "../../../clients/javascript/caucus.js";
+import { command } from "../support/over_http.mjs";
+import { PASSWORD, Person } from "../support/person.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
+
+const limit = { timeout: LIMIT_MS };
+
+withNode("the page for admins", scene => {
+  let base, olga, zoe, page;
+  const press = (name, within = page) =>
+    within.getByRole("button", { name, exact: true }).click();
+  const confirm = name => press(name, page.getByRole("dialog"));
+  const openTab = name => page.getByRole("link", { name }).click();
+  const rowOf = (user, within = page) => within.locator(`li[data-user="${user}"]`);
+  const logIn = user => login(base, { user, password: PASSWORD });
+
+  async function choose(user, item) {
+    await rowOf(user).getByRole("button").click();
+    await page.getByRole("menu").getByText(item, { exact: true }).click();
+  }
+
+  it("opens from the menu, and finds people", limit, async () => {
+    base = scene.node.url.slice(0, -1);
+    for (const [user, name] of [["zoe", "Zoë Adler"], ["ben", "Ben Okafor"], ["mia", "Mia Chen"]])
+      await register(base, { user, name, password: PASSWORD });
+    olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga.berg");
+    ({ page } = olga);
+    await olga.createAccount("Olga Berg");
+    await page.locator("button.me").click();
+    await page.getByRole("menuitem", { name: "Administration" }).click();
+    await rowOf("ben").waitFor();
+    assert.equal(page.url(), `${base}/admin`);
+    await page.getByLabel("Search people").fill("adl");
+    await rowOf("ben").waitFor({ state: "detached" });
+    assert.deepEqual(await page.locator(".records strong").allTextContents(), ["Zoë Adler"]);
+    await page.getByLabel("Search people").fill("");
+  });
+
+  it("shows a member nothing, and an admin nothing of operators", limit, async () => {
+    zoe = await Person.arrive(scene.browser, `${base}/admin#keys`, "zoe");
+    await zoe.knock(PASSWORD);
+    await zoe.page.getByText("This page is for the admins").waitFor();
+    await choose("zoe", "Admin");
+    await confirm("Change role");
+    await rowOf("zoe").getByText("admin").waitFor();
+    await zoe.page.reload();
+    await rowOf(olga.name, zoe.page).waitFor();
+    assert.deepEqual(await zoe.page.locator("nav a").allTextContents(),
+                     ["People", "Invite links", "Reports", "Groups"]);
+    assert.equal(await rowOf(olga.name, zoe.page).getByRole("button").count(), 0);
+  });
+
+  it("makes an operator, ends sessions, and disables", limit, async () => {
+    await choose("zoe", "Operator");
+    await confirm("Change role");
+    await rowOf("zoe").getByText("operator").waitFor();
+    await choose("mia", "Disable");
+    await confirm("Disable");
+    await rowOf("mia").getByText("Disabled").waitFor();
+    await assert.rejects(logIn("mia"), { code: "bad_credentials" });
+    await checkScreen(page, "admin_people");
+    await choose("zoe", "End sessions");
+    await confirm("End sessions");
+    await zoe.page.getByText("Your session has ended").waitFor();
+  });
+
+  it("makes a reset link", limit, async () => {
+    await choose("ben", "Reset password");
+    const link = await page.getByRole("dialog").getByRole("textbox").inputValue();
+    await checkScreen(page, "admin_reset");
+    await confirm("Close");
+    const answer = await fetch(link.replace("#reset=", "api/v1/resets/"));
+    assert.deepEqual(await answer.json(), { user: "ben", by: olga.name });
+  });
+
+  it("makes a key, and revokes what it has made", limit, async () => {
+    await openTab("Keys");
+    await page.getByLabel("Name").fill("billing");
+    await press("Create key");
+    const token = await page.getByLabel("Secret").inputValue();
+    await checkScreen(page, "admin_secret");
+    await confirm("Close");
+    await command(base, { token }, "user.put", { user: "ben", role: "admin" });
+    await checkScreen(page, "admin_keys");
+    await press("Stolen?");
+    await confirm("Revoke everything");
+    await page.getByText("No keys yet.").waitFor();
+    const { role } = await command(base, await logIn(olga.name), "user.info", { user: "ben" });
+    assert.equal(role, "member");
+  });
+
+  it("adds and removes a webhook", limit, async () => {
+    await openTab("Webhooks");
+    await page.getByLabel("Address").fill("https://archive.invalid/chat");
+    await page.getByLabel("Name").fill("archive");
+    await press("Add webhook");
+    assert.match(await page.getByLabel("Secret").inputValue(), /^\S{16,}$/);
+    await confirm("Close");
+    await checkScreen(page, "admin_webhooks");
+    await press("Remove");
+    await confirm("Remove");
+    await page.getByText("No webhooks yet.").waitFor();
+  });
+
+  it("shows the cluster, and leads back to the chat", limit, async () => {
+    await openTab("Cluster");
+    await page.locator(".node.up").waitFor();
+    await checkScreen(page, "admin_cluster");
+    await openTab("Back to the chat");
+    await olga.connected();
+    assert.deepEqual([...olga.faults, ...zoe.faults], []);
+  });
+});

@@ -1,0 +1,118 @@
+// The screens of the setup link, of invite links and of reset links. The tests
+// tell one story on one node, because a page costs more than its test.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { inviteInfo, login } from "../../../clients/javascript/caucus.js";
+import { until } from "../../process/lib/wait.mjs";
+import { command } from "../support/over_http.mjs";
+import { PASSWORD, Person } from "../support/person.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
+
+const limit = { timeout: LIMIT_MS };
+
+withNode("the links that let people in", scene => {
+  let base, operator, olga, zoe, expiring, used;
+  const ask = (op, fields) => command(base, operator, op, fields);
+  const press = ({ page }, name) => page.getByRole("button", { name, exact: true }).click();
+  const isIn = ({ page }, hasText) => page.locator(".chat-title", { hasText }).waitFor();
+
+  async function open({ page }, hash, heading) {
+    await page.goto(`${base}/${hash}`);
+    await page.getByRole("heading", { name: heading }).waitFor();
+  }
+
+  async function inviteTo(title, fields) {
+    const { conv } = await ask("conv.create", { kind: "group", title, members: [] });
+    return ask("invite.create", { conv, ...fields });
+  }
+
+  it("the setup link makes an operator, once", limit, async () => {
+    base = scene.node.url.slice(0, -1);
+    const link = await scene.node.setupLink();
+    olga = await Person.arrive(scene.browser, link, "olga.berg");
+    await olga.page.getByRole("heading", { name: "Set up your server" }).waitFor();
+    await checkScreen(olga.page, "setup");
+    await olga.createAccount("Olga Berg");
+    assert.equal(olga.page.url(), scene.node.url);
+    operator = await login(base, { user: olga.name, password: PASSWORD });
+    expiring = await ask("invite.create", { expires_s: 1 });
+    const row = await ask("user.info", { user: olga.name });
+    assert.deepEqual([row.name, row.operator], ["Olga Berg", true]);
+    zoe = await Person.arrive(scene.browser, link, "zoe");
+    await zoe.page.getByText("This server is already set up").waitFor();
+    await press(zoe, "Continue");
+    await zoe.page.getByText("Forgot your password?").click();
+    await zoe.page.getByText("Ask an admin of this server").waitFor();
+    await checkScreen(zoe.page, "login");
+  });
+
+  it("an invite link registers a person, but never under a taken name", limit, async () => {
+    used = await inviteTo("Chess", { max_uses: 1 });
+    await open(zoe, `#i=${used.code}`, "Join Chess");
+    const { page } = zoe;
+    await page.getByText("Olga Berg (olga.berg) invites you").waitFor();
+    await page.getByLabel("Your name").fill("Ólga Berg");
+    await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
+    await press(zoe, "Create account and join");
+    await page.getByText("This username is taken.").waitFor();
+    await checkScreen(page, "invite");
+    await page.getByLabel("Username").fill("zoe");
+    await zoe.createAccount("Zoë Lind");
+    await isIn(zoe, "Chess");
+    assert.equal((await ask("user.info", { user: "zoe" })).name, "Zoë Lind");
+  });
+
+  it("an invite link asks a person who is logged in", limit, async () => {
+    const { code } = await inviteTo("Go");
+    await open(zoe, `#i=${code}`, "Join Go");
+    await checkScreen(zoe.page, "invite_logged_in");
+    assert.equal((await inviteInfo(base, { code })).members, 1);
+    await press(zoe, "Join as zoe");
+    await isIn(zoe, "Go");
+  });
+
+  it("an invite link says why it no longer works", limit, async () => {
+    const { code } = await ask("invite.create");
+    await open(zoe, `#i=${code}`, "You are already here");
+    await ask("invite.revoke", { code });
+    await open(zoe, `#i=${used.code}`, "has been used");
+    await open(zoe, `#i=${code}`, "was revoked");
+    await checkScreen(zoe.page, "invite_revoked");
+    await until("the end", async () => (await inviteInfo(base, expiring)).state !== "active");
+    await open(zoe, `#i=${expiring.code}`, "has expired");
+    await open(zoe, `#i=${code.slice(1)}`, "This link does not work");
+    await press(zoe, "Continue");
+    await zoe.connected();
+  });
+
+  it("a reset link works once, and all devices learn who made it", limit, async () => {
+    const hash = `#reset=${(await ask("user.reset", { user: "zoe" })).code}`;
+    await open(olga, hash, "This link is for zoe");
+    const phone = await Person.arrive(scene.browser, `${base}/${hash}`, "zoe");
+    await phone.page.getByLabel("New password").fill("another horse 7");
+    await checkScreen(phone.page, "reset");
+    await press(phone, "Save and log in");
+    await phone.page.getByRole("dialog").getByText("olga.berg reset it on").waitFor();
+    await checkScreen(phone.page, "reset_notice");
+    await press(phone, "OK");
+    await phone.page.locator("#reset-notice").waitFor({ state: "detached" });
+    await zoe.page.getByText(/Your password was reset.*olga\.berg/).waitFor();
+    await open(phone, hash, "This link does not work");
+    await press(phone, "Continue");
+    await phone.open("Chess");
+    assert.equal(await phone.page.locator("#reset-notice").count(), 0);
+    await scene.leave(phone, olga);
+  });
+
+  it("an invite link lets a person log in whose session has ended", limit, async () => {
+    await open(zoe, `#i=${(await inviteTo("Bridge")).code}`, "Join Bridge");
+    await zoe.page.reload();
+    await zoe.page.getByRole("tab", { name: "Log in" }).click();
+    await zoe.logIn("another horse 7");
+    await isIn(zoe, "Bridge");
+    await zoe.leave();
+  });
+});

@@ -1,0 +1,160 @@
+// Single sign-on with a real provider and a cluster of two nodes. The first node
+// is behind a proxy with a path.
+
+import assert from "node:assert/strict";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, describe, it } from "node:test";
+
+import { finishSignOn, login, register, renew, startSignOn }
+  from "../../../clients/javascript/caucus.js";
+import { Cluster } from "../../process/lib/cluster.mjs";
+import { fetch } from "../../process/lib/contract/contract_http.mjs";
+import { Node, tempDir } from "../../process/lib/node.mjs";
+import { until } from "../../process/lib/wait.mjs";
+import { command } from "../support/over_http.mjs";
+import { launchBrowser, PASSWORD, Person } from "../support/person.mjs";
+import { Provider } from "../support/provider.mjs";
+import { Proxy } from "../support/proxy.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { LIMIT_MS } from "../support/with_node.mjs";
+
+const SECRET = "a secret: with+odd&characters%";
+
+describe("single sign-on", { timeout: LIMIT_MS }, () => {
+  const cluster = new Cluster();
+  const folder = tempDir();
+  let provider, proxy, browser, first, second, operator;
+
+  async function setUp(node) {
+    const [, setup] = await until("a setup link", () => /#setup=([\w-]+)/.exec(node.said));
+    const account = { user: "olga", password: PASSWORD };
+    await register(node.http, { ...account, name: "Olga Berg", setup });
+    return login(node.http, account);
+  }
+
+  const ask = (op, fields) => command(first.http, operator, op, fields);
+  const start = node => startSignOn(node.http, { redirect_uri: proxy.url }, fetch);
+
+  /** Starts at one node, and ends at another. */
+  async function signOn(sub, claims, [from, to] = [first, second]) {
+    provider.people.set(sub, claims);
+    const { url, attempt } = await start(from);
+    return finishSignOn(to.http, { attempt, url: await provider.confirm(url, sub) }, fetch);
+  }
+
+  /** The provider's pages would load a font from the internet. */
+  const arrive = address => Person.arrive(browser, proxy.url + address, "visitor", {
+    serviceWorkers: "allow",
+    before: page => page.route(/googleapis/, route => route.abort()) });
+  const button = page => page.getByRole("button", { name: "Continue with Example" });
+
+  before(async () => {
+    provider = await Provider.reserve();
+    const secret = join(folder, "secret");
+    writeFileSync(secret, `${SECRET}\n`, { mode: 0o600 });
+    const args = ["--oidc", `issuer=${provider.issuer},client_id=chat,secret=${
+      secret},label=Example,admin=staff`];
+    first = await cluster.launch({ begins: true, args });
+    second = await cluster.launch({ args });
+    browser = await launchBrowser();
+    await cluster.ready();
+    proxy = await Proxy.start(first, "/chat/");
+    operator = await setUp(first);
+  });
+  after(async () => {
+    await browser?.close();
+    await proxy?.stop();
+    provider.stop();
+    await cluster.remove();
+    rmSync(folder, { recursive: true });
+  });
+
+  it("says that the provider is down, and works once it is up", async () => {
+    const ann = await arrive("");
+    await button(ann.page).click();
+    await ann.page.getByText("Single sign-on does not work right now.").waitFor();
+    await checkScreen(ann.page, "sign_on");
+    const redirect_uris = [proxy.url];
+    await provider.start([
+      { client_id: "chat", client_secret: SECRET, redirect_uris },
+      { client_id: "public", token_endpoint_auth_method: "none", redirect_uris }]);
+    provider.people.set("1", { preferred_username: "Ann@example.org", name: "Ann Lée" });
+    await button(ann.page).click();
+    await provider.confirmIn(ann.page, "1");
+    await ann.connected();
+    assert.equal(ann.page.url(), proxy.url);
+    assert.equal((await ask("user.info", { user: "ann" })).name, "Ann Lée");
+    assert.equal(await ann.page.locator("#account-menu .icon-key").count(), 0);
+    await ann.leave();
+  });
+
+  it("leads from an invite link into the group, also after a cancelled try", async () => {
+    const { conv } = await ask("conv.create", { kind: "group", title: "Staff", members: [] });
+    const { code } = await ask("invite.create", { conv });
+    const ben = await arrive("?code=of-a-stranger&state=x");
+    await ben.page.getByText("This login did not begin here.").waitFor();
+    await ben.page.goto(`${proxy.url}#i=${code}`);
+    await ben.page.getByRole("heading", { name: "Join Staff" }).waitFor();
+    await button(ben.page).click();
+    await ben.page.getByRole("link", { name: "Cancel" }).click();
+    await ben.page.getByText("The identity provider says:").waitFor();
+    await button(ben.page).click();
+    await provider.confirmIn(ben.page, "2");
+    await ben.write("Hello");
+    await ben.seesExactly(["Hello"]);
+    await ben.leave();
+  });
+
+  it("keeps an account with its person, whatever the claims say", async () => {
+    const idOf = async (sub, name) => (await signOn(sub, { preferred_username: name })).user;
+    await ask("user.put", { user: "imported" });
+    assert.deepEqual(
+      [await idOf("1", "olga"), await idOf("3", "ann"), await idOf("4", "olga"),
+       await idOf("5", "imported")],
+      ["ann", "ann2", "olga2", "imported2"]);
+  });
+
+  it("gives and takes the role admin, and refuses a disabled person", async () => {
+    for (const [groups, role] of [[["x", "staff"], "admin"], [undefined, "member"]]) {
+      const { user } = await signOn("3", { groups });
+      const row = await ask("user.info", { user });
+      assert.deepEqual([row.role, row.operator], [role, undefined]);
+      await until("the audit line", () =>
+        second.said.includes(`role=oidc op=user.put user=ann2 new_role=${role}`));
+    }
+    await ask("user.put", { user: "ann2", disabled: true });
+    await assert.rejects(signOn("3", {}), /disabled/);
+  });
+
+  it("takes a code once and with its verifier, for a session of a week", async () => {
+    const { url: loginUrl, attempt } = await start(first);
+    const url = await provider.confirm(loginUrl, "1");
+    const finish = change =>
+      finishSignOn(first.http, { url, attempt: { ...attempt, ...change } }, fetch);
+    await assert.rejects(finish({ verifier: "v".repeat(64) }), { code: "forbidden" });
+    const session = await finish();
+    await assert.rejects(finish(), { code: "forbidden" });
+    assert.equal(Math.round((session.expires_ms - Date.now()) / 86_400_000), 7);
+    await assert.rejects(renew(first.http, session), { code: "forbidden" });
+  });
+
+  it("follows a rotation of the keys, with one fetch for many logins", async () => {
+    assert.equal(provider.keyFetches, 2, "one for each node");
+    provider.rotateKey();
+    const sessions = await Promise.all(
+      [1, 2, 3].map(() => signOn("6", { name: "Cleo" })));
+    assert.deepEqual(sessions.map(({ user }) => user), ["cleo", "cleo", "cleo"]);
+    assert.equal(provider.keyFetches, 3);
+  });
+
+  it("needs no secret, and with trust_user claims only unclaimed accounts", async t => {
+    const node = await Node.start({ args: [
+      "--oidc", `issuer=${provider.issuer},client_id=public,trust_user=true`] });
+    t.after(() => node.remove());
+    await command(node.http, await setUp(node), "user.put", { user: "Dan" });
+    for (const [sub, name, id] of [["7", "Dan", "Dan"], ["8", "Dan", "dan2"],
+                                   ["9", "olga", "olga2"]])
+      assert.equal((await signOn(sub, { preferred_username: name }, [node, node])).user, id);
+  });
+});

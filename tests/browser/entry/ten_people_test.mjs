@@ -1,0 +1,66 @@
+// The story of docs/guides/team_chat.md: ten people on a new server, from its
+// first link to a reply. They use nothing but the page.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { Caucusd } from "../support/caucusd.mjs";
+import { DESK, launchBrowser, Person, PHONE } from "../support/person.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { LIMIT_MS } from "../support/with_node.mjs";
+
+const GUESTS = ["Ben Okafor", "Chloé Martin", "Dmitri Volkov", "Elif Yıldız",
+                "Farah Haddad", "Gustav Sjögren", "Hana Sato", "Iñigo Ruiz",
+                "Jo O'Neill"];
+const QUESTION = "Who brings the boards on Friday?";
+const ANSWER = "I do, and two clocks.";
+
+/** Returns the link that leads into the new group. */
+async function foundGroup({ page }, title) {
+  const press = name => page.getByRole("button", { name, exact: true }).click();
+  await press("Create a group");
+  await page.getByLabel("Group title").fill(title);
+  await press("Create group");
+  await press("Invite people");
+  await press("Create link");
+  const link = await page.getByLabel("Link", { exact: true }).inputValue();
+  await page.keyboard.press("Escape");
+  await page.keyboard.press("Escape");
+  return link;
+}
+
+it("ten people get from the first link to a reply", { timeout: LIMIT_MS }, async t => {
+  const node = await Caucusd.start(process.env.CAUCUSD, ["--registration", "invite"]);
+  t.after(() => node.stop());
+  const browser = await launchBrowser();
+  t.after(() => browser.close());
+
+  const anna = await Person.arrive(browser, await node.setupLink(), "Anna Berg");
+  await anna.createAccount(anna.name);
+  const link = await foundGroup(anna, "Chess club");
+
+  const guests = [];
+  for (const [index, name] of GUESTS.entries()) {
+    const guest = await Person.arrive(browser, link, name,
+                                      { viewport: index % 3 ? PHONE : DESK });
+    await guest.page.getByText("Anna Berg (anna.berg) invites you").waitFor();
+    await guest.createAccount(name);
+    await guest.page.locator(".chat-title", { hasText: "Chess club" }).waitFor();
+    guests.push(guest);
+  }
+  await anna.seesStatus("10 members");
+
+  const [ben, ...others] = guests;
+  await anna.write(QUESTION);
+  await ben.act(QUESTION, "Reply");
+  await ben.write(ANSWER);
+  for (const person of [anna, ...others]) {
+    const reply = person.message(ANSWER);
+    await reply.getByText(ben.name, { exact: true }).waitFor();
+    assert.ok((await reply.locator(".quote").textContent()).includes(QUESTION));
+  }
+  await anna.page.getByRole("button", { name: "1 reply" }).click();
+  await anna.page.getByRole("region", { name: "Thread" }).getByText(ANSWER).waitFor();
+  await checkScreen(anna.page, "ten_people");
+  await Promise.all([anna, ...guests].map(person => person.leave()));
+});

@@ -1,0 +1,119 @@
+// Notification levels, a hidden tab's notifications, and "Mark as unread", with
+// a page in Chromium and a real node.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { Client } from "../../process/lib/client.mjs";
+import { login, register } from "../../../clients/javascript/caucus.js";
+import { PASSWORD } from "../support/person.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
+
+/** Runs in the page. A headless browser hides no tab and shows no notification. */
+function hideTab() {
+  window.shown = [];
+  window.notes = 0;
+  window.Notification = class {
+    static permission = "granted";
+    constructor(title, { body }) {
+      shown.push(Object.assign(this, { text: `${title}: ${body}` }));
+    }
+    close() { this.isClosed = true; }
+  };
+  const { start } = OscillatorNode.prototype;
+  OscillatorNode.prototype.start = function (at) {
+    ++notes;
+    start.call(this, at);
+  };
+  Object.defineProperty(document, "hidden", { value: true });
+}
+
+/** Anna has a page and a phone. Ben and Tom share the groups with her. */
+async function meet(scene, ...titles) {
+  const [anna] = await scene.people("anna");
+  const base = scene.node.url.slice(0, -1);
+  const [phone, ben, tom] = await Promise.all(["anna", "ben", "tom"].map(async name => {
+    const account = { user: scene.name(name), password: PASSWORD };
+    if (name !== "anna")
+      await register(base, account);
+    return Client.open({ ws: `${base.replace("http", "ws")}/ws` },
+                       await login(base, account));
+  }));
+  const convs = await Promise.all(titles.map(async title => (await ben.ask(
+    "conv.create", { kind: "group", title, members: [anna.name, tom.user] })).conv));
+  return { anna, phone, ben, tom, convs };
+}
+
+withNode("notifications", scene => {
+  it("of a hidden tab follow levels, blocks and the sound's switch",
+     { timeout: LIMIT_MS }, async () => {
+    const { anna, phone, ben, tom, convs: [lunch, board, hikes] }
+      = await meet(scene, "Lunch", "Board", "Hikes");
+    const { page } = anna;
+    const bell = page.getByRole("button", { name: /^Notifications:/ });
+    const mentions = [anna.name];
+    const switchSound = async () => {
+      await page.getByTitle("Account and status").click();
+      await page.getByRole("menuitemcheckbox", { name: "Sound" }).click();
+      await page.keyboard.press("Escape");
+    };
+    await phone.ask("block.add", { user: tom.user });
+    await phone.ask("conv.notify", { conv: board, level: "mentions" });
+    await anna.row("Board").getByRole("img", { name: "Only mentions" }).waitFor();
+    await anna.open("Lunch");
+    await bell.click();
+    await page.getByRole("menuitem", { name: "Mute for an hour" }).click();
+    await anna.row("Lunch").getByRole("img", { name: /^Muted until/ }).waitFor();
+    const { notify } = await phone.ask("conv.info", { conv: lunch });
+    assert.equal(Math.round((notify.until - Date.now()) / 600_000), 6);
+
+    await switchSound();
+    await page.evaluate(hideTab);
+    await ben.send(lunch, "Soup today");
+    await tom.send(hikes, "Look at me", { mentions });
+    await ben.send(board, "Please **sign**", { mentions });
+    await ben.send(board, "The rest can wait");
+    await page.waitForFunction(() => shown.length > 0);
+    assert.equal(await page.evaluate(() => notes), 0);
+    await switchSound();
+    await ben.send(hikes, "Sunday?");
+    await page.waitForFunction(() => notes > 0);
+    assert.deepEqual(await page.evaluate(() => shown.map(({ text }) => text)),
+      [`Board: ${ben.user}: Please sign`, `Hikes: ${ben.user}: Sunday?`]);
+    assert.deepEqual(
+      await page.locator(".row:has(.at) .row-name").allTextContents(), ["Board"]);
+    await bell.click();
+    await checkScreen(page, "levels");
+
+    await phone.ask("mark.read", { conv: board, seq: 2 });
+    await page.waitForFunction(() => shown[0].isClosed);
+    await page.evaluate(() => shown[1].onclick());
+    await anna.sees("Sunday?");
+    await scene.leave(anna);
+  });
+
+  it("a message stays unread until its conversation is opened again",
+     { timeout: LIMIT_MS }, async () => {
+    const { anna, phone, ben, convs: [conv] } = await meet(scene, "Lunch", "Board");
+    for (const text of ["one", "two", "three"])
+      await ben.send(conv, text);
+    await anna.open("Lunch");
+    await phone.event("the mark", ({ read }) => read === 3);
+    await anna.act("two", "More");
+    await anna.page.getByRole("menuitem", { name: "Mark as unread" }).click();
+    await anna.page.locator(".divider + .message", { hasText: "two" }).waitFor();
+    await ben.send(conv, "four");
+    const badge = anna.row("Lunch").getByLabel("3 unread");
+    await badge.waitFor();
+    await anna.open("Board");
+    await anna.page.reload();
+    await badge.waitFor();
+    await anna.open("Lunch");
+    await badge.waitFor({ state: "detached" });
+    const cleared = await phone.event("the end of the mark", event =>
+      event.ev === "conv.preferences" && !event.unread_from);
+    assert.equal(cleared.unread, 0);
+    await scene.leave(anna);
+  });
+});

@@ -1,0 +1,142 @@
+// The page as an app: few requests, icons, and a start without a network.
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { it } from "node:test";
+
+import { Person } from "../support/person.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
+
+const REQUESTS_MAX = 5;
+const BYTES_MAX = 150_000;
+
+/** The requests of this view that went over the network. */
+function transfersOf(page) {
+  return page.evaluate(() => performance.getEntries()
+    .filter(entry => entry.transferSize > 0)
+    .map(({ name, transferSize }) => ({ name, bytes: transferSize })));
+}
+
+function waitForWorker(page) {
+  return page.waitForFunction(
+    () => navigator.serviceWorker.controller?.state === "activated");
+}
+
+/** Serves the node's page as the build `site.build`. With none, answers 502. */
+async function startSite(node) {
+  const site = createServer(async ({ url }, answer) => {
+    if (!site.build)
+      return answer.writeHead(502).end();
+    const reply = await fetch(new URL(url.replace(/app\d-/, "app-"), node.url));
+    answer.setHeader("content-type", reply.headers.get("content-type"));
+    answer.end((await reply.text()).replaceAll('"app-', `"app${site.build}-`)
+      .replace('"version":"', `$&${site.build}`));
+  });
+  await once(site.listen(0, "127.0.0.1"), "listening");
+  return site.unref();
+}
+
+withNode("the page as an app", scene => {
+  const arrive = (url, serviceWorkers = "allow") =>
+    Person.arrive(scene.browser, url, scene.name("anna"), { serviceWorkers });
+
+  it("the first view takes five small requests, and the next loads no file again",
+     { timeout: LIMIT_MS }, async t => {
+    const anna = await arrive(scene.node.url, "block");
+    await anna.page.waitForLoadState("networkidle");
+    const first = await transfersOf(anna.page);
+    const total = first.reduce((sum, { bytes }) => sum + bytes, 0);
+    t.diagnostic(`${first.length} requests, ${total} bytes`);
+    assert.ok(first.length <= REQUESTS_MAX && total < BYTES_MAX,
+              JSON.stringify(first));
+    await anna.register();
+    await anna.page.reload();
+    await anna.connected();
+    const next = await transfersOf(anna.page);
+    assert.ok(next.length <= REQUESTS_MAX);
+    assert.deepEqual(next.filter(({ name }) => /\.(js|css)$/.test(name)), []);
+    await anna.leave();
+  });
+
+  it("the node serves the icons in their sizes, and the licences", async () => {
+    const get = path => fetch(scene.node.url + path);
+    const { icons } = await (await get("app.webmanifest")).json();
+    assert.ok(icons.some(({ purpose }) => purpose === "maskable"));
+    const [, apple] = /"apple-touch-icon" href="(.*)"/.exec(
+      await (await get("")).text());
+    for (const { src, sizes } of [...icons, { src: apple, sizes: "180x180" }]) {
+      const png = new DataView(await (await get(src)).arrayBuffer());
+      assert.equal(`${png.getUint32(16)}x${png.getUint32(20)}`, sizes);
+    }
+    assert.match(await (await get("licenses.txt")).text(),
+                 /markdown-it [\d.]+\s+Copyright/);
+  });
+
+  it("axe-core finds nothing in the account's menu and dialogs",
+     { timeout: LIMIT_MS }, async () => {
+    const [anna] = await scene.people("anna");
+    const { page } = anna;
+    for (const [name, open] of Object.entries({
+      account_menu: () => page.getByTitle("Account and status").click(),
+      password: () => anna.choose("Change password"),
+      question: () => anna.choose("Log out everywhere"),
+      contacts: () => page.getByRole("button", { name: "Contacts" }).click(),
+    })) {
+      await open();
+      await checkScreen(page, name);
+      await page.keyboard.press("Escape");
+    }
+    await anna.leave();
+  });
+
+  it("a reload brings a new build, and its worker drops the old one",
+     { timeout: LIMIT_MS }, async () => {
+    const site = Object.assign(await startSite(scene.node), { build: 1 });
+    const url = `http://127.0.0.1:${site.address().port}/`;
+    const anna = await arrive(url);
+    const { page, context } = anna;
+    const script = () => page.locator("script").getAttribute("src");
+    await waitForWorker(page);
+    site.build = 2;
+    const started = context.waitForEvent("serviceworker");
+    await page.reload();
+    assert.match(await script(), /^app2-/);
+    const worker = await started;
+    await page.goto("about:blank");
+    assert.equal(await worker.evaluate(async () => {
+      while (self.serviceWorker.state !== "activated")
+        await new Promise(resolve => { self.serviceWorker.onstatechange = resolve; });
+      return (await caches.keys()).length;
+    }), 1);
+    site.build = null;
+    await page.goto(url);
+    await page.getByLabel("Password", { exact: true }).waitFor();
+    assert.match(await script(), /^app2-/);
+    await anna.leave();
+  });
+
+  it("without a network the page starts, says so, and connects later",
+     { timeout: LIMIT_MS }, async () => {
+    const anna = await arrive(scene.node.url);
+    const { page, context } = anna;
+    const startOffline = async () => {
+      await context.setOffline(true);
+      await page.reload();
+      await page.getByRole("status").filter({ hasText: "You are offline." })
+        .waitFor();
+    };
+    await waitForWorker(page);
+    await startOffline();
+    await context.setOffline(false);
+    await anna.register();
+    await scene.node.kill(); // `setOffline` does not cut off the worker
+    await startOffline();
+    await checkScreen(page, "offline");
+    await scene.node.start();
+    await context.setOffline(false);
+    await anna.connected();
+    await anna.leave();
+  });
+});

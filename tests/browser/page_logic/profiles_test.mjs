@@ -1,0 +1,93 @@
+// What the page remembers of names and blocks, with a fake client.
+
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+
+import { Emitter } from "../../../web/client/emitter.js";
+import { Blocks } from "../../../web/state/blocks.js";
+import { Profiles } from "../../../web/state/profiles.js";
+import { FakeTimers, settled } from "../support/fake_timers.mjs";
+
+function fakeClient(methods) {
+  return Object.assign(new Emitter(), { state: "online", knows: () => true }, methods);
+}
+
+function profilesOf(names) {
+  const asked = [];
+  const timers = new FakeTimers();
+  const client = fakeClient({ profiles: async users => {
+    asked.push(users);
+    await client.beforeAnswer?.();
+    return { profiles: users.filter(user => user in names)
+      .map(user => ({ user, name: names[user], about: "" })) };
+  } });
+  return { client, asked, timers, profiles: new Profiles(client, () => {}, timers) };
+}
+
+describe("names", () => {
+  it("are asked for in batches, and once, also for unknown users", async () => {
+    const { profiles, asked } = profilesOf({ u0: "Ann" });
+    const draw = () => Array.from({ length: 150 }, (_, i) => profiles.nameOf(`u${i}`));
+    assert.equal(draw()[0], "u0");
+    await settled();
+    assert.deepEqual(draw().slice(0, 2), ["Ann", "u1"]);
+    await settled();
+    assert.deepEqual(asked.map(users => users.length), [100, 50]);
+  });
+
+  it("have the id beside them if they could be somebody else's", async () => {
+    const names = { a: "Zoë", b: "zo\u200be", ben: "", c: "Ben", d: "Zoë (@a)",
+                    e: "You", fay: "Fay" };
+    const { profiles, client } = profilesOf(names);
+    await profiles.load(Object.keys(names));
+    assert.deepEqual(Object.keys(names).map(user => profiles.nameOf(user)), [
+      "Zoë (@a)", "zo\u200be (@b)", "ben", "Ben (@c)", "Zoë (@a) (@d)", "You (@e)",
+      "Fay"]);
+    client.emit("profile", { user: "b", name: "Bea", about: "" });
+    assert.equal(profiles.nameOf("a"), "Zoë");
+  });
+
+  it("stay until they are loaded again after a reconnect or a resync", async () => {
+    for (const event of ["ready", "heads"]) {
+      const names = { a: "Old" };
+      const { profiles, client } = profilesOf(names);
+      await profiles.load(["a"]);
+      names.a = "New";
+      client.emit(event);
+      assert.equal(profiles.nameOf("a"), "Old");
+      await settled();
+      assert.equal(profiles.nameOf("a"), "New");
+    }
+  });
+
+  it("follow an event that has overtaken an answer", async () => {
+    const { profiles, client } = profilesOf({ a: "Old" });
+    client.beforeAnswer = () => client.emit("profile", { user: "a", name: "New" });
+    await profiles.load(["a"]);
+    assert.equal(profiles.nameOf("a"), "New");
+  });
+
+  it("are asked for again only after the pause that the node wants", async () => {
+    const { profiles, client, timers, asked } = profilesOf({ a: "Ann" });
+    client.beforeAnswer = () => Promise.reject({ retry: true, retry_after_ms: 9000 });
+    await profiles.load(["a"]);
+    client.beforeAnswer = null;
+    await timers.advance(8999);
+    await profiles.load(["a"]);
+    assert.equal(asked.length, 1);
+    await timers.advance(1);
+    await profiles.load(["a"]);
+    assert.equal(profiles.nameOf("a"), "Ann");
+  });
+});
+
+it("the list of blocks keeps changes that come while it loads", async () => {
+  const client = fakeClient({ blocks: async ({ after }) =>
+    after ? { users: ["b"] } : { users: ["a"], next: "a" } });
+  const blocks = new Blocks(client, () => {});
+  client.emit("ready");
+  client.emit("block", { user: "a", on: false });
+  client.emit("block", { user: "c", on: true });
+  await settled();
+  assert.deepEqual(blocks.users, ["b", "c"]);
+});

@@ -1,0 +1,92 @@
+// A real node with people who have names. Only those whom a test watches get a
+// page; the others act over HTTP.
+
+import { after, afterEach, before, describe } from "node:test";
+
+import { login, register } from "../../../clients/javascript/caucus.js";
+import { Caucusd } from "./caucusd.mjs";
+import { command } from "./over_http.mjs";
+import { launchBrowser, PASSWORD, Person } from "./person.mjs";
+import { LIMIT_MS, storeSessionOnce } from "./with_node.mjs";
+
+const { CAUCUSD } = process.env;
+/** Olga is the operator. */
+const NAMES = { olga: "Olga Berg", ann: "Ann Lee", ben: "Ben Ott",
+                zola: "Émile Zola" };
+
+class Club {
+  sessions = {};
+  /** The commands that pages have sent in this test. */
+  sent = [];
+  #people = [];
+  #lastCid = 0;
+
+  async begin(options) {
+    this.node = await Caucusd.start(CAUCUSD, options);
+    this.base = this.node.url.slice(0, -1);
+    this.browser = await launchBrowser();
+    const [, setup] = (await this.node.setupLink()).split("=");
+    for (const [user, name] of Object.entries(NAMES)) {
+      const account = { user, name, password: PASSWORD };
+      await register(this.base, { ...account, ...(user === "olga" && { setup }) });
+      this.sessions[user] = await login(this.base, account);
+    }
+  }
+
+  async end() {
+    await this.browser?.close();
+    await this.node?.stop();
+  }
+
+  ask(user, op, fields) {
+    return command(this.base, this.sessions[user], op, fields);
+  }
+
+  async group(owner, title, members = [], open = false) {
+    return (await this.ask(owner, "conv.create",
+                           { kind: "group", title, members, open })).conv;
+  }
+
+  async say(user, conv, text, fields) {
+    return (await this.ask(user, "msg.send", {
+      conv, cid: `c${++this.#lastCid}`, body: { text }, ...fields })).seq;
+  }
+
+  /** Opens the page of a user. It closes at the end of the test. */
+  async visit(user, path = "") {
+    const person = await Person.arrive(this.browser, this.node.url + path, user, {
+      permissions: ["clipboard-read", "clipboard-write"],
+      before: page => {
+        page.on("websocket", socket => socket.on("framesent", ({ payload }) =>
+          this.sent.push(...[JSON.parse(payload)].flat())));
+        return page.addInitScript(storeSessionOnce, this.sessions[user]);
+      } });
+    this.#people.push(person);
+    await person.connected();
+    return person;
+  }
+
+  async closePages() {
+    this.sent = [];
+    await Promise.all(this.#people.splice(0).map(person => person.leave()));
+  }
+}
+
+/** The button with exactly this name, in a page or a part of it. */
+export function button(within, name) {
+  return within.getByRole("button", { name, exact: true });
+}
+
+/** Like `describe`, for `tests(club)`. `options`: flags of the node. */
+export function withClub(title, options, tests) {
+  const club = new Club();
+  describe(title, {
+    skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
+    timeout: LIMIT_MS,
+  }, () => {
+    before(() => club.begin(options));
+    after(() => club.end());
+    afterEach(() => club.closePages());
+    tests(club);
+  });
+}

@@ -1,0 +1,108 @@
+// A group on a real node. Anna has a page; the others only have connections,
+// which cost far less.
+
+import { randomUUID } from "node:crypto";
+
+import { Client } from "../../process/lib/client.mjs";
+import { PASSWORD, Person } from "./person.mjs";
+
+export class GroupScene {
+  /** name -> Client */
+  clients = {};
+  /** The commands that Anna's page has sent. */
+  requests = [];
+
+  static async found(scene, title = "Chess club") {
+    const group = Object.assign(new GroupScene(), { scene });
+    group.session = await group.register("anna", "Anna Lind");
+    await group.register("ben", "Ben Okafor");
+    await group.register("clara", "Clara Ruiz");
+    group.conv = await group.createGroup(title);
+    return group;
+  }
+
+  async register(key, name) {
+    const { url, port } = this.scene.node;
+    const account = { user: this.scene.name(key), password: PASSWORD };
+    const post = async (path, fields) => (await fetch(`${url}api/v1/${path}`,
+      { method: "POST", body: JSON.stringify(fields) })).json();
+    await post("register", { ...account, name });
+    const session = await post("login", account);
+    this.clients[key] = await Client.open(
+      { ws: `ws://127.0.0.1:${port}/ws` }, session);
+    return session;
+  }
+
+  async createGroup(title) {
+    const members = ["ben", "clara"].map(name => this.scene.name(name));
+    return (await this.clients.anna.ask(
+      "conv.create", { kind: "group", title, members })).conv;
+  }
+
+  ask(name, op, fields) {
+    return this.clients[name].ask(op, { conv: this.conv, ...fields });
+  }
+
+  /** Returns the seq. */
+  async say(name, text, fields) {
+    return (await this.ask(name, "msg.send",
+                           { cid: randomUUID(), body: { text }, ...fields })).seq;
+  }
+
+  /** Ben writes "WORD 0", "WORD 1" and so on. Returns their seqs. */
+  async fill(word, count, fieldsOf = () => ({})) {
+    const seqs = [];
+    for (let i = 0; i < count; ++i) {
+      seqs.push(this.say("ben", `${word} ${i}`, fieldsOf(i)));
+      if (i % 50 === 49) // the node limits the commands that are under way
+        await Promise.all(seqs);
+    }
+    return Promise.all(seqs);
+  }
+
+  linkTo(seq) {
+    return `${this.scene.node.url}#/c/${encodeURIComponent(this.conv)}${
+      seq ? `/${seq}` : ""}`;
+  }
+
+  /** Opens Anna's page at the group, or at the message `seq`. */
+  async arrive({ seq, loggedIn = true, ...options } = {}) {
+    const before = async page => {
+      page.on("websocket", socket => socket.on("framesent", ({ payload }) =>
+        this.requests.push(...[JSON.parse(payload)].flat())));
+      if (loggedIn)
+        await page.addInitScript(session => location.host && localStorage.setItem(
+          "caucus.session", session), JSON.stringify(this.session));
+    };
+    this.anna = await Person.arrive(this.scene.browser, this.linkTo(seq),
+                                    this.session.user, { before, ...options });
+    return this.anna;
+  }
+
+  count(op) {
+    return this.requests.filter(request => request.op === op).length;
+  }
+
+  /** Waits until a jump has brought this message into view. */
+  async reached(seq) {
+    await this.anna.page.waitForFunction(seq => {
+      const node = document.querySelector(`.chat [data-seq="${seq}"]:focus`);
+      const top = node?.getBoundingClientRect().top;
+      return top > 0 && top < innerHeight;
+    }, seq);
+  }
+
+  /** Scrolls the list "Messages" or "Replies" to an edge until it has `seq`. */
+  async scrollUntil(label, edge, seq) {
+    await this.anna.page.waitForFunction(([label, edge, seq]) => {
+      const list = document.querySelector(`.scroller[aria-label="${label}"]`);
+      list.scrollTop = edge === "top" ? 0 : list.scrollHeight;
+      return list.querySelector(`[data-seq="${seq}"]`);
+    }, [label, edge, seq]);
+  }
+
+  async close() {
+    await Promise.all(Object.values(this.clients).map(client => client.close()));
+    await this.anna?.leave();
+  }
+}

@@ -1,0 +1,80 @@
+// A real OpenID Connect provider: `oidc-provider` with its default settings.
+
+import { generateKeyPairSync } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:http";
+
+import OidcProvider from "oidc-provider";
+
+import { freePort } from "./caucusd.mjs";
+
+export class Provider {
+  /** sub -> claims */
+  people = new Map();
+  /** How often somebody has fetched the keys. */
+  keyFetches = 0;
+  #clients;
+  #handle;
+  #server = createServer((request, response) => {
+    this.keyFetches += request.url === "/jwks";
+    this.#handle(request, response);
+  });
+
+  /** Returns a provider that has an address, but is still down. */
+  static async reserve() {
+    const port = await freePort();
+    return Object.assign(new Provider(), { port, issuer: `http://localhost:${port}` });
+  }
+
+  async start(clients) {
+    this.#clients = clients;
+    this.rotateKey();
+    await once(this.#server.listen(this.port, "127.0.0.1"), "listening");
+  }
+
+  /** Signs with a new key from now on, and withdraws the old one. */
+  rotateKey() {
+    const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+    this.#handle = new OidcProvider(this.issuer, {
+      clients: this.#clients,
+      jwks: { keys: [privateKey.export({ format: "jwk" })] },
+      cookies: { keys: ["only for tests"] },
+      claims: { profile: ["name", "preferred_username", "groups"] },
+      ttl: { IdToken: 60, AccessToken: 60, Interaction: 600, Session: 600, Grant: 600 },
+      findAccount: (_, sub) => ({
+        accountId: sub, claims: () => ({ sub, ...this.people.get(sub) }) }),
+    }).callback();
+  }
+
+  stop() {
+    this.#server.close();
+    this.#server.closeAllConnections();
+  }
+
+  /** Answers the provider's forms in a browser. */
+  async confirmIn(page, sub) {
+    await page.locator("[name=login]").fill(sub);
+    await page.locator("[name=password]").fill("any");
+    await page.getByRole("button", { name: "Sign-in" }).click();
+    await page.getByRole("button", { name: "Continue", exact: true }).click();
+  }
+
+  /** The same without a browser. Returns the address that it would return to. */
+  async confirm(url, sub) {
+    const cookies = new Map();
+    const forms = [{ prompt: "login", login: sub }, { prompt: "consent" }];
+    while (url.startsWith(this.issuer)) {
+      const response = await fetch(url, {
+        redirect: "manual", headers: { cookie: [...cookies.values()].join("; ") },
+        ...url.includes("/interaction/")
+          && { method: "POST", body: new URLSearchParams(forms.shift()) } });
+      const text = await response.text();
+      if (!response.headers.has("location"))
+        throw new Error(`The provider answered ${response.status}: ${text}`);
+      for (const cookie of response.headers.getSetCookie())
+        cookies.set(cookie.split("=")[0], cookie.split(";")[0]);
+      url = new URL(response.headers.get("location"), url).href;
+    }
+    return url;
+  }
+}

@@ -1,0 +1,64 @@
+// Checks a screen with axe-core, and takes pictures of it for people to look at.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+
+import { DESK, PHONE } from "./person.mjs";
+
+const { CAUCUS_SCREENSHOTS_DIR } = process.env;
+const AXE = readFileSync(
+  createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
+/** The first two have both sizes and both schemes, which is enough for axe. */
+const VARIANTS = [[DESK, "light"], [PHONE, "dark"], [PHONE, "light"],
+                  [DESK, "dark"]];
+
+/** Runs in the page. Returns a line for each finding. */
+async function runAxe() {
+  const { violations } = await axe.run(
+    { resultTypes: ["violations"], preload: false, iframes: false });
+  return violations.flatMap(({ id, nodes }) => nodes.map(node =>
+    `${id} at ${node.target}: ${node.failureSummary.replace(/\s+/g, " ")}`));
+}
+
+async function showVariant(page, [viewport, colorScheme]) {
+  await page.setViewportSize(viewport);
+  await page.emulateMedia({ colorScheme });
+  await page.evaluate(() => new Promise(
+    resolve => requestAnimationFrame(() => requestAnimationFrame(resolve))));
+}
+
+async function savePicture(page, name) {
+  let images = "";
+  for (const variant of VARIANTS) {
+    await showVariant(page, variant);
+    const png = await page.screenshot({ animations: "disabled" });
+    images += `<img src="data:image/png;base64,${png.toString("base64")}">`;
+  }
+  const sheet = await page.context().browser().newPage({ viewport: {
+    width: DESK.width + PHONE.width + 8, height: 2 * PHONE.height + 8 } });
+  await sheet.setContent(`<body style="margin: 0; background: gray; gap: 8px;
+    display: flex; flex-wrap: wrap; align-items: start">${images}`);
+  await sheet.screenshot({ path: join(CAUCUS_SCREENSHOTS_DIR, `${name}.png`) });
+  await sheet.close();
+}
+
+/** Fails if axe-core finds anything on the screen. With CAUCUS_SCREENSHOTS_DIR,
+ * first saves NAME.png there: light and dark, desktop and phone. */
+export async function checkScreen(page, name) {
+  const before = [page.viewportSize(), await page.evaluate(() =>
+    matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light")];
+  if (CAUCUS_SCREENSHOTS_DIR)
+    await savePicture(page, name);
+  if (!await page.evaluate(() => "axe" in window))
+    await page.evaluate(`${AXE};0`); // the page's policy forbids a script element
+  const findings = [];
+  for (const variant of VARIANTS.slice(0, 2)) {
+    await showVariant(page, variant);
+    findings.push(...await page.evaluate(runAxe));
+  }
+  await showVariant(page, before);
+  assert.equal(findings.length, 0,
+               [`axe-core on "${name}":`, ...new Set(findings)].join("\n"));
+}

@@ -1,0 +1,28 @@
+// Treats any bytes as an answer of an OpenID provider, or as `--oidc`. None may
+// crash the node, count as an ID token, or lead to a malformed user id.
+#include "auth/oidc/code_flow.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
+                                      std::size_t size) {
+  namespace oidc = caucus::auth::oidc;
+  const std::string_view text{reinterpret_cast<const char*>(data), size};
+  const oidc::options settings{.issuer = "https://id.example",
+                               .admin_claim = "realm.roles",
+                               .admin_value = "admin",
+                               .trusts_user = true};
+  (void)oidc::parse_options(text);
+  (void)oidc::read_discovery(settings, text);
+  const auto header = oidc::read_tokens(text).value.access_token;
+  if (header.find_first_of("\r\n") != std::string::npos
+      || oidc::check_id_token(settings, {}, {}, text, 1).error.empty())
+    std::abort();
+  const auto person = oidc::add_userinfo(settings, {"1"}, text).value;
+  for (const auto& id : oidc::suggest_ids(settings, person))
+    if (!caucus::valid_user_id(id.value()))
+      std::abort();
+  return 0;
+}

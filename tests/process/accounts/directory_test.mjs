@@ -1,0 +1,150 @@
+// Profiles and the directory, in a cluster whose three nodes have the three
+// values of `--directory`.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { addKey, call } from "../lib/back_end.mjs";
+import { caucus } from "../lib/caucus.mjs";
+import { Client } from "../lib/client.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { parallel, until } from "../lib/wait.mjs";
+
+const cluster = new Cluster();
+const nodes = {};
+const crowd = Array.from({ length: 110 }, (_, i) => `u${100 + i}`);
+const names = { ann: "Ann Åberg", zoe7: "Zoë van Dam", "Bob@x.org": "Robert Dam",
+  gone: "Damian", boss: "Chief" };
+let key, shop, ann, boss, hall;
+
+const connect = async (user, node) =>
+  Client.open(node, await shop.ask("user.token", { user }));
+const search = async (client, text, more) =>
+  (await client.ask("user.search", { text, ...more })).profiles.map(({ user }) => user);
+const titles = async (client, fields) =>
+  (await client.ask("group.list", fields)).groups.map(({ title }) => title);
+const create = async (title, fields) =>
+  (await ann.ask("conv.create", { kind: "group", title, members: [], ...fields })).conv;
+const hears = (client, name) =>
+  client.event(name, (event) => event.ev === "profile" && event.name === name);
+
+before(async () => {
+  for (const mode of ["all", "shared", "off"])
+    nodes[mode] = await cluster.launch({ begins: mode === "all", args: ["--directory", mode] });
+  await cluster.ready();
+  await cluster.balanced();
+  key = await addKey(nodes.all, "shop");
+  shop = await until("the key", () =>
+    Client.open(nodes.all, { user: "shop", token: key }).catch(() => null));
+  await parallel([...Object.keys(names), ...crowd], 50, (user) => shop.ask("user.put",
+    { user, name: names[user], disabled: user === "gone", role: user === "boss" ? "admin" : "member" }));
+  [ann, boss] = await Promise.all([connect("ann", nodes.all), connect("boss", nodes.off)]);
+  hall = await create("Great Hall", { members: ["zoe7", "gone", ...crowd] });
+  const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["boss"] });
+  await ann.send(conv, "hi");
+  await until("Ann's list", async () => (await ann.ask("conv.list")).conversations.length === 2);
+});
+after(() => cluster.remove());
+
+test("a search completes ids and words of names, whatever their case and accents", async () => {
+  for (const [text, found] of Object.entries({ a: ["ann"], ABE: ["ann"], zoë7: ["zoe7"],
+    "van d": ["zoe7"], "bob@": ["Bob@x.org"], dam: ["Bob@x.org", "zoe7"], berg: [], "?": [], shop: [] }))
+    assert.deepEqual(await search(ann, text), found, text);
+  assert.deepEqual(await search(ann, "", { limit: 3 }), ["ann", "boss", "Bob@x.org"]);
+  assert.equal((await ann.ask("user.search", { text: "u" })).more, true);
+  assert.equal((await ann.ask("user.search", { text: "u10", limit: 10 })).more, false);
+});
+
+test("user.list finds disabled people too", async () => {
+  const list = async (query) => (await call(nodes.all, key, "GET", `users?${query}`)).body;
+  const { next } = await list("text=dam&limit=2");
+  assert.deepEqual((await list(`text=dam&after=${next}`)).users.map(({ user }) => user), ["gone"]);
+  assert.deepEqual(await list("text=123"), { users: [] });
+  await assert.rejects(shop.ask("user.list", { text: "a", after: "?" }), { code: "bad_request" });
+});
+
+test("`shared` and `off` hide strangers and groups from members only", async () => {
+  const [shared, off] = await Promise.all([connect("ann", nodes.shared), connect("ann", nodes.off)]);
+  assert.deepEqual([ann, shared, off].map(({ session }) => session.directory), Object.keys(nodes));
+  assert.deepEqual(await search(shared, "dam"), ["zoe7"]);
+  assert.deepEqual(await search(shared, "chi"), ["boss"]);
+  await assert.rejects(search(off, "dam"), { code: "forbidden" });
+  for (const client of [shared, off]) {
+    await assert.rejects(titles(client), { code: "forbidden" });
+    assert.deepEqual(await search(client, "dam", { conv: hall }), ["zoe7"]);
+    assert.deepEqual(await search(client, "", { conv: hall, limit: 2 }), ["ann", "u100"]);
+  }
+  assert.deepEqual(await search(boss, "dam"), ["Bob@x.org", "zoe7"]);
+  await until("the audit line", () => /op=user.search/.test(nodes.off.said));
+});
+
+test("a stranger cannot search among the members of a conversation", async () => {
+  for (const conv of [hall, "d:ann:boss", "g:none"])
+    await assert.rejects(search(shop, "", { conv, as: "Bob@x.org" }), { code: "conv_not_found" });
+});
+
+test("members see the groups that they can join, and admins all", async () => {
+  const [tea, chess, left] = await parallel(["Thé Club", "Chess Club", "Left"], 3,
+    (title) => create(title, { open: true }));
+  await ann.ask("conv.leave", { conv: left });
+  await shop.ask("conv.put", { conv: "a:order", title: "Order", open: true, members: ["u100"] });
+  assert.deepEqual(await titles(ann), ["Chess Club", "Thé Club"]);
+  await boss.ask("conv.join", { conv: tea });
+  const { groups: [{ created, ...row }] } = await ann.ask("group.list", { text: "the" });
+  assert.deepEqual(row, { conv: tea, title: "Thé Club", members: 2, open: true });
+  await ann.ask("conv.update", { conv: chess, open: false, title: "Go" });
+  await shop.ask("conv.delete", { conv: tea });
+  assert.deepEqual(await titles(ann), []);
+  const { next } = await boss.ask("group.list", { all: true, limit: 1 });
+  assert.deepEqual(await titles(boss, { all: true, after: next }), ["Great Hall", "Left", "Order"]);
+  await assert.rejects(titles(ann, { all: true }), { code: "forbidden" });
+});
+
+test("a new profile reaches own sessions, friends and watchers of a large group", async () => {
+  const [watcher, other] = await parallel(["u100", "u101"], 2, (user) => connect(user, nodes.shared));
+  await watcher.ask("presence.watch", { conv: hall });
+  const profile = { user: "ann", name: "Anna Lind", about: "Tea at five" };
+  await ann.ask("profile.set", { about: profile.about });
+  assert.deepEqual(await ann.ask("profile.set", { name: profile.name }), profile);
+  for (const client of [ann, boss, watcher])
+    assert.deepEqual(await hears(client, profile.name), { ev: "profile", ...profile });
+  assert.deepEqual(await other.ask("profile.get", { users: ["nobody", "ann", "ann"] }),
+    { profiles: [profile] });
+  assert.deepEqual(await other.ask("profile.get", { users: [] }), { profiles: [] });
+  assert(!other.events.some(({ ev }) => ev === "profile"));
+  assert.deepEqual([await search(ann, "lind"), await search(ann, "aberg")], [["ann"], []]);
+});
+
+test("user.put announces the name of somebody who is offline", async () => {
+  await ann.ask("presence.watch", { users: ["u109"] });
+  await shop.ask("user.put", { user: "u109", name: "Nine" });
+  await hears(ann, "Nine");
+  assert(!ann.events.some(({ ev, user }) => ev === "presence" && user === "u109"));
+});
+
+test("whoever claims an account under another name is announced", async () => {
+  await ann.ask("presence.watch", { users: ["u108"] });
+  const { text } = await caucus("admin", "invite", "u108", "--data", nodes.all.data);
+  const invitation = text.trim();
+  const { status } = await nodes.all.post("/api/v1/register",
+    { user: "u108", password: "long enough", name: "Eight", invitation });
+  assert.equal(status, 201);
+  assert.equal((await hears(ann, "Eight")).user, "u108");
+});
+
+test("one rule for names holds in every way to set one", async () => {
+  const command = (fields) => call(nodes.all, key, "POST", "commands", fields);
+  for (const name of ["x".repeat(65), "Ann\u202egnp", "A\u0085B", "A\u2028B", "\u200b"]) {
+    for (const fields of [{ op: "profile.set", as: "ann" }, { op: "user.put", user: "ann" }])
+      assert.equal((await command({ ...fields, name })).status, 400, name);
+    const { status } = await nodes.all.post("/api/v1/register", { user: "new", password: "long enough", name });
+    assert.equal(status, 400, name);
+  }
+  for (const [name, stored = name] of [["🌸".repeat(64)], ["👩‍💻 ❤️"], ["علی\u200cرضا"],
+    [" A\u200bn\u200dn \u00a0Zoe\u0308 ", "Ann Zoë"]])
+    assert.equal((await ann.ask("profile.set", { name })).name, stored);
+});
+
+test("the whole answer still comes while a node is down", async () => {
+  await nodes.shared.kill();
+  assert.deepEqual(await search(ann, "u", { limit: 100 }), crowd.slice(0, 100));
+  assert.equal((await ann.ask("profile.get", { users: crowd.slice(10) })).profiles.length, 100);
+});

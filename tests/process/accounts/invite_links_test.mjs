@@ -1,0 +1,180 @@
+// Invite links and reports, on two nodes that register only invited people.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { addKey, call } from "../lib/back_end.mjs";
+import { Client } from "../lib/client.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { outcome } from "../lib/commands.mjs";
+import { Node, password } from "../lib/node.mjs";
+import { adminToken } from "../lib/token.mjs";
+import { until } from "../lib/wait.mjs";
+
+const args = ["--registration", "invite", "--logins-per-minute", "0"];
+const cluster = new Cluster();
+let node, other, shop, root, ann, bob;
+const codes = [];
+
+async function person(user, fields = {}, at = other) {
+  await shop.ask("user.put", { user, ...fields });
+  return Client.open(at, await shop.ask("user.token", { user }));
+}
+
+before(async () => {
+  node = await cluster.launch({ begins: true, args });
+  await cluster.ready();
+  other = await cluster.launch({ args });
+  await cluster.ready();
+  shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
+  root = await person("root", { role: "admin", name: "Ruth Root" });
+  [ann, bob] = await Promise.all([person("ann"), person("bob")]);
+});
+after(() => cluster.remove());
+
+const group = async (owner, members = []) =>
+  (await owner.ask("conv.create", { kind: "group", title: "Tea", members })).conv;
+async function link(by, fields) {
+  codes.push((await by.ask("invite.create", fields)).code);
+  return codes.at(-1);
+}
+const preview = async (code, at = other) => (await call(at, "", "GET", `invites/${code}`)).body;
+const register = (user, invite, at = other) =>
+  at.post("/api/v1/register", { user, password, invite });
+
+async function assertDead(code, state) {
+  const { state: seen, title, may_register } = await preview(code);
+  assert.deepEqual([seen, title, may_register], [state, undefined, false]);
+  const { status, body } = await register("late", code);
+  assert.equal(status, 403);
+  assert.match(body.detail, new RegExp(state));
+  assert.equal(await bob.refusal("invite.accept", { code }), "forbidden");
+}
+
+test("a link says who invites, and leads a new person into a closed group", async () => {
+  const conv = await group(root);
+  const code = await link(root, { conv, max_uses: 1, cid: "c" });
+  assert.equal(await link(root, { conv, max_uses: 1, cid: "c" }), code);
+  assert.deepEqual(await preview(code), { state: "active", creator: "root",
+    creator_name: "Ruth Root", title: "Tea", members: 1, may_register: true });
+  await shop.ask("user.put", { user: "unclaimed" });
+  for (const taken of ["ann", "unclaimed"])
+    assert.equal((await register(taken, code)).status, 409);
+  assert.deepEqual((await register("cyd", code)).body, { user: "cyd", conv });
+  await root.event("the new member", ({ ev, from }) => ev === "conv.member_added" && from === "cyd");
+  const cyd = await Client.open(other, await other.login("cyd"));
+  assert.equal((await cyd.ask("conv.list")).conversations[0].conv, conv);
+  assert.deepEqual(await cyd.ask("invite.accept", { code }), { conv });
+  await assertDead(code, "used");
+  await root.ask("conv.remove", { conv, members: ["cyd"] });
+  assert.equal(await cyd.refusal("invite.accept", { code }), "forbidden");
+});
+
+test("neither a wrong code nor the beginning of a right one finds a link", async () => {
+  for (const code of ["0".repeat(16), (await link(root)).slice(0, 15)]) {
+    assert.equal((await preview(code)).status, 404);
+    assert.equal((await register("late", code)).status, 403);
+    assert.equal(await bob.refusal("invite.accept", { code }), "forbidden");
+  }
+});
+
+test("max_uses holds when people race on two nodes", async () => {
+  const count = async (tries) => (await Promise.all(tries)).filter(Boolean).length;
+  const race = (names, code) => count(names.map(async (name, i) =>
+    (await register(name, code, cluster.nodes[i % 2])).status === 201));
+  const toServer = await link(root, { max_uses: 3 });
+  assert.equal(await race(["twin", "twin"], toServer), 1);
+  assert.equal(await race(["r1", "r2", "r3", "r4", "r5", "r6"], toServer), 2);
+  const code = await link(ann, { conv: await group(ann), max_uses: 2 });
+  const people = await Promise.all([0, 1, 2, 3, 4, 5].map((i) =>
+    person(`p${i}`, {}, cluster.nodes[i % 2])));
+  assert.equal(await count(people.map(async (one) =>
+    (await outcome(one.ask("invite.accept", { code }))).conv)), 2);
+});
+
+test("a member's link is only for people who have an account", async () => {
+  assert.deepEqual([root.session.may_invite, ann.session.may_invite], [true, false]);
+  assert.equal(await ann.refusal("invite.create"), "forbidden");
+  const conv = await group(ann);
+  const code = await link(ann, { conv });
+  assert.equal((await preview(code)).may_register, false);
+  assert.equal((await register("late", code)).status, 403);
+  assert.deepEqual(await bob.ask("invite.accept", { code }), { conv });
+});
+
+test("with --invites members, a member's link creates accounts", async (t) => {
+  const club = await Node.start({ args: [...args, "--invites", "members"] });
+  t.after(() => club.remove());
+  const key = await Client.open(club, { user: "shop", token: await addKey(club, "shop") });
+  await key.ask("user.put", { user: "ann" });
+  assert.equal((await register("bob", await link(key, { as: "ann" }), club)).status, 201);
+});
+
+test("a link ends with its time, its group, or its creator's right", async () => {
+  const brief = await link(root, { expires_s: 1 });
+  for (const [i, end] of [
+    ({ code }) => root.ask("invite.revoke", { code }),
+    ({ conv, user }) => shop.ask("conv.remove", { conv, members: [user] }),
+    ({ conv, user }) => shop.ask("conv.update", { conv, members: [user], role: "member" }),
+    ({ user }) => shop.ask("user.put", { user, disabled: true }),
+    ({ conv }) => shop.ask("conv.delete", { conv }),
+  ].entries()) {
+    const host = await person(`host${i}`);
+    const conv = await group(ann, [host.user]);
+    await ann.ask("conv.update", { conv, members: [host.user], role: "admin" });
+    const code = await link(host, { conv });
+    await end({ code, conv, user: host.user });
+    await assertDead(code, "revoked");
+    assert.equal((await root.ask("invite.list", { conv })).invites[0].state, "revoked");
+  }
+  const former = await person("former", { role: "admin" });
+  const links = [await link(former), await link(former, { conv: await group(ann) })];
+  await shop.ask("user.put", { user: "former", role: "member" });
+  for (const code of links) await assertDead(code, "revoked");
+  await until("the end", async () => (await preview(brief)).state !== "active", { pause: 100 });
+  await assertDead(brief, "expired");
+});
+
+test("admins list all links, and members their own", async () => {
+  const eve = await person("eve");
+  const conv = await group(eve);
+  const own = await link(eve, { conv });
+  const all = [own, await link(root, { conv }), await link(shop, { conv })].toSorted();
+  const codesIn = ({ invites }) => invites.map(({ code }) => code);
+  for (const fields of [{}, { conv }])
+    assert.deepEqual(codesIn(await eve.ask("invite.list", fields)), [own]);
+  const first = await root.ask("invite.list", { conv, limit: 2 });
+  assert.deepEqual([first, await root.ask("invite.list", { conv, after: first.next })]
+    .flatMap(codesIn), all);
+  assert(codesIn(await root.ask("invite.list")).includes(own));
+});
+
+test("revoking a key ends its links, and the logins that came from them", async () => {
+  const thief = await Client.open(node, { user: "crm", token: await addKey(node, "crm") });
+  await thief.ask("user.put", { user: "puppet" });
+  const puppet = await Client.open(node, await thief.ask("user.token", { user: "puppet" }));
+  const links = [await link(thief), await link(puppet, { conv: await group(puppet) })];
+  assert.equal((await register("mallory", links[0])).status, 201);
+  assert.equal((await call(node, adminToken(node), "POST", "admin/keys/crm/revoke")).status, 200);
+  for (const code of links) await assertDead(code, "revoked");
+  assert.equal((await node.post("/api/v1/login", { user: "mallory", password })).status, 401);
+});
+
+test("the log has no code", () => {
+  assert.match(other.said, /by=root role=admin op=invite.revoke conv=\S+ user=host0/);
+  for (const code of codes) assert(!(node.said + other.said).includes(code));
+});
+
+test("a report shows admins one direct message, until it is closed or deleted", async () => {
+  const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["bob"] });
+  await ann.send(conv, "private");
+  for (const end of [(seq) => root.ask("report.close", { conv, seq }),
+    (seq) => ann.ask("msg.delete", { conv, seq }), () => shop.ask("conv.delete", { conv })]) {
+    const { seq } = await ann.send(conv, "rude");
+    for (const reason of ["an insult", "again"]) await bob.ask("msg.report", { conv, seq, reason });
+    const { reports } = await root.ask("report.list");
+    assert.deepEqual(reports.map((one) => [one.seq, one.reporter, one.reason, one.message.body]),
+      [[seq, "bob", "an insult", { text: "rude" }]]);
+    assert.equal(await root.refusal("msg.history", { conv }), "conv_not_found");
+    await end(seq);
+    assert.deepEqual(await root.ask("report.list"), { reports: [] });
+  }
+});

@@ -1,0 +1,178 @@
+// Operators who are people, reset links, and `user.logout`.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { addKey, backEnd, call, password_hash } from "../lib/back_end.mjs";
+import { adminAt } from "../lib/caucus.mjs";
+import { Client } from "../lib/client.mjs";
+import { Node, password } from "../lib/node.mjs";
+import { setupCode } from "../lib/setup.mjs";
+import { until } from "../lib/wait.mjs";
+
+let node, root, shop;
+let count = 0;
+
+const connect = async (account) =>
+  Object.assign(await Client.open(node, account), { token: account.token });
+const newKey = async (user, role) => connect({ user, token: await addKey(node, user, role) });
+
+/// A connected person with a password, and with these fields of `user.put`.
+async function newPerson(rights = {}) {
+  const [account] = await node.accounts(`person-${++count}`);
+  await root.ask("user.put", { user: account.user, ...rights });
+  return connect(account);
+}
+
+const statusAt = async ({ token }, path) => (await call(node, token, "GET", path)).status;
+const check = ({ code }) => call(node, "", "GET", `resets/${code}`);
+const use = ({ code }, password = "a new password") =>
+  node.post(`/api/v1/resets/${code}`, { password });
+const logged = (line) => until(line, () => node.said.includes(`msg=audit ${line}\n`));
+
+before(async () => {
+  node = await Node.start();
+  await node.post("/api/v1/register", { user: "root", password, setup: await setupCode(node) });
+  root = await connect(await node.login("root"));
+  shop = await newKey("shop");
+});
+after(() => node?.remove());
+
+// -- operators ----------------------------------------------------------------
+
+test("an operator's login opens the operators' endpoints, and an admin's does not", async () => {
+  const admin = await newPerson({ role: "admin" });
+  assert.deepEqual([root, admin].map(({ session }) => [session.role, session.operator]),
+    [["admin", true], ["admin", undefined]]);
+  for (const path of ["admin/cluster", "admin/keys", "webhooks"])
+    assert.deepEqual([await statusAt(root, path), await statusAt(admin, path)], [200, 403], path);
+  await logged("by=root role=operator op=key.list");
+  await logged("role=link op=setup user=root");
+});
+
+test("a demotion or a logout holds from the next request on", async () => {
+  for (const [op, fields, status] of [["user.put", { operator: false }, 403],
+    ["user.put", { role: "member" }, 403], ["user.put", { disabled: true }, 401],
+    ["user.logout", {}, 401]]) {
+    const second = await newPerson({ operator: true });
+    assert.equal(await statusAt(second, "admin/keys"), 200);
+    await root.ask(op, { user: second.user, ...fields });
+    assert.equal(await statusAt(second, "admin/keys"), status);
+    if (status === 401) assert.equal((await second.end()).code, 4101);
+    else assert.equal(await second.refusal("user.logout", { user: "root" }), "forbidden");
+  }
+});
+
+test("no admin or key becomes an operator, or takes over or locks out one", async () => {
+  const admin = await newPerson({ role: "admin" });
+  const senders = [[admin], [await newKey("helpdesk", "admin")], [shop], [shop, "root"]];
+  for (const [sender, as] of senders)
+    for (const [op, fields] of [["user.put", { user: admin.user, operator: true }],
+      ["user.put", { operator: false }], ["user.put", { role: "member" }],
+      ["user.put", { disabled: true }], ["user.put", { password_hash }],
+      ["user.put", { password_hash: "" }], ["user.token"], ["user.reset"], ["user.logout"]])
+      assert.equal(await sender.refusal(op, { user: "root", as, ...fields }), "forbidden",
+        JSON.stringify([sender.user, op, fields]));
+  for (const change of [{ operator: false }, { role: "member" }, { disabled: true }])
+    assert.equal(await root.refusal("user.put", { user: "root", ...change }), "forbidden");
+});
+
+test("an operator owes neither the password nor the role to a key", async () => {
+  const key = await newKey("importer");
+  await key.ask("user.put", { user: "imported", password_hash, role: "admin" });
+  for (const user of ["imported", "nobody", "shop"])
+    assert.equal(await root.refusal("user.put", { user, operator: true }), "forbidden");
+  const { body } = await use(await root.ask("user.reset", { user: "imported" }));
+  await root.ask("user.put", { user: "imported", operator: true });
+  await backEnd(node, root.token)("POST", "admin/keys/importer/revoke");
+  assert.equal(await statusAt(body, "admin/keys"), 200);
+});
+
+// -- reset links --------------------------------------------------------------
+
+test("a reset link works once, logs out everywhere, and tells who made it", async () => {
+  const [admin, person] = [await newPerson({ role: "admin" }), await newPerson()];
+  const { user } = person;
+  const link = await admin.ask("user.reset", { user });
+  assert.equal(Math.round((link.expires - Date.now()) / 3_600_000), 24);
+  assert.deepEqual((await check(link)).body, { user, by: admin.user });
+  assert.equal((await use(link, "short")).status, 400);
+  const answers = await Promise.all([use(link), use(link), use(link)]);
+  assert.deepEqual(answers.map(({ status }) => status).toSorted(), [200, 403, 403]);
+  assert.match((await check(link)).body.detail, /has been used/);
+
+  assert.equal((await person.end()).code, 4101);
+  assert.equal((await call(node, person.token, "GET", "sync")).body.detail,
+    `Your password was reset with a link from ${admin.user}.`);
+  assert.equal((await node.post("/api/v1/login", { user, password })).status, 401);
+  const { body } = await node.post("/api/v1/login", { user, password: "a new password" });
+  assert.equal((await connect(body)).session.password_reset.by, admin.user);
+  await logged(`by=${admin.user} role=admin op=user.reset user=${user}`);
+  await logged(`by=${admin.user} role=link op=password.reset user=${user}`);
+});
+
+test("a link ends when its maker could no longer make it, or the account moves on", async () => {
+  const admin = { role: "admin" };
+  for (const [makerRights, ownerRights, whom, op, fields] of [
+    [admin, {}, "owner", "user.put", admin],
+    [admin, {}, "owner", "user.put", { operator: true }],
+    [admin, {}, "owner", "user.put", { disabled: true }],
+    [admin, {}, "owner", "user.reset"],
+    [admin, {}, "owner", "user.logout"],
+    [admin, {}, "maker", "user.logout"],
+    [admin, {}, "maker", "user.put", { role: "member" }],
+    [admin, {}, "maker", "user.put", { disabled: true }],
+    [{ operator: true }, admin, "maker", "user.put", { operator: false }],
+  ]) {
+    const people = { maker: await newPerson(makerRights), owner: await newPerson(ownerRights) };
+    const link = await people.maker.ask("user.reset", { user: people.owner.user });
+    assert.equal((await check(link)).status, 200);
+    await root.ask(op, { user: people[whom].user, ...fields });
+    assert.equal((await use(link)).status, 403, JSON.stringify([whom, op, fields]));
+  }
+});
+
+test("a token alone cannot replace its own password", async () => {
+  assert.equal(await root.refusal("user.reset", { user: root.user }), "forbidden");
+});
+
+test("an admin cannot reset another admin, not even after demoting them", async () => {
+  const admin = await newPerson({ role: "admin" });
+  const { user } = await newPerson({ role: "admin" });
+  assert.equal(await admin.refusal("user.reset", { user }), "forbidden");
+  await admin.ask("user.put", { user, role: "member" });
+  assert.equal(await admin.refusal("user.reset", { user }), "forbidden");
+  assert.equal((await use(await root.ask("user.reset", { user }))).status, 200);
+});
+
+test("an account without a password gets no link", async () => {
+  for (const user of ["customer", "unclaimed"]) await shop.ask("user.put", { user });
+  await shop.ask("user.token", { user: "customer" });
+  for (const user of ["customer", "unclaimed", "shop"])
+    assert.equal(await root.refusal("user.reset", { user }), "forbidden");
+  assert.equal(await root.refusal("user.logout", { user: "shop" }), "forbidden");
+});
+
+test("the links of a stolen key end with it, and revoking takes their passwords", async () => {
+  const thief = await newKey("stolen", "admin");
+  const operate = backEnd(node, root.token);
+  await node.accounts("pending", "taken");
+  const link = await thief.ask("user.reset", { user: "pending" });
+  const { body } = await use(await thief.ask("user.reset", { user: "taken" }));
+  await operate("DELETE", "admin/keys/stolen");
+  assert.equal((await use(link)).status, 403);
+  const { accounts } = await operate("POST", "admin/keys/stolen/revoke");
+  assert.deepEqual(accounts.map(({ user, made }) => `${user} ${made}`),
+    ["pending reset", "taken password"]);
+  assert.equal(await statusAt(body, "sync"), 401);
+  assert.deepEqual((await operate("GET", "admin/keys/stolen/trace")).accounts, []);
+});
+
+test("caucus admin reset-link lets an operator back in", async () => {
+  const { user } = await newPerson({ operator: true });
+  const { text } = await adminAt(node, "reset-link", user);
+  const [, page, code] = /^(\S+)\/#reset=(\S+)/.exec(text);
+  assert.equal(page, node.http);
+  const { session } = await connect((await use({ code })).body);
+  assert.deepEqual([session.operator, Object.keys(session.password_reset)], [true, ["ts"]]);
+  await logged(`role=operator op=user.reset user=${user}`);
+  assert.equal((await adminAt(node, "reset-link", "unknown")).code, 1);
+});

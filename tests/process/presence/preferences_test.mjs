@@ -1,0 +1,112 @@
+// Notification levels, mentions and unread marks, and how pushes follow levels
+// and blocks.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { Client } from "../lib/client.mjs";
+import { Node } from "../lib/node.mjs";
+import { Receiver } from "../lib/receiver.mjs";
+import { mint } from "../lib/token.mjs";
+import { until as waitUntil } from "../lib/wait.mjs";
+
+let node, receiver, ann, bob, troll;
+
+async function arrive(user) {
+  await node.register(user);
+  return Client.open(node, mint(node, user));
+}
+
+before(async () => {
+  node = await Node.start({ args: ["--push-private"] });
+  receiver = await Receiver.start();
+  [ann, bob, troll] = await Promise.all(["ann", "bob", "troll"].map(arrive));
+});
+after(async () => {
+  await node?.remove();
+  await receiver?.stop();
+});
+
+const newGroup = async (members = ["bob"]) =>
+  (await ann.ask("conv.create", { kind: "group", members })).conv;
+
+/// Runs a command of Ann, and checks her event and her row afterwards.
+async function changes(op, fields, expected) {
+  ann.events = [];
+  await ann.ask(op, fields);
+  for (const row of [await ann.event("the event", ({ ev }) => ev === "conv.preferences"),
+    await ann.ask("conv.info", { conv: fields.conv })])
+    for (const name of ["notify", "unread_from", "unread"])
+      assert.deepEqual(row[name], expected[name], `${name} after ${op}`);
+}
+
+test("a level with an end returns to the last one without", async () => {
+  const conv = await newGroup();
+  const until = Date.now() + 60_000;
+  for (const [fields, notify] of [[{ level: "mentions" }, { level: "mentions" }],
+    [{ level: "nothing", until }, { level: "nothing", until, then: "mentions" }],
+    [{ level: "all", until }, { level: "all", until, then: "mentions" }],
+    [{ level: "all" }, undefined]])
+    await changes("conv.notify", { conv, ...fields }, { notify, unread: 0 });
+});
+
+test("an unread mark is private, and lasts until the user reads or writes", async () => {
+  const conv = await newGroup();
+  await bob.sendMany(conv, 4, String);
+  await ann.ask("mark.read", { conv, seq: 3 });
+  await changes("mark.unread", { conv, seq: 2 }, { unread_from: 2, unread: 3 });
+  await ann.ask("mark.delivered", { conv, seq: 4 });
+  const { conversations } = await ann.ask("sync");
+  assert.equal(conversations.find((row) => row.conv === conv).unread_from, 2);
+  assert.equal((await bob.ask("conv.members", { conv })).members[0].read, 3);
+  await changes("mark.read", { conv, seq: 3 }, { unread: 1 });
+  await changes("mark.unread", { conv, seq: 1 }, { unread_from: 1, unread: 4 });
+  await changes("msg.send", { conv, cid: "c", body: {} }, { unread: 0 });
+  assert.equal(await ann.refusal("mark.unread", { conv, seq: 6 }), "message_not_found");
+  assert(!bob.events.some(({ ev }) => ev === "conv.preferences"));
+});
+
+test("a row names a mention until it is read or deleted", async () => {
+  const conv = await newGroup(["bob", "troll"]);
+  const mentioned = async () => (await ann.ask("conv.info", { conv })).mentioned;
+  for (const author of [bob, troll]) await author.send(conv, "@ann", { mentions: ["ann"] });
+  await bob.send(conv, "more");
+  assert.deepEqual(await mentioned(), [{ seq: 1, from: "bob" }, { seq: 2, from: "troll" }]);
+  await troll.ask("msg.delete", { conv, seq: 2 });
+  assert.deepEqual(await mentioned(), [{ seq: 1, from: "bob" }]);
+  await ann.ask("mark.read", { conv, seq: 1 });
+  assert.equal(await mentioned(), undefined);
+});
+
+test("pushes follow levels and blocks", async () => {
+  const levels = { muted: { level: "nothing", until: Date.now() + 3_600_000 },
+    woken: { level: "nothing", until: Date.now() }, picky: { level: "mentions" },
+    blocker: { level: "all" } };
+  const mentions = Object.keys(levels);
+  const people = await Promise.all(mentions.map(arrive));
+  const conv = await newGroup([...mentions, "bob", "troll"]);
+  for (const person of people) {
+    await person.ask("conv.notify", { conv, ...levels[person.user] });
+    await person.ask("push.register", receiver.webhook(person.user));
+    if (/picky|blocker/.test(person.user)) await person.ask("block.add", { user: "troll" });
+    await person.close();
+  }
+  await waitUntil("them to be offline", async () => {
+    const { presence } = await ann.ask("presence.watch", { users: mentions });
+    return presence.every(({ status }) => status === "offline");
+  });
+  await ann.ask("profile.set", { name: "Ann Lee" });
+  const pushed = (user, { seq }) =>
+    receiver.hears(`a push to ${user}`, (push) => push.seq >= seq, user);
+
+  await pushed("woken", await troll.send(conv, "hey", { mentions }));
+  const mention = await ann.send(conv, "look", { mentions });
+  await bob.send(conv, "chatter");
+  await troll.send(conv, "me too", { mentions });
+  await Promise.all(["picky", "blocker"].map((user) => pushed(user, mention)));
+  await pushed("woken", await bob.send(conv, "more chatter"));
+
+  assert.deepEqual(receiver.taken("muted"), []);
+  assert.deepEqual(receiver.taken("picky").map((push) => [push.from, push.from_name]),
+    [["ann", "Ann Lee"]]);
+  for (const { seq, from } of receiver.taken("blocker"))
+    assert(seq >= mention.seq && from !== "troll", `${seq} from ${from}`);
+});

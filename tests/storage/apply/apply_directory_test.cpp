@@ -1,0 +1,81 @@
+// Behaviour of storage/apply/apply_directory.cpp.
+#include "model/limits/directory.hpp"
+#include "tests/fixtures/map_rows.hpp"
+
+#include <doctest/doctest.h>
+
+namespace apply_directory_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+
+namespace {
+
+const conv_id tea{"g:tea"};
+
+struct fixture : test::machine_fixture {
+  fixture() : machine_fixture(shard_of(tea)) {}
+
+  user_id add_user() {
+    user_id user;
+    do
+      user = user_id{"u" + std::to_string(++last_number)};
+    while (shard_of(user) != shard);
+    REQUIRE(apply(create_user{user, "Old Name"}).fresh);
+    return user;
+  }
+
+  void add_group() {
+    const user_id owner{"ann"};
+    REQUIRE(apply(create_conversation{
+                    tea, conv_kind::group, owner, "Tea", {owner}, 1})
+              .fresh);
+  }
+
+  std::size_t count(data_table table) {
+    return view.keys_in(keys.begin_of(table), keys.end_of_table(table)).size();
+  }
+
+  int last_number = 0;
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(fixture, "a new name and a deletion leave no old term") {
+  const auto user = add_user();
+  add_group();
+  CHECK(count(data_table::term) == 4 + 2);
+  CHECK(count(data_table::job) == 0);
+  CHECK(run(set_profile{user, "New"}).fresh);
+  CHECK_FALSE(run(set_profile{user, "New"}).fresh);
+  delete_conversation deletion{tea};
+  deletion.privileged = true;
+  CHECK(run(deletion).fresh);
+  CHECK(count(data_table::term) == 3);
+  CHECK(count(data_table::listing) == 1);
+}
+
+TEST_CASE("a job indexes older rows in steps, however they were batched") {
+  constexpr auto users = limits::directory_step_rows + 10;
+  fixture replicas[2];
+  for (auto& replica : replicas) {
+    replica.cluster_version = 1;
+    replica.add_group();
+    for (std::size_t i = 0; i < users; ++i)
+      replica.add_user();
+    CHECK(replica.count(data_table::term) == 0);
+    replica.cluster_version = 2;
+  }
+  replicas[0].end_batch();
+  for (auto& replica : replicas)
+    replica.run(start_directory{});
+  CHECK(replicas[0].rows.committed == replicas[1].rows.committed);
+  auto& replica = replicas[0];
+  CHECK(replica.count(data_table::listing) == limits::directory_step_rows);
+  replica.run(advance_job{});
+  replica.run(start_directory{});
+  CHECK(replica.count(data_table::listing) == users + 1);
+  CHECK(replica.count(data_table::job) == 0);
+}
+
+} // namespace apply_directory_test

@@ -1,0 +1,139 @@
+// Tests how invite links count their uses, and that links and reports are
+// bounded.
+#include "model/limits/invites.hpp"
+#include "model/snowflake.hpp"
+#include "tests/fixtures/map_rows.hpp"
+
+#include <doctest/doctest.h>
+
+namespace apply_invites_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+
+namespace {
+
+const user_id ann{"ann"};
+const user_id bob{"bob"};
+const user_id cat{"cat"};
+const conv_id group{"g:1"};
+
+/// A closed group of Ann.
+struct club : test::machine_fixture {
+  club() : machine_fixture(shard_of(group)) { create_group(); }
+
+  void create_group() {
+    run(create_conversation{group, conv_kind::group, ann, "club", {ann}, 7});
+  }
+  message_id next_id() {
+    return snowflake::make(snowflake::epoch_ms + ++count, node_id{1}, 0);
+  }
+  /// Makes a link for one use, and sets `code`.
+  errc invite(unix_ms now = 7) {
+    do
+      code = std::to_string(1'000'000'000'000'000 + ++count);
+    while (shard_of_invite(code) != shard_of(group));
+    return run(create_invite{{code, group, ann, now, 0, 1}}).error;
+  }
+  errc reserve(const user_id& user, std::uint64_t attempt) {
+    return run(reserve_invite{code, {user, attempt}, 7}).error;
+  }
+  errc join(const user_id& user) {
+    return run(add_people{group, user, {user}, next_id(), 0, false, code})
+      .error;
+  }
+  message_seq send() {
+    const auto id = next_id();
+    return run(append_message{group, ann, std::to_string(count), "{}", {}, id})
+      .as<entry_result>()
+      ->entry.seq;
+  }
+  apply_result report(message_seq seq, const user_id& from = ann) {
+    return run(report_message{group, from, seq, "spam", 7, true});
+  }
+
+  std::int64_t count = 0;
+  std::string code;
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(club, "a reserved use waits for its name, and counts once") {
+  invite();
+  CHECK(reserve(bob, 1) == errc::none);
+  CHECK(reserve(bob, 2) == errc::none);
+  CHECK(join(cat) == errc::forbidden);
+  CHECK(join(bob) == errc::none);
+  CHECK(join(bob) == errc::none);
+  CHECK(row<invite_row>(keys.invite(code))->uses == 1);
+}
+
+TEST_CASE_FIXTURE(club, "a failed registration frees only a use of its own") {
+  invite();
+  reserve(bob, 1);
+  CHECK(run(settle_invite{code, {bob, 1}}).fresh);
+  CHECK_FALSE(run(settle_invite{code, {bob, 1}}).fresh);
+  CHECK(reserve(cat, 2) == errc::none);
+  reserve(cat, 3);
+  run(settle_invite{code, {cat, 2}});
+  CHECK(reserve(bob, 4) == errc::forbidden);
+}
+
+TEST_CASE_FIXTURE(club, "a link does not lead into a later group with its id") {
+  invite();
+  run(delete_conversation{group, ann, true, 7});
+  create_group();
+  CHECK(join(bob) == errc::forbidden);
+}
+
+TEST_CASE_FIXTURE(club, "only dead links make room for new ones") {
+  for (std::size_t i = 0; i < limits::invites_per_creator_max; ++i)
+    REQUIRE(invite() == errc::none);
+  const auto last = code;
+  CHECK(invite() == errc::too_large);
+  run(revoke_invite{last, ann});
+  CHECK(invite() == errc::none);
+  CHECK_FALSE(row<invite_row>(keys.invite(last)));
+  CHECK_FALSE(row<invite_index_row>(keys.invite_index(group.value(), last)));
+}
+
+TEST_CASE_FIXTURE(club, "a dead link goes when it is old") {
+  invite();
+  const auto key = keys.invite(code);
+  join(bob);
+  invite();
+  CHECK(row<invite_row>(key));
+  invite(7 + in_ms(limits::invite_kept));
+  CHECK_FALSE(row<invite_row>(key));
+}
+
+TEST_CASE_FIXTURE(club, "reports are bounded for a person and for a message") {
+  for (std::size_t i = 0; i < limits::reports_per_reporter_max; ++i)
+    REQUIRE(report(send()).fresh);
+  const auto seq = send();
+  CHECK(report(seq).error == errc::too_large);
+  run(close_reports{group, message_seq{1}, 7});
+  CHECK(report(seq).fresh);
+  for (std::size_t i = 1; i < limits::reports_per_message_max; ++i)
+    REQUIRE(report(seq, user_id{std::to_string(i)}).fresh);
+  CHECK(report(seq, bob) == apply_result{});
+}
+
+TEST_CASE_FIXTURE(club, "no reason outlives its report or its message") {
+  const auto seq = send();
+  REQUIRE(report(seq).fresh);
+  SUBCASE("closed") {
+    run(close_reports{group, seq, 7});
+  }
+  SUBCASE("deleted") {
+    run(delete_message{group, ann, seq, next_id()});
+    CHECK(report(seq).error == errc::message_not_found);
+  }
+  SUBCASE("the group is deleted") {
+    run(delete_conversation{group, ann, true, 7});
+  }
+  CHECK_FALSE(row<report_row>(keys.report(group, seq, ann)));
+  CHECK(row<job_queue>(keys.job_queue()).value().removed != log_index{});
+}
+
+} // namespace apply_invites_test

@@ -1,0 +1,46 @@
+// The page at /admin. Its tabs are loaded only for an admin.
+
+import { BASE } from "../base_url.js";
+import { h, icon } from "../ui/dom.js";
+import { convOf } from "../ui/names.js";
+import { bannerView } from "../views/banner.js";
+import { toastView } from "../views/toast.js";
+
+export const ADMIN_URL = `${BASE}/admin`;
+
+export function isAtAdminPage() {
+  return location.origin + location.pathname === ADMIN_URL;
+}
+
+const notice = text => h("p", { class: "admin-notice", role: "status" }, text);
+
+async function contentFor(store, session, signal) {
+  if (store.client.hello.role !== "admin")
+    return notice("This page is for the admins of this server.");
+  return import("./tabs.js").then(
+    ({ tabsView }) => tabsView(store, session, signal),
+    () => notice("This page could not be loaded. Please reload it."));
+}
+
+/** Returns the page's elements. `signal` aborts when the session ends. */
+export function adminPage(store, session, signal) {
+  document.title = "Administration · Caucus";
+  const banner = bannerView(store);
+  const body = h("div", {}, notice("Loading…"));
+  store.on("change", () => banner.draw());
+  const off = store.client.on("ready", async () => {
+    off();
+    body.replaceChildren(await contentFor(store, session, signal));
+  });
+  // A click on a notification sets the address of its conversation.
+  addEventListener("hashchange", () => {
+    if (convOf(location.hash) !== null)
+      location.replace(`${BASE}/${location.hash}`);
+  }, { signal });
+  const back = h("a", { class: "icon-button", href: `${BASE}/`,
+                        "aria-label": "Back to the chat" }, icon("back"));
+  return [banner.element,
+          h("main", { class: "admin" },
+            h("header", {}, back, h("h1", {}, "Administration")), body),
+          toastView(store)];
+}

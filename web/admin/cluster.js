@@ -1,0 +1,23 @@
+// Shows the cluster and keeps it up to date: a tab, and all of /cluster.html.
+
+import { clusterView } from "../views/cluster.js";
+
+const POLL_MS = 1000;
+const DENIALS = ["bad_token", "token_expired", "forbidden"];
+
+/** Polls until its element leaves the page, or the node denies access. */
+export function clusterTab({ operate, onDenied }) {
+  const view = clusterView();
+  async function look() {
+    try {
+      view.draw(await operate("GET", "admin/cluster"));
+    } catch (error) {
+      view.stale(error.message);
+      if (DENIALS.includes(error.code))
+        return onDenied?.(error.message);
+    }
+    setTimeout(() => view.element.isConnected && look(), POLL_MS);
+  }
+  look();
+  return view.element;
+}

@@ -1,0 +1,61 @@
+// The tab with the messages that people have reported.
+
+import { ask } from "../ui/ask.js";
+import { textButton } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+import { nameOf, shortTimeOf, textOf } from "../ui/format.js";
+import { PagedList, recordText } from "../ui/paged_list.js";
+import { pieces } from "../views/formatted_text.js";
+
+/** All reports about one message end together. */
+function dropReports({ conv, seq }, list) {
+  list.update(reports => reports.filter(
+    report => report.conv !== conv || report.seq !== seq));
+}
+
+async function closeReport(report, client, list) {
+  await client.closeReport(report.conv, report.seq);
+  dropReports(report, list);
+}
+
+async function deleteMessage(report, client, list) {
+  if (!await ask({ title: "Delete this message?", button: "Delete",
+                   text: "It will be deleted for everyone. This cannot be undone." }))
+    return;
+  // Not `client.deleteMessage`, which would load the conversation.
+  await client.persist("msg.delete", { conv: report.conv, seq: report.seq });
+  dropReports(report, list);
+}
+
+function rowOf(report, { client, profiles }, list) {
+  const { conv, message, reporter, reason, ts } = report;
+  // Admins have no rights in a direct conversation.
+  const isDirect = conv.startsWith("d:");
+  const place = isDirect ? "a direct conversation" : `“${nameOf(report)}”`;
+  const run = action => () => list.attempt(() => action(report, client, list));
+  return h("li", { class: "report" },
+    recordText(reason || "No reason given",
+      `Reported by ${profiles.nameOf(reporter)} in ${place}`, shortTimeOf(ts)),
+    // As it was typed: formatting could hide where a link leads.
+    h("blockquote", { class: "reported", dir: "auto" },
+      h("strong", {}, `${profiles.bareNameOf(message.from)} (@${message.from})`),
+      pieces(textOf(message))),
+    h("span", { class: "record-actions" },
+      textButton("Close report", run(closeReport)),
+      !isDirect && textButton("Delete message", run(deleteMessage), "quiet danger")));
+}
+
+export function reportsTab({ client, store }) {
+  const list = new PagedList({
+    label: "Reports", empty: "No open reports.",
+    rowOf: report => rowOf(report, store, list),
+    load: async after => {
+      const { reports, next } = await client.reports({ after });
+      await store.profiles.load(
+        reports.flatMap(({ reporter, message }) => [reporter, message.from]));
+      return { items: reports, next };
+    },
+  });
+  list.reload();
+  return list.element;
+}

@@ -1,0 +1,41 @@
+// The tabs of /admin. The address names the open one: /admin#keys.
+
+import { h } from "../ui/dom.js";
+import { clusterTab } from "./cluster.js";
+import { groupsTab } from "./groups.js";
+import { invitesTab } from "./invites.js";
+import { keysTab } from "./keys.js";
+import { operatorRequest } from "./operator_request.js";
+import { peopleTab } from "./people.js";
+import { reportsTab } from "./reports.js";
+import { webhooksTab } from "./webhooks.js";
+
+/** `build({client, store, operate})` returns the tab's element. */
+const TABS = [
+  { hash: "#people", label: "People", build: peopleTab },
+  { hash: "#invites", label: "Invite links", build: invitesTab },
+  { hash: "#reports", label: "Reports", build: reportsTab },
+  { hash: "#groups", label: "Groups", build: groupsTab },
+  { hash: "#keys", label: "Keys", build: keysTab, forOperators: true },
+  { hash: "#webhooks", label: "Webhooks", build: webhooksTab, forOperators: true },
+  { hash: "#cluster", label: "Cluster", build: clusterTab, forOperators: true },
+];
+
+export function tabsView(store, session, signal) {
+  const { client } = store;
+  const operate = (...request) => operatorRequest(session.token, ...request);
+  const tabs = TABS.filter(tab => !tab.forOperators || client.hello.operator);
+  const links = tabs.map(({ hash, label }) => h("a", { href: hash }, label));
+  const panel = h("section", { class: "admin-panel" });
+  function draw() {
+    const open = tabs.find(({ hash }) => hash === location.hash) ?? tabs[0];
+    for (const link of links)
+      link.ariaCurrent = link.hash === open.hash ? "page" : null;
+    panel.replaceChildren(h("h2", {}, open.label),
+                          open.build({ client, store, operate }));
+  }
+  addEventListener("hashchange", draw, { signal });
+  draw();
+  return h("div", { class: "admin-tabs" },
+           h("nav", { "aria-label": "Administration" }, links), panel);
+}

@@ -1,0 +1,53 @@
+// The sound of a new message: two short notes.
+
+const NOTES_HZ = [784, 1175];
+const STEP_S = 0.09;
+const FADE_S = 0.35;
+const VOLUME = 0.15;
+/** A busy group must not ring all the time. */
+const PAUSE_MS = 3000;
+
+export class Chime {
+  #context = null;
+  #playedAt = -Infinity;
+
+  /** Call this in a click: browsers allow sound only from then on. */
+  unlock() {
+    if (this.#context || !globalThis.AudioContext)
+      return;
+    this.#context = new AudioContext();
+    // A running context keeps the speakers awake.
+    this.#context.resume().then(
+      () => this.#isResting || this.#context.suspend(), () => {});
+  }
+
+  get isUnlocked() {
+    return this.#context !== null;
+  }
+
+  get #isResting() {
+    return performance.now() - this.#playedAt < PAUSE_MS;
+  }
+
+  play() {
+    if (!this.#context || this.#isResting)
+      return;
+    this.#playedAt = performance.now();
+    this.#context.resume().catch(() => {}); // the device has no speakers
+    const notes = NOTES_HZ.map((frequency, i) =>
+      this.#playNote(frequency, this.#context.currentTime + i * STEP_S));
+    notes.at(-1).onended = () => this.#context.suspend();
+  }
+
+  #playNote(frequency, start) {
+    const note = new OscillatorNode(this.#context, { frequency });
+    const volume = new GainNode(this.#context, { gain: 0 });
+    volume.gain.setValueAtTime(0, start)
+      .linearRampToValueAtTime(VOLUME, start + 0.01)
+      .exponentialRampToValueAtTime(0.001, start + FADE_S);
+    note.connect(volume).connect(this.#context.destination);
+    note.start(start);
+    note.stop(start + FADE_S);
+    return note;
+  }
+}

@@ -1,0 +1,70 @@
+// The bell of a conversation, with the menu of its notification level.
+
+import { icon, iconButton } from "../ui/dom.js";
+import { clockOf } from "../ui/format.js";
+import { openMenu } from "../ui/menu.js";
+
+const HOUR_MS = 3_600_000;
+const MORNING_HOUR = 8;
+
+const LEVELS = {
+  all: { icon: "bell", label: "All messages" },
+  mentions: { icon: "mention", label: "Only mentions" },
+  nothing: { icon: "muted", label: "Muted" },
+};
+
+/** At 1 at night, people mean the same day's morning by "tomorrow". */
+function nextMorning(now) {
+  const date = new Date(now);
+  if (date.getHours() >= MORNING_HOUR / 2)
+    date.setDate(date.getDate() + 1);
+  return date.setHours(MORNING_HOUR, 0, 0, 0);
+}
+
+/** For example "Muted until 8:00". */
+export function levelText(one, now) {
+  const { label } = LEVELS[one.levelAt(now)];
+  const until = one.notify?.until;
+  return until > now ? `${label} until ${clockOf(until)}` : label;
+}
+
+function itemsOf(store, alerts) {
+  const { client, current: one } = store;
+  const now = Math.round(client.nodeTime());
+  const hasEnd = one.notify?.until > now;
+  const level = one.levelAt(now);
+  const choose = (wanted, until) => () => store.attempt(
+    () => client.setNotify(one.conv, wanted, { until }));
+  const items = Object.entries(LEVELS).map(([name, item]) => (
+    { ...item, checked: !hasEnd && name === level, run: choose(name) }));
+  if (hasEnd)
+    items.push({ icon: "clock", label: levelText(one, now), checked: true,
+                 run: () => {} });
+  if (hasEnd || level !== "nothing")
+    items.push("-",
+      { icon: "clock", label: "Mute for an hour",
+        run: choose("nothing", now + HOUR_MS) },
+      { icon: "moon", label: "Mute until tomorrow",
+        run: choose("nothing", nextMorning(now)) });
+  if (!alerts.isOn)
+    items.push("-", { icon: "devices", label: "Notify on this device",
+                      run: () => alerts.toggle() });
+  return items;
+}
+
+/** Returns the button for the header of the open conversation. */
+export function levelButton(store, alerts) {
+  const button = iconButton("bell", "Notifications",
+    () => openMenu(button, "Notifications", itemsOf(store, alerts)),
+    { class: "icon-button level", "aria-haspopup": "menu" });
+  store.on("change", () => {
+    const one = store.current;
+    const label
+      = one && `Notifications: ${levelText(one, store.client.nodeTime())}`;
+    if (!one || label === button.title)
+      return;
+    button.title = button.ariaLabel = label;
+    button.replaceChildren(icon(store.levelOf(one) === "all" ? "bell" : "muted"));
+  });
+  return button;
+}

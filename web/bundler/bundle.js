@@ -1,0 +1,123 @@
+// Makes the files that the node serves from the sources in web/ (decision 0059).
+//
+// Usage: node bundle.js FOLDER. Replaces FOLDER, and lists the sources in
+// FOLDER.d for the build system.
+
+import { createHash } from "node:crypto";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync }
+  from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+
+import { nodeResolve } from "@rollup/plugin-node-resolve";
+import { transform } from "esbuild";
+import { rollup } from "rollup";
+
+import { emojiTable } from "./emoji_table.js";
+
+const WEB = fileURLToPath(new URL("..", import.meta.url));
+/** cmake/embed.py knows a hashed name by this many hexadecimal digits. */
+const HASH_LENGTH = 12;
+const HASHED_SCRIPT = `[name]-[hash:${HASH_LENGTH}].js`;
+const STYLE = / *<link rel="stylesheet" href="([^"]+)">\n/g;
+const SCRIPT = /<script type="module" src="([^"]+)">/;
+
+const outputs = new Map(); // name -> content
+const sources = new Set();
+let parsedModules; // the pages share most of theirs
+
+function read(path, encoding = "utf8") {
+  sources.add(join(WEB, path));
+  return readFileSync(join(WEB, path), encoding);
+}
+
+function hashOf(text) {
+  return createHash("sha256").update(text).digest("hex").slice(0, HASH_LENGTH);
+}
+
+async function minify(text, options) {
+  return (await transform(
+    text, { minify: true, charset: "utf8", ...options })).code;
+}
+
+/** Makes one file of a module and its imports, and one more for each `import()`.
+ * Returns their names, the module's own first. */
+async function bundleScript(path, entryFileNames) {
+  const bundle = await rollup({
+    input: join(WEB, path), cache: parsedModules,
+    preserveEntrySignatures: "allow-extension",
+    plugins: [emojiTable, nodeResolve({ browser: true })],
+    onwarn(warning) {
+      if (warning.code !== "CIRCULAR_DEPENDENCY")
+        throw new Error(warning.message);
+    },
+  });
+  parsedModules ??= bundle.cache;
+  bundle.watchFiles.forEach(file => sources.add(file));
+  const { output } = await bundle.generate({
+    entryFileNames, chunkFileNames: HASHED_SCRIPT, hashCharacters: "hex",
+    plugins: [{ name: "minify", renderChunk: code => minify(code, {
+      format: "esm", banner: "/*! Licences: licenses.txt */" }) }],
+  });
+  output.forEach(({ fileName, code }) => outputs.set(fileName, code));
+  return output.map(({ fileName }) => fileName);
+}
+
+/** Gives a page one script and one style sheet, and puts its icon inline.
+ * Returns the names of its files, the script first. */
+async function bundlePage(path) {
+  const html = read(path);
+  const scripts = await bundleScript(SCRIPT.exec(html)[1], HASHED_SCRIPT);
+  const css = await minify(
+    [...html.matchAll(STYLE)].map(([, href]) => read(href)).join("\n"),
+    { loader: "css" });
+  const style = `${basename(path, ".html")}-${hashOf(css)}.css`;
+  const icon = `data:image/svg+xml;base64,${read("favicon.svg", "base64")}`;
+  outputs.set(style, css);
+  outputs.set(path, html.replace(STYLE, "").replace("favicon.svg", icon)
+    .replace(SCRIPT, `<link rel="stylesheet" href="${style}">\n`
+                     + `  <script type="module" src="${scripts[0]}">`));
+  return [...scripts, style];
+}
+
+/** A page can have only one service worker, so ours is made of two scripts. */
+function makeWorker(files) {
+  const version = hashOf(outputs.get("index.html"));
+  return [`const BUILD = ${JSON.stringify({ version, files })};\n`,
+          read("offline_worker.js"), read("push_worker.js")].join("\n");
+}
+
+/** Our licence, and those of all libraries that are not only tools. */
+function collectLicences() {
+  const { packages } = JSON.parse(read("package-lock.json"));
+  const texts = Object.entries(packages)
+    .filter(([folder, { dev }]) => folder && !dev)
+    .map(([folder, { version }]) => {
+      const file = readdirSync(join(WEB, folder))
+        .find(name => /^licen[cs]e/i.test(name));
+      if (!file)
+        throw new Error(`web/${folder} has no licence file`);
+      return `${basename(folder)} ${version}\n\n${read(join(folder, file))}`;
+    });
+  return [`Caucus\n\n${read("../LICENSE")}`, ...texts].join("\n----\n\n");
+}
+
+function writeOutputs(folder) {
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  for (const [name, content] of outputs)
+    writeFileSync(join(folder, name), content);
+  const paths = [`${join(folder, "index.html")}:`, ...sources];
+  writeFileSync(`${folder}.d`,
+                `${paths.map(path => path.replace(/[ #]/g, "\\$&")).join(" ")}\n`);
+}
+
+outputs.set("push_worker.js", makeWorker(await bundlePage("index.html")));
+await bundlePage("embed.html");
+await bundlePage("cluster.html");
+await bundleScript("caucus.js", "caucus.js");
+outputs.set("licenses.txt", collectLicences());
+const icons = readdirSync(join(WEB, "icons")).map(name => `icons/${name}`);
+for (const path of ["app.webmanifest", "favicon.svg", ...icons])
+  outputs.set(basename(path), read(path, null));
+writeOutputs(resolve(process.argv[2]));

@@ -1,0 +1,37 @@
+// Makes the module "emoji-table" from the small part of emojibase-data that the
+// page needs.
+
+import { createRequire } from "node:module";
+
+const require = createRequire(import.meta.url);
+const MODULE = "emoji-table";
+/** Many devices still show newer emoji as empty boxes. */
+const VERSION_MAX = 15;
+/** Skin tones and hair styles, which are only parts of emoji. */
+const COMPONENTS = 2;
+
+/** Returns [{emoji, label, group, codes, tags}], in Unicode's order. */
+export function readEmoji() {
+  // Slack's codes, then GitHub's.
+  const codeLists = ["iamcal", "github"].map(
+    name => require(`emojibase-data/en/shortcodes/${name}.json`));
+  return require("emojibase-data/en/data.json")
+    .filter(({ group = COMPONENTS, version }) =>
+      group !== COMPONENTS && version <= VERSION_MAX)
+    .sort((a, b) => a.order - b.order)
+    .map(({ emoji, label, group, hexcode, tags = [] }) => ({
+      // Keyboards send 👍 without this selector, and reactions compare bytes.
+      emoji: emoji.replace(/^(\p{Emoji_Presentation})\ufe0f$/u, "$1"),
+      label, group,
+      codes: [...new Set(codeLists.flatMap(list => list[hexcode] ?? []))],
+      tags: tags.filter(tag => !label.split(" ").includes(tag)).join(" "),
+    }));
+}
+
+/** A plugin for Rollup. */
+export const emojiTable = {
+  name: MODULE,
+  resolveId: id => id === MODULE ? id : null,
+  load: id => id !== MODULE ? null
+    : `export default JSON.parse(${JSON.stringify(JSON.stringify(readEmoji()))});`,
+};

@@ -1,0 +1,34 @@
+// Suggests emoji after a colon. A source for views/suggestion_box.js.
+
+import { h } from "../ui/dom.js";
+import { codeAt, searchEmoji } from "./search.js";
+import { loadEmoji, rememberEmoji } from "./table.js";
+
+const SUGGESTIONS_MAX = 6;
+
+function optionOf({ emoji, label, codes }, typed) {
+  const code = codes.find(known => known.startsWith(typed)) ?? codes[0];
+  return { text: emoji, onPick: () => rememberEmoji(emoji),
+           label: [h("span", { class: "suggested-emoji" }, emoji),
+                   h("span", {}, code ? `:${code}:` : label)] };
+}
+
+/** `onChange()`: the emoji have been loaded. */
+export function emojiSource(onChange) {
+  let table = [];
+  let loading = null;
+  return (text, caret) => {
+    const { start, code, isClosed } = codeAt(text, caret) ?? {};
+    if (!code)
+      return null;
+    loading ??= loadEmoji().then(loaded => {
+      table = loaded;
+      onChange();
+    });
+    const found = isClosed ? table.filter(({ codes }) => codes.includes(code))
+      : searchEmoji(table, code).slice(0, SUGGESTIONS_MAX);
+    return { start, options: found.map(entry => optionOf(entry, code)),
+             title: "Suggested emoji", summary: `${found.length} emoji`,
+             isComplete: isClosed };
+  };
+}

@@ -1,0 +1,136 @@
+// The emoji picker, for the composer and for reactions. It shows one group at a
+// time, because a browser needs long to draw all emoji.
+
+import { arrowKeys } from "../ui/arrow_keys.js";
+import { h, icon } from "../ui/dom.js";
+import { isComposing, isTouchScreen } from "../ui/keys.js";
+import { searchEmoji } from "./search.js";
+import { loadEmoji, recentEmoji, rememberEmoji } from "./table.js";
+
+/** By Unicode's numbers. */
+const GROUPS = new Map([
+  [0, ["😀", "Smileys"]], [1, ["👋", "People"]], [3, ["🐻", "Nature"]],
+  [4, ["🍎", "Food and drink"]], [5, ["🚗", "Travel"]], [6, ["⚽", "Activities"]],
+  [7, ["💡", "Objects"]], [8, ["🔣", "Symbols"]], [9, ["🏁", "Flags"]]]);
+const COLUMNS = 8; // as in emoji.css
+const STEPS = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -COLUMNS,
+                ArrowDown: COLUMNS };
+const RESULTS_MAX = 96;
+const GAP = 8;
+
+export class EmojiPicker {
+  #table = null;
+  #group = 0;
+  #onPick;
+  #search = h("input", {
+    type: "search", class: "filter", placeholder: "Search", maxlength: 64,
+    "aria-label": "Search emoji", onInput: () => this.#draw(),
+    onKeydown: event => this.#onSearchKey(event) });
+  #groups = arrowKeys(h("div", {
+    class: "emoji-groups", role: "toolbar", "aria-label": "Groups of emoji" }));
+  #results = h("div", { class: "emoji-results",
+                        onKeydown: event => this.#onGridKey(event) });
+  #status = h("p", { class: "hint", role: "status" });
+
+  /** `button` opens and closes it. `onPick(emoji)` is called after it has closed.
+   * `anchor`: the element to appear at. */
+  constructor(button, { onPick, anchor = button }) {
+    this.#onPick = onPick;
+    this.#groups.append(...[...GROUPS].map(([group, [emoji, name]]) =>
+      h("button", { type: "button", title: name, "aria-label": name, value: group,
+                    onClick: () => this.#showGroup(group) }, emoji)));
+    this.element = h("div", {
+      class: "emoji-picker", popover: "auto", role: "dialog",
+      "aria-label": "Emoji",
+      onBeforetoggle: ({ newState }) => newState === "open"
+        && this.#prepare(anchor),
+      // Escape closes only the picker, and not a panel around it.
+      onKeydown: event => event.key === "Escape" && event.stopPropagation(),
+    }, h("div", { class: "filter-box" }, icon("search"), this.#search),
+       this.#status, this.#results, this.#groups);
+    button.popoverTargetElement = this.element;
+    button.ariaHasPopup = "dialog";
+  }
+
+  async #prepare(anchor) {
+    // The style sheet keeps it inside the window.
+    const { left, top } = anchor.getBoundingClientRect();
+    this.element.style.setProperty("--left", `${left - GAP}px`);
+    this.element.style.setProperty("--bottom", `${innerHeight - top + GAP}px`);
+    // A phone's keyboard would cover half of the picker.
+    this.#search.autofocus = !isTouchScreen();
+    this.#showGroup(0);
+    if (this.#table?.length)
+      return;
+    this.#table = await loadEmoji();
+    this.#draw();
+  }
+
+  #showGroup(group) {
+    this.#group = group;
+    this.#search.value = "";
+    this.#draw();
+  }
+
+  /** Returns [[title, entries]]. */
+  #findSections(query) {
+    const table = this.#table ?? [];
+    if (query)
+      return [["Results", searchEmoji(table, query).slice(0, RESULTS_MAX)]];
+    const recent = this.#group !== 0 ? [] : recentEmoji()
+      .flatMap(used => table.find(({ emoji }) => emoji === used) ?? []);
+    return [["Recent", recent], [GROUPS.get(this.#group)[1],
+      table.filter(({ group }) => group === this.#group)]];
+  }
+
+  #draw() {
+    const query = this.#search.value.trim();
+    const sections = this.#findSections(query)
+      .filter(([, entries]) => entries.length > 0);
+    this.#results.replaceChildren(
+      ...sections.map(section => this.#buildSection(...section)));
+    this.#results.scrollTop = 0;
+    this.#status.textContent = sections.length > 0 ? ""
+      : !this.#table ? "Loading…" : this.#table.length > 0 ? "No emoji found."
+      : "The emoji could not be loaded. Reload the page.";
+    for (const button of this.#groups.children)
+      button.ariaPressed = String(!query && Number(button.value) === this.#group);
+  }
+
+  #buildSection(title, entries) {
+    return h("div", { class: "emoji-grid", role: "group", "aria-label": title },
+      h("span", { "aria-hidden": "true" }, title),
+      entries.map(({ emoji, label, codes }, i) => h("button", {
+        type: "button", tabindex: i === 0 ? 0 : -1, "aria-label": label,
+        title: codes.length > 0 && `:${codes[0]}:`,
+        onClick: () => {
+          rememberEmoji(emoji);
+          this.element.hidePopover();
+          this.#onPick(emoji);
+        },
+      }, emoji)));
+  }
+
+  #onSearchKey(event) {
+    if (isComposing(event) || !["Enter", "ArrowDown"].includes(event.key))
+      return;
+    event.preventDefault(); // Enter would send the composer's form
+    const first = this.#results.querySelector("button");
+    if (event.key === "Enter")
+      first?.click();
+    else
+      first?.focus();
+  }
+
+  #onGridKey(event) {
+    const step = STEPS[event.key];
+    const grid = event.target.closest(".emoji-grid");
+    if (!step || !grid)
+      return;
+    event.preventDefault();
+    const buttons = [...grid.querySelectorAll("button")];
+    const beyond = step < 0 ? grid.previousSibling?.lastChild ?? this.#search
+      : grid.nextSibling?.querySelector("button");
+    (buttons[buttons.indexOf(event.target) + step] ?? beyond)?.focus();
+  }
+}

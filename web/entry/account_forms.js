@@ -1,0 +1,111 @@
+// The forms to log in with a password, and to create an account.
+
+import { login, register } from "../api.js";
+import { h } from "../ui/dom.js";
+import { NAME_RULES, userIn } from "../ui/names.js";
+import { actionForm, field, passwordField } from "./card.js";
+import { invitationOf, suggestUsername } from "./links.js";
+
+/** Which usernames a form takes. People choose a new one from fewer characters,
+ * so that nobody can look like someone else. */
+const ANY_ID = { pattern: "[A-Za-z0-9._@\\|+=~\\-]+", title: NAME_RULES };
+const NEW_ID = {
+  pattern: "[a-z0-9][a-z0-9_.\\-]*",
+  title: "Small letters, digits, dots, dashes and underscores",
+};
+
+/** Converts the wide letters of Japanese keyboards, "ａｎｎａ", to plain ones. A
+ * new username also gets small letters. */
+function tidy(input) {
+  const plain = input.value.normalize("NFKC").trim();
+  const value = input.pattern === NEW_ID.pattern ? plain.toLowerCase() : plain;
+  if (value !== input.value)
+    input.value = value;
+}
+
+function usernameInput(value = "") {
+  return h("input", {
+    id: "user", name: "user", autocomplete: "username", required: true,
+    maxlength: 64, spellcheck: "false", autocapitalize: "none", ...ANY_ID,
+    onInput: event => event.isComposing || tidy(event.target),
+    onChange: event => tidy(event.target), ".value": value,
+  });
+}
+
+/** Suggests a username, until the person types another one. */
+function nameInput(user) {
+  let suggested = "";
+  return h("input", {
+    id: "name", name: "name", autocomplete: "name", maxlength: 64, dir: "auto",
+    onInput: ({ target }) => {
+      if (user.value === suggested || user.value === "")
+        user.value = suggested = suggestUsername(target.value);
+    },
+  });
+}
+
+/** `Bob` and `bob` can be two people, so the name counts as it was typed. If
+ * that fails, the capitals may have come from the keyboard. */
+async function logInAs(name, password) {
+  try {
+    return await login(name, password);
+  } catch (error) {
+    if (error.code !== "bad_credentials" || name === name.toLowerCase())
+      throw error;
+    return login(name.toLowerCase(), password);
+  }
+}
+
+/** `user`: the username to fill in. `notice`: a text to show first. */
+export function loginForm({ onSession, button, user: known, notice }) {
+  const user = usernameInput(known);
+  const password = passwordField("Password", { isNew: false });
+  const action = async () =>
+    onSession(await logInAs(user.value, password.input.value));
+  const form = actionForm({ button, action, notice },
+                          field("Username", user), password.element);
+  form.append(h("details", { class: "forgotten" },
+                h("summary", {}, "Forgot your password?"),
+                h("p", {}, "Ask an admin of this server for a reset link. "
+                  + "It lets you choose a new password.")));
+  return form;
+}
+
+/** `link`: {setup} or {invite}, with the code. `invitation`: adds a field with
+ * this text. Calls `onSession(session, conv)`, with the group that the person
+ * has joined. */
+export function registerForm({ onSession, button, link = {}, invitation }) {
+  const user = usernameInput();
+  const name = nameInput(user);
+  const password = passwordField("Password", { isNew: true });
+  const invited = h("input", {
+    id: "invitation", autocomplete: "off", spellcheck: "false", required: true,
+    autocapitalize: "none", ".value": invitation, onInput: followInvitation,
+  });
+  let account = null;
+
+  /** An invitation may be for any id, whose account may have a name already. */
+  function followInvitation() {
+    const id = userIn(invitationOf(invited.value));
+    Object.assign(user, id ? { ...ANY_ID, value: id } : NEW_ID);
+    name.required = !id;
+    const [hash] = /#i=\S+/.exec(invited.value) ?? [];
+    if (hash) // an installed app has no address bar to paste it into
+      location.hash = hash;
+  }
+
+  async function action() {
+    if (account?.user !== user.value) // else only the login has failed
+      account = await register({
+        user: user.value, password: password.input.value, ...link,
+        name: name.value.trim(), invitation: invitationOf(invited.value) });
+    await onSession(await login(user.value, password.input.value), account.conv);
+  }
+
+  followInvitation();
+  return actionForm(
+    { button, action }, invitation !== undefined && field("Invitation", invited),
+    field("Your name", name),
+    field("Username", user, "You log in with it. It cannot be changed."),
+    password.element);
+}

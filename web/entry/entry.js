@@ -1,0 +1,186 @@
+// Leads a person from an address to a session: by the login, by single sign-on,
+// or by a setup link, an invite link or a reset link.
+
+import { acceptInvite, followSession, inviteInfo, resetInfo, serverInfo,
+         whySessionEnded } from "../api.js";
+import { BASE } from "../base_url.js";
+import { h } from "../ui/dom.js";
+import { linkOf } from "../ui/names.js";
+import { loginView } from "../views/login.js";
+import { messageCard } from "./card.js";
+import { endedInviteCard, joinCard, resetCard, setupCard }
+  from "./link_cards.js";
+import { entryLinkIn, invitationOf } from "./links.js";
+import { isBackFromProvider, takeProviderAnswer } from "./sign_on.js";
+
+const EXPIRED = "Your session has ended. Please log in again.";
+
+function setAddress(url = `${BASE}/`) {
+  history.replaceState(null, "", url);
+}
+
+class Entry {
+  #show;
+  #onSession;
+  #session;
+  #expired;
+  #hasJustSignedOn = false;
+  #signOnProblem = "";
+  #draws = 0;
+  #done = new AbortController();
+
+  constructor({ show, onSession, session = null, expired = null }) {
+    this.#show = show;
+    this.#onSession = onSession;
+    this.#session = session;
+    this.#expired = expired;
+  }
+
+  async start() {
+    this.#show(h("p", { class: "loading" }, "Loading…"));
+    const { signal } = this.#done;
+    // After an expired session, use the next one that another tab gets.
+    if (this.#expired)
+      followSession({ onSession: this.#finish }, signal);
+    addEventListener("hashchange", () => {
+      if (entryLinkIn(location.hash) || invitationOf(location.hash))
+        this.#draw();
+    }, { signal });
+    if (isBackFromProvider()) {
+      try {
+        this.#session = await takeProviderAnswer();
+        this.#hasJustSignedOn = true;
+      } catch (error) {
+        this.#signOnProblem = error.message;
+      }
+    }
+    await this.#draw();
+  }
+
+  /** Other addresses stay, so that a link to a group works after the login. */
+  #finish = (session, conv) => {
+    if (this.#done.signal.aborted)
+      return; // another tab's session is in use already
+    this.#done.abort();
+    // The next user must not see what the previous one had open.
+    const isOtherUser = this.#expired && this.#expired.user !== session.user;
+    if (conv)
+      setAddress(linkOf(conv, BASE));
+    else if (isOtherUser || entryLinkIn(location.hash)
+             || invitationOf(location.hash))
+      setAddress();
+    this.#onSession(session);
+  };
+
+  #skipLink = () => {
+    setAddress();
+    return this.#draw();
+  };
+
+  async #draw() {
+    const turn = ++this.#draws;
+    const view = await this.#view().catch(error => this.#failure(error));
+    if (turn === this.#draws && !this.#done.signal.aborted)
+      this.#show(view);
+  }
+
+  #failure({ retry, message }) {
+    return retry
+      ? messageCard("This did not work", message, () => this.#draw(), "Try again")
+      : messageCard("This link does not work", message, this.#skipLink);
+  }
+
+  /** Returns the screen for the address, unless the person can go in at once. */
+  async #view() {
+    const link = entryLinkIn(location.hash);
+    // The browser also remembers a session that has ended.
+    if (this.#session && (link || this.#signOnProblem)
+        && await whySessionEnded(this.#session))
+      this.#session = null;
+    switch (link?.kind) {
+      case "setup": return this.#setup(link.code);
+      case "invite": return this.#invite(link.code);
+      case "reset": return this.#reset(link.code);
+      default: return this.#session ? this.#finish(this.#session) : this.#login();
+    }
+  }
+
+  async #login() {
+    const [server, reason] = await Promise.all([
+      serverInfo().catch(() => ({ registration: "open" })),
+      this.#expired && whySessionEnded(this.#expired)]);
+    const notice = reason?.startsWith("Your password") ? reason : EXPIRED;
+    return loginView({
+      server, onSession: this.#finish, invitation: invitationOf(location.hash),
+      signOnProblem: this.#signOnProblem,
+      ...this.#expired && { user: this.#expired.user, notice } });
+  }
+
+  async #setup(code) {
+    const { setup } = await serverInfo();
+    return setup ? setupCard(code, this.#finish) : messageCard(
+      "This server is already set up",
+      "The setup link works only once. Log in, or ask for an invite link.",
+      this.#skipLink);
+  }
+
+  async #reset(code) {
+    const reset = await resetInfo(code);
+    // An admin who tries the link must not use it up.
+    if (this.#session && this.#session.user !== reset.user)
+      return messageCard(
+        `This link is for ${reset.user}`,
+        `You are logged in as ${this.#session.user}. Pass the link on, or log `
+        + "out and open it again.", this.#skipLink);
+    return resetCard(code, reset, this.#finish);
+  }
+
+  async #invite(code) {
+    const [server, found] = await Promise.all([serverInfo(), inviteInfo(code)]);
+    const invite = { ...found, code,
+                     isForGroup: "title" in found || "members" in found };
+    if (invite.state !== "active")
+      return endedInviteCard(invite, this.#skipLink);
+    const join = (session, conv) => this.#join(invite, session, conv);
+    if (this.#session && this.#hasJustSignedOn) {
+      this.#hasJustSignedOn = false;
+      return this.#accept(invite);
+    }
+    if (this.#session)
+      return joinCard(invite, this.#session.user, {
+        onJoin: () => join(this.#session), onSkip: this.#skipLink });
+    return loginView({ server, invite, onSession: join,
+                       signOnProblem: this.#signOnProblem });
+  }
+
+  /** `conv`: the person has joined this group by registering. */
+  async #join(invite, session, conv) {
+    this.#session = session;
+    if (conv)
+      this.#finish(session, conv);
+    else
+      await this.#accept(invite).catch(error => this.#show(this.#failure(error)));
+  }
+
+  async #accept({ code, isForGroup }) {
+    const { conv } = isForGroup ? await acceptInvite(this.#session, code) : {};
+    this.#finish(this.#session, conv);
+  }
+}
+
+/** Calls `show(element)` for each screen, and at the end `onSession(session)`.
+ * Optional: `session`, which the browser remembers, or `expired`, a session
+ * that has just ended. */
+export function enter(options) {
+  if (options.session && !entryLinkIn(location.hash) && !isBackFromProvider())
+    options.onSession(options.session);
+  else
+    new Entry(options).start();
+}
+
+/** Lets a person who is logged in open a link in this tab. */
+export function followEntryLinks(signal) {
+  addEventListener(
+    "hashchange", () => entryLinkIn(location.hash) && location.reload(),
+    { signal });
+}

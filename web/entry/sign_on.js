@@ -1,0 +1,30 @@
+// Single sign-on: sends the person to the provider, and takes them back. Only
+// this tab remembers the attempt, so nobody else can finish it.
+
+import { finishSignOn, startSignOn } from "../api.js";
+import { BASE, keyOf } from "../base_url.js";
+
+const ATTEMPT_KEY = keyOf("sign-on");
+
+export async function goToProvider() {
+  const { url, attempt } = await startSignOn(`${BASE}/`);
+  sessionStorage.setItem(ATTEMPT_KEY,
+                         JSON.stringify({ attempt, from: location.href }));
+  location.assign(url);
+}
+
+export function isBackFromProvider() {
+  const query = new URLSearchParams(location.search);
+  return query.has("state") && (query.has("code") || query.has("error"));
+}
+
+/** Restores the address that the person started at. Returns the new session, or
+ * throws an error with a text for people. */
+export function takeProviderAnswer() {
+  const url = location.href;
+  const { attempt, from = `${BASE}/` }
+    = JSON.parse(sessionStorage.getItem(ATTEMPT_KEY)) ?? {};
+  sessionStorage.removeItem(ATTEMPT_KEY);
+  history.replaceState(null, "", from);
+  return finishSignOn(attempt, url);
+}

@@ -1,0 +1,33 @@
+// Leads somebody who is still alone here: first to a group, then to its link.
+
+import { textButton } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+import { mayInviteTo, showInvites } from "./invites.js";
+
+/** Stands in an empty list of conversations. Returns {element, draw}. */
+export function firstSteps(store, onNew) {
+  const { client } = store;
+  const element = h("div", { class: "first-steps", hidden: true },
+    h("h2", {}, "Bring your people"),
+    h("p", {}, "Create a group, then invite everyone with one link."),
+    textButton("Create a group", () => onNew({ asGroup: true }), "primary"));
+  let isLoaded = false;
+  function draw() {
+    isLoaded ||= client.state === "online";
+    element.hidden = !isLoaded || client.hello.role !== "admin"
+      || client.conversations.size > 0;
+  }
+  return { element, draw };
+}
+
+/** Stands above a group with one member. Returns {element, draw}. */
+export function aloneBar(store) {
+  const element = h("div", { class: "alone-bar", hidden: true },
+    h("span", {}, "Only you are here so far."),
+    textButton("Invite people", () => showInvites(store, store.current), "primary"));
+  function draw() {
+    element.hidden = store.current.members !== 1
+      || !mayInviteTo(store.current, store.client);
+  }
+  return { element, draw };
+}

@@ -1,0 +1,106 @@
+// Invite links, for the server or for one group: make, show, list and revoke.
+
+import { currentNode } from "../nodes.js";
+import { ask } from "../ui/ask.js";
+import { actionForm, field, showDialog, textButton } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+import { nameOf, shortTimeOf } from "../ui/format.js";
+import { PagedList, recordText } from "../ui/paged_list.js";
+import { linkBox } from "./link_box.js";
+
+const DAY_S = 86_400;
+const ENDS = [[3600, "In an hour"], [DAY_S, "In a day"], [7 * DAY_S, "In a week"],
+              [30 * DAY_S, "In 30 days"], [0, "Never"]];
+/** The node's limit. */
+const USES_MAX = 1_000_000;
+const ENDED = { used: "Used up", expired: "Expired", revoked: "Revoked" };
+
+/** Whether the user can make links to this group. A product decides by itself
+ * who is in the groups that it names or shows in a frame. */
+export function mayInviteTo({ conv, kind, role, open }, client) {
+  return kind === "group" && (role !== "member" || open) && parent === window
+    && !conv.startsWith("a:") && client.knows("invite.create");
+}
+
+function targetOf(invite) {
+  return invite.conv ? `“${nameOf(invite)}”` : "this server";
+}
+
+function termsOf({ uses, max_uses, expires, state }) {
+  return [max_uses ? `${uses} of ${max_uses} used` : `${uses} used`,
+          state === "active" && (expires ? `until ${shortTimeOf(expires)}` : "no end")];
+}
+
+function showLink(invite) {
+  showDialog(`Link to ${targetOf(invite)}`,
+    linkBox(`${currentNode()}/#i=${invite.code}`),
+    h("p", { class: "hint centered" }, termsOf(invite).join(" · ")));
+}
+
+async function revoke(invite, client, list) {
+  if (!await ask({ title: "Revoke this link?", button: "Revoke",
+                   text: "It stops working. People who have used it stay." }))
+    return;
+  await client.revokeInvite(invite.code);
+  list.update(invites => invites.map(
+    other => other.code === invite.code ? { ...other, state: "revoked" } : other));
+}
+
+function rowOf(invite, { client, profiles, me }, list) {
+  const { creator, state } = invite;
+  return h("li", { "data-code": invite.code },
+    recordText(`To ${targetOf(invite)}`, ...termsOf(invite),
+               creator !== me && `by ${profiles.nameOf(creator)}`),
+    h("span", { class: "record-actions" }, state === "active"
+      ? [textButton("Show", () => showLink(invite)),
+         textButton("Revoke", () => list.attempt(() => revoke(invite, client, list)),
+                    "quiet danger")]
+      : h("span", { class: "role" }, ENDED[state])));
+}
+
+function inviteForm(client, conv, onCreated) {
+  const groups = [...client.conversations.values()]
+    .filter(group => mayInviteTo(group, client));
+  const target = h("select", {}, h("option", { value: "" }, "This server"),
+    groups.map(group => h("option", { value: group.conv }, nameOf(group))));
+  const end = h("select", {}, ENDS.map(([value, label]) =>
+    h("option", { value, selected: value === 7 * DAY_S }, label)));
+  const uses = h("input", { type: "number", min: 1, max: USES_MAX,
+                            placeholder: "No limit" });
+  const create = async () => onCreated(await client.createInvite({
+    conv: conv ?? (target.value || undefined),
+    expires_s: Number(end.value) || undefined,
+    max_uses: Number(uses.value) || undefined }));
+  return actionForm("Create link", create, h("div", { class: "field-row" },
+    !conv && groups.length > 0 && field("Leads to", target),
+    field("Ends", end), field("Number of uses", uses)));
+}
+
+/** The form and the list. Without `conv`: all links that the user may see. */
+export function invitesPanel(store, conv) {
+  const { client, profiles } = store;
+  const list = new PagedList({
+    label: "Invite links", empty: "No links yet.",
+    rowOf: invite => rowOf(invite, store, list),
+    load: async after => {
+      const { invites, next } = await client.invites({ conv, after });
+      await profiles.load(invites.map(({ creator }) => creator));
+      return { items: invites.sort((a, b) => b.created - a.created), next };
+    },
+  });
+  list.reload();
+  return h("div", { class: "stacked" },
+    h("p", { class: "hint" }, client.hello.may_invite
+      ? "Anyone with a link can create an account and join."
+      : "Anyone with a link can join, if they have an account here."),
+    inviteForm(client, conv, invite => {
+      list.reload();
+      showLink(invite);
+    }), list.element);
+}
+
+/** `group`: where the links lead; undefined lets the user choose. */
+export function showInvites(store, group) {
+  showDialog(group ? `Invite to ${targetOf(group)}` : "Invite people",
+             invitesPanel(store, group?.conv));
+}

@@ -1,0 +1,72 @@
+// What users can do about somebody who bothers them: block and report.
+
+import { ask } from "../ui/ask.js";
+import { personAvatar } from "../ui/avatar.js";
+import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton }
+  from "../ui/dialog.js";
+import { h, reconcile } from "../ui/dom.js";
+import { summaryOf } from "../ui/markdown.js";
+import { recordText } from "../ui/paged_list.js";
+
+/** Fits the node's limit in bytes, in any script. */
+const REASON_MAX = 300;
+
+export async function toggleBlock({ blocks, profiles }, user) {
+  if (blocks.has(user))
+    return blocks.remove(user);
+  const isWanted = await ask({
+    title: `Block ${profiles.nameOf(user)}?`, button: "Block",
+    text: "They can no longer write to you or add you to groups, and neither of "
+      + "you sees when the other is online. Their messages in groups are folded.",
+  });
+  if (isWanted)
+    await blocks.add(user);
+}
+
+export function showBlocked(store) {
+  const { blocks, profiles } = store;
+  const { element: problem, attempt } = problemLine();
+  const list = h("ul", { class: "records" });
+  const empty = h("p", { class: "hint" },
+    "You have blocked nobody. To block someone, click their name.");
+  const rowOf = user => ({
+    key: user, version: profiles.bareNameOf(user),
+    build: () => h("li", {}, personAvatar(user, store),
+      recordText(profiles.bareNameOf(user), `@${user}`),
+      textButton("Unblock", () => attempt(() => blocks.remove(user)))),
+  });
+  drawWhileOpen(showDialog("Blocked people", problem, list, empty), store, () => {
+    reconcile(list, blocks.users.map(rowOf));
+    empty.hidden = list.hasChildNodes();
+  });
+}
+
+/** Stands in for the composer while the user blocks the other person. Returns
+ * {element, draw}. */
+export function blockedBar(store) {
+  const text = h("span");
+  const element = h("div", { class: "blocked-bar", hidden: true }, text,
+    textButton("Unblock",
+               () => store.attempt(() => store.blocks.remove(store.current.peer))));
+  function draw() {
+    element.hidden = !store.blocks.has(store.current.peer);
+    text.textContent = element.hidden ? ""
+      : `You have blocked ${store.titleOf(store.current)}.`;
+  }
+  return { element, draw };
+}
+
+export function reportMessage(store, message) {
+  const reason = h("input", { maxlength: REASON_MAX, autocomplete: "off",
+                              autofocus: true, dir: "auto" });
+  async function send() {
+    await store.client.report(message.conv, message.seq, reason.value.trim());
+    dialog.close();
+    store.emit("problem", { text: "Reported to the admins." });
+  }
+  const dialog = showDialog("Report this message", actionForm("Report", send,
+    h("blockquote", { class: "reported", dir: "auto" },
+      h("strong", {}, store.profiles.nameOf(message.from)), summaryOf(message)),
+    field("Reason (optional)", reason,
+          "The admins of this server will see your name and this one message.")));
+}

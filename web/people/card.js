@@ -1,0 +1,81 @@
+// A person's card, and the dialog in which users edit their own.
+
+import { personAvatar } from "../ui/avatar.js";
+import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton }
+  from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+import { presenceText } from "../ui/format.js";
+import { toggleBlock } from "./blocking.js";
+
+/** The node's limits. */
+const NAME_MAX = 64;
+const ABOUT_MAX = 200;
+
+export async function editProfile(store) {
+  const { client, profiles, me } = store;
+  await profiles.reload(me);
+  const inputs = {
+    name: h("input", { value: profiles.get(me).name, maxlength: NAME_MAX,
+                       required: true, pattern: ".*\\S.*", autofocus: true,
+                       autocomplete: "name", dir: "auto" }),
+    about: h("input", { value: profiles.get(me).about, maxlength: ABOUT_MAX,
+                        autocomplete: "off", dir: "auto" }),
+  };
+  async function save() {
+    // A field that could not be loaded must not erase what the node has.
+    const changes = Object.entries(inputs)
+      .filter(([, input]) => input.value !== input.defaultValue)
+      .map(([name, input]) => [name, input.value.trim()]);
+    if (changes.length > 0)
+      profiles.takeChange(await client.setProfile(Object.fromEntries(changes)));
+    dialog.close();
+  }
+  const dialog = showDialog("Your profile", actionForm("Save", save,
+    field("Your name", inputs.name, me && `Your username stays @${me}.`),
+    field("About you", inputs.about, "One line that everyone here can read.")));
+}
+
+async function talkTo(store, user, onTalk) {
+  const conversation = await store.client.create({ kind: "direct",
+                                                   members: [user] });
+  for (const dialog of document.querySelectorAll("dialog[open]"))
+    dialog.close();
+  onTalk(conversation);
+}
+
+/** `onTalk(conversation)` opens a direct conversation. A frame has none: there,
+ * the product around it decides about conversations and names. */
+export function showCard(store, user, onTalk) {
+  const { client, profiles, blocks } = store;
+  const isOwn = user === store.me;
+  const { element: problem, attempt } = problemLine();
+  const title = h("span");
+  const facts = h("div", { class: "person-card" });
+  const talk = textButton(
+    "Message", () => attempt(() => talkTo(store, user, onTalk)), "primary");
+  const block = textButton(
+    "", () => attempt(() => toggleBlock(store, user)), "quiet danger");
+  const about = h("p", { class: "person-about", dir: "auto" });
+  const dialog = showDialog(title, facts, about, problem,
+    h("div", { class: "card-buttons" }, isOwn
+      ? onTalk && client.knows("profile.set")
+        && textButton("Edit profile", () => editProfile(store))
+      : [onTalk && talk, client.knows("block.add") && block]));
+  let drawn;
+  profiles.reload(user);
+  drawWhileOpen(dialog, store, () => {
+    const status = blocks.has(user) ? "Blocked"
+      : presenceText(store.presenceOf(user), client.nodeTime());
+    const version = JSON.stringify([profiles.get(user), status]);
+    if (version === drawn)
+      return;
+    drawn = version;
+    title.textContent = profiles.bareNameOf(user);
+    about.textContent = profiles.get(user).about;
+    facts.replaceChildren(personAvatar(user, store),
+      h("span", { class: "person-text" }, h("strong", {}, `@${user}`),
+        h("span", {}, status)));
+    talk.hidden = blocks.has(user);
+    block.textContent = blocks.has(user) ? "Unblock" : "Block";
+  });
+}

@@ -1,0 +1,12 @@
+// A person in a list of suggestions: the avatar, the name and the id.
+
+import { personAvatar } from "../ui/avatar.js";
+import { h } from "../ui/dom.js";
+
+export function personLabel(user, store) {
+  const name = store.profiles.bareNameOf(user);
+  const status = store.presenceOf(user)?.status;
+  return [personAvatar(user, store, { size: "small", status }),
+          h("bdi", { class: "person-name" }, name),
+          ...name === user ? [] : [h("span", { class: "person-id" }, `@${user}`)]];
+}

@@ -1,0 +1,100 @@
+// Lists the open groups, and joins one: from the list, or by a pasted link.
+
+import { avatar } from "../ui/avatar.js";
+import { field, textButton } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+import { membersText, nameOf } from "../ui/format.js";
+import { convOf } from "../ui/names.js";
+import { PagedList, recordText } from "../ui/paged_list.js";
+
+const PAGE = 10;
+
+function listsGroups(client) {
+  return client.hello.directory === "all";
+}
+
+/** The label of the switch that makes a group open. */
+export function openText(client) {
+  return listsGroups(client) ? "Open: listed for everyone here to join"
+    : "Open: anyone here who knows its address can join";
+}
+
+export class OpenGroups {
+  #client;
+  #onJoined;
+  #input = h("input", {
+    id: "join-link", autocomplete: "off", spellcheck: "false",
+    onInput: () => this.#search(),
+  });
+  #list = new PagedList({
+    label: "Groups to join", empty: "No open groups found.",
+    load: after => this.#loadPage(after), rowOf: group => this.#rowOf(group),
+  });
+
+  constructor(client, { onJoined }) {
+    this.#client = client;
+    this.#onJoined = onJoined;
+    this.element = h("form", { class: "join-form", onSubmit: event => {
+      event.preventDefault();
+      if (this.#isLink)
+        this.#join(() => this.#followLink());
+    } }, field("Or join an open group", this.#input), this.#list.element);
+  }
+
+  open() {
+    this.#input.value = "";
+    this.#input.placeholder = listsGroups(this.#client)
+      ? "Search, or paste a link" : "Paste a link";
+    this.#search();
+  }
+
+  #search() {
+    const { element } = this.#list;
+    element.hidden = !this.#isLink && !listsGroups(this.#client);
+    if (this.#isLink || !this.#input.value)
+      this.#list.reload();
+    else
+      this.#list.reloadSoon();
+  }
+
+  get #isLink() {
+    return /#(i=|\/c\/)/.test(this.#input.value);
+  }
+
+  async #loadPage(after) {
+    if (this.#isLink)
+      return { items: [{ isLink: true }] };
+    if (!listsGroups(this.#client))
+      return { items: [] };
+    const { groups, next } = await this.#client.groups(
+      { text: this.#input.value.trim() || undefined, after, limit: PAGE });
+    return { items: groups, next };
+  }
+
+  #rowOf(group) {
+    if (group.isLink)
+      return h("li", {}, recordText("The group of this link"),
+               h("button", { type: "submit", class: "quiet" }, "Join"));
+    const isMember = this.#client.conversations.has(group.conv);
+    return h("li", {}, avatar(nameOf(group), { shape: "group" }),
+      recordText(nameOf(group), membersText(group.members)),
+      textButton(isMember ? "Open" : "Join",
+                 () => this.#join(() => this.#client.join(group.conv))));
+  }
+
+  async #followLink() {
+    const link = this.#input.value;
+    const [, code] = /#i=([\w-]+)/.exec(link) ?? [];
+    const conv = code ? (await this.#client.acceptInvite(code)).conv : convOf(link);
+    if (!conv)
+      throw new Error("This is not a link to a group.");
+    return code ? this.#client.known(conv) : this.#client.join(conv);
+  }
+
+  #join(action) {
+    return this.#list.attempt(() => action().then(this.#onJoined, error => {
+      throw error.code === "conv_not_found"
+        ? new Error("This group does not exist or is not open.") : error;
+    }));
+  }
+}

@@ -1,0 +1,183 @@
+// A field to choose several people. Enter takes the highlighted suggestion, or
+// else the text as ids: the directory does not show everybody.
+
+import { personAvatar } from "../ui/avatar.js";
+import { h, icon, reconcile } from "../ui/dom.js";
+import { isComposing } from "../ui/keys.js";
+import { isUserId, namesIn } from "../ui/names.js";
+import { personLabel } from "./label.js";
+import { PeopleSearch } from "./search.js";
+
+const SUGGESTIONS_MAX = 5;
+
+export class PeoplePicker {
+  /** The ids of the chosen people. */
+  users = [];
+  #store;
+  #options;
+  #search;
+  #suggested = [];
+  /** The suggestion that the arrow keys have led to. */
+  #pointedAt = null;
+  #chips = h("span", { class: "chosen" });
+  #problem = h("p", { class: "problem", role: "alert" });
+  #list;
+
+  /** `options`: {id, label, button?, skip(id)?, suggestsAtOnce()?, onChange()?}.
+   * `suggestsAtOnce`: whether an empty field has suggestions too. */
+  constructor(store, options) {
+    const { id, label, button } = options;
+    this.#store = store;
+    this.#options = options;
+    this.#search = new PeopleSearch(store, () => this.draw());
+    this.#list = h("ul", { id: `${id}-list`, role: "listbox", hidden: true,
+                           "aria-label": "Suggestions" });
+    this.input = h("input", {
+      id, role: "combobox", autocomplete: "off", spellcheck: "false",
+      autocapitalize: "none", "aria-autocomplete": "list",
+      "aria-controls": this.#list.id,
+      onKeydown: event => this.#onKey(event), onInput: () => this.#onInput(),
+      onPaste: event => this.#onPaste(event),
+    });
+    const box = h("div", { class: "chips", onClick: () => this.input.focus() },
+                  this.#chips, this.input);
+    this.element = h("div", { class: "field people-picker" },
+      h("label", { for: id }, label), h("div", { class: "input-row" }, box, button),
+      this.#list, this.#problem);
+  }
+
+  get isEmpty() {
+    return this.users.length === 0 && !this.#text;
+  }
+
+  get #text() {
+    return this.input.value.trim().replace(/^@/, "");
+  }
+
+  /** "ann" leads to Anna only if it cannot be the id of somebody else. */
+  get #highlighted() {
+    if (this.#suggested.includes(this.#pointedAt))
+      return this.#pointedAt;
+    const text = this.#text;
+    const [first] = this.#suggested;
+    const isSafe = first === text || !isUserId(text)
+      || (this.#search.isComplete && !this.#isTaken(text));
+    return text && isSafe ? first : undefined;
+  }
+
+  #isTaken(user) {
+    return user === this.#store.me || this.users.includes(user)
+      || this.#options.skip?.(user);
+  }
+
+  clear() {
+    this.users = [];
+    this.#search.reset();
+    this.#add([]);
+  }
+
+  /** Takes what is still in the field. Returns false, and says so, if that
+   * names nobody. */
+  takeTyped() {
+    const { good, bad } = namesIn(this.#highlighted ?? this.#text);
+    if (bad.length > 0)
+      this.#problem.textContent = `Nobody found for “${this.#text}”.`;
+    else
+      this.#add(good);
+    return bad.length === 0;
+  }
+
+  #add(users) {
+    this.users = [...new Set([...this.users, ...users])]
+      .filter(user => user !== this.#store.me);
+    this.input.value = "";
+    this.#onInput();
+  }
+
+  #remove(user) {
+    this.users = this.users.filter(other => other !== user);
+    this.draw();
+  }
+
+  #onInput() {
+    this.#pointedAt = null;
+    this.#problem.textContent = "";
+    // Phones do not report keys, only the new text of the field.
+    const isFinished = this.input.value.endsWith(",");
+    if (isFinished)
+      this.input.value = this.input.value.slice(0, -1);
+    this.draw();
+    if (isFinished)
+      this.takeTyped();
+  }
+
+  /** A pasted list of ids becomes chips at once. */
+  #onPaste(event) {
+    const text = this.input.value + event.clipboardData.getData("text");
+    const { good, bad } = namesIn(text);
+    if (!/[,;\n]/.test(text) || bad.length > 0)
+      return;
+    event.preventDefault();
+    this.#add(good);
+  }
+
+  #onKey(event) {
+    if (isComposing(event))
+      return;
+    const { key } = event;
+    if (key === "ArrowDown" || key === "ArrowUp") {
+      const at = this.#suggested.indexOf(this.#highlighted);
+      this.#pointedAt = this.#suggested.at(key === "ArrowUp"
+        ? Math.max(at, 0) - 1 : (at + 1) % this.#suggested.length);
+      this.draw();
+    } else if (key === "Enter" && (this.#text || this.#highlighted)) {
+      this.takeTyped();
+    } else if (key === "Backspace" && !this.input.value) {
+      this.#remove(this.users.at(-1));
+    } else {
+      return;
+    }
+    event.preventDefault();
+  }
+
+  draw() {
+    const { input } = this;
+    const { client, profiles, blocks } = this.#store;
+    const skip = user => this.#isTaken(user) || blocks.has(user);
+    this.#suggested = this.#text || this.#options.suggestsAtOnce?.()
+      ? this.#search.find(this.#text, { skip, limit: SUGGESTIONS_MAX }) : [];
+    const rowsOf = (users, build) => users.map(user => (
+      { key: user, version: profiles.nameOf(user), build: () => build(user) }));
+    reconcile(this.#chips, rowsOf(this.users, user => this.#chipOf(user)));
+    reconcile(this.#list, rowsOf(this.#suggested, user => this.#optionOf(user)));
+    this.#list.hidden = this.#suggested.length === 0;
+    input.placeholder = client.hello.directory === "all" ? "Search by name"
+      : "Name or exact username";
+    input.ariaExpanded = String(!this.#list.hidden);
+    input.removeAttribute("aria-activedescendant");
+    for (const [user, { node }] of this.#list.knownRows) {
+      node.ariaSelected = String(user === this.#highlighted);
+      if (user === this.#highlighted)
+        input.setAttribute("aria-activedescendant", node.id);
+    }
+    this.#options.onChange?.();
+  }
+
+  #chipOf(user) {
+    const name = this.#store.profiles.nameOf(user);
+    return h("span", { class: "chip" },
+      personAvatar(user, this.#store, { size: "tiny" }),
+      h("bdi", { class: "person-name" }, name),
+      h("button", { type: "button", "aria-label": `Leave out ${name}`,
+                    onClick: () => this.#remove(user) }, icon("close")));
+  }
+
+  #optionOf(user) {
+    return h("li", {
+      id: `${this.#list.id}-${user}`, role: "option", class: "mention-option",
+      // Keeps the focus in the field, and a phone's keyboard open.
+      onMousedown: event => event.preventDefault(),
+      onClick: () => this.#add([user]),
+    }, personLabel(user, this.#store));
+  }
+}

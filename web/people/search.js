@@ -1,0 +1,83 @@
+// Finds people by a few letters: at once among those whom the page knows, and a
+// moment later in the node's directory.
+
+import { suggestions } from "../ui/mentions.js";
+
+const TYPING_PAUSE_MS = 100;
+const FRESH_MS = 30_000;
+/** No name and no id is longer. */
+const TEXT_MAX = 64;
+
+export class PeopleSearch {
+  #store;
+  #redraw;
+  #timer = null;
+  /** The newest question: {text, conv, at, answer?}. */
+  #query = null;
+  /** The people of the last answer. They fill the time until the next one. */
+  #found = [];
+
+  /** `redraw()`: the node has answered, so call `find` again. */
+  constructor(store, redraw) {
+    this.#store = store;
+    this.#redraw = redraw;
+  }
+
+  /** Whether the last `find` has seen everybody who matches. */
+  get isComplete() {
+    return this.#query?.answer?.more === false
+      && this.#store.client.hello.directory === "all";
+  }
+
+  /** Returns the ids that are known now, the best first. With `conv`, only its
+   * members. `skip(id)` leaves people out. */
+  find(typed, { conv, skip = () => false, limit = 6 } = {}) {
+    const store = this.#store;
+    const text = typed.trim().replace(/^@/, "");
+    this.#askSoon(text, conv);
+    const known = conv ? store.membersOf(conv)?.keys() ?? []
+      : store.knownPeople();
+    const isWanted = user => user !== store.me && !skip(user);
+    const matching = users => suggestions(
+      text, [...users].filter(isWanted), user => store.profiles.get(user).name);
+    const found = this.#query.answer ? this.#found.filter(isWanted)
+      : matching(this.#found);
+    const familiar = matching(known)
+      .filter(user => !this.isComplete || found.includes(user));
+    return [...new Set([...found.filter(user => user === text),
+                        ...familiar, ...found])].slice(0, limit);
+  }
+
+  /** Forgets the node's answer. */
+  reset() {
+    clearTimeout(this.#timer);
+    this.#query = null;
+    this.#found = [];
+  }
+
+  #askSoon(text, conv) {
+    const at = performance.now();
+    if (conv !== this.#query?.conv)
+      this.reset();
+    if (text === this.#query?.text && at - this.#query.at < FRESH_MS)
+      return;
+    const query = this.#query = { text, conv, at };
+    const { directory } = this.#store.client.hello;
+    const knowsMore = conv ? this.#store.hasMoreMembers(conv) : directory !== "off";
+    clearTimeout(this.#timer);
+    if (directory && knowsMore && text.length <= TEXT_MAX)
+      this.#timer = setTimeout(() => this.#ask(query), TYPING_PAUSE_MS);
+  }
+
+  async #ask(query) {
+    // After an error, known people and exact ids still work.
+    const answer = await this.#store.client.searchUsers(
+      { text: query.text || undefined, conv: query.conv }).catch(() => null);
+    if (!answer || query !== this.#query)
+      return;
+    query.answer = answer;
+    this.#found = answer.profiles.map(({ user }) => user);
+    this.#store.profiles.take(answer.profiles);
+    this.#redraw();
+  }
+}

@@ -1,0 +1,57 @@
+// Messages that the page has loaded apart from the client's log, which has only
+// the newest ones. They follow edits, deletions, reactions and replies too.
+
+import { changed } from "../client/entries.js";
+
+/** Views ask again at each draw, so a failed load blocks the next one. */
+const RETRY_MS = 5000;
+
+export class Copies {
+  /** seq -> line */
+  bySeq = new Map();
+  isLoading = false;
+  #missed = null; // what has arrived during the request that is under way
+
+  constructor(store, conv) {
+    this.store = store;
+    this.conv = conv;
+  }
+
+  /** Takes new entries, and older messages as they are now. */
+  follow(entries) {
+    this.#missed?.push(...entries);
+    for (const entry of entries)
+      for (const seq of [entry.target ?? entry.seq, entry.thread])
+        if (this.bySeq.get(seq))
+          this.bySeq.set(seq, changed(this.bySeq.get(seq), entry));
+  }
+
+  /** Adds the messages of a page, and calls `onPage(page)`. Does nothing during
+   * another load. Returns whether it has loaded the page. */
+  async load(op, fields, onPage) {
+    if (this.isLoading)
+      return false;
+    const { conv, store: { client } } = this;
+    const seen = client.conversations.get(conv)?.log.head;
+    const missed = this.#missed = [];
+    this.#setLoading(true);
+    const page = await client.persist(op, { conv, seen, ...fields })
+      .catch(() => null);
+    this.#missed = null;
+    if (!page) {
+      setTimeout(() => this.#setLoading(false), RETRY_MS);
+      return false;
+    }
+    for (const line of page.messages)
+      this.bySeq.set(line.seq, line);
+    onPage(page);
+    this.follow(missed); // events may have overtaken the page
+    this.#setLoading(false);
+    return true;
+  }
+
+  #setLoading(isLoading) {
+    this.isLoading = isLoading;
+    this.store.changed();
+  }
+}

@@ -1,0 +1,102 @@
+// The buttons over the main list: to the first unread message, to the next
+// mention of the user, and to the newest message.
+
+import { h, icon } from "../ui/dom.js";
+
+/** The button leads to at most this many mentions. */
+const MENTIONS_MAX = 100;
+
+function button(name, label, onClick, ...children) {
+  return h("button", { type: "button", class: name, "aria-label": label,
+                       title: label, onClick }, ...children);
+}
+
+export class JumpButtons {
+  #store;
+  #list;
+  #count = h("span", { class: "badge" });
+  /** The line above new messages that the user has seen. */
+  #seenDivider = null;
+  /** seq -> whether the user has seen it. Reaching the end marks everything as
+   * read, but mentions further up must stay within reach. */
+  #mentions = new Map();
+
+  constructor(store, list, onNewest) {
+    this.#store = store;
+    this.#list = list;
+    this.unread = button("to-unread", "Go to the first unread message",
+                         () => this.#goToUnread(), icon("up"), "First unread");
+    this.mention = button("to-mention", "Go to the next mention",
+                          () => this.#goToMention(), "@");
+    this.newest = button("jump", "Go to the newest message", onNewest,
+                         icon("down"), this.#count);
+    this.elements = [this.unread, this.mention, this.newest];
+  }
+
+  clear() {
+    this.#seenDivider = null;
+    this.#mentions.clear();
+    for (const element of this.elements)
+      element.classList.remove("shown");
+  }
+
+  draw() {
+    const one = this.#store.current;
+    this.#noteMentions(one);
+    this.#drawUnread(one);
+    this.mention.classList.toggle("shown", this.#unseenMentions.length > 0);
+    this.newest.classList.toggle("shown", !this.#list.position.follows);
+    this.#count.textContent = one.unread || "";
+    this.newest.ariaLabel
+      = this.newest.title + (one.unread ? `, ${one.unread} unread` : "");
+    this.#count.hidden = one.unread === 0;
+  }
+
+  #isSeen(node) {
+    return Boolean(node) && !document.hidden
+      && this.#list.position.isInView(node);
+  }
+
+  #drawUnread(one) {
+    const readUpTo = this.#store.dividerOf(one.conv);
+    const { divider, scroller } = this.#list;
+    const { base, seen, hasOlder, hasNewer } = this.#store.reading.excerpt ?? one.log;
+    if (this.#isSeen(divider))
+      this.#seenDivider = readUpTo;
+    const isAbove = divider ? divider.offsetTop < scroller.scrollTop
+      : hasOlder && readUpTo < base;
+    const isBelow = divider ? !isAbove
+      : hasNewer === true && readUpTo >= seen && one.unread > 0;
+    this.unread.classList.toggle("below", isBelow);
+    this.unread.classList.toggle("shown", readUpTo !== null
+      && readUpTo !== this.#seenDivider && (isAbove || isBelow));
+  }
+
+  #goToUnread() {
+    const { reading, openConv } = this.#store;
+    reading.goTo(this.#store.dividerOf(openConv) + 1, { isExact: false });
+  }
+
+  #noteMentions(one) {
+    for (const { seq } of this.#store.mentionsOf(one))
+      if (!this.#mentions.has(seq) && this.#mentions.size < MENTIONS_MAX)
+        this.#mentions.set(seq, false);
+    for (const [seq, isSeen] of this.#mentions)
+      if (!isSeen)
+        this.#mentions.set(seq, this.#isSeen(this.#list.nodeOf(seq)));
+      else if (seq < one.firstUnread)
+        this.#mentions.delete(seq);
+  }
+
+  get #unseenMentions() {
+    return [...this.#mentions.keys()].filter(seq => !this.#mentions.get(seq));
+  }
+
+  #goToMention() {
+    const seq = Math.min(...this.#unseenMentions);
+    if (seq === Infinity)
+      return; // a second click, while the first one is loading
+    this.#mentions.set(seq, true);
+    this.#store.reading.goTo(seq);
+  }
+}

@@ -1,0 +1,34 @@
+// What a bubble shows of replies: the quoted line, and the number of replies.
+
+import { h, icon } from "../ui/dom.js";
+import { hueOf } from "../ui/format.js";
+
+/** The quoted line for the message `seq`, as it is now: {from, name, text}. */
+export function quoteOf(seq, store) {
+  const original = store.reading.messageAt(seq);
+  if (!original)
+    return { from: "", name: "Earlier message",
+             text: original === null ? "Message deleted" : "Loading…" };
+  const { from } = original;
+  return { from, name: store.profiles.nameOf(from),
+           text: store.summaryOf(original) };
+}
+
+export function quoteButton(seq, store, onGoTo) {
+  const { from, name, text } = quoteOf(seq, store);
+  return h("button", {
+    // Not reached by Tab: from the keyboard, use the menu "More".
+    type: "button", class: `quote hue-text-${hueOf(from)}`, tabindex: -1,
+    title: "Go to the original", onClick: () => onGoTo(seq),
+  }, h("strong", {}, name), h("span", { dir: "auto" }, text));
+}
+
+export function repliesText(count) {
+  return count === 1 ? "1 reply" : `${count} replies`;
+}
+
+export function repliesButton({ seq, replies }, onOpen) {
+  return h("button", { type: "button", class: "replies",
+                       onClick: () => onOpen(seq) },
+           icon("thread"), repliesText(replies));
+}

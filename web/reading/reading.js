@@ -1,0 +1,109 @@
+// Where the user reads in the open conversation: at its end or around an older
+// message, and in which thread. Each opening of a conversation has a new one.
+
+import { Excerpt } from "./excerpt.js";
+import { Originals } from "./originals.js";
+
+function covers(range, seq) {
+  return range !== null && range.base < seq && seq <= range.seen;
+}
+
+export class Reading {
+  /** Shown instead of the client's log, or null. */
+  excerpt = null;
+  /** The Excerpt with the replies of the open thread, or null. */
+  replies = null;
+  /** Where the list must scroll to: {seq, isExact, state}, or null. The state
+   * is "wanted", "loading" or "loaded". */
+  target = null;
+  #store;
+  #originals;
+
+  constructor(store) {
+    this.#store = store;
+    this.#originals = new Originals(store, store.openConv);
+  }
+
+  /** Returns any message: null if it is gone, undefined while it is loading. */
+  messageAt(seq) {
+    return this.#store.current?.log.at(seq) ?? this.excerpt?.bySeq.get(seq)
+      ?? this.replies?.bySeq.get(seq) ?? this.#originals.get(seq);
+  }
+
+  /** Shows a message among those around it. Without `isExact`, any later line
+   * will do. */
+  goTo(seq, { isExact = true } = {}) {
+    this.target = { seq, isExact, state: "wanted" };
+    this.loadTarget();
+  }
+
+  goToNewest() {
+    this.excerpt = this.target = null;
+    this.#store.changed();
+  }
+
+  /** Call this again when the conversation or the connection has come. */
+  async loadTarget() {
+    const { target } = this;
+    const { current: one, client } = this.#store;
+    if (!one || target?.state !== "wanted")
+      return;
+    if (covers(one.log, target.seq))
+      return this.#arrive(null);
+    if (covers(this.excerpt, target.seq))
+      return this.#arrive(this.excerpt);
+    if (client.state !== "online")
+      return;
+    const excerpt = new Excerpt(this.#store, one, target.seq - 1);
+    Object.assign(target, { state: "loading", excerpt });
+    const isLoaded = await excerpt.loadNewer() && await excerpt.loadOlder();
+    if (target !== this.target)
+      return;
+    if (isLoaded)
+      return this.#arrive(excerpt);
+    this.target = null;
+    this.#store.emit("problem", { text: "Could not load the message." });
+  }
+
+  #arrive(excerpt) {
+    this.excerpt = excerpt;
+    this.target.state = "loaded";
+    this.#store.changed();
+  }
+
+  /** Returns the target once, as soon as it is loaded; otherwise null. */
+  takeTarget() {
+    const { target } = this;
+    if (target?.state !== "loaded")
+      return null;
+    this.target = null;
+    this.#store.emit("reached");
+    return target;
+  }
+
+  /** `seq`: the thread's first message; null closes the thread. */
+  openThread(seq) {
+    const store = this.#store;
+    this.replies = seq && new Excerpt(store, store.current, Infinity, seq);
+    store.changed();
+  }
+
+  /** Takes new entries, and older messages as they are now. */
+  follow(entries) {
+    for (const copies of [this.excerpt, this.target?.excerpt, this.replies,
+                          this.#originals])
+      copies?.follow(entries);
+  }
+
+  /** The client has skipped entries, so every copy may be out of date. */
+  restart() {
+    const { target, excerpt, replies } = this;
+    this.#originals = new Originals(this.#store, this.#store.openConv);
+    this.excerpt = null;
+    this.openThread(replies?.thread ?? null);
+    if (target)
+      this.goTo(target.seq, target);
+    else if (excerpt?.hasNewer)
+      this.goTo(Math.ceil((excerpt.base + excerpt.seen) / 2), { isExact: false });
+  }
+}

@@ -1,0 +1,158 @@
+// The names of people. A view just asks for a name, and gets the id until the
+// profile is here. All names that one redraw lacks share one request.
+
+import { realTimers } from "../client/timers.js";
+import { foldName } from "../ui/names.js";
+
+/** The node's limit for `profile.get`. */
+const BATCH_MAX = 100;
+/** No event says when a member of a large group gets another name. */
+const FRESH_MS = 10 * 60_000;
+const RETRY_MS = 3000;
+/** Beyond this, the page forgets the profiles that no view has used lately. */
+const KEPT_MAX = 5000;
+/** Names that imitate what the page itself writes: "Ann (@ann)", or "You". */
+const IMITATION = /@|^(you)?$/;
+
+export class Profiles {
+  #client;
+  #onChange;
+  #timers;
+  /** user -> {name, about, folded} */
+  #profiles = new Map();
+  /** A folded name or id -> the users who have it. */
+  #holders = new Map();
+  #askedAt = new Map();
+  #wanted = new Set();
+  /** Users with an event since the running request, whose answer may be older. */
+  #overtaken = new Set();
+  #loading = null;
+  #isPaused = false;
+
+  constructor(client, onChange, timers = realTimers) {
+    this.#client = client;
+    this.#onChange = onChange;
+    this.#timers = timers;
+    client.on("profile", profile => this.takeChange(profile));
+    for (const name of ["ready", "heads"]) // events may have been missed
+      client.on(name, () => {
+        this.#askedAt.clear();
+        onChange();
+      });
+  }
+
+  /** Returns {name, about}, each "" if it is not set or not loaded yet. */
+  get(user) {
+    this.#want(user);
+    return this.#profiles.get(user) ?? { name: "", about: "" };
+  }
+
+  /** "Ann Lee", or "Ann Lee (@ann2)" if somebody else whom the page knows has
+   * this name or id. */
+  nameOf(user) {
+    const { name, folded } = this.get(user);
+    if (!name || name === user)
+      return user;
+    const isAmbiguous = this.#holders.get(folded).size > 1
+      || IMITATION.test(folded);
+    return isAmbiguous ? `${name} (@${user})` : name;
+  }
+
+  /** The name alone, for places that show the id anyway. */
+  bareNameOf(user) {
+    return this.get(user).name || user;
+  }
+
+  /** Waits for names, for a text that cannot be redrawn. Never fails. */
+  async load(users) {
+    users.forEach(user => this.#want(user));
+    await this.#loading;
+  }
+
+  /** Loads a profile again, however fresh it is. */
+  reload(user) {
+    this.#askedAt.delete(user);
+    return this.load([user]);
+  }
+
+  /** Takes profiles from an answer of the node. */
+  take(profiles) {
+    this.#trim();
+    for (const { user, name, about } of profiles) {
+      const folded = foldName(name || user);
+      this.#forget(user);
+      this.#profiles.set(user, { name, about, folded });
+      this.#askedAt.set(user, this.#timers.now());
+      for (const key of [folded, foldName(user)])
+        this.#holders.set(key, (this.#holders.get(key) ?? new Set()).add(user));
+    }
+    this.#onChange();
+  }
+
+  takeChange(profile) {
+    if (this.#loading)
+      this.#overtaken.add(profile.user);
+    this.take([profile]);
+  }
+
+  #isFresh(user) {
+    return this.#timers.now() - (this.#askedAt.get(user) ?? -Infinity) < FRESH_MS;
+  }
+
+  #want(user) {
+    if (!user || this.#isFresh(user) || this.#isPaused
+        || this.#client.state !== "online" || !this.#client.knows("profile.get"))
+      return;
+    this.#askedAt.set(user, this.#timers.now());
+    this.#wanted.add(user);
+    this.#loading ??= Promise.resolve().then(() => this.#loadWanted());
+  }
+
+  async #loadWanted() {
+    const failed = [];
+    let pauseMs = RETRY_MS;
+    while (this.#wanted.size > 0) {
+      const users = [...this.#wanted].slice(0, BATCH_MAX);
+      users.forEach(user => this.#wanted.delete(user));
+      this.#overtaken.clear();
+      try {
+        const { profiles } = await this.#client.profiles(users);
+        this.take(profiles.filter(({ user }) => !this.#overtaken.has(user)));
+      } catch (error) { // the ids stay on the screen
+        if (error.retry && error.code !== "disconnected")
+          failed.push(...users);
+        pauseMs = Math.max(pauseMs, error.retry_after_ms ?? 0);
+      }
+    }
+    this.#loading = null;
+    if (failed.length > 0)
+      this.#askAgain(failed, pauseMs);
+  }
+
+  #askAgain(users, pauseMs) {
+    this.#isPaused = true;
+    users.forEach(user => this.#askedAt.delete(user));
+    this.#timers.set(() => {
+      this.#isPaused = false;
+      this.#onChange();
+    }, pauseMs);
+  }
+
+  #trim() {
+    if (this.#profiles.size <= KEPT_MAX)
+      return;
+    for (const user of this.#profiles.keys())
+      if (!this.#isFresh(user))
+        this.#forget(user);
+  }
+
+  #forget(user) {
+    for (const key of [this.#profiles.get(user)?.folded, foldName(user)]) {
+      const holders = this.#holders.get(key);
+      if (holders?.delete(user) && holders.size === 0)
+        this.#holders.delete(key);
+    }
+    this.#profiles.delete(user);
+    this.#askedAt.delete(user);
+  }
+}

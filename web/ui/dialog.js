@@ -1,0 +1,70 @@
+// Dialogs that exist only while they are open, and the parts of their forms.
+
+import { h, iconButton } from "./dom.js";
+
+let lastId = 0;
+
+/** For elements that may be in the page several times. */
+export function uniqueId() {
+  return `id-${++lastId}`;
+}
+
+/** Opens a dialog and returns it. It also ends when the user is logged out. */
+export function showDialog(title, ...children) {
+  const heading = h("h2", { id: uniqueId(), dir: "auto", tabindex: -1 }, title);
+  const dialog = h("dialog", {
+    class: "dialog stacked", "aria-labelledby": heading.id,
+    onClose: () => dialog.remove(),
+  }, h("header", {}, heading, iconButton("close", "Close", () => dialog.close())),
+     ...children);
+  document.getElementById("app").append(dialog);
+  dialog.showModal();
+  (dialog.querySelector("[autofocus]") ?? heading).focus();
+  return dialog;
+}
+
+/** Calls `draw` now, and after each change until the dialog closes. */
+export function drawWhileOpen(dialog, store, draw) {
+  dialog.addEventListener("close", store.on("change", draw));
+  draw();
+}
+
+export function field(label, input, hint) {
+  input.id ||= uniqueId();
+  if (hint)
+    input.setAttribute("aria-describedby", `${input.id}-hint`);
+  return h("div", { class: "field" }, h("label", { for: input.id }, label), input,
+           hint && h("span", { class: "hint", id: `${input.id}-hint` }, hint));
+}
+
+export function textButton(label, onClick, style = "quiet") {
+  return h("button", { type: "button", class: style, onClick }, label);
+}
+
+/** Returns {element, attempt}. `attempt(action)` shows the action's error in
+ * `element`, because a toast would be behind the dialog. */
+export function problemLine() {
+  const element = h("p", { class: "problem", role: "alert" });
+  async function attempt(action) {
+    element.textContent = "";
+    try {
+      await action();
+    } catch (error) {
+      element.textContent = error.message;
+      element.scrollIntoView({ block: "nearest" });
+    }
+  }
+  return { element, attempt };
+}
+
+/** A form with one button, which runs `action`. */
+export function actionForm(label, action, ...children) {
+  const problem = problemLine();
+  const submit = h("button", { type: "submit", class: "primary" }, label);
+  return h("form", { class: "card-form", onSubmit: async event => {
+    event.preventDefault();
+    submit.disabled = true;
+    await problem.attempt(action);
+    submit.disabled = false;
+  } }, ...children, problem.element, submit);
+}

@@ -1,0 +1,44 @@
+// The menu "More" of a message.
+
+import { BASE } from "../base_url.js";
+import { reportMessage } from "../people/blocking.js";
+import { showReaders } from "../reading/readers.js";
+import { textOf } from "../ui/format.js";
+import { linkOf } from "../ui/names.js";
+
+async function copy(store, text) {
+  try {
+    await navigator.clipboard.writeText(text);
+    store.emit("problem", { text: "Copied." });
+  } catch {
+    // Browsers offer no clipboard over plain HTTP, or in most frames.
+    prompt("Copy this:", text);
+  }
+}
+
+/** The items for `openMenu`. `button`: where the menu opens. */
+export function menuItemsOf(message, store, button) {
+  const { conv, seq } = message;
+  const isOwn = message.from === store.me;
+  return [
+    store.client.knows("msg.get") && {
+      icon: "thread", label: "Open thread",
+      run: () => store.reading.openThread(message.thread ?? seq) },
+    message.reply_to && { icon: "up", label: "Go to the original",
+                          run: () => store.reading.goTo(message.reply_to) },
+    message.from === store.me && { icon: "checks", label: "Who has read it",
+                                   run: () => showReaders(button, seq, store) },
+    { icon: "unread", label: "Mark as unread",
+      run: () => store.attempt(() => store.client.markUnread(conv, seq)) },
+    { icon: "copy", label: "Copy text",
+      run: () => copy(store, textOf(message)) },
+    // The users of a frame cannot log in at the node's own page.
+    parent === window && { icon: "link", label: "Copy link",
+                           run: () => copy(store, linkOf(conv, BASE, seq)) },
+    !isOwn && { icon: "person", label: "About the author",
+                run: () => store.showPerson(message.from) },
+    !isOwn && store.client.knows("msg.report")
+      && { icon: "warning", label: "Report",
+           run: () => reportMessage(store, message) },
+  ];
+}
