@@ -53,7 +53,7 @@ void publisher::send_lookup() {
   if (unsent_.names.empty())
     return;
   sent_.emplace(unsent_.number, unsent_.names);
-  shared_.tray.send(directory_->node, shard_, std::exchange(unsent_, {}));
+  shared_.tray.send(registry_->node, shard_, std::exchange(unsent_, {}));
 }
 
 void publisher::receive(const lookup_answer& answer) {
@@ -82,25 +82,25 @@ void publisher::receive(node_id from, const set_subscription& change) {
   // The answer on its way may be older or newer than the notice: asks again.
   if (i->second.lookup != 0) {
     cache_.erase(i);
-    shared_.tray.send(directory_->node, shard_, forget_channels{{change.name}});
+    shared_.tray.send(registry_->node, shard_, forget_channels{{change.name}});
   }
 }
 
 /// The peer has sent no notices for what it has listed, so the cache is too
 /// old.
-void publisher::receive(node_id from, const directory_notice& notice) {
+void publisher::receive(node_id from, const registry_notice& notice) {
   announced_.erase(from);
-  if (notice.directory)
-    announced_.emplace(from, *notice.directory);
-  if (notice.directory == directory_ && !cache_.empty())
+  if (notice.registry)
+    announced_.emplace(from, *notice.registry);
+  if (notice.registry == registry_ && !cache_.empty())
     forget_all();
   find_unlisted();
   shared_.tray.send(from, shard_, notice_ack{notice.number});
 }
 
-void publisher::use_directory(std::optional<directory_id> next) {
+void publisher::use_registry(std::optional<registry_id> next) {
   forget_all();
-  directory_ = next;
+  registry_ = next;
   find_unlisted();
 }
 
@@ -115,7 +115,7 @@ void publisher::find_unlisted() {
   unlisted_.clear();
   for (const auto peer : shared_.peers)
     if (const auto i = announced_.find(peer);
-        i == announced_.end() || i->second != directory_)
+        i == announced_.end() || i->second != registry_)
       unlisted_.push_back(peer);
   ++shared_.version;
 }
@@ -127,8 +127,8 @@ void publisher::forget_all() {
     shared_.finished.push_back(number);
   cache_.clear();
   ++shared_.version;
-  if (directory_)
-    shared_.tray.send(directory_->node, shard_, forget_channels{});
+  if (registry_)
+    shared_.tray.send(registry_->node, shard_, forget_channels{});
 }
 
 void publisher::sweep() {
@@ -140,7 +140,7 @@ void publisher::sweep() {
     cache_.erase(name);
   ++shared_.version;
   if (!unused.empty())
-    shared_.tray.send(directory_->node, shard_,
+    shared_.tray.send(registry_->node, shard_,
                       forget_channels{std::move(unused)});
 }
 

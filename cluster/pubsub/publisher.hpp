@@ -13,7 +13,7 @@ namespace caucus::cluster {
 /// to date with notices, like the callbacks of AFS (Howard et al., 1988).
 ///
 /// The cache counts for a peer only while that peer has announced the same
-/// directory that filled it. Any other peer gets every frame. Plain class.
+/// registry that filled it. Any other peer gets every frame. Plain class.
 class publisher {
 public:
   /// What the publishers of all shards share.
@@ -40,14 +40,14 @@ public:
   /// Forgets the channels that had no frame since the last call.
   void sweep();
 
-  /// Call this when the directory changes. Empty: there is none in reach.
-  void use_directory(std::optional<directory_id> next);
+  /// Call this when the registry changes. Empty: there is none in reach.
+  void use_registry(std::optional<registry_id> next);
   /// Call this after `context::peers` has changed.
   void on_link_changed(node_id peer);
 
   void receive(const lookup_answer& answer);
   void receive(node_id from, const set_subscription& change);
-  void receive(node_id from, const directory_notice& notice);
+  void receive(node_id from, const registry_notice& notice);
 
   [[nodiscard]] std::size_t size() const noexcept { return cache_.size(); }
 
@@ -63,8 +63,8 @@ private:
 
   context& shared_;
   shard_id shard_;
-  std::optional<directory_id> directory_;
-  std::map<node_id, directory_id> announced_;
+  std::optional<registry_id> registry_;
+  std::map<node_id, registry_id> announced_;
   std::vector<node_id> unlisted_; // peers for which the cache does not count
   std::unordered_map<channel, entry> cache_;
   lookup_channels unsent_;

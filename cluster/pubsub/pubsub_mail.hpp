@@ -1,4 +1,4 @@
-// The messages between subscribers, publishers and directories. They go to
+// The messages between subscribers, publishers and registries. They go to
 // other nodes, so the rule of support/codec.hpp holds.
 #pragma once
 
@@ -12,18 +12,18 @@
 
 namespace caucus::cluster {
 
-/// One run of a node. A directory is only in memory, so after a restart it is
+/// One run of a node. A registry is only in memory, so after a restart it is
 /// another one.
-struct directory_id {
+struct registry_id {
   node_id node;
   boot_id boot;
 
-  bool operator==(const directory_id&) const = default;
+  bool operator==(const registry_id&) const = default;
 };
 
 // Each request has a `number` that rises, and its answer repeats it.
 
-// -- from a subscriber to the directory ---------------------------------------
+// -- from a subscriber to the registry ----------------------------------------
 
 /// The node begins or ends its subscription. Answered by `publisher_list`.
 struct set_subscription {
@@ -57,12 +57,12 @@ struct subscription_notice {
   set_subscription change;
 };
 
-/// This directory has all of the node's subscriptions in the shard. Without a
-/// directory, the node wants every frame. Answered by `notice_ack`.
-struct directory_notice {
+/// This registry has all of the node's subscriptions in the shard. Without a
+/// registry, the node wants every frame. Answered by `notice_ack`.
+struct registry_notice {
   static constexpr unsigned wire_id = 5;
   std::uint64_t number = 0;
-  std::optional<directory_id> directory;
+  std::optional<registry_id> registry;
 };
 
 struct notice_ack {
@@ -70,7 +70,7 @@ struct notice_ack {
   std::uint64_t number = 0;
 };
 
-// -- from a publisher to the directory ----------------------------------------
+// -- from a publisher to the registry -----------------------------------------
 
 /// Asks for the subscribers of channels. From now on the node is a publisher of
 /// them. Answered by `lookup_answer`.
@@ -94,7 +94,7 @@ struct forget_channels {
 
 using pubsub_content
   = std::variant<set_subscription, list_subscriptions, publisher_list,
-                 subscription_notice, directory_notice, notice_ack,
+                 subscription_notice, registry_notice, notice_ack,
                  lookup_channels, lookup_answer, forget_channels>;
 
 /// A message about the channels of one shard.

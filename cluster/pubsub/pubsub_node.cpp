@@ -9,7 +9,7 @@
 namespace caucus::cluster {
 
 /// Numbers begin at random, so that no answer to an earlier run fits.
-pubsub_node::pubsub_node(directory_id self)
+pubsub_node::pubsub_node(registry_id self)
   : boots_{{self.node, self.boot}}, tray_{self.node} {
   subscribers_.last_number = publishers_.last_number = self.boot.value() >> 32;
   shards_.reserve(limits::shard_count);
@@ -81,27 +81,27 @@ void pubsub_node::set_leader(shard_id shard, node_id node) {
   if (shard.value() >= shards_.size())
     return; // the control group has no channels
   shards_[shard.value()].leader = node;
-  choose_directory(shards_[shard.value()]);
+  choose_registry(shards_[shard.value()]);
 }
 
-void pubsub_node::choose_directory(shard_parts& shard) {
-  std::optional<directory_id> next;
+void pubsub_node::choose_registry(shard_parts& shard) {
+  std::optional<registry_id> next;
   if (shard.leader && boots_.contains(*shard.leader))
     next = {*shard.leader, boots_.at(*shard.leader)};
   if (std::exchange(shard.in_use, next) == next)
     return;
-  shard.subscriptions.use_directory(next);
-  shard.cache.use_directory(next);
+  shard.subscriptions.use_registry(next);
+  shard.cache.use_registry(next);
 }
 
-void pubsub_node::link_up(directory_id peer) {
+void pubsub_node::link_up(registry_id peer) {
   peers_.insert(peer.node);
   boots_[peer.node] = peer.boot;
   down_since_.erase(peer.node);
   for (auto& shard : shards_) {
     shard.cache.on_link_changed(peer.node);
     shard.subscriptions.on_link_up(peer.node);
-    choose_directory(shard);
+    choose_registry(shard);
   }
 }
 
@@ -113,7 +113,7 @@ void pubsub_node::link_down(node_id peer, mono_ms now) {
   for (auto& shard : shards_) {
     shard.cache.on_link_changed(peer);
     shard.subscriptions.on_link_down(peer);
-    choose_directory(shard);
+    choose_registry(shard);
   }
 }
 
@@ -121,7 +121,7 @@ void pubsub_node::sweep(mono_ms now) {
   shards_[next_swept_++ % shards_.size()].cache.sweep();
   lists_.clear(); // it keeps the lists alive
   std::erase_if(down_since_, [&](const auto& down) {
-    if (now - down.second < in_ms(limits::directory_forget_time))
+    if (now - down.second < in_ms(limits::registry_forget_time))
       return false;
     for (auto& shard : shards_)
       shard.listed.forget_node(down.first);
@@ -157,7 +157,7 @@ void pubsub_node::receive(const pubsub_mail& mail) {
         shard.subscriptions.receive(from, content);
       } else if constexpr (std::is_same_v<Content, subscription_notice>) {
         shard.cache.receive(from, content.change);
-      } else if constexpr (std::is_same_v<Content, directory_notice>) {
+      } else if constexpr (std::is_same_v<Content, registry_notice>) {
         shard.cache.receive(from, content);
       } else {
         shard.cache.receive(content);

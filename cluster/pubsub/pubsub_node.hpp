@@ -2,7 +2,7 @@
 // (docs/internals/decisions/0049-frames-go-to-subscribers.md).
 #pragma once
 
-#include "cluster/pubsub/directory.hpp"
+#include "cluster/pubsub/channel_registry.hpp"
 #include "cluster/pubsub/publisher.hpp"
 #include "cluster/pubsub/subscriber.hpp"
 #include "model/time.hpp"
@@ -25,7 +25,7 @@ struct route {
   std::uint64_t lookup = 0;
 };
 
-/// A subscriber, a publisher and a directory for each shard.
+/// A subscriber, a publisher and a registry for each shard.
 ///
 /// Links must keep messages in order, and lose some only when they go down. A
 /// peer's messages must be received after its link is reported up. The caller
@@ -39,7 +39,7 @@ public:
     std::vector<std::uint64_t> finished{};        // lookups
   };
 
-  explicit pubsub_node(directory_id self);
+  explicit pubsub_node(registry_id self);
   pubsub_node(const pubsub_node&) = delete;
   pubsub_node& operator=(const pubsub_node&) = delete;
 
@@ -51,9 +51,9 @@ public:
   /// Starts the lookups that the frame needs.
   [[nodiscard]] route find_route(const audience& receivers);
 
-  /// A shard's directory is on the node that has served the shard last.
+  /// A shard's registry is on the node that has served the shard last.
   void set_leader(shard_id shard, node_id node);
-  void link_up(directory_id peer);
+  void link_up(registry_id peer);
   void link_down(node_id peer, mono_ms now);
   void receive(const pubsub_mail& mail);
 
@@ -65,7 +65,7 @@ public:
     return peers_;
   }
 
-  /// How many channels this node subscribes to, caches, and has in directories.
+  /// How many channels this node subscribes to, caches, and has in registries.
   struct sizes {
     std::size_t subscribed = 0;
     std::size_t cached = 0;
@@ -77,14 +77,14 @@ private:
   struct shard_parts {
     subscriber subscriptions;
     publisher cache;
-    directory listed{};
+    channel_registry listed{};
     std::optional<node_id> leader{};
-    std::optional<directory_id> in_use{};
+    std::optional<registry_id> in_use{};
   };
 
   route find_uncached(const std::vector<user_id>& users,
                       const std::vector<channel>& others);
-  void choose_directory(shard_parts& shard);
+  void choose_registry(shard_parts& shard);
   shard_parts& parts_of(const channel& name);
 
   std::set<node_id> peers_;

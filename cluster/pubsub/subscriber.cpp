@@ -1,4 +1,4 @@
-// Tells the directory and the publishers what this node subscribes to.
+// Tells the registry and the publishers what this node subscribes to.
 #include "cluster/pubsub/subscriber.hpp"
 
 #include "model/limits/pubsub.hpp"
@@ -30,14 +30,14 @@ void subscriber::start_change(const channel& name, subscription& own,
   const auto number = ++shared_.last_number;
   const auto position = changes_.try_emplace(changes_.end(), number);
   position->second = {.request = {number, name, own.count > 0},
-                      .awaits_directory = true,
+                      .awaits_registry = true,
                       .tickets = std::move(tickets)};
   if (const auto before = std::exchange(own.unconfirmed, number); before != 0) {
     changes_.at(before).next = number;
     position->second.awaited = changes_.at(before).awaited;
   }
-  if (directory_)
-    shared_.tray.send(directory_->node, shard_, position->second.request);
+  if (registry_)
+    shared_.tray.send(registry_->node, shard_, position->second.request);
   else
     tell_publishers(position, {});
 }
@@ -45,10 +45,10 @@ void subscriber::start_change(const channel& name, subscription& own,
 void subscriber::receive(const publisher_list& answer) {
   if (list_number_ != 0 && answer.number == list_number_) {
     list_number_ = 0;
-    return announce(directory_);
+    return announce(registry_);
   }
   if (const auto i = changes_.find(answer.number);
-      i != changes_.end() && i->second.awaits_directory)
+      i != changes_.end() && i->second.awaits_registry)
     tell_publishers(i, answer.nodes);
 }
 
@@ -57,7 +57,7 @@ void subscriber::receive(const publisher_list& answer) {
 void subscriber::tell_publishers(changes::iterator position,
                                  const std::vector<node_id>& publishers) {
   auto& own = position->second;
-  own.awaits_directory = false;
+  own.awaits_registry = false;
   for (const auto node : publishers)
     if (shared_.peers.contains(node))
       own.awaited.insert(node);
@@ -74,7 +74,7 @@ void subscriber::receive(node_id from, const notice_ack& ack) {
   if (const auto i = unsure_.find(from);
       i != unsure_.end() && i->second == ack.number)
     unsure_.erase(i);
-  leave_old_directories();
+  leave_old_registries();
   if (const auto i = changes_.find(ack.number); i != changes_.end()) {
     i->second.awaited.erase(from);
     finish_if_answered(i);
@@ -83,7 +83,7 @@ void subscriber::receive(node_id from, const notice_ack& ack) {
 
 void subscriber::finish_if_answered(changes::iterator position) {
   const auto& [number, own] = *position;
-  if (own.awaits_directory || !own.awaited.empty())
+  if (own.awaits_registry || !own.awaited.empty())
     return;
   if (const auto i = wanted_.find(own.request.name);
       i != wanted_.end() && i->second.unconfirmed == number) {
@@ -96,30 +96,30 @@ void subscriber::finish_if_answered(changes::iterator position) {
   changes_.erase(position);
 }
 
-// -- directories and links ----------------------------------------------------
+// -- registries and links ----------------------------------------------------
 
-void subscriber::use_directory(std::optional<directory_id> next) {
-  if (directory_)
-    old_directories_.insert(directory_->node);
-  directory_ = next;
+void subscriber::use_registry(std::optional<registry_id> next) {
+  if (registry_)
+    old_registries_.insert(registry_->node);
+  registry_ = next;
   list_number_ = 0;
   if (announced_)
     announce(std::nullopt);
   for (auto i = changes_.begin(); i != changes_.end();)
-    if (const auto position = i++; position->second.awaits_directory)
+    if (const auto position = i++; position->second.awaits_registry)
       tell_publishers(position, {});
-  if (directory_)
+  if (registry_)
     send_list();
-  leave_old_directories();
+  leave_old_registries();
 }
 
 /// An empty list frees their memory. It must wait until no publisher relies on
 /// them.
-void subscriber::leave_old_directories() {
+void subscriber::leave_old_registries() {
   if (!unsure_.empty())
     return;
-  for (const auto node : std::exchange(old_directories_, {}))
-    if (!directory_ || node != directory_->node)
+  for (const auto node : std::exchange(old_registries_, {}))
+    if (!registry_ || node != registry_->node)
       shared_.tray.send(node, shard_, list_subscriptions{0, {}, true});
 }
 
@@ -128,16 +128,16 @@ void subscriber::send_list() {
   list_subscriptions part{list_number_, {}, false};
   for (const auto& [name, own] : wanted_) {
     if (part.names.size() == limits::channels_per_mail_max)
-      shared_.tray.send(directory_->node, shard_,
+      shared_.tray.send(registry_->node, shard_,
                         std::exchange(part, {list_number_, {}, false}));
     if (own.count > 0)
       part.names.push_back(name);
   }
   part.is_last = true;
-  shared_.tray.send(directory_->node, shard_, std::move(part));
+  shared_.tray.send(registry_->node, shard_, std::move(part));
 }
 
-void subscriber::announce(std::optional<directory_id> listed_at) {
+void subscriber::announce(std::optional<registry_id> listed_at) {
   announced_ = listed_at;
   for (const auto peer : shared_.peers)
     announce_to(peer);
@@ -145,11 +145,11 @@ void subscriber::announce(std::optional<directory_id> listed_at) {
 
 void subscriber::announce_to(node_id peer) {
   const auto number = unsure_[peer] = ++shared_.last_number;
-  shared_.tray.send(peer, shard_, directory_notice{number, announced_});
+  shared_.tray.send(peer, shard_, registry_notice{number, announced_});
 }
 
 void subscriber::on_link_up(node_id peer) {
-  old_directories_.insert(peer); // the broken link may have lost our last list
+  old_registries_.insert(peer); // the broken link may have lost our last list
   announce_to(peer);
 }
 
@@ -160,7 +160,7 @@ void subscriber::on_link_down(node_id peer) {
     position->second.awaited.erase(peer);
     finish_if_answered(position);
   }
-  leave_old_directories();
+  leave_old_registries();
 }
 
 } // namespace caucus::cluster

@@ -14,11 +14,11 @@ using subscription_ticket = std::uint64_t;
 
 /// This node's subscriptions to the channels of one shard.
 ///
-/// A new subscription goes to the directory, and then to each publisher that
-/// the directory names. It is confirmed when all of them have answered. From
+/// A new subscription goes to the registry, and then to each publisher that
+/// the registry names. It is confirmed when all of them have answered. From
 /// then on, no node in reach leaves this node out of a frame of the channel.
 ///
-/// While no directory has all subscriptions, the node asks its peers for every
+/// While no registry has all subscriptions, the node asks its peers for every
 /// frame of the shard. Plain class.
 class subscriber {
 public:
@@ -38,8 +38,8 @@ public:
   void subscribe(const channel& name, subscription_ticket ticket);
   void unsubscribe(const channel& name);
 
-  /// Call this when the directory changes. Empty: there is none in reach.
-  void use_directory(std::optional<directory_id> next);
+  /// Call this when the registry changes. Empty: there is none in reach.
+  void use_registry(std::optional<registry_id> next);
   /// Call these after `context::peers` has changed.
   void on_link_up(node_id peer);
   void on_link_down(node_id peer);
@@ -57,11 +57,11 @@ private:
 
   /// A subscription that begins or ends, until all have answered. Whoever gets
   /// its notice also gets the next one. Otherwise a late notice could undo what
-  /// a publisher has just read in the directory.
+  /// a publisher has just read in the registry.
   struct change {
     set_subscription request;
     std::uint64_t next = 0; // the next change of the same channel; 0: none
-    bool awaits_directory = false;
+    bool awaits_registry = false;
     std::set<node_id> awaited{}; // publishers
     std::vector<subscription_ticket> tickets{};
   };
@@ -73,21 +73,21 @@ private:
                        const std::vector<node_id>& publishers);
   void finish_if_answered(changes::iterator position);
   void send_list();
-  void leave_old_directories();
-  void announce(std::optional<directory_id> listed_at);
+  void leave_old_registries();
+  void announce(std::optional<registry_id> listed_at);
   void announce_to(node_id peer);
 
   context& shared_;
   shard_id shard_;
   std::unordered_map<channel, subscription> wanted_; // also while it ends
   changes changes_;
-  std::optional<directory_id> directory_;
+  std::optional<registry_id> registry_;
   std::uint64_t list_number_ = 0; // of the list on its way there; 0: none
-  std::optional<directory_id> announced_;
+  std::optional<registry_id> announced_;
   /// Peers that may still believe an older announcement, and the newest one's
-  /// number. No directory knows that they must be told.
+  /// number. No registry knows that they must be told.
   std::map<node_id, std::uint64_t> unsure_;
-  std::set<node_id> old_directories_; // may still list this node
+  std::set<node_id> old_registries_; // may still list this node
 };
 
 } // namespace caucus::cluster

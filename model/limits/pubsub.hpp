@@ -19,13 +19,13 @@ inline constexpr std::size_t cached_lists_max = 256;
 inline constexpr auto channel_sweep_interval = 1s;
 /// Channels in one list or lookup. Beyond: a further message.
 inline constexpr std::size_t channels_per_mail_max = 1024;
-/// How long a frame waits for a directory's answer, and how many frames wait.
+/// How long a frame waits for a registry's answer, and how many frames wait.
 /// Beyond: they go to all nodes.
 inline constexpr auto lookup_timeout = 500ms;
 inline constexpr std::size_t held_frames_max = 4096;
-/// A directory forgets a node that it has not reached for this long. By then
+/// A registry forgets a node that it has not reached for this long. By then
 /// the node has long stopped relying on it.
-inline constexpr auto directory_forget_time = 60s;
+inline constexpr auto registry_forget_time = 60s;
 /// A node stays subscribed to the feed for one to two times this after its
 /// last waiting reader.
 inline constexpr auto feed_linger = 5s;

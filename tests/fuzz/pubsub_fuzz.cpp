@@ -17,8 +17,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   std::vector<pubsub_content> contents;
   if (!from_bytes({reinterpret_cast<const char*>(data), size}, contents))
     return 0;
-  const directory_id self{node_id{0}, boot_id{1}};
-  const directory_id peer{node_id{1}, boot_id{1}};
+  const registry_id self{node_id{0}, boot_id{1}};
+  const registry_id peer{node_id{1}, boot_id{1}};
   const user_id user{"ann"};
   const auto shard = shard_of(user);
   for (const auto leader : {self.node, peer.node}) {

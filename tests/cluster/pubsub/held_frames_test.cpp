@@ -14,16 +14,16 @@ constexpr node_id here{1};
 constexpr node_id leader{2};
 constexpr node_id other{3};
 
-/// Node 2 has all directories. Its answers come only when the test gives them.
+/// Node 2 has all registries. Its answers come only when the test gives them.
 struct one_node {
   one_node() {
-    const directory_id directory{leader, boot_id{7}};
-    node.link_up(directory);
+    const registry_id registry{leader, boot_id{7}};
+    node.link_up(registry);
     node.link_up({other, boot_id{8}});
     for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
       node.set_leader(shard_id{i}, leader);
       for (const auto peer : {leader, other})
-        node.receive({peer, here, shard_id{i}, directory_notice{1, directory}});
+        node.receive({peer, here, shard_id{i}, registry_notice{1, registry}});
     }
     (void)node.take_effects();
   }
@@ -101,12 +101,12 @@ TEST_CASE_FIXTURE(one_node, "a user's second session costs no message") {
   CHECK(node.take_effects().mail.empty());
 }
 
-TEST_CASE_FIXTURE(one_node, "a directory forgets a node that stays away") {
+TEST_CASE_FIXTURE(one_node, "a registry forgets a node that stays away") {
   node.receive({other, here, shard_id{0}, set_subscription{1, "ann", true}});
   node.link_down(other, 0);
-  node.sweep(in_ms(limits::directory_forget_time) - 1);
+  node.sweep(in_ms(limits::registry_forget_time) - 1);
   CHECK(node.count().listed == 1);
-  node.sweep(in_ms(limits::directory_forget_time));
+  node.sweep(in_ms(limits::registry_forget_time));
   CHECK(node.count().listed == 0);
 }
 

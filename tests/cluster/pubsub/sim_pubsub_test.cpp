@@ -28,9 +28,9 @@ TEST_CASE("no session misses a frame while leaders change and links break") {
 TEST_CASE("the simulator finds every way to forget a subscription") {
   using enum pubsub_mutant;
   for (const auto mutant :
-       {directory_forgets_subscription, publisher_forgets_subscription,
+       {registry_forgets_subscription, publisher_forgets_subscription,
         list_forgets_subscription, confirms_without_publishers,
-        trusts_restarted_directory, ignores_loss_of_directory}) {
+        trusts_restarted_registry, ignores_loss_of_registry}) {
     CAPTURE(mutant);
     CHECK(finds(mutant, "a session has missed a frame silently"));
   }

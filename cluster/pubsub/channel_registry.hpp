@@ -13,7 +13,7 @@ namespace caucus::cluster {
 ///
 /// It does not know whether its node leads the shard: subscribers and
 /// publishers use it only while they agree on it. Plain class.
-class directory {
+class channel_registry {
 public:
   [[nodiscard]] publisher_list set(node_id from,
                                    const set_subscription& change);

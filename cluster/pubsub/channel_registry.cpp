@@ -1,24 +1,25 @@
 // Records subscriptions and lookups.
-#include "cluster/pubsub/directory.hpp"
+#include "cluster/pubsub/channel_registry.hpp"
 
 #include <algorithm>
 
 namespace caucus::cluster {
 
-void directory::remove_subscriber(entry& from, node_id node) {
+void channel_registry::remove_subscriber(entry& from, node_id node) {
   std::erase_if(from.subscribers,
                 [node](const auto& row) { return row.node == node; });
 }
 
 template <class F>
-void directory::change_all(F change) {
+void channel_registry::change_all(F change) {
   for (auto i = channels_.begin(); i != channels_.end();) {
     change(i->second);
     i = i->second.empty() ? channels_.erase(i) : std::next(i);
   }
 }
 
-publisher_list directory::set(node_id from, const set_subscription& change) {
+publisher_list channel_registry::set(node_id from,
+                                     const set_subscription& change) {
   auto& found = channels_[change.name];
   remove_subscriber(found, from);
   if (change.is_on)
@@ -29,7 +30,7 @@ publisher_list directory::set(node_id from, const set_subscription& change) {
   return answer;
 }
 
-void directory::list(node_id from, const list_subscriptions& part) {
+void channel_registry::list(node_id from, const list_subscriptions& part) {
   for (const auto& name : part.names)
     (void)set(from, {part.number, name, true});
   // Not before the first part: a lookup in between would miss a subscription.
@@ -41,7 +42,8 @@ void directory::list(node_id from, const list_subscriptions& part) {
     });
 }
 
-lookup_answer directory::look_up(node_id from, const lookup_channels& request) {
+lookup_answer channel_registry::look_up(node_id from,
+                                        const lookup_channels& request) {
   lookup_answer answer{request.number, {}};
   for (const auto& name : request.names) {
     auto& found = channels_[name];
@@ -54,7 +56,7 @@ lookup_answer directory::look_up(node_id from, const lookup_channels& request) {
   return answer;
 }
 
-void directory::forget(node_id from, const forget_channels& request) {
+void channel_registry::forget(node_id from, const forget_channels& request) {
   if (request.names.empty())
     change_all([from](entry& one) { std::erase(one.publishers, from); });
   for (const auto& name : request.names)
@@ -65,7 +67,7 @@ void directory::forget(node_id from, const forget_channels& request) {
     }
 }
 
-void directory::forget_node(node_id node) {
+void channel_registry::forget_node(node_id node) {
   change_all([node](entry& one) {
     remove_subscriber(one, node);
     std::erase(one.publishers, node);
