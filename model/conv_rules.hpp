@@ -40,7 +40,7 @@ inline bool advance_marks(member_row& member, mark_pair wanted,
     member.shown = mark_pair{member.delivered, member.read};
   member.read = read;
   member.delivered = delivered;
-  drop_up_to(member.mentions, read);
+  drop_up_to(member.mentioned_by, read);
   return true;
 }
 

@@ -112,12 +112,13 @@ struct member_row {
   // Only the member sees the next three.
   std::optional<notify_rule> notify{}; // empty: all messages notify
   std::optional<unread_mark> unread{};
-  /// Mentions of the member after `read`. Only the row on disk is up to date.
-  author_list mentions{};
+  /// Who has mentioned the member after `read`. Only the row on disk is up to
+  /// date.
+  author_list mentioned_by{};
 
   static constexpr std::tuple added_fields{
     added_field{&member_row::notify, 2}, added_field{&member_row::unread, 2},
-    added_field{&member_row::mentions, 2}};
+    added_field{&member_row::mentioned_by, 2}};
 
   bool operator==(const member_row&) const = default;
 };

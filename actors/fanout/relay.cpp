@@ -134,7 +134,7 @@ private:
         = services_->feed_awaited.load(std::memory_order_relaxed);
         awaited != 0)
       tell_feed(broadcast, awaited);
-    if (broadcast.users->empty() && !broadcast.is_about_presence())
+    if (broadcast.users->empty() && !broadcast.is_about_user())
       return;
     // Presence never waits: an old status could overtake a greeting, or make an
     // invisible user's session visible again.
@@ -196,7 +196,7 @@ private:
         group_watches_.withdraw(broadcast.about.withdrawn, viewer);
     if (broadcast.about.is_profile)
       cost += tell_profile(broadcast, msg);
-    else if (broadcast.is_about_presence())
+    else if (broadcast.is_about_user())
       cost += tell_watchers(broadcast, msg);
     budget_.spend(cost);
     return cost;

@@ -133,9 +133,10 @@ struct frame_origin {
   log_term term;
 };
 
-/// The user whose presence a frame reports, for sessions that watch the user.
-struct presence_update {
-  frame::presence_row row;     // no user: not about presence
+/// The user whose presence or profile a frame reports, for sessions that watch
+/// the user.
+struct user_update {
+  frame::presence_row row;     // no user: the frame is about none
   std::vector<conv_id> groups; // the user's groups
   /// Watchers who get nothing, because of a block. Sorted.
   std::vector<user_id> hidden_from{};
@@ -146,9 +147,9 @@ struct presence_update {
   bool is_profile = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&presence_update::hidden_from, 2},
-    added_field{&presence_update::withdrawn, 2},
-    added_field{&presence_update::is_profile, 2}};
+    added_field{&user_update::hidden_from, 2},
+    added_field{&user_update::withdrawn, 2},
+    added_field{&user_update::is_profile, 2}};
 };
 
 /// A frame for every session of these users on the relay's thread.
@@ -162,11 +163,11 @@ struct fan_out {
   std::uint16_t list = 0;
   frame_origin by = {};
   /// Sessions that watch this user get the frame, too. `users` is sorted then.
-  presence_update about = {};
+  user_update about = {};
   /// `users` have left the frame's conversation, so they stop watching it.
   bool leaves = false;
 
-  [[nodiscard]] bool is_about_presence() const noexcept {
+  [[nodiscard]] bool is_about_user() const noexcept {
     return !about.row.user.value().empty();
   }
 
@@ -174,7 +175,7 @@ struct fan_out {
   /// Readers of the event feed may ask for these.
   [[nodiscard]] bool is_live_event() const noexcept {
     return content.outgoing.kind == net::traffic::ephemeral && !about.is_profile
-           && (users->size() > 1 || is_about_presence());
+           && (users->size() > 1 || is_about_user());
   }
 
   /// Whether `users` are the members of a large group. Then the list is sorted,

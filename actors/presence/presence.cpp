@@ -199,7 +199,7 @@ private:
     const auto profile = std::move(new_profile_);
     if (!profile)
       return;
-    presence_update about{{user_}, groups_, hidden_};
+    user_update about{{user_}, groups_, hidden_};
     about.is_profile = true;
     send_to_users(
       self_, *services_,

@@ -16,7 +16,7 @@ namespace {
 
 cluster::audience audience_of(const fan_out& frame) {
   cluster::audience all{frame.users};
-  if (frame.is_about_presence()) {
+  if (frame.is_about_user()) {
     all.others.push_back(cluster::presence_channel(frame.about.row.user));
     for (const auto& group : frame.about.groups)
       all.others.push_back(group.value());

@@ -17,7 +17,7 @@ find_notifying_authors(const storage::unpushed_item& news,
     return std::nullopt;
   const bool wants_all = level == notify_level::all;
   std::vector<user_id> authors;
-  for (const auto& [from, seq] : wants_all ? news.authors : member.mentions)
+  for (const auto& [from, seq] : wants_all ? news.authors : member.mentioned_by)
     if (seq > std::max(news.after, member.delivered) && seq <= news.seq)
       authors.push_back(from);
   if (authors.empty() && !wants_all)
@@ -38,7 +38,7 @@ find_push_author(const frame::conv_summary& row, unix_ms now,
   if (level == notify_level::all)
     return row.last && !is_blocked(row.last->from) ? row.last->from : user_id{};
   std::optional<user_id> newest;
-  for (const auto& [from, seq] : row.mentions)
+  for (const auto& [from, seq] : row.mentioned_by)
     if (seq > row.delivered && !is_blocked(from))
       newest = from;
   return newest;

@@ -77,8 +77,8 @@ std::optional<frame::conv_summary> summarize(storage::state_store& store,
   out.role = self->role;
   out.notify = self->notify;
   out.unread_from = self->unread.value_or(unread_mark{}).from;
-  out.mentions = self->mentions;
-  drop_up_to(out.mentions, previous_seq(out.conv.first_seq));
+  out.mentioned_by = self->mentioned_by;
+  drop_up_to(out.mentioned_by, previous_seq(out.conv.first_seq));
   const auto passed = passed_ordinal(store, out.conv, *self);
   const auto counted
     = passed + store.deleted_between(membership.conv, passed, out.conv.ordinal);

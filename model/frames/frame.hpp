@@ -112,12 +112,12 @@ struct conv_summary {
   // The caller's, as in member_row.
   std::optional<notify_rule> notify{};
   message_seq unread_from{}; // 0: none. Else `unread` counts from here
-  author_list mentions{};
+  author_list mentioned_by{};
 
   static constexpr std::tuple added_fields{
     added_field{&conv_summary::notify, 2},
     added_field{&conv_summary::unread_from, 2},
-    added_field{&conv_summary::mentions, 2}};
+    added_field{&conv_summary::mentioned_by, 2}};
 };
 
 struct conv_page {

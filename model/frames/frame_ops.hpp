@@ -8,7 +8,7 @@
 #include "model/error.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-#include "model/frames/directory_frames.hpp"
+#include "model/frames/directory_ops.hpp"
 #include "model/frames/invite_ops.hpp"
 #include "model/frames/preference_ops.hpp"
 #include "model/frames/report_ops.hpp"

@@ -231,8 +231,8 @@ void write(json_fields& put, const frame::conv_summary& row) {
   put("read", row.read);
   put("unread", row.unread);
   write_preferences(put, row.notify, row.unread_from);
-  if (!row.mentions.empty())
-    put.list("mentioned", row.mentions,
+  if (!row.mentioned_by.empty())
+    put.list("mentioned", row.mentioned_by,
              [](json_fields& put, const authored_seq& mention) {
                put("seq", mention.seq);
                put("from", mention.from);

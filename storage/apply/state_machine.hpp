@@ -117,7 +117,7 @@ protected:
   bool has_block(const conv_id& conv);
   /// Counts the messages up to `seq`. At the head it needs no read from disk.
   std::uint64_t ordinal_at(const conversation_row& conv, message_seq seq);
-  /// Adds a message to the `mentions` of these members, or takes it out.
+  /// Adds a message to `mentioned_by` of these members, or takes it out.
   void note_mentions(const conv_id& conv, const conv_entry& entry,
                      const std::vector<user_id>& users, bool on);
 

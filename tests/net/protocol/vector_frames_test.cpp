@@ -132,7 +132,7 @@ frame::conv_summary summary(const json& from) {
   result.notify = notify(from);
   result.unread_from = seq(from, "unread_from");
   for (const auto& mention : from.value("mentioned", json::array()))
-    result.mentions.push_back({user(mention, "from"), seq(mention)});
+    result.mentioned_by.push_back({user(mention, "from"), seq(mention)});
   if (from.contains("role"))
     result.role = role(from);
   if (from.contains("last"))
