@@ -69,7 +69,7 @@ unix_ms date_after_edits(conv_entry& change, const message_entry& message) {
   return snowflake::told_time(change.id, change.ts);
 }
 
-/// `message` must be one, but may be deleted.
+/// The entry must be a message, or the tombstone of one.
 std::optional<thread_place>& thread_of(conv_entry& message) {
   auto* tombstone = message.as<tombstone_entry>();
   return tombstone != nullptr ? tombstone->thread
@@ -116,18 +116,21 @@ struct message_commands : state_machine {
     }
     if (conv->row.blocked && !command.privileged)
       return refused_by_block();
-    if (!has_original(conv->row, command.reply_to))
+    auto original = find_original(conv->row, command.reply_to);
+    if (command.reply_to != message_seq{} && !original)
       return no_original();
     view_.put(
       std::move(dedupe_key),
       dedupe_row{next_seq(conv->row.head), command.id, hash, now, command.ts});
-    return charge_target(store_message(command, *conv, sender, now));
+    return charge_target(
+      store_message(command, *conv, sender, std::move(original), now));
   }
 
-  /// `sender` is null if the author is no member, or not yet.
+  /// `sender` is null if the author is not a member, or not yet.
   apply_result store_message(const append_message& command,
                              apply_view::cached_conversation& conv,
                              apply_view::cached_member* sender,
+                             std::optional<conv_entry> original,
                              std::uint32_t now) {
     written_rows changes;
     std::uint32_t outbox_rows = 0;
@@ -137,7 +140,8 @@ struct message_commands : state_machine {
     }
     auto entry = entry_of(
       command, message_entry{command.cid, command.body, command.mentions});
-    thread_of(entry) = join_thread(conv.row, command.reply_to);
+    if (original)
+      thread_of(entry) = join_thread(conv.row, std::move(*original));
     append_entry(conv, entry);
     put_event({.name = command.conv.value(),
                .seq = entry.seq,
@@ -166,7 +170,8 @@ struct message_commands : state_machine {
     if (conv == nullptr)
       return {.error = errc::conv_not_found};
     for (const auto& message : command.messages)
-      if (!has_original(conv->row, message.reply_to))
+      if (message.reply_to != message_seq{}
+          && !find_original(conv->row, message.reply_to))
         return no_original();
     import_result done;
     const auto outbox_rows
@@ -181,13 +186,7 @@ struct message_commands : state_machine {
         note_retry(command.conv, *first, at_ms);
         continue; // even if the content differs
       }
-      auto entry = entry_of(message, content_of(message));
-      thread_of(entry) = join_thread(conv->row, message.reply_to);
-      if (message.pinned && conv->row.pins.size() < limits::pins_max) {
-        entry.as<message_entry>()->pinned = true;
-        conv->row.pins.push_back(next_seq(conv->row.head));
-      }
-      append_entry(*conv, entry);
+      const auto entry = append_imported(*conv, message);
       view_.put(std::move(dedupe_key),
                 dedupe_row{entry.seq, message.id, hash, now, message.ts});
       put_event({.name = command.conv.value(),
@@ -202,30 +201,44 @@ struct message_commands : state_machine {
             .content = std::move(done)};
   }
 
-  /// True also if the message is no reply.
-  bool has_original(const conversation_row& conv, message_seq reply_to) {
-    if (reply_to == message_seq{})
-      return true;
-    conv_entry original;
-    return find_target(conv, reply_to, original);
+  conv_entry append_imported(apply_view::cached_conversation& conv,
+                             const imported_message& message) {
+    auto entry = entry_of(message, content_of(message));
+    // Read again: an earlier reply in this import may have changed its count.
+    if (auto original = find_original(conv.row, message.reply_to))
+      thread_of(entry) = join_thread(conv.row, std::move(*original));
+    if (message.pinned && conv.row.pins.size() < limits::pins_max) {
+      entry.as<message_entry>()->pinned = true;
+      conv.row.pins.push_back(next_seq(conv.row.head));
+    }
+    append_entry(conv, entry);
+    return entry;
   }
 
-  /// Makes the conversation's next entry a reply, and counts it in the first
-  /// message of its thread. Empty: the message is no reply.
-  std::optional<thread_place> join_thread(const conversation_row& conv,
-                                          message_seq reply_to) {
-    if (reply_to == message_seq{})
-      return std::nullopt;
-    conv_entry original;
-    find_target(conv, reply_to, original);
+  /// The message that a reply names, even a deleted one. Empty if there is
+  /// none, or if `seq` is 0.
+  std::optional<conv_entry> find_original(const conversation_row& conv,
+                                          message_seq seq) {
+    if (conv_entry original; find_target(conv, seq, original))
+      return original;
+    return std::nullopt;
+  }
+
+  /// Makes the conversation's next entry a reply to `original`, and counts it
+  /// in the first message of its thread.
+  thread_place join_thread(const conversation_row& conv, conv_entry original) {
     const auto above = thread_of(original).value_or(thread_place{});
-    thread_place place{.reply_to = reply_to,
-                       .root = above.reply_number > 0 ? above.root : reply_to,
+    const bool is_root = above.reply_number == 0;
+    thread_place place{.reply_to = original.seq,
+                       .root = is_root ? original.seq : above.root,
                        .reply_number = above.reply_number + 1};
-    if (conv_entry root; find_target(conv, place.root, root)) {
-      place.reply_number = thread_of(root).value_or(thread_place{}).replies + 1;
-      thread_of(root) = thread_place{.replies = place.reply_number};
-      view_.put(keys_.message(conv.conv, root.seq), root);
+    auto root = is_root ? std::optional{std::move(original)}
+                        : find_original(conv, place.root);
+    if (root) {
+      auto& thread = thread_of(*root);
+      place.reply_number = thread.value_or(thread_place{}).replies + 1;
+      thread = thread_place{.replies = place.reply_number};
+      view_.put(keys_.message(conv.conv, place.root), *root);
     }
     view_.put(keys_.reply(conv.conv, place.root, next_seq(conv.head)),
               reply_row{});
