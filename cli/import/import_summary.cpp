@@ -52,7 +52,7 @@ std::string import_summary::to_text() const {
   return text + write_left_out(users, "users")
          + write_left_out(rooms, "conversations")
          + write_left_out(messages, "messages")
-         + write_counts("also left out:", extras_left_out)
+         + write_counts("details left out:", extras_left_out)
          + write_lines("people with another id:", changed_ids)
          + write_lines("nobody can read these groups until you add members:",
                        without_members)

@@ -73,7 +73,7 @@ TEST_CASE_FIXTURE(with_node, "a second import changes nothing") {
   CHECK(first.to_text()
         == "in the source: 2 users and 3 messages, in 2 conversations\n"
            "new: 2 users and 3 messages, in 2 conversations\n"
-           "also left out:\n"
+           "details left out:\n"
            "  1  memberships of deactivated and outside people\n");
   CHECK(users.at("bob").disabled);
   CHECK(history("d:ann:bob") == texts{"ann: hi"});
