@@ -34,7 +34,7 @@ public:
       [](const read_contacts&) { return std::vector<user_id>{}; },
       [](const read_watchers&) { return std::vector<user_id>{}; },
       [](const read_blocks&) { return std::vector<user_id>{}; },
-      [](const read_hidden&) { return std::vector<user_id>{}; },
+      [](const read_hidden_users&) { return std::vector<user_id>{}; },
       [](const read_cluster&) { return cluster_map{}; },
       [](const read_setting&) { return setting_value{}; },
       [](caf::flush_atom) {},

@@ -61,6 +61,7 @@ struct unread_mark {
   bool operator==(const unread_mark&) const = default;
 };
 
+/// A message, and who wrote it.
 struct authored_seq {
   static constexpr version_number added_in = 2;
 

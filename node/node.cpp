@@ -380,8 +380,8 @@ void node::start_accounts() {
   auto accounts = keep(spawn_accounts(*system_, std::move(deps)));
   const auto& oidc = settings_.access.oidc;
   relying_party_actor relying_party;
-  if (oidc) // the operator names the provider, so it may be in a private
-            // network
+  // The operator names the provider, so it may be in a private network.
+  if (oidc)
     relying_party = keep(spawn_relying_party(
       *system_, {services_, *oidc,
                  push::start_sender({.private_addresses = true}), accounts}));

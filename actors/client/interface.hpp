@@ -53,7 +53,7 @@ using accounts_actor = caf::typed_actor<
   // password is wrong. errc::conflict: the tokens were ended in the meantime.
   caf::result<void>(change_password, account_callback)>;
 
-/// RELYING PARTY: one per node with `--oidc`: asks the provider who is logging
+/// RELYING PARTY: one per node with `--oidc`. Asks the provider who is logging
 /// in. errc::unavailable: the provider does not answer.
 using relying_party_actor = caf::typed_actor<
   // Calls back with the provider's URL or with a token, or why not.

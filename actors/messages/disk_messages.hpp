@@ -96,8 +96,8 @@ struct read_credentials {
 /// without duplicates, at most limits::presence_peers_max.
 struct read_members {
   std::vector<conv_id> convs;
-  /// Not empty: those that this user is in, instead of the small ones, and at
-  /// most limits::members_max people.
+  /// If set, reads the conversations that this user is in, whatever their size,
+  /// and answers at most limits::members_max people.
   user_id member{};
 
   static constexpr std::tuple added_fields{
@@ -125,7 +125,7 @@ struct read_blocks {
 
 /// Answers the people whom the user blocks, and those who block the user.
 /// Beyond limits::skipped_blockers_max of the latter, only those in `among`.
-struct read_hidden {
+struct read_hidden_users {
   user_id user;
   std::vector<user_id> among{};
 };

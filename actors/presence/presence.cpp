@@ -381,15 +381,14 @@ private:
             watchers.insert(watchers.end(), peers_->begin(), peers_->end());
             told_ = others(std::move(watchers));
           }
-          read_hidden();
+          exclude_hidden_users();
         },
         [this](const caf::error&) { finish_refresh(); });
   }
 
   /// Comes last, so that no block begins between this and the announcement.
-  void read_hidden() {
-    self_
-      ->request(services_->reader(), caf::infinite, caucus::read_hidden{user_})
+  void exclude_hidden_users() {
+    self_->request(services_->reader(), caf::infinite, read_hidden_users{user_})
       .then(
         [this](std::vector<user_id>& hidden) {
           hidden_ = std::move(hidden);

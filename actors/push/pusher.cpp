@@ -295,10 +295,11 @@ private:
         [go_on, author](const caf::error&) { go_on(user_row{author}); });
   }
 
-  /// Most checks end without a push, so `named` is null until one is due.
+  /// Runs twice if a push is due: `read_author` calls it again with
+  /// `author_row`. Most checks end without a push, and save that request.
   void decide(const job_key& key, const job_ptr& job,
               const std::vector<frame::conv_summary>& found,
-              const user_row* named = nullptr) {
+              const user_row* author_row = nullptr) {
     const auto now = mono_now(self_);
     const auto user = deps_.state->user(key.user);
     const auto is_blocked = [&](const user_id& other) {
@@ -315,11 +316,11 @@ private:
     } else if (requests_.size() >= limits::push_jobs_max
                || has_many_requests(key.user)) {
       postpone(key, job, now + in_ms(limits::push_delay));
-    } else if (named == nullptr) {
+    } else if (author_row == nullptr) {
       read_author(key, job, found, *author);
     } else {
       job->cover(found.front().conv.last_message, now);
-      send_all(key, job, found.front(), *named);
+      send_all(key, job, found.front(), *author_row);
     }
   }
 

@@ -30,7 +30,7 @@ using reader_actor
                      caf::result<std::vector<user_id>>(read_contacts),
                      caf::result<std::vector<user_id>>(read_watchers),
                      caf::result<std::vector<user_id>>(read_blocks),
-                     caf::result<std::vector<user_id>>(read_hidden),
+                     caf::result<std::vector<user_id>>(read_hidden_users),
                      caf::result<cluster_map>(read_cluster),
                      caf::result<setting_value>(read_setting),
                      // INTERNAL: all earlier messages are answered or queued:

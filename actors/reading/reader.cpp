@@ -82,8 +82,8 @@ caf::result<std::vector<user_row>> load_users(storage::state_store& store,
   return out;
 }
 
-std::vector<user_id> load_hidden(storage::state_store& store,
-                                 const read_hidden& query) {
+std::vector<user_id> load_hidden_users(storage::state_store& store,
+                                       const read_hidden_users& query) {
   auto hidden = store.blockers_of(query.user, limits::skipped_blockers_max);
   if (hidden.size() == limits::skipped_blockers_max)
     for (const auto& other : query.among)
@@ -202,7 +202,9 @@ public:
       [this](const read_blocks& query) {
         return state_->blocks_of(query.user, query.after, query.limit);
       },
-      [this](const read_hidden& query) { return load_hidden(*state_, query); },
+      [this](const read_hidden_users& query) {
+        return load_hidden_users(*state_, query);
+      },
       [this](const read_cluster&) { return state_->cluster(); },
       [this](const read_setting& query) {
         return setting_value{state_->setting(query.name)};

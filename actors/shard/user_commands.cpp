@@ -21,11 +21,11 @@ caf::result<frame::reply> user_commands::handle(const user_call& call) {
         return on(call, request);
       } else {
         constexpr auto site = site_of<Request>;
-        static_assert(
-          (site != runs_at::own_user && site != runs_at::named_user)
-            || compound_command<
-              Request> || std::is_same_v<Request, frame::presence_set>,
-          "this command needs an overload of `on`");
+        constexpr bool is_compound = compound_command<Request>;
+        static_assert((site != runs_at::own_user && site != runs_at::named_user)
+                        || is_compound
+                        || std::is_same_v<Request, frame::presence_set>,
+                      "this command needs an overload of `on`");
         return caf::make_error(errc::bad_request);
       }
     },
@@ -63,7 +63,7 @@ void user_commands::with_presence(
   self_->request(services_->router, caf::infinite, presence_query{users})
     .then(
       [this, to, finish,
-       query = read_hidden{viewer, users}](presence_rows& found) {
+       query = read_hidden_users{viewer, users}](presence_rows& found) {
         self_->request(services_->reader(), caf::infinite, query)
           .then(
             [finish, rows = std::move(found)](
@@ -349,9 +349,8 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
   const bool rights = request.disabled || request.role || request.password_hash
                       || request.is_operator;
   propose_put(command, [this, user, rights, to](const apply_result& result) {
-    // A command without an answer may have been committed all
-    // the same. A retry that changes nothing ends the
-    // sessions too. New users have none.
+    // A command without an answer may still have been committed. A retry that
+    // changes nothing ends the sessions too. New users have none.
     const bool done
       = result.error == errc::none || result.error == errc::timeout;
     if (rights && done && result.as<new_user_result>() == nullptr)

@@ -19,12 +19,12 @@ std::string folded_name(const std::string& name) {
 
 void name_book::put(const std::string& user, const std::string& name) {
   if (const auto old = names_.extract(user))
-    if (const auto key = folded_name(old.mapped()); --bearers_[key] == 0)
-      bearers_.erase(key);
+    if (const auto key = folded_name(old.mapped()); --name_counts_[key] == 0)
+      name_counts_.erase(key);
   if (name.empty() || names_.size() >= names_max)
     return;
   names_[user] = name;
-  ++bearers_[folded_name(name)];
+  ++name_counts_[folded_name(name)];
 }
 
 bool name_book::start_asking(const std::string& user) {
@@ -38,7 +38,7 @@ std::string name_book::label(const std::string& user) const {
     return safe_text(user);
   const auto& name = found->second;
   // "Ann (ann)" or "Ann: yes" would look like a part of another person's line.
-  const bool is_unclear = bearers_.at(folded_name(name)) > 1
+  const bool is_unclear = name_counts_.at(folded_name(name)) > 1
                           || name.find_first_of("(:") != name.npos;
   return safe_text(is_unclear ? name + " (" + user + ')' : name);
 }

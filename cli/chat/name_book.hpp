@@ -25,7 +25,7 @@ public:
 
 private:
   std::map<std::string, std::string> names_;
-  std::map<std::string, std::size_t> bearers_; // by folded name
+  std::map<std::string, std::size_t> name_counts_; // by folded name
   std::set<std::string> asked_;
 };
 

@@ -20,7 +20,7 @@ struct profile_set {
     effect::stores, answers::once,     overlaps::never,   audited::always};
 
   /// The answer adds `presence_units`, for the event. A change adds a row to
-  /// the event feed, but removing the line was paid for when it was set.
+  /// the event feed, but removing `about` was paid for when it was set.
   [[nodiscard]] quota_cost cost() const {
     return {10, name || !about.value_or("").empty() ? 2 * row_bytes : 0};
   }

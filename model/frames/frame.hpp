@@ -221,7 +221,7 @@ struct reset_made {
   static constexpr version_number added_in = 2;
 
   reset_link link;
-  std::string code{}; // the user's shard leaves it to the connection
+  std::string code{}; // the connection signs `link`, and fills this in
 };
 
 /// A row of the event feed.

@@ -13,7 +13,7 @@ namespace caucus::net {
 [[nodiscard]] std::string mrkdwn_to_markdown(std::string_view text);
 
 /// Adds `line` on a line of its own, unless it is empty. Ends a quote or a list
-/// before it, which would else take it in (CommonMark 5.1, "laziness").
+/// before it, which would otherwise absorb it (CommonMark 5.1, "laziness").
 void append_line(std::string& markdown, std::string_view line);
 
 } // namespace caucus::net

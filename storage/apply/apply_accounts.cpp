@@ -121,7 +121,7 @@ struct account_commands : state_machine {
   std::uint32_t store(const user_id& user, const account_rows& account) {
     view_.put(keys_.user(user), account.row);
     view_.put(keys_.credentials(user), account.login);
-    list_user(user, account.row);
+    index_user(user, account.row);
     return account.loses_devices ? store_devices(user, {}) : 0;
   }
 

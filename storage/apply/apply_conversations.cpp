@@ -82,7 +82,7 @@ struct conversation_commands : state_machine {
     view_.put(keys_.conversation(command.conv), row);
     note_event(feed_kind::conv_added, command.conv.value(), {}, command.now_ms);
     continue_former(command.conv);
-    list_group(command.conv);
+    index_group(command.conv);
     auto result = put_members(command);
     if (auto* changes = std::get_if<written_rows>(&result.content))
       changes->row = view_.conversation(keys_, command.conv)->row;
@@ -205,7 +205,7 @@ struct conversation_commands : state_machine {
                .started_ms = command.now_ms,
                .total = conv->row.head.value() - start.value()});
     view_.erase(*conv);
-    list_group(command.conv);
+    index_group(command.conv);
     view_.erase(keys_.unpushed(command.conv.value()));
     for (const auto table :
          {data_table::member, data_table::dedupe, data_table::report,
@@ -236,7 +236,7 @@ struct conversation_commands : state_machine {
     auto members = add_members(command, at);
     if (members.empty())
       return {};
-    list_group(command.conv);
+    index_group(command.conv);
     const auto users = users_in(members);
     return with_memberships(
       put_entry(at, entry_of(command, members_added_entry{users}),
@@ -254,7 +254,7 @@ struct conversation_commands : state_machine {
     const auto users = remove_members(command, at);
     if (users.empty())
       return {};
-    list_group(command.conv);
+    index_group(command.conv);
     return with_memberships(
       put_entry(at, entry_of(command, members_removed_entry{users}),
                 {.removed = users}),
@@ -446,7 +446,7 @@ struct conversation_commands : state_machine {
     row.title = title;
     row.open = open;
     row.data = data;
-    list_group(command.conv);
+    index_group(command.conv);
     return put_entry(at, entry_of(command, settings_entry{title, open, data}));
   }
 };

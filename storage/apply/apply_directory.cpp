@@ -20,7 +20,7 @@ struct directory_commands : state_machine {
     if (row == before)
       return {};
     view_.put(keys_.user(user), row);
-    list_user(user, row);
+    index_user(user, row);
     if (!before.about.empty() && row.about != before.about)
       note_removed_text(command.now_ms);
     note_event(feed_kind::user_changed, user.value(), {}, command.now_ms);
@@ -65,11 +65,11 @@ struct directory_commands : state_machine {
 
 } // namespace
 
-void state_machine::list_user(const user_id& user, const user_row& row) {
+void state_machine::index_user(const user_id& user, const user_row& row) {
   directory_commands{*this}.update_index(user.value(), listing_of(row));
 }
 
-void state_machine::list_group(const conv_id& conv) {
+void state_machine::index_group(const conv_id& conv) {
   if (is_direct(conv))
     return;
   const auto* group = view_.conversation(keys_, conv);
@@ -78,7 +78,7 @@ void state_machine::list_group(const conv_id& conv) {
     group == nullptr ? std::nullopt : std::optional{listing_of(group->row)});
 }
 
-void state_machine::list_older_rows(directory_job& work, job_row& job) {
+void state_machine::index_older_rows(directory_job& work, job_row& job) {
   auto room = limits::directory_step_rows;
   for (; job.done < listed_ranges.size(); ++job.done, work.after.clear()) {
     const auto [table, prefix] = listed_ranges[job.done];
@@ -88,9 +88,9 @@ void state_machine::list_older_rows(directory_job& work, job_row& job) {
     for (const auto& key : view_.keys_in(begin, end_of(range), room)) {
       work.after = rest_of(key, start);
       if (table == data_table::conversation)
-        list_group(conv_id{work.after});
+        index_group(conv_id{work.after});
       else if (user_row row; view_.read(key, row))
-        list_user(user_id{work.after}, row);
+        index_user(user_id{work.after}, row);
       --room;
     }
     if (room == 0)

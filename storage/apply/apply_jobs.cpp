@@ -29,7 +29,7 @@ struct job_commands : state_machine {
   }
 
   void step(directory_job& work, job_row& job, bool /*is_first*/) {
-    list_older_rows(work, job);
+    index_older_rows(work, job);
   }
 
   void step(purge_job&, job_row& job, bool is_first) {

@@ -117,7 +117,7 @@ protected:
   bool has_block(const conv_id& conv);
   /// Counts the messages up to `seq`. At the head it needs no read from disk.
   std::uint64_t ordinal_at(const conversation_row& conv, message_seq seq);
-  /// Adds a message to `mentioned_by` of these members, or takes it out.
+  /// Adds a message to these members' `mentioned_by`, or takes it out.
   void note_mentions(const conv_id& conv, const conv_entry& entry,
                      const std::vector<user_id>& users, bool on);
 
@@ -139,9 +139,9 @@ protected:
 
   /// Update the directory. Call them after changing a field that `listing_of`
   /// reads, and after deleting a group.
-  void list_user(const user_id& user, const user_row& row);
-  void list_group(const conv_id& conv);
-  void list_older_rows(directory_job& work, job_row& job);
+  void index_user(const user_id& user, const user_row& row);
+  void index_group(const conv_id& conv);
+  void index_older_rows(directory_job& work, job_row& job);
 
   apply_view& view_;
   shard_id shard_;

@@ -81,7 +81,8 @@ public:
 
   // -- reads: empty if the row does not exist ---------------------------------
 
-  /// The first keys of the range after `after`. Both lack the range's scope.
+  /// The first `limit` positions in the range that follow `after`. A position
+  /// is a key without its table and the range's `scope`.
   std::vector<std::string> positions(shard_id shard, const key_range& range,
                                      std::string_view after, std::size_t limit);
   std::optional<conversation_row> conversation(const conv_id& conv);

@@ -62,7 +62,7 @@ public:
   /// again.
   virtual void start_session(const user_id& user, account_callback done) = 0;
 
-  /// The same in any shard.
+  /// Like `commit`, but in any shard, and with the whole result.
   virtual void commit_in(shard_id shard, const command& command,
                          std::function<void(const apply_result&)> then)
     = 0;

@@ -113,7 +113,8 @@ private:
       open_account(current, checked.value);
   }
 
-  /// The login fails without an answer: an admin would lose the role.
+  /// If the provider does not answer, the login fails. Otherwise an admin would
+  /// lose the role.
   void fetch_userinfo(const login& current, const oidc::person& known) {
     send({.url = provider_.userinfo_url,
           .headers = {"Authorization: Bearer " + current.tokens.access_token},

@@ -10,7 +10,7 @@ namespace {
 
 using storage::directory_section;
 
-/// About so many neighbouring keys are as cheap to read as one row elsewhere.
+/// Reading this many neighbouring keys costs about as much as one random row.
 constexpr std::size_t keys_per_row = 4;
 
 storage::key_range matching_terms(directory_section section,
@@ -32,7 +32,7 @@ bool is_shown_at(const std::string& position,
                                  storage::directory_prefix(text));
 }
 
-/// Both are sorted.
+/// Keeps the order of `users`.
 std::vector<std::string> ids_in_shard(const std::vector<user_id>& users,
                                       shard_id shard) {
   std::vector<std::string> ids;

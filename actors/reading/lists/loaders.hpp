@@ -2,7 +2,7 @@
 // readers call them.
 //
 // - `ranges_of` says where the list's keys are, in every shard. A list that is
-//   no range of keys has `find_positions` instead, or too.
+//   not always a range of keys has `find_positions`.
 // - `load_row` makes the row at a position, or returns nothing to skip it.
 //
 // A position is a key after its range's `scope`. It may have any bytes, and no
