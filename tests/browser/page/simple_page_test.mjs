@@ -9,27 +9,24 @@ import { chromiumIsHere, launchBrowser, pairByForms } from "../support/person.mj
 
 test("the page works on caucus-redis, and shows only what it can do", {
   skip: chromiumIsHere() ? false : "needs Chromium",
-}, async () => {
-  const redis = await Redis.start();
-  const node = await startSimple(redis);
+}, async t => {
   const browser = await launchBrowser();
-  try {
-    const [ann, bob] = await pairByForms(browser, `${node.http}/`, "ann", "bob");
-    await ann.write("Hello Bob!");
-    await bob.sees("Hello Bob!");
-    await bob.write("Hello Ann!");
-    await ann.sees("Hello Ann!");
-    await bob.page.reload();
-    await bob.sees("Hello Ann!");
-    const shown = await bob.page.locator(
-      "#account-menu button:has(.icon-key), #account-menu button:has(.icon-bell)")
-      .evaluateAll(all => all.map(one => getComputedStyle(one).display));
-    assert.deepEqual(shown, ["none", "none"]);
-    await ann.leave();
-    await bob.leave();
-  } finally {
-    await browser.close();
-    await node.remove();
-    await redis.remove();
-  }
+  t.after(() => browser.close());
+  const redis = await Redis.start();
+  t.after(() => redis.remove());
+  const node = await startSimple(redis);
+  t.after(() => node.remove());
+  const [ann, bob] = await pairByForms(browser, `${node.http}/`, "ann", "bob");
+  await ann.write("Hello Bob!");
+  await bob.sees("Hello Bob!");
+  await bob.write("Hello Ann!");
+  await ann.sees("Hello Ann!");
+  await bob.page.reload();
+  await bob.sees("Hello Ann!");
+  const shown = await bob.page.locator(
+    "#account-menu button:has(.icon-key), #account-menu button:has(.icon-bell)")
+    .evaluateAll(all => all.map(one => getComputedStyle(one).display));
+  assert.deepEqual(shown, ["none", "none"]);
+  await ann.leave();
+  await bob.leave();
 });

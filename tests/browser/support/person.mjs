@@ -29,8 +29,14 @@ export function chromiumIsHere() {
   return CHROMIUM !== undefined;
 }
 
+/** Chromium itself can crash while it starts, before any page of ours is open. That
+ * is rare and says nothing about Caucus, so it gets a second try. */
 export function launchBrowser() {
-  return chromium.launch({ executablePath: CHROMIUM, args: FLAGS });
+  const launch = () => chromium.launch({ executablePath: CHROMIUM, args: FLAGS });
+  return launch().catch(error => {
+    console.error(`Chromium did not start: ${error.message}`);
+    return launch();
+  });
 }
 
 /** Whether an error on the console is a fault. Lost connections are part of the
