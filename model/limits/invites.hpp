@@ -1,4 +1,4 @@
-// Limits of invite links and of reports. Apply reads most of them, so another
+// Limits of invite links. Apply reads most of them, so another
 // value needs a `changed_limit`.
 #pragma once
 
@@ -20,12 +20,5 @@ inline constexpr auto invite_kept = std::chrono::days{90};
 /// Unfinished registrations that a link remembers. Beyond: it forgets the
 /// oldest, whose use stays counted.
 inline constexpr std::size_t invite_reservations_max = 128;
-
-/// Bytes of a report's reason. Beyond: `bad_request`.
-inline constexpr std::size_t report_reason_bytes_max = 1024;
-/// Open reports of one person in one shard. Beyond: `too_large`.
-inline constexpr std::size_t reports_per_reporter_max = 20;
-/// Reports of one message. Further ones succeed, but are not stored.
-inline constexpr std::size_t reports_per_message_max = 10;
 
 } // namespace caucus::limits

@@ -14,6 +14,7 @@
 #include "model/log/apply_result.hpp"
 #include "model/log/invite_commands.hpp"
 #include "model/log/preference_commands.hpp"
+#include "model/log/report_commands.hpp"
 #include "model/message.hpp"
 #include "support/large_variant.hpp"
 

@@ -5,6 +5,7 @@
 #include "model/limits.hpp"
 #include "model/limits/directory.hpp"
 #include "model/limits/invites.hpp"
+#include "model/limits/reports.hpp"
 #include "net/encoding/cbor.hpp"
 #include "net/encoding/utf8.hpp"
 #include "net/protocol/field_reader.hpp"

@@ -268,9 +268,9 @@ void describe_access(CLI::App& app, access_config& c) {
   };
   add_read<std::string>(
     app, "registration", registering,
-    "who may register with a password: open (everybody), invite (see `caucus "
-    "admin invite`) or closed (nobody); default: open, but closed if there is "
-    "a --jwt-issuer or --oidc")
+    "who may register with a password: open (everybody), invite (with an "
+    "invite link, or `caucus admin invite`) or closed (nobody); default: open, "
+    "but closed if there is a --jwt-issuer or --oidc")
     ->check(CLI::IsMember(texts{modes.begin(), modes.end()}));
   describe_invites(app, c);
   add_read<texts>(

@@ -1,6 +1,6 @@
 // Applies the commands that report a message, or close its reports. A report
 // has no copy of the message, so a deletion leaves none behind.
-#include "model/limits/invites.hpp"
+#include "model/limits/reports.hpp"
 #include "storage/apply/state_machine.hpp"
 
 namespace caucus::storage {

@@ -1,7 +1,8 @@
-// Runs the commands about invite links and reports. Only joining a group needs
+// Runs the commands about invite links. Only joining a group needs
 // its actor. The other commands go straight to a shard's log or to a reader.
 #include "actors/client/invites/invite_commands.hpp"
 
+#include "actors/client/command_chain.hpp"
 #include "actors/client/invites/invite_lookup.hpp"
 #include "auth/invite_code.hpp"
 
@@ -11,67 +12,9 @@ namespace caucus {
 
 namespace {
 
-/// The steps of one command. Each answers the client itself after an error.
-/// Callbacks keep a copy.
-struct command_chain {
-  using reply_handler = std::function<void(const frame::reply&)>;
-
-  command_parts parts;
-  command_ref ref;
-  person by;
-
-  [[nodiscard]] unix_ms now() const { return parts.client.node().now(); }
+struct invite_chain : command_chain {
   [[nodiscard]] const invite_policy& policy() const {
     return parts.client.node().invites;
-  }
-
-  void answer(const frame::reply& reply) const {
-    parts.commands.answer(ref, reply);
-  }
-  void forbid(std::string text) const {
-    parts.commands.fail(ref, {errc::forbidden, std::move(text)});
-  }
-  void audit(const frame::op& op) const {
-    parts.client.audit(op, by.user == parts.client.user ? user_id{} : by.user);
-  }
-
-  /// Null `then`: the client gets the reply.
-  [[nodiscard]] client_calls::continuation
-  on_success(reply_handler then) const {
-    return [*this, then](const frame::reply* reply, const caf::error& why) {
-      if (reply == nullptr)
-        parts.commands.pass_error(ref, why);
-      else if (then)
-        then(*reply);
-      else
-        answer(*reply);
-    };
-  }
-
-  /// Commits `make(privileged)`. As in `client_calls::escalate`, an admin first
-  /// tries with the rights of a member, and leaves a line if those are too few.
-  void commit(shard_id shard, const conv_id& conv, const frame::op& op,
-              std::function<command(bool)> make,
-              reply_handler then = {}) const {
-    const bool may_escalate = by.role == user_role::admin && !is_direct(conv);
-    parts.calls.call_log(
-      ref, shard, make(by.role == user_role::service),
-      [=, *this](const frame::reply* reply, const caf::error& why) {
-        const auto code = to_errc(why);
-        if (reply != nullptr || !may_escalate || parts.client.closing
-            || (code != errc::conv_not_found && code != errc::forbidden))
-          return on_success(then)(reply, why);
-        audit(op);
-        parts.calls.call_log(ref, shard, make(true), on_success(then));
-      });
-  }
-
-  void read_user(const user_id& user,
-                 std::function<void(const user_row&)> then) const {
-    parts.calls.call_user(ref, user, frame::user_info{user},
-                          on_success([then](const frame::reply& reply) {
-                            then(std::get<frame::user_reply>(reply).row);
-                          }));
   }
 
   void read_link(const std::string& code,
@@ -88,7 +31,7 @@ struct command_chain {
   }
 };
 
-void store_link(const command_chain& chain, const frame::invite_create& request,
+void store_link(const invite_chain& chain, const frame::invite_create& request,
                 const user_row& creator) {
   const auto& client = chain.parts.client;
   invite_row link{.conv = request.conv,
@@ -122,7 +65,7 @@ struct unchecked_links {
 };
 
 /// Reads one account after the other: most pages have only a few creators.
-void check_creators(const command_chain& chain,
+void check_creators(const invite_chain& chain,
                     const std::shared_ptr<unchecked_links>& links) {
   if (links->creators.empty())
     return chain.answer(links->page);
@@ -137,7 +80,7 @@ void check_creators(const command_chain& chain,
   });
 }
 
-void join_by_link(const command_chain& chain, const invite_row& link) {
+void join_by_link(const invite_chain& chain, const invite_row& link) {
   const frame::invite_accepted accepted{link.conv};
   if (!link.has_group()) // the user has an account, so this is no use
     return chain.answer(accepted);
@@ -150,11 +93,9 @@ void join_by_link(const command_chain& chain, const invite_row& link) {
 
 } // namespace
 
-// -- invite links -------------------------------------------------------------
-
 void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                       frame::invite_create request) {
-  const command_chain chain{parts, ref, by};
+  const invite_chain chain{{parts, ref, by}};
   const auto& policy = chain.policy();
   const bool has_group = !request.conv.value().empty();
   if (!has_group && !policy.may_invite(by.role))
@@ -173,7 +114,7 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
 
 void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                       frame::invite_list request) {
-  const command_chain chain{parts, ref, by};
+  const invite_chain chain{{parts, ref, by}};
   if (is_direct(request.conv))
     return chain.forbid("that works only in a group");
   if (by.role == user_role::admin)
@@ -198,7 +139,7 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
 
 void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                       frame::invite_revoke request) {
-  const command_chain chain{parts, ref, by};
+  const invite_chain chain{{parts, ref, by}};
   chain.read_link(request.code, [chain](const frame::invite_info& found) {
     const auto& link = found.link;
     const frame::invite_revoke named{{}, link.conv, link.creator};
@@ -214,7 +155,7 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
 
 void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                       frame::invite_accept request) {
-  const command_chain chain{parts, ref, by};
+  const invite_chain chain{{parts, ref, by}};
   chain.read_link(request.code, [chain](const frame::invite_info& found) {
     const auto& link = found.link;
     if (found
@@ -229,31 +170,6 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
         chain.forbid(describe(invite_state::revoked));
     });
   });
-}
-
-// -- reports ------------------------------------------------------------------
-
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::msg_report request) {
-  const command_chain chain{parts, ref, by};
-  chain.commit(shard_of(request.conv), request.conv, request,
-               [chain, request](bool privileged) {
-                 return report_message{request.conv, chain.by.user,
-                                       request.seq,  request.reason,
-                                       chain.now(),  privileged};
-               });
-}
-
-void run_for_back_end(command_parts parts, command_ref ref, const person&,
-                      frame::report_list request) {
-  parts.calls.call_list(ref, {reports_query{}, request.after, request.limit});
-}
-
-void run_for_back_end(command_parts parts, command_ref ref, const person&,
-                      frame::report_close request) {
-  parts.calls.call_log(
-    ref, shard_of(request.conv),
-    close_reports{request.conv, request.seq, parts.client.node().now()});
 }
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// Runs the commands about invite links and reports, in the connection. Each
+// Runs the commands about invite links, in the connection. Each
 // function answers `ref` exactly once, possibly after several calls.
 #pragma once
 
@@ -14,11 +14,5 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                       frame::invite_revoke request);
 void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                       frame::invite_accept request);
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::msg_report request);
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::report_list request);
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::report_close request);
 
 } // namespace caucus

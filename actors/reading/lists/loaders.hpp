@@ -57,12 +57,14 @@ std::optional<frame::group_brief> load_row(list_source source,
                                            const groups_query& query,
                                            const std::string& position);
 
-// -- invite links and reports: invite_loaders.cpp -----------------------------
+// -- invite links: invite_loaders.cpp -----------------------------------------
 
 list_ranges ranges_of(const invites_query& query);
 std::optional<frame::invite_info> load_row(list_source source,
                                            const invites_query& query,
                                            const std::string& position);
+
+// -- reports: report_loaders.cpp ----------------------------------------------
 
 list_ranges ranges_of(const reports_query& query);
 std::optional<frame::report_info> load_row(list_source source,

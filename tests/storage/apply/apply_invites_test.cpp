@@ -1,5 +1,4 @@
-// Tests how invite links count their uses, and that links and reports are
-// bounded.
+// Tests how invite links count their uses, and that they are bounded.
 #include "model/limits/invites.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -41,15 +40,6 @@ struct club : test::machine_fixture {
   errc join(const user_id& user) {
     return run(add_people{group, user, {user}, next_id(), 0, false, code})
       .error;
-  }
-  message_seq send() {
-    const auto id = next_id();
-    return run(append_message{group, ann, std::to_string(count), "{}", {}, id})
-      .as<entry_result>()
-      ->entry.seq;
-  }
-  apply_result report(message_seq seq, const user_id& from = ann) {
-    return run(report_message{group, from, seq, "spam", 7, true});
   }
 
   std::int64_t count = 0;
@@ -105,35 +95,6 @@ TEST_CASE_FIXTURE(club, "a dead link goes when it is old") {
   CHECK(row<invite_row>(key));
   invite(7 + in_ms(limits::invite_kept));
   CHECK_FALSE(row<invite_row>(key));
-}
-
-TEST_CASE_FIXTURE(club, "reports are bounded for a person and for a message") {
-  for (std::size_t i = 0; i < limits::reports_per_reporter_max; ++i)
-    REQUIRE(report(send()).fresh);
-  const auto seq = send();
-  CHECK(report(seq).error == errc::too_large);
-  run(close_reports{group, message_seq{1}, 7});
-  CHECK(report(seq).fresh);
-  for (std::size_t i = 1; i < limits::reports_per_message_max; ++i)
-    REQUIRE(report(seq, user_id{std::to_string(i)}).fresh);
-  CHECK(report(seq, bob) == apply_result{});
-}
-
-TEST_CASE_FIXTURE(club, "no reason outlives its report or its message") {
-  const auto seq = send();
-  REQUIRE(report(seq).fresh);
-  SUBCASE("closed") {
-    run(close_reports{group, seq, 7});
-  }
-  SUBCASE("deleted") {
-    run(delete_message{group, ann, seq, next_id()});
-    CHECK(report(seq).error == errc::message_not_found);
-  }
-  SUBCASE("the group is deleted") {
-    run(delete_conversation{group, ann, true, 7});
-  }
-  CHECK_FALSE(row<report_row>(keys.report(group, seq, ann)));
-  CHECK(row<job_queue>(keys.job_queue()).value().removed != log_index{});
 }
 
 } // namespace apply_invites_test

@@ -1,0 +1,34 @@
+// The log's commands about reports, in the conversation's shard. The rules at
+// the top of command.hpp hold here too.
+#pragma once
+
+#include "model/message.hpp"
+#include "support/version_marks.hpp"
+
+namespace caucus {
+
+/// `fresh` is false if `from` has reported the message before. `too_large`:
+/// `from` has too many open reports. Other errors are those of `edit_message`.
+struct report_message {
+  static constexpr unsigned wire_id = 54;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  user_id from{};
+  message_seq target{};
+  std::string reason{};
+  unix_ms now_ms = 0;
+  bool privileged = false;
+};
+
+/// Never fails, so that admins cannot probe for direct conversations.
+struct close_reports {
+  static constexpr unsigned wire_id = 55;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  message_seq target{};
+  unix_ms now_ms = 0;
+};
+
+} // namespace caucus

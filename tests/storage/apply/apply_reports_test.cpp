@@ -1,0 +1,71 @@
+// Tests what a report keeps, for how long, and that reports are bounded.
+#include "model/limits/reports.hpp"
+#include "model/snowflake.hpp"
+#include "tests/fixtures/map_rows.hpp"
+
+#include <doctest/doctest.h>
+
+namespace apply_reports_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+
+namespace {
+
+const user_id ann{"ann"};
+const user_id bob{"bob"};
+const conv_id group{"g:1"};
+
+/// A closed group of Ann.
+struct club : test::machine_fixture {
+  club() : machine_fixture(shard_of(group)) {
+    run(create_conversation{group, conv_kind::group, ann, "club", {ann}, 7});
+  }
+  message_id next_id() {
+    return snowflake::make(snowflake::epoch_ms + ++count, node_id{1}, 0);
+  }
+  message_seq send() {
+    const auto id = next_id();
+    return run(append_message{group, ann, std::to_string(count), "{}", {}, id})
+      .as<entry_result>()
+      ->entry.seq;
+  }
+  apply_result report(message_seq seq, const user_id& from = ann) {
+    return run(report_message{group, from, seq, "spam", 7, true});
+  }
+
+  std::int64_t count = 0;
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(club, "reports are bounded for a person and for a message") {
+  for (std::size_t i = 0; i < limits::reports_per_reporter_max; ++i)
+    REQUIRE(report(send()).fresh);
+  const auto seq = send();
+  CHECK(report(seq).error == errc::too_large);
+  run(close_reports{group, message_seq{1}, 7});
+  CHECK(report(seq).fresh);
+  for (std::size_t i = 1; i < limits::reports_per_message_max; ++i)
+    REQUIRE(report(seq, user_id{std::to_string(i)}).fresh);
+  CHECK(report(seq, bob) == apply_result{});
+}
+
+TEST_CASE_FIXTURE(club, "no reason outlives its report or its message") {
+  const auto seq = send();
+  REQUIRE(report(seq).fresh);
+  SUBCASE("closed") {
+    run(close_reports{group, seq, 7});
+  }
+  SUBCASE("deleted") {
+    run(delete_message{group, ann, seq, next_id()});
+    CHECK(report(seq).error == errc::message_not_found);
+  }
+  SUBCASE("the group is deleted") {
+    run(delete_conversation{group, ann, true, 7});
+  }
+  CHECK_FALSE(row<report_row>(keys.report(group, seq, ann)));
+  CHECK(row<job_queue>(keys.job_queue()).value().removed != log_index{});
+}
+
+} // namespace apply_reports_test
