@@ -66,8 +66,8 @@ struct invites_query {
   static constexpr version_number added_in = 2;
   using page = frame::invite_page;
 
-  std::string code{}; // never together with the next two
-  user_id creator{};
+  std::string code{}; // or only its id; never together with the next two
+  user_id creator{};  // ignored if `viewer` is an admin of `conv`
   conv_id conv{};
   user_id viewer{}; // rows have this user's membership and reservation
   unix_ms now_ms = 0;
@@ -78,6 +78,9 @@ struct reports_query {
   static constexpr unsigned wire_id = 6;
   static constexpr version_number added_in = 2;
   using page = frame::report_page;
+
+  conv_id conv{}; // not empty: only the reports of the message `seq` in it
+  message_seq seq{};
 };
 
 using list_query

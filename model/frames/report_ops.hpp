@@ -47,6 +47,7 @@ struct report_close {
 
   conv_id conv{};
   message_seq seq{};
+  bool delete_message = false; // only if it has an open report
 
   static constexpr declaration declared{
     "report.close",  runs_at::conversation, user_role::admin,
@@ -54,7 +55,9 @@ struct report_close {
     overlaps::never, audited::always};
   static constexpr bool is_compound = true;
 
-  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
+  [[nodiscard]] quota_cost cost() const {
+    return {delete_message ? 4U : 2U, 0};
+  }
 };
 
 // -- replies ------------------------------------------------------------------
@@ -65,7 +68,7 @@ struct report_info {
   user_id reporter{};
   std::string reason{};
   unix_ms at_ms = 0;
-  conv_entry message{}; // as it is now
+  conv_entry message{}; // as it was reported
 };
 
 struct report_page {

@@ -552,6 +552,7 @@ constexpr command_entry commands[] = {
      return frame::report_close{
        .conv = in.conv("conv"),
        .seq = in.seq("seq", 1),
+       .delete_message = in.flag("delete_message", false),
      };
    }},
 };

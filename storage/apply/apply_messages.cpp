@@ -406,6 +406,9 @@ struct message_commands : state_machine {
       return refused(errc::forbidden,
                      "only the author, or a group's owners and admins, may "
                      "delete a message");
+    // Only those who may close reports can delete the copies in them.
+    if (command.privileged && erase_reports(command.conv, target.seq))
+      note_removed_text(snowflake::told_time(command.id, command.ts));
     const auto* message = target.as<message_entry>();
     if (message == nullptr)
       return {};
@@ -418,7 +421,6 @@ struct message_commands : state_machine {
     if (target.is_counted())
       note_deleted(command.conv, target.ordinal);
     std::erase(at.conv->row.pins, target.seq);
-    erase_reports(command.conv, target.seq); // a reason may quote the message
     note_removed_text(snowflake::told_time(command.id, command.ts));
     return charge_target(put_entry(at, std::move(entry)));
   }

@@ -1,5 +1,6 @@
 // Applies the commands that report a message, or close its reports. A report
-// has no copy of the message, so a deletion leaves none behind.
+// has a copy of the message, so that its author cannot hide it from the admins.
+#include "model/frames/cost.hpp"
 #include "model/limits/reports.hpp"
 #include "storage/apply/state_machine.hpp"
 
@@ -26,9 +27,14 @@ struct report_commands : state_machine {
     if (!count_report(command))
       return too_many(limits::reports_per_reporter_max,
                       "reports that no admin has closed yet");
+    auto& message = *target.as<message_entry>();
+    message.reactions.clear();
+    target.seq = command.target;
     view_.put(key, report_row{conv, command.target, command.from,
-                              command.reason, command.now_ms});
-    return {.fresh = true};
+                              command.reason, command.now_ms, target});
+    return {.fresh = true,
+            .units
+            = static_cast<std::uint32_t>(message.body.size() / bytes_per_unit)};
   }
 
   /// Forgets closed reports only here, so that deleting a conversation need not

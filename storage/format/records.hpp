@@ -243,6 +243,7 @@ struct report_row {
   user_id reporter{};
   std::string reason{};
   unix_ms at_ms = 0;
+  conv_entry message{}; // as it was reported, without reactions
 };
 
 /// The messages that one person has reported in a shard. Some of the reports

@@ -324,6 +324,8 @@ struct meaning {
 
   json operator()(const frame::report_close& request) const {
     json result{{"op", "report.close"}};
+    if (request.delete_message)
+      result["delete_message"] = true;
     put(result, "conv", request.conv.value());
     put(result, "seq", request.seq.value());
     return result;

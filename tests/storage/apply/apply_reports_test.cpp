@@ -51,14 +51,19 @@ TEST_CASE_FIXTURE(club, "reports are bounded for a person and for a message") {
   CHECK(report(seq, bob) == apply_result{});
 }
 
-TEST_CASE_FIXTURE(club, "no reason outlives its report or its message") {
+TEST_CASE_FIXTURE(
+  club, "a report ends when it is closed, or by a privileged deletion") {
   const auto seq = send();
   REQUIRE(report(seq).fresh);
   SUBCASE("closed") {
     run(close_reports{group, seq, 7});
   }
   SUBCASE("deleted") {
-    run(delete_message{group, ann, seq, next_id()});
+    run(delete_message{.conv = group,
+                       .from = bob,
+                       .target = seq,
+                       .id = next_id(),
+                       .privileged = true});
     CHECK(report(seq).error == errc::message_not_found);
   }
   SUBCASE("the group is deleted") {
@@ -66,6 +71,20 @@ TEST_CASE_FIXTURE(club, "no reason outlives its report or its message") {
   }
   CHECK_FALSE(row<report_row>(keys.report(group, seq, ann)));
   CHECK(row<job_queue>(keys.job_queue()).value().removed != log_index{});
+}
+
+TEST_CASE_FIXTURE(club, "an author cannot change or delete a report's copy") {
+  const auto seq = send();
+  report(seq, bob);
+  REQUIRE(run(edit_message{.conv = group,
+                           .from = ann,
+                           .target = seq,
+                           .body = R"({"a":1})",
+                           .id = next_id()})
+            .fresh);
+  REQUIRE(run(delete_message{group, ann, seq, next_id()}).fresh);
+  const auto kept = row<report_row>(keys.report(group, seq, bob)).value();
+  CHECK(std::get<message_entry>(kept.message.content).body == "{}");
 }
 
 } // namespace apply_reports_test
