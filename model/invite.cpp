@@ -25,8 +25,8 @@ bool valid_invite_code(std::string_view code) noexcept {
 }
 
 shard_id shard_of_invite(std::string_view code) noexcept {
-  return shard_id{
-    static_cast<std::uint16_t>(stable_hash(code) % limits::shard_count)};
+  return shard_id{static_cast<std::uint16_t>(stable_hash(invite_id(code))
+                                             % limits::shard_count)};
 }
 
 std::string describe(invite_state state) {

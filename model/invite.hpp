@@ -8,15 +8,21 @@
 
 namespace caucus {
 
-/// A code has 80 bits, of which 6 choose the shard. No two of its letters look
-/// alike, so people can type it.
+/// A code is the id of its link, followed by 60 secret bits. No two of its
+/// letters look alike, so people can type it.
 inline constexpr std::string_view invite_alphabet
   = "0123456789abcdefghjkmnpqrstvwxyz";
-inline constexpr std::size_t invite_code_size = 16;
+inline constexpr std::size_t invite_code_size = 20;
+inline constexpr std::size_t invite_id_size = 8;
+
+/// Names a link in keys, lists and cursors, but lets nobody in.
+[[nodiscard]] inline std::string invite_id(std::string_view code) {
+  return std::string{code.substr(0, invite_id_size)};
+}
 
 [[nodiscard]] bool valid_invite_code(std::string_view code) noexcept;
 
-/// That of the link's group, or else that of its creator.
+/// That of the link's group, or else that of its creator. The id is enough.
 [[nodiscard]] shard_id shard_of_invite(std::string_view code) noexcept;
 
 enum class invite_state : std::uint8_t {

@@ -26,7 +26,8 @@ struct invite_create {
   [[nodiscard]] quota_cost cost() const { return {3, 2 * entry_bytes(conv)}; }
 };
 
-/// Admins and services get all links, and others their own.
+/// Admins and services get all links, and others their own. With `conv`, the
+/// group's admins get all of its links. Only a link's creator gets its code.
 struct invite_list {
   static constexpr unsigned wire_id = 44;
   static constexpr version_number added_in = 2;
@@ -47,8 +48,8 @@ struct invite_revoke {
   static constexpr unsigned wire_id = 45;
   static constexpr version_number added_in = 2;
 
-  std::string code{};
-  // INTERNAL: the audit log names the group and the creator, never the code.
+  std::string id{};
+  // INTERNAL: the audit log names the group and the creator.
   conv_id conv{};
   user_id user{};
 
@@ -83,7 +84,7 @@ struct invite_info {
   static constexpr unsigned wire_id = 22;
   static constexpr version_number added_in = 2;
 
-  invite_row link{};
+  invite_row link{}; // its `code` may be cut down to the id
   invite_state state = invite_state::active;
   // Of the group. Empty for whoever may no longer know them.
   std::string title{};

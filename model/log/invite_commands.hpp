@@ -10,6 +10,7 @@ namespace caucus {
 
 /// Stores a link, unless its code exists. The creator must have the right to
 /// add people to the group. `too_large`: the creator has too many links.
+/// `conflict`: another link has the same id.
 struct create_invite {
   static constexpr unsigned wire_id = 50;
   static constexpr version_number added_in = 2;
@@ -22,7 +23,7 @@ struct revoke_invite {
   static constexpr unsigned wire_id = 51;
   static constexpr version_number added_in = 2;
 
-  std::string code{};
+  std::string link_id{};
   user_id from{};
   bool privileged = false;
 };

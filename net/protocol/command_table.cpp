@@ -523,7 +523,7 @@ constexpr command_entry commands[] = {
   {"invite.revoke",
    [](field_reader& in) -> frame::op {
      return frame::invite_revoke{
-       .code = in.text("code", limits::cid_bytes_max),
+       .id = in.text("id", limits::cid_bytes_max),
      };
    }},
   {"invite.accept",

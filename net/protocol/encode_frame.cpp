@@ -482,7 +482,9 @@ void write(json_fields& put, const frame::import_done& reply) {
 
 void write(json_fields& put, const frame::invite_info& info) {
   const auto& link = info.link;
-  put("code", link.code);
+  put("id", invite_id(link.code));
+  if (link.code.size() > invite_id_size)
+    put("code", link.code);
   if (link.has_group())
     put("conv", link.conv);
   if (!info.title.empty())

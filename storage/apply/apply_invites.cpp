@@ -24,7 +24,7 @@ struct invite_commands : state_machine {
   /// Stores nothing.
   apply_result take_use(const std::string& code, const user_id& user,
                         unix_ms now_ms, invite_row& link) {
-    if (!view_.read(keys_.invite(code), link))
+    if (!view_.read(keys_.invite(invite_id(code)), link) || link.code != code)
       return refused(errc::forbidden, unknown_invite_text);
     if (const auto state = find_state(link, now_ms); !admits(link, state, user))
       return refused(errc::forbidden, describe(state));
@@ -37,7 +37,7 @@ struct invite_commands : state_machine {
   }
 
   apply_result store(const invite_row& link) {
-    view_.put(keys_.invite(link.code), link);
+    view_.put(keys_.invite(invite_id(link.code)), link);
     return {.fresh = true};
   }
 
@@ -64,8 +64,8 @@ struct invite_commands : state_machine {
     if (is_fenced(link.makers))
       return refused(errc::forbidden,
                      "this access came from a service key that is revoked");
-    if (view_.exists(keys_.invite(link.code)))
-      return {};
+    if (invite_row old; view_.read(keys_.invite(invite_id(link.code)), old))
+      return {.error = old.code == link.code ? errc::none : errc::conflict};
     const auto older = read_links_of(link.creator);
     const auto units = reading{.rows = 2 * older.size()}.units();
     if (!make_room(older, link.created_ms))
@@ -79,9 +79,11 @@ struct invite_commands : state_machine {
 
   [[nodiscard]] std::vector<std::string>
   index_keys(const invite_row& link) const {
-    std::vector keys{keys_.invite_index(link.creator.value(), link.code)};
+    std::vector keys{
+      keys_.invite_index(link.creator.value(), invite_id(link.code))};
     if (link.has_group())
-      keys.push_back(keys_.invite_index(link.conv.value(), link.code));
+      keys.push_back(
+        keys_.invite_index(link.conv.value(), invite_id(link.code)));
     return keys;
   }
 
@@ -105,7 +107,7 @@ struct invite_commands : state_machine {
         break;
       if (find_state(link, now_ms) == invite_state::active)
         continue;
-      view_.erase(keys_.invite(link.code));
+      view_.erase(keys_.invite(invite_id(link.code)));
       for (auto& key : index_keys(link))
         view_.erase(std::move(key));
       --count;
@@ -115,7 +117,7 @@ struct invite_commands : state_machine {
 
   apply_result on(const revoke_invite& command) {
     invite_row link;
-    if (!view_.read(keys_.invite(command.code), link))
+    if (!view_.read(keys_.invite(command.link_id), link))
       return {};
     if (!command.privileged && command.from != link.creator)
       if (const auto at = find_context(link.conv, command.from);
@@ -153,7 +155,7 @@ struct invite_commands : state_machine {
                  || held.attempt == command.reservation.attempt);
     };
     invite_row link;
-    if (!view_.read(keys_.invite(command.code), link)
+    if (!view_.read(keys_.invite(invite_id(command.code)), link)
         || std::erase_if(link.reservations, is_meant) == 0)
       return {};
     link.uses -= command.was_created ? 0 : 1;

@@ -265,13 +265,12 @@ public:
   }
   std::string directory() const { return begin_of(data_table::directory); }
 
-  std::string invite(std::string_view code) const {
-    return key(data_table::invite, {code});
+  std::string invite(std::string_view id) const {
+    return key(data_table::invite, {id});
   }
   /// `owner`: the id of the link's creator, or of its group.
-  std::string invite_index(std::string_view owner,
-                           std::string_view code) const {
-    return key(data_table::invite_index, {owner, code});
+  std::string invite_index(std::string_view owner, std::string_view id) const {
+    return key(data_table::invite_index, {owner, id});
   }
   std::string report(const conv_id& conv, message_seq seq,
                      const user_id& reporter) const {

@@ -584,9 +584,9 @@ std::vector<user_id> state_store::blockers_of(const user_id& user,
 
 // -- invite links and reports -------------------------------------------------
 
-std::optional<invite_row> state_store::invite(std::string_view code) {
-  return table_.stable(shard_of_invite(code), [&](const data_keys& keys) {
-    return find_row<invite_row>(handles_, keys.invite(code));
+std::optional<invite_row> state_store::invite(std::string_view id) {
+  return table_.stable(shard_of_invite(id), [&](const data_keys& keys) {
+    return find_row<invite_row>(handles_, keys.invite(id));
   });
 }
 

@@ -160,7 +160,7 @@ public:
 
   // -- invite links and reports -----------------------------------------------
 
-  std::optional<invite_row> invite(std::string_view code);
+  std::optional<invite_row> invite(std::string_view id);
   /// Whether one of these service keys was revoked.
   bool is_fenced(shard_id shard, const key_list& makers);
   /// `position` comes from `positions`.

@@ -21,7 +21,12 @@ struct invite_chain : command_chain {
                  std::function<void(const frame::invite_info&)> then) const {
     if (!valid_invite_code(code))
       return forbid(unknown_invite_text);
-    parts.calls.call_list(ref, make_invite_lookup(code, by.user, now()),
+    find_link(code, std::move(then));
+  }
+
+  void find_link(const std::string& code_or_id,
+                 std::function<void(const frame::invite_info&)> then) const {
+    parts.calls.call_list(ref, make_invite_lookup(code_or_id, by.user, now()),
                           on_success([*this, then](const frame::reply& reply) {
                             if (const auto* found = invite_in(reply))
                               then(*found);
@@ -140,16 +145,19 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
 void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                       frame::invite_revoke request) {
   const invite_chain chain{{parts, ref, by}};
-  chain.read_link(request.code, [chain](const frame::invite_info& found) {
+  if (request.id.size() != invite_id_size)
+    return chain.forbid(unknown_invite_text);
+  chain.find_link(request.id, [chain](const frame::invite_info& found) {
     const auto& link = found.link;
     const frame::invite_revoke named{{}, link.conv, link.creator};
     // The connection only counts what a service does for itself.
     if (chain.by.role == user_role::service && link.creator != chain.by.user)
       chain.audit(named);
-    chain.commit(shard_of_invite(link.code), link.conv, named,
-                 [code = link.code, from = chain.by.user](bool privileged) {
-                   return revoke_invite{code, from, privileged};
-                 });
+    chain.commit(
+      shard_of_invite(link.code), link.conv, named,
+      [id = invite_id(link.code), from = chain.by.user](bool privileged) {
+        return revoke_invite{id, from, privileged};
+      });
   });
 }
 

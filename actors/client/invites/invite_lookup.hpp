@@ -5,7 +5,8 @@
 
 namespace caucus {
 
-/// `code` must be a `valid_invite_code`: a shorter one would match as a prefix.
+/// `code` must be a `valid_invite_code` if it is to let somebody in, because
+/// any prefix matches.
 [[nodiscard]] inline read_list make_invite_lookup(const std::string& code,
                                                   const user_id& viewer,
                                                   unix_ms now) {

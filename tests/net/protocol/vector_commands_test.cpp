@@ -297,7 +297,7 @@ struct meaning {
 
   json operator()(const frame::invite_revoke& request) const {
     json result{{"op", "invite.revoke"}};
-    put(result, "code", request.code);
+    put(result, "id", request.id);
     return result;
   }
 

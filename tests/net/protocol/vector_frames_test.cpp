@@ -295,7 +295,7 @@ frame::hello_ok hello_ok(const json& from) {
 }
 
 frame::invite_info invite(const json& from) {
-  return {{.code = text(from, "code"),
+  return {{.code = text(from, from.contains("code") ? "code" : "id"),
            .conv = conv_id{text(from, "conv")},
            .creator = user(from, "creator"),
            .created_ms = from.at("created"),

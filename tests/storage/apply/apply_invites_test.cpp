@@ -30,7 +30,7 @@ struct club : test::machine_fixture {
   /// Makes a link for one use, and sets `code`.
   errc invite(unix_ms now = 7) {
     do
-      code = std::to_string(1'000'000'000'000'000 + ++count);
+      code = std::to_string(10'000'000 + ++count) + "abcdefghjkmn";
     while (shard_of_invite(code) != shard_of(group));
     return run(create_invite{{code, group, ann, now, 0, 1}}).error;
   }
@@ -55,7 +55,7 @@ TEST_CASE_FIXTURE(club, "a reserved use waits for its name, and counts once") {
   CHECK(join(cat) == errc::forbidden);
   CHECK(join(bob) == errc::none);
   CHECK(join(bob) == errc::none);
-  CHECK(row<invite_row>(keys.invite(code))->uses == 1);
+  CHECK(row<invite_row>(keys.invite(invite_id(code)))->uses == 1);
 }
 
 TEST_CASE_FIXTURE(club, "a failed registration frees only a use of its own") {
@@ -79,7 +79,7 @@ TEST_CASE_FIXTURE(club, "a link does not lead into a later group with its id") {
 TEST_CASE_FIXTURE(club, "only dead links make room for new ones") {
   for (std::size_t i = 0; i < limits::invites_per_creator_max; ++i)
     REQUIRE(invite() == errc::none);
-  const auto last = code;
+  const auto last = invite_id(code);
   CHECK(invite() == errc::too_large);
   run(revoke_invite{last, ann});
   CHECK(invite() == errc::none);
@@ -89,12 +89,20 @@ TEST_CASE_FIXTURE(club, "only dead links make room for new ones") {
 
 TEST_CASE_FIXTURE(club, "a dead link goes when it is old") {
   invite();
-  const auto key = keys.invite(code);
+  const auto key = keys.invite(invite_id(code));
   join(bob);
   invite();
   CHECK(row<invite_row>(key));
   invite(7 + in_ms(limits::invite_kept));
   CHECK_FALSE(row<invite_row>(key));
+}
+
+TEST_CASE_FIXTURE(
+  club, "another code with a link's id neither works nor replaces it") {
+  invite();
+  code.back() = 'z';
+  CHECK(run(create_invite{{code, group, ann}}).error == errc::conflict);
+  CHECK(join(bob) == errc::forbidden);
 }
 
 } // namespace apply_invites_test
