@@ -3,10 +3,12 @@
 
 #include "model/frames/declaration.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <list>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -32,6 +34,10 @@ public:
     return last_;
   }
 
+  /// Orders the command that was just added with those of all subjects, because
+  /// it finds its real subject only when it runs.
+  void make_barrier(ticket id) { barriers_.insert(id); }
+
   /// A command that has not started.
   [[nodiscard]] Command& at(ticket id) { return entries_.at(id).command; }
 
@@ -56,6 +62,12 @@ public:
     advance(queue->second);
     if (queue->second.running == 0 && queue->second.waiting.empty())
       queues_.erase(queue);
+    if (barriers_.erase(id) > 0) {
+      for (auto& [subject, held] : queues_)
+        advance(held);
+    } else if (!barriers_.empty()) {
+      advance(entries_.at(*barriers_.begin()).queue->second);
+    }
   }
 
 private:
@@ -71,14 +83,27 @@ private:
     typename queues::iterator queue;
     overlaps overlap;
     bool is_released = false;
+
+    [[nodiscard]] bool has_subject() const { return !queue->first.empty(); }
   };
+
+  [[nodiscard]] bool waits_at_barrier(ticket id) const {
+    if (barriers_.empty() || id < *barriers_.begin()
+        || !entries_.at(id).has_subject())
+      return false;
+    return id > *barriers_.begin()
+           || std::any_of(
+             entries_.begin(), entries_.find(id),
+             [](const auto& earlier) { return earlier.second.has_subject(); });
+  }
 
   void advance(subject_queue& queue) {
     while (!queue.waiting.empty()) {
       const auto& first = entries_.at(queue.waiting.front());
       const bool may_overlap
         = first.overlap != overlaps::never && first.overlap == queue.overlap;
-      if (!first.is_released || (queue.running > 0 && !may_overlap))
+      if (!first.is_released || (queue.running > 0 && !may_overlap)
+          || waits_at_barrier(queue.waiting.front()))
         return;
       ++queue.running;
       queue.overlap = first.overlap;
@@ -89,6 +114,7 @@ private:
   std::map<ticket, entry> entries_;
   queues queues_;
   std::list<ticket> due_;
+  std::set<ticket> barriers_;
   ticket last_ = 0;
 };
 

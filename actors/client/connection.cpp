@@ -295,9 +295,14 @@ private:
           ? ticket{0}
           : commands_.order().add(other.value(), overlaps::with_reads,
                                   {.command = {}, .by = {other}});
+    // Only the stored link knows which group it leads into.
+    const bool is_barrier
+      = std::holds_alternative<frame::invite_accept>(command.op);
     const auto id = commands_.order().add(
       std::move(subject), declared.overlap,
       {std::move(command), {user}, mono_now(client_.self)});
+    if (is_barrier)
+      commands_.order().make_barrier(id);
     if (first != 0)
       commands_.order().at(first).looks_up_for = id;
     commands_.order().release(first != 0 ? first : id);

@@ -60,4 +60,19 @@ TEST_CASE_FIXTURE(fixture, "a command holds its place until it is released") {
   CHECK(started() == "ab");
 }
 
+TEST_CASE_FIXTURE(fixture, "a barrier is ordered with all that has a subject") {
+  add('a', overlaps::with_reads, "");
+  const auto earlier = add('b', overlaps::never);
+  const auto barrier = order.add("ann", overlaps::never, 'c');
+  order.make_barrier(barrier);
+  order.release(barrier);
+  add('d', overlaps::with_sends, "g:2");
+  add('e', overlaps::with_reads, "");
+  CHECK(started() == "abe");
+  order.finish(earlier);
+  CHECK(started() == "c");
+  order.finish(barrier);
+  CHECK(started() == "d");
+}
+
 } // namespace command_order_test
