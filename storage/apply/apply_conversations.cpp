@@ -78,7 +78,9 @@ struct conversation_commands : state_machine {
                          .open = command.open,
                          .unannounced = unannounced,
                          .data = command.data,
-                         .blocked = blocked};
+                         .blocked = blocked,
+                         .listed = command.open
+                                   && version_ >= start_directory::added_in};
     view_.put(keys_.conversation(command.conv), row);
     note_event(feed_kind::conv_added, command.conv.value(), {}, command.now_ms);
     continue_former(command.conv);
@@ -444,6 +446,8 @@ struct conversation_commands : state_machine {
     if (title == row.title && open == row.open && data == row.data)
       return {};
     row.title = title;
+    if (open != row.open)
+      row.listed = open && version_ >= start_directory::added_in;
     row.open = open;
     row.data = data;
     index_group(command.conv);

@@ -1,5 +1,6 @@
 // Behaviour of storage/apply/apply_directory.cpp.
 #include "model/limits/directory.hpp"
+#include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"
 
 #include <doctest/doctest.h>
@@ -76,6 +77,29 @@ TEST_CASE("a job indexes older rows in steps, however they were batched") {
   replica.run(start_directory{});
   CHECK(replica.count(data_table::listing) == users + 1);
   CHECK(replica.count(data_table::job) == 0);
+}
+
+TEST_CASE("an older open group is listed only once it is opened again") {
+  const conv_id conv{"g:" + std::string(32, 'a')};
+  const user_id ann{"ann"};
+  test::machine_fixture replica{shard_of(conv)};
+  auto now = snowflake::epoch_ms;
+  const auto set_open = [&](bool open) {
+    update_conversation update{conv, ann};
+    update.id = snowflake::make(++now, node_id{1}, 0);
+    update.title = std::to_string(now);
+    update.open = open;
+    REQUIRE(replica.run(update).fresh);
+    return replica.row<listing_row>(replica.keys.listing(conv.value()));
+  };
+  replica.cluster_version = 1;
+  replica.run(
+    create_conversation{conv, conv_kind::group, ann, "Tea", {ann}, 1});
+  set_open(true);
+  replica.cluster_version = 2;
+  CHECK(set_open(true).value().section == directory_section::other_groups);
+  set_open(false);
+  CHECK(set_open(true).value().section == directory_section::open_groups);
 }
 
 } // namespace apply_directory_test
