@@ -187,10 +187,10 @@ export class CaucusClient {
   report(conv: string, seq: number, reason?: string): Promise<object>;
 
   createInvite(options?: { conv?: string; expires_s?: number; max_uses?: number }):
-    Promise<Invite>;
+    Promise<Invite & { code: string }>;
   invites(options?: Paging & { conv?: string }):
     Promise<{ invites: Invite[]; next?: string }>;
-  revokeInvite(code: string): Promise<object>;
+  revokeInvite(id: string): Promise<object>;
   acceptInvite(code: string): Promise<{ conv?: string }>;
 
   users(options?: Paging & { text?: string }):
@@ -201,7 +201,8 @@ export class CaucusClient {
   createReset(user: string): Promise<{ user: string; code: string; expires: number }>;
   logOutUser(user: string): Promise<object>;
   reports(options?: Paging): Promise<{ reports: Report[]; next?: string }>;
-  closeReport(conv: string, seq: number): Promise<object>;
+  closeReport(conv: string, seq: number, options?: { delete_message?: boolean }):
+    Promise<object>;
   deleteConversation(conv: string): Promise<object>;
 
   /** Whether the server has this command. */

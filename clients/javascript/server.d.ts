@@ -82,15 +82,16 @@ export class CaucusServer {
 
   createInvite(options?: {
     conv?: string; expires_s?: number; max_uses?: number; cid?: string }):
-    Promise<Invite>;
+    Promise<Invite & { code: string }>;
   invites(options?: { conv?: string; after?: string; limit?: number }):
     Promise<{ invites: Invite[]; next?: string }>;
-  revokeInvite(code: string): Promise<object>;
+  revokeInvite(id: string): Promise<object>;
   acceptInvite(code: string): Promise<{ conv?: string }>;
   report(conv: string, seq: number, reason?: string): Promise<object>;
   reports(options?: { after?: string; limit?: number }):
     Promise<{ reports: Report[]; next?: string }>;
-  closeReport(conv: string, seq: number): Promise<object>;
+  closeReport(conv: string, seq: number, options?: { delete_message?: boolean }):
+    Promise<object>;
   createReset(user: string):
     Promise<{ user: string; code: string; expires: number }>;
   logOutUser(user: string): Promise<object>;

@@ -240,8 +240,8 @@ export class CaucusServer {
     return this.#persist("invite.list", options);
   }
 
-  async revokeInvite(code) {
-    return this.#persist("invite.revoke", { code: checkedId(code, "code") });
+  async revokeInvite(id) {
+    return this.#persist("invite.revoke", { id: checkedId(id, "id") });
   }
 
   async acceptInvite(code) {
@@ -258,8 +258,8 @@ export class CaucusServer {
     return this.#persist("report.list", options);
   }
 
-  async closeReport(conv, seq) {
-    return this.#persist("report.close", { conv, seq });
+  async closeReport(conv, seq, { delete_message } = {}) {
+    return this.#persist("report.close", { conv, seq, delete_message });
   }
 
   /** Makes a link for a new password: `BASE/#reset=CODE`. */

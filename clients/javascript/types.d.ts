@@ -141,7 +141,9 @@ export interface ListedGroup {
 }
 
 export interface Invite {
-  code: string;
+  id: string;
+  /** Only for its creator. */
+  code?: string;
   conv?: string;
   title?: string;
   creator: string;

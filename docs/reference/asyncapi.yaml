@@ -2584,12 +2584,12 @@ components:
     InviteRevokeCommand:
       description: Revokes an invite link
       type: object
-      required: [op, code]
+      required: [op, id]
       properties:
         op: { const: invite.revoke }
         rid: { $ref: "#/components/schemas/Rid" }
         as: { $ref: "#/components/schemas/As" }
-        code: { $ref: "#/components/schemas/InviteCode" }
+        id: { $ref: "#/components/schemas/InviteId" }
     InviteAcceptCommand:
       description: Joins the group of an invite link
       type: object
@@ -2630,6 +2630,7 @@ components:
         as: { $ref: "#/components/schemas/As" }
         conv: { $ref: "#/components/schemas/Conv" }
         seq: { $ref: "#/components/schemas/Seq" }
+        delete_message: { type: boolean, description: Also deletes the message if it has an open report. }
     UserPutCommand:
       description: "Creates a user, or changes the fields that are set"
       type: object
@@ -3211,6 +3212,11 @@ components:
       properties:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/SyncResult" }
+    InviteId:
+      description: Names a link, but lets nobody in.
+      type: string
+      minLength: 1
+      maxLength: 64
     InviteCode:
       description: The link is `BASE/#i=CODE`.
       type: string
@@ -3220,10 +3226,11 @@ components:
       description: "`revoked` also if the group is gone, or the creator has lost the right."
       enum: [active, used, expired, revoked]
     Invite:
-      description: An invite link.
+      description: An invite link. Only its creator gets `code`.
       type: object
-      required: [code, creator, created, uses, state]
+      required: [id, creator, created, uses, state]
       properties:
+        id: { $ref: "#/components/schemas/InviteId" }
         code: { $ref: "#/components/schemas/InviteCode" }
         conv: { $ref: "#/components/schemas/Conv" }
         title: { $ref: "#/components/schemas/Title" }
@@ -3246,7 +3253,7 @@ components:
       properties:
         conv: { $ref: "#/components/schemas/Conv" }
     Report:
-      description: One person's report, with the message as it is now.
+      description: One person's report, with the message as it was reported.
       type: object
       required: [conv, seq, reporter, ts, message]
       properties:

@@ -22,14 +22,12 @@ async function deleteMessage(report, client, list) {
   if (!await ask({ title: "Delete this message?", button: "Delete",
                    text: "It will be deleted for everyone. This cannot be undone." }))
     return;
-  // Not `client.deleteMessage`, which would load the conversation.
-  await client.persist("msg.delete", { conv: report.conv, seq: report.seq });
+  await client.closeReport(report.conv, report.seq, { delete_message: true });
   dropReports(report, list);
 }
 
 function rowOf(report, { client, profiles }, list) {
   const { conv, message, reporter, reason, ts } = report;
-  // Admins have no rights in a direct conversation.
   const isDirect = conv.startsWith("d:");
   const place = isDirect ? "a direct conversation" : `“${nameOf(report)}”`;
   const run = action => () => list.attempt(() => action(report, client, list));
@@ -42,7 +40,7 @@ function rowOf(report, { client, profiles }, list) {
       pieces(textOf(message))),
     h("span", { class: "record-actions" },
       textButton("Close report", run(closeReport)),
-      !isDirect && textButton("Delete message", run(deleteMessage), "quiet danger")));
+      textButton("Delete message", run(deleteMessage), "quiet danger")));
 }
 
 export function reportsTab({ client, store }) {

@@ -41,18 +41,18 @@ async function revoke(invite, client, list) {
   if (!await ask({ title: "Revoke this link?", button: "Revoke",
                    text: "It stops working. People who have used it stay." }))
     return;
-  await client.revokeInvite(invite.code);
+  await client.revokeInvite(invite.id);
   list.update(invites => invites.map(
-    other => other.code === invite.code ? { ...other, state: "revoked" } : other));
+    other => other.id === invite.id ? { ...other, state: "revoked" } : other));
 }
 
 function rowOf(invite, { client, profiles, me }, list) {
   const { creator, state } = invite;
-  return h("li", { "data-code": invite.code },
+  return h("li", { "data-id": invite.id },
     recordText(`To ${targetOf(invite)}`, ...termsOf(invite),
                creator !== me && `by ${profiles.nameOf(creator)}`),
     h("span", { class: "record-actions" }, state === "active"
-      ? [textButton("Show", () => showLink(invite)),
+      ? [invite.code && textButton("Show", () => showLink(invite)),
          textButton("Revoke", () => list.attempt(() => revoke(invite, client, list)),
                     "quiet danger")]
       : h("span", { class: "role" }, ENDED[state])));

@@ -68,5 +68,6 @@ export function reportMessage(store, message) {
     h("blockquote", { class: "reported", dir: "auto" },
       h("strong", {}, store.profiles.nameOf(message.from)), summaryOf(message)),
     field("Reason (optional)", reason,
-          "The admins of this server will see your name and this one message.")));
+          "The admins of this server will see your name and this one message, "
+          + "even if it is edited or deleted later.")));
 }

@@ -70,8 +70,8 @@ export class PeopleCommands extends Commands {
                         fieldsOf(options, "conv", "after", "limit"));
   }
 
-  revokeInvite(code) {
-    return this.persist("invite.revoke", { code });
+  revokeInvite(id) {
+    return this.persist("invite.revoke", { id });
   }
 
   /** Joins the group of a link, if it has one. Returns {conv?}. */
@@ -109,8 +109,8 @@ export class PeopleCommands extends Commands {
     return this.request("report.list", fieldsOf(options, "after", "limit"));
   }
 
-  closeReport(conv, seq) {
-    return this.persist("report.close", { conv, seq });
+  closeReport(conv, seq, { delete_message } = {}) {
+    return this.persist("report.close", { conv, seq, delete_message });
   }
 
   /** Deletes a group with all its messages. */

@@ -17,9 +17,9 @@ async def meet(ann: CaucusClient, bob: CaucusServer) -> str:
     assert (await bob.search_users("lee"))["profiles"] == [profile]
     conv = await ann.create([], title="Tea", open=True)
     assert [group["conv"] async for group in bob.groups("te")] == [conv]
-    code = (await ann.create_invite(conv=conv, max_uses=2))["code"]
-    assert await bob.accept_invite(code) == conv
-    await ann.revoke_invite(code)
+    invite = await ann.create_invite(conv=conv, max_uses=2)
+    assert await bob.accept_invite(invite["code"]) == conv
+    await ann.revoke_invite(invite["id"])
     assert [link["state"] async for link in ann.invites()] == ["revoked"]
     return conv
 

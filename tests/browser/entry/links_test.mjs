@@ -66,7 +66,7 @@ withNode("the links that let people in", scene => {
   });
 
   it("an invite link asks a person who is logged in", limit, async () => {
-    const { code } = await inviteTo("Go");
+    const { id, code } = await inviteTo("Go");
     await open(zoe, `#i=${code}`, "Join Go");
     await checkScreen(zoe.page, "invite_logged_in");
     assert.equal((await inviteInfo(base, { code })).members, 1);
@@ -75,9 +75,9 @@ withNode("the links that let people in", scene => {
   });
 
   it("an invite link says why it no longer works", limit, async () => {
-    const { code } = await ask("invite.create");
+    const { code, id } = await ask("invite.create");
     await open(zoe, `#i=${code}`, "You are already here");
-    await ask("invite.revoke", { code });
+    await ask("invite.revoke", { id });
     await open(zoe, `#i=${used.code}`, "has been used");
     await open(zoe, `#i=${code}`, "was revoked");
     await checkScreen(zoe.page, "invite_revoked");

@@ -46,14 +46,16 @@ withClub("an operator", [], club => {
 
   it("makes and revokes links, and deletes groups, in /admin", async () => {
     const conv = await club.group("ben", "Spam");
-    const { code } = await club.ask("ben", "invite.create", { conv });
+    const { id } = await club.ask("ben", "invite.create", { conv });
     const olga = await club.visit("olga", "admin");
     const { page } = olga;
     await openTab(olga, "Invite links");
     await button(page, "Create link").click();
     await button(page.getByRole("dialog", { name: "Link to this server" }), "Close")
       .click();
-    const row = page.locator(`[data-code="${code}"]`, { hasText: "by Ben Ott" });
+    const row = page.locator(`[data-id="${id}"]`, { hasText: "by Ben Ott" });
+    await row.waitFor();
+    assert.equal(await button(row, "Show").count(), 0);
     await button(row, "Revoke").click();
     await olga.confirm("Revoke");
     await row.getByText("Revoked").waitFor();
@@ -90,13 +92,12 @@ withClub("an operator", [], club => {
     assert.match(await report("A scam").textContent(),
                  /by Ann Lee .*Ben Ott \(@ben\)Buy my coins/);
     await checkScreen(olga.page, "admin_reports");
-    assert.equal(await button(report("A scam"), "Delete message").count(), 0);
-    await button(report("A scam"), "Close report").click();
-    await report("A scam").waitFor({ state: "detached" });
-    await button(report("Rude"), "Delete message").click();
+    await button(report("Rude"), "Close report").click();
+    await report("Rude").waitFor({ state: "detached" });
+    await button(report("A scam"), "Delete message").click();
     await olga.confirm("Delete");
     await olga.page.getByText("No open reports.").waitFor();
-    await ann.row("Ben Ott: Message deleted").waitFor();
+    await ann.row("Message deleted").waitFor();
     assert.deepEqual((await club.ask("olga", "report.list")).reports, []);
   });
 });

@@ -1,4 +1,4 @@
-// Invite links and reports, on two nodes that register only invited people.
+// Invite links, on two nodes that register only invited people.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
@@ -111,7 +111,7 @@ test("with --invites members, a member's link creates accounts", async (t) => {
 test("a link ends with its time, its group, or its creator's right", async () => {
   const brief = await link(root, { expires_s: 1 });
   for (const [i, end] of [
-    ({ code }) => root.ask("invite.revoke", { code }),
+    ({ id }) => root.ask("invite.revoke", { id }),
     ({ conv, user }) => shop.ask("conv.remove", { conv, members: [user] }),
     ({ conv, user }) => shop.ask("conv.update", { conv, members: [user], role: "member" }),
     ({ user }) => shop.ask("user.put", { user, disabled: true }),
@@ -121,7 +121,8 @@ test("a link ends with its time, its group, or its creator's right", async () =>
     const conv = await group(ann, [host.user]);
     await ann.ask("conv.update", { conv, members: [host.user], role: "admin" });
     const code = await link(host, { conv });
-    await end({ code, conv, user: host.user });
+    const [{ id }] = (await host.ask("invite.list")).invites;
+    await end({ id, conv, user: host.user });
     await assertDead(code, "revoked");
     assert.equal((await root.ask("invite.list", { conv })).invites[0].state, "revoked");
   }
@@ -133,18 +134,36 @@ test("a link ends with its time, its group, or its creator's right", async () =>
   await assertDead(brief, "expired");
 });
 
-test("admins list all links, and members their own", async () => {
+test("admins list the links of others without their codes, and members only their own", async () => {
   const eve = await person("eve");
-  const conv = await group(eve);
-  const own = await link(eve, { conv });
-  const all = [own, await link(root, { conv }), await link(shop, { conv })].toSorted();
-  const codesIn = ({ invites }) => invites.map(({ code }) => code);
+  const conv = await group(ann, ["eve"]);
+  await ann.ask("conv.update", { conv, open: true });
+  const own = await eve.ask("invite.create", { conv });
+  const all = [own.id, (await shop.ask("invite.create", { conv })).id].sort();
   for (const fields of [{}, { conv }])
-    assert.deepEqual(codesIn(await eve.ask("invite.list", fields)), [own]);
-  const first = await root.ask("invite.list", { conv, limit: 2 });
-  assert.deepEqual([first, await root.ask("invite.list", { conv, after: first.next })]
-    .flatMap(codesIn), all);
-  assert(codesIn(await root.ask("invite.list")).includes(own));
+    assert.deepEqual((await eve.ask("invite.list", fields)).invites, [own]);
+  assert.deepEqual(await bob.ask("invite.list", { conv }), { invites: [] });
+  for (const admin of [root, ann]) {
+    const first = await admin.ask("invite.list", { conv, limit: 1 });
+    const rest = await admin.ask("invite.list", { conv, after: first.next });
+    assert.deepEqual([...first.invites, ...rest.invites].map(({ id, code }) => code ?? id), all);
+    assert.equal(Buffer.from(first.next, "base64url").toString(), all[0]);
+  }
+  assert((await root.ask("invite.list")).invites.some(({ id, code }) => id === own.id && !code));
+  for (const code of [own.id, own.id.padEnd(own.code.length, "0")]) {
+    assert.equal(await bob.refusal("invite.accept", { code }), "forbidden");
+    assert.equal((await register("guesser", code)).status, 403);
+  }
+  await ann.ask("invite.revoke", { id: own.id });
+  await assertDead(own.code, "revoked");
+});
+
+test("commands about a group need not wait for the answer to invite.accept", async () => {
+  const conv = await group(ann, ["bob"]);
+  const code = await link(ann, { conv });
+  const [left, , sent] = await Promise.all([bob.ask("conv.leave", { conv }),
+    bob.ask("invite.accept", { code }), bob.send(conv, "back again")]);
+  assert.equal(sent.seq, left.seq + 2);
 });
 
 test("revoking a key ends its links, and the logins that came from them", async () => {
@@ -161,20 +180,4 @@ test("revoking a key ends its links, and the logins that came from them", async 
 test("the log has no code", () => {
   assert.match(other.said, /by=root role=admin op=invite.revoke conv=\S+ user=host0/);
   for (const code of codes) assert(!(node.said + other.said).includes(code));
-});
-
-test("a report shows admins one direct message, until it is closed or deleted", async () => {
-  const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["bob"] });
-  await ann.send(conv, "private");
-  for (const end of [(seq) => root.ask("report.close", { conv, seq }),
-    (seq) => ann.ask("msg.delete", { conv, seq }), () => shop.ask("conv.delete", { conv })]) {
-    const { seq } = await ann.send(conv, "rude");
-    for (const reason of ["an insult", "again"]) await bob.ask("msg.report", { conv, seq, reason });
-    const { reports } = await root.ask("report.list");
-    assert.deepEqual(reports.map((one) => [one.seq, one.reporter, one.reason, one.message.body]),
-      [[seq, "bob", "an insult", { text: "rude" }]]);
-    assert.equal(await root.refusal("msg.history", { conv }), "conv_not_found");
-    await end(seq);
-    assert.deepEqual(await root.ask("report.list"), { reports: [] });
-  }
 });

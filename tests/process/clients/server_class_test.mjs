@@ -18,9 +18,9 @@ test("CaucusServer has the commands about people", async (t) => {
 
   await shop.putConversation(conv, { title: "Tea", members: ["ann"] });
   assert.equal((await shop.groups({ all: true })).groups[0].conv, conv);
-  const { code } = await shop.createInvite({ conv });
+  const { id, code } = await shop.createInvite({ conv });
   assert.deepEqual(await bob.acceptInvite(code), { conv });
-  await shop.revokeInvite(code);
+  await shop.revokeInvite(id);
   assert.equal((await shop.invites()).invites[0].state, "revoked");
 
   const { seq } = await ann.send(conv, { text: "Tea?" });

@@ -15,7 +15,7 @@ export const forgetful = { user: "forgetful", password_hash };
 /// - `conv`: a group with the message `seq`, and with the users `members`
 /// - `strangers`: users who are not in it
 /// - `user`: the user whom a back end manages
-/// - `code`: an invite link to the group, if the case `needsLink`
+/// - `link`: an invite link to the group, if the case `needsLink`
 /// - `token`: a valid one of the sender
 /// - `text`, `data`, `crowd`, `since`: optional, to make the command large
 /// - `newCid()`: optional, gives a `cid` to a command that needs none
@@ -81,8 +81,9 @@ const cases = {
   "mark.unread": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "mark.read" },
   "invite.create": { fields: ({ conv, cid }) => ({ conv, cid }) },
   "invite.list": { fields: () => ({}) },
-  "invite.revoke": { fields: ({ code }) => ({ code }), needsLink: true },
-  "invite.accept": { fields: ({ code }) => ({ code }), needsLink: true, undo: "conv.leave" },
+  "invite.revoke": { fields: ({ link }) => ({ id: link?.id }), needsLink: true },
+  "invite.accept": { fields: ({ link }) => ({ code: link?.code }), needsLink: true,
+    undo: "conv.leave" },
   "msg.report": { fields: ({ conv, seq }) => ({ conv, seq, reason: "r".repeat(1024) }) },
   "report.list": { fields: () => ({}) },
   "report.close": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "msg.report" },

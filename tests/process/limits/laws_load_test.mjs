@@ -83,7 +83,7 @@ async function prepare({ op, needsLink, undo, effect, site }) {
     await whale.ask(op, { conv, seq, on: false });
   }
   if (needsLink) // by another owner, so that it outlasts the whale's leaving
-    scene.code = (await shop.ask("invite.create", { conv, as: crowd[0] })).code;
+    scene.link = await shop.ask("invite.create", { conv, as: crowd[0] });
   if (undo) await run(commandNamed(undo), scene);
   whale.events = [];
   return scene;

@@ -58,7 +58,7 @@ async function newScene({ open = false, author = "author" } = {}) {
 async function withLink(scene, list, as = "owner") {
   if (!list.some(({ needsLink }) => needsLink)) return scene;
   await shop.ask("conv.join", { conv: scene.conv, as });
-  return { ...scene, code: (await shop.ask("invite.create", { conv: scene.conv, as })).code };
+  return { ...scene, link: await shop.ask("invite.create", { conv: scene.conv, as }) };
 }
 
 // -- laws 3 and 7 -------------------------------------------------------------

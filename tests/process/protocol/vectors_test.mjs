@@ -69,7 +69,7 @@ describe("the examples in tests/vectors", () => {
       "next", "gone", "url", "members", "body", "presence", "data", "is_new",
       "cursor", "imported", "origin", "changed", "pinned", "notify", "until", "then",
       "unread_from", "mentioned", "reply_to", "thread", "reply_number", "replies"]);
-    const ofInvites = ["conv", "title", "expires", "max_uses"];
+    const ofInvites = ["code", "conv", "title", "expires", "max_uses"];
     const optionalIn = {
       "hello": ["role", "may_invite", "operator", "password_reset", "by"],
       "invite.create": ofInvites, "invite.list": ofInvites, "invite.accept": ["conv"],

@@ -121,9 +121,9 @@ class PeopleCommands(ABC):
         """The user's own links. Admins and services get all."""
         return self._rows("invite.list", "invites", **_scope(conv))
 
-    async def revoke_invite(self, code: str) -> None:
+    async def revoke_invite(self, invite_id: str) -> None:
         """Ends a link."""
-        await self._persist("invite.revoke", code=checked_id(code, "code"))
+        await self._persist("invite.revoke", id=checked_id(invite_id, "invite_id"))
 
     async def accept_invite(self, code: str) -> str | None:
         """Joins the group of a link, and returns its id. None: it has no group."""
@@ -144,6 +144,8 @@ class PeopleCommands(ABC):
         """The open reports, each with its message."""
         return self._rows("report.list", "reports")
 
-    async def close_report(self, conv: str, seq: int) -> None:
-        """Deletes all reports of a message."""
-        await self._persist("report.close", conv=conv, seq=seq)
+    async def close_report(self, conv: str, seq: int, *,
+                           delete_message: bool = False) -> None:
+        """Deletes all reports of a message, and if asked the message too."""
+        await self._persist("report.close", conv=conv, seq=seq,
+                            delete_message=delete_message)

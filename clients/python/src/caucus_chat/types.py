@@ -154,7 +154,8 @@ class Group(TypedDict):
 class Invite(TypedDict):
     """An invite link. Its address is `BASE/#i=CODE`."""
 
-    code: str
+    id: str
+    code: NotRequired[str]  # only for its creator
     conv: NotRequired[str]
     title: NotRequired[str]
     creator: str
@@ -174,7 +175,7 @@ class Reset(TypedDict):
 
 
 class Report(TypedDict):
-    """One person's report, with the message as it is now."""
+    """One person's report, with the message as it was reported."""
 
     conv: str
     seq: int
