@@ -4,6 +4,7 @@
 #include "model/ids.hpp"
 #include "model/key_grant.hpp"
 #include "model/time.hpp"
+#include "model/token_rule.hpp"
 
 namespace caucus {
 
@@ -21,6 +22,7 @@ struct reset_link {
 struct pending_reset {
   reset_link link{};
   key_list makers{};
+  token_facts by_token{}; // with which a person has asked for the link
 
   bool operator==(const pending_reset&) const = default;
 };

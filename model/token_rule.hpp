@@ -57,11 +57,14 @@ struct token_rule {
   /// The user cannot log in: no token is valid.
   bool disabled = false;
 
+  /// False if all of the user's tokens were revoked after `token` was made.
+  [[nodiscard]] bool is_current(const token_facts& token) const {
+    return token.issuer == 0 ? token.epoch == epoch
+                             : since_ms == 0 || token.issued_ms > since_ms;
+  }
+
   [[nodiscard]] bool allows(const token_facts& token) const {
-    const bool fresh = token.issuer == 0
-                         ? token.epoch == epoch
-                         : since_ms == 0 || token.issued_ms > since_ms;
-    return !disabled && token.issuer == issuer && fresh
+    return !disabled && token.issuer == issuer && is_current(token)
            && std::ranges::count(ended, token.hash, &ended_token::hash) == 0;
   }
 

@@ -271,7 +271,13 @@ void ask(const Actor& actor, caf::timespan limit, Request request,
 
 void make_reset_link(const frontend_parts& parts,
                      const net::admin_request& request, on_answer done) {
-  const frame::op op = frame::user_reset{request.user, request.by, true};
+  auth::claims maker{};
+  if (!request.by.value().empty()
+      && parts.tokens->verify(request.by_token, parts.services->now(), maker)
+           != errc::none)
+    return done(refusal(errc::bad_token));
+  const frame::op op
+    = frame::user_reset{request.user, request.by, true, maker.token};
   if (frame::version_of(op) > parts.services->cluster_version())
     return done(refusal(errc::upgrade_pending));
   const auto render = [tokens = parts.tokens,

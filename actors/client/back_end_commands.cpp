@@ -93,6 +93,7 @@ void run_for_back_end(command_parts parts, command_ref ref, const person&,
     return parts.commands.fail(
       ref, {errc::forbidden, "you cannot reset your own password: change it"});
   request.by = parts.client.user;
+  request.by_token = parts.client.token;
   request.by_operator = parts.client.is_operator;
   auto then = [parts, ref](const frame::reply* reply, const caf::error& why) {
     const auto* made = std::get_if<frame::reset_made>(reply);

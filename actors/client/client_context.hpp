@@ -49,6 +49,7 @@ struct client_context {
   std::shared_ptr<net::frame_sink> out; // null: the socket is gone
   user_id user{};                       // empty before hello
   session_id session{};
+  token_facts token{};
   /// The keys behind the rights of a service or an admin. Empty for members.
   key_list makers{};
   rate_bucket bucket{};      // commands of this connection

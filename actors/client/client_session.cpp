@@ -55,7 +55,7 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   if (code != errc::none)
     return turn_away(ref, code);
   set_expiry(claims.expires_ms); // ends limits::hello_timeout
-  token_ = claims.token;
+  client_.token = claims.token;
   client_.role = claims.role;
   client_.makers = std::move(claims.keys);
   client_.is_operator = false; // a failed `hello` may have set it
@@ -96,7 +96,7 @@ void client_session::subscribe_first() {
 void client_session::check_first_token() {
   if (client_.has_key) // this node knows all keys
     return begin_session();
-  check_hello(caf::make_message(check_token{hello_->user, token_}));
+  check_hello(caf::make_message(check_token{hello_->user, client_.token}));
 }
 
 /// Asks the user's shard something that decides whether the session begins.
@@ -204,7 +204,7 @@ void client_session::begin_session() {
 /// Refuses the `hello`, unless the cause is a new user of an external issuer or
 /// a full disk.
 void client_session::on_hello_check_failed(errc why, std::string text) {
-  if (why == errc::user_not_found && token_.issuer != 0
+  if (why == errc::user_not_found && client_.token.issuer != 0
       && !hello_->has_created_user)
     return create_external_user();
   if (why == errc::overloaded && hello_->stores_status) {
@@ -233,13 +233,14 @@ void client_session::create_external_user() {
   const create_user row{.user = user,
                         .name = user.value(),
                         .now_ms = client_.node().now(),
-                        .issuer = token_.issuer,
+                        .issuer = client_.token.issuer,
                         .claims = true};
   propose_command(
     client_.self, client_.node(), shard_of(user), row,
     [this](const apply_result& made) {
       if (made.error == errc::none || made.error == errc::user_exists)
-        check_hello(caf::make_message(check_token{hello_->user, token_}));
+        check_hello(
+          caf::make_message(check_token{hello_->user, client_.token}));
       else
         on_hello_check_failed(made.error);
       // This answer did not pass the connection, which must now go on.
@@ -297,7 +298,7 @@ void client_session::on_renew(command_ref ref,
   if (code != errc::none)
     return commands_.fail(ref, {code, {}});
   if (is_key) {
-    token_ = claims.token;
+    client_.token = claims.token;
     client_.role = claims.role;
     client_.makers = std::move(claims.keys);
     return commands_.answer(
@@ -312,7 +313,7 @@ void client_session::on_renew(command_ref ref,
         ref, {client_.services->tokens->refuse(to_errc(why)), text_of(why)});
     if (client_.closing)
       return;
-    token_ = *token;
+    client_.token = *token;
     // Another key may have made the new token.
     if (const auto* own = std::get_if<frame::user_reply>(reply);
         own != nullptr && client_.role != user_role::member)
@@ -326,7 +327,7 @@ void client_session::on_renew(command_ref ref,
 /// Also checks the token of a pending `token.renew`: the shard may have
 /// accepted it just before the revocation.
 void client_session::on_revoke(const revoke_sessions& revocation) {
-  const bool stays = revocation.rule.may_allow(token_)
+  const bool stays = revocation.rule.may_allow(client_.token)
                      && (!renewal_ || revocation.rule.may_allow(*renewal_));
   if (!client_.closing && !stays)
     client_.close(net::close_code::unauthorized);
@@ -338,8 +339,8 @@ void client_session::recheck_token() {
   // A key needs no check: the cluster map reports its removal.
   if (client_.closing || client_.has_key)
     return;
-  client_calls::call check{caf::make_message(check_token{client_.user, token_}),
-                           {}};
+  client_calls::call check{
+    caf::make_message(check_token{client_.user, client_.token}), {}};
   check.then = [this](const frame::reply* reply, const caf::error& why) {
     const auto code = to_errc(why);
     if (reply != nullptr) {

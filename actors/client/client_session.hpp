@@ -62,7 +62,6 @@ private:
   client_commands& commands_;
   client_calls& calls_;
   std::vector<frame::command> released_;
-  token_facts token_;
   std::unique_ptr<pending_hello> hello_; // set: a hello is being checked
   std::unique_ptr<token_facts> renewal_; // a newer token that is being checked
 };

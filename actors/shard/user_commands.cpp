@@ -367,7 +367,9 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
   const reset_link link{call.user, request.by,
                         now + in_ms(limits::access_link_lifetime)};
   auto to = self_->make_response_promise<frame::reply>();
-  commit(call.user, start_reset{{link, call.makers}, request.by_operator, now},
+  commit(call.user,
+         start_reset{
+           {link, call.makers, request.by_token}, request.by_operator, now},
          to, [to, link](const apply_result&) mutable {
            to.deliver(frame::reply{frame::reset_made{link}});
          });

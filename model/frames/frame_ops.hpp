@@ -15,6 +15,7 @@
 #include "model/ids.hpp"
 #include "model/limits/feed.hpp"
 #include "model/message.hpp"
+#include "model/token_rule.hpp"
 #include "support/large_variant.hpp"
 
 #include <span>
@@ -674,6 +675,7 @@ struct user_reset {
   // INTERNAL: the connection sets these.
   user_id by{};
   bool by_operator = false;
+  token_facts by_token{};
 
   static constexpr declaration declared{
     "user.reset",    runs_at::named_user, user_role::admin, needs::nothing,

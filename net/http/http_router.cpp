@@ -497,6 +497,8 @@ void http_router::administrate(std::string_view path,
   if (!read_path(path, asked))
     return done(http_no_endpoint());
   const auto mistake = read_arguments(request, asked);
+  if (asked.action == admin_action::reset_password)
+    asked.by_token = bearer_token(request.authorization);
   auto proceed = [&admin = admin_, found, asked, mistake,
                   done](const token_owner& owner) mutable {
     if (mistake)

@@ -197,6 +197,7 @@ struct admin_request {
   // only for reset_password
   user_id user{};
   user_id by{}; // as `token_owner::person`
+  std::string by_token{};
 };
 
 /// Who sends an operator's request.

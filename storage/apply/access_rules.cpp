@@ -1,4 +1,4 @@
-// Decides who may reset a password, and who may make or change an operator.
+// Decides who may reset a password, and who may be promoted or demoted.
 #include "storage/apply/access_rules.hpp"
 
 namespace caucus::storage {
@@ -6,8 +6,12 @@ namespace caucus::storage {
 std::string_view refusal_of_reset(const user_row& row,
                                   const credentials_row& login,
                                   bool by_operator) {
+  // Nobody has a way into such an account, so nobody would notice a thief.
+  const bool awaits_owner = row.unclaimed || login.reset_ms != 0;
+  if (awaits_owner && !by_operator)
+    return "only operators may open an account that has no login";
   // Keys, identity providers and back ends have accounts without a password.
-  if (login.password_hash.empty())
+  if (!awaits_owner && login.password_hash.empty())
     return "this user does not log in with a password";
   if (row.disabled)
     return "this user is disabled";
@@ -30,6 +34,11 @@ std::string_view refusal_of_logout(const user_row& row,
 std::string_view refusal_of_put(const user_row& row,
                                 const credentials_row& login,
                                 const put_user& command, bool sets_password) {
+  const bool promotes
+    = command.role == user_role::admin || command.is_operator == true;
+  if (promotes && login.reset_by_admin)
+    return "the admin who has reset this password may know it: an operator "
+           "must send this person a reset link first";
   if (!command.by_operator) {
     if (command.is_operator)
       return "only operators may set `operator`";

@@ -1,4 +1,4 @@
-// Decides who may reset a password, and who may make or change an operator
+// Decides who may reset a password, and who may be promoted or demoted
 // (docs/internals/decisions/0054-operators-who-are-people.md).
 #pragma once
 
@@ -22,7 +22,7 @@ inline constexpr std::string_view reset_link_is_gone
                                                  const credentials_row& login,
                                                  bool by_operator);
 
-/// Looks only at what the command does to an operator, or to make one.
+/// Looks only at promotions, and at what the command does to an operator.
 [[nodiscard]] std::string_view refusal_of_put(const user_row& row,
                                               const credentials_row& login,
                                               const put_user& command,

@@ -44,6 +44,7 @@ struct account_rows {
   /// An empty hash removes the password.
   void replace_password(const std::string& hash, unix_ms now_ms) {
     login.password_hash = hash;
+    login.reset_by_admin = false;
     login.reset_ms = hash.empty() ? now_ms : 0;
     erase_grants(row.grants, grant_kind::password);
   }
@@ -163,6 +164,7 @@ struct account_commands : state_machine {
     else if (command.name != user.value()) // else the user has chosen no name
       account.row.name = command.name;
     account.row.unclaimed = false;
+    account.drop_reset_link();
     erase_grants(account.row.grants, grant_kind::claim);
     account.login.password_hash = command.password_hash;
     account.login.tokens.issuer = command.issuer;
@@ -388,7 +390,8 @@ struct account_commands : state_machine {
   }
 
   apply_result on(const start_reset& command) {
-    const auto& [link, makers] = command.reset;
+    const auto& link = command.reset.link;
+    const auto& makers = command.reset.makers;
     account_rows account;
     if (!load(link.user, account))
       return {.error = errc::user_not_found};
@@ -419,11 +422,13 @@ struct account_commands : state_machine {
         || !refusal_of_reset(account.row, account.login, command.by_operator)
               .empty())
       return refused(errc::forbidden, std::string{reset_link_is_gone});
-    account.row.last_reset
-      = password_reset{link.by, command.now_ms, account.login.tokens.epoch};
+    if (!account.row.unclaimed) // a first password replaces none
+      account.row.last_reset
+        = password_reset{link.by, command.now_ms, account.login.tokens.epoch};
     account.end_all_tokens(command.now_ms);
     account.replace_password(command.password_hash, command.now_ms);
     // Whoever made the link may have used it.
+    account.login.reset_by_admin = !command.by_operator;
     if (!account.grant_login(reset->makers, grant_kind::password,
                              command.now_ms))
       return too_many_grants();

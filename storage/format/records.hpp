@@ -39,12 +39,16 @@ struct credentials_row {
   bool used_setup = false; // the setup link created this account
   /// Only single sign-on opens the account, for this person. Empty: nobody.
   std::string identity{};
+  /// Somebody who is no operator made the link that has reset the password, and
+  /// may have used it. `set_password` keeps this, because they could send it.
+  bool reset_by_admin = false;
 
   static constexpr std::tuple added_fields{
     added_field{&credentials_row::reset, 2},
     added_field{&credentials_row::was_admin, 2},
     added_field{&credentials_row::used_setup, 2},
-    added_field{&credentials_row::identity, 2}};
+    added_field{&credentials_row::identity, 2},
+    added_field{&credentials_row::reset_by_admin, 2}};
 };
 
 /// The account of a person who uses single sign-on.

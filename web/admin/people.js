@@ -43,13 +43,15 @@ async function toggleDisabled(person, tab) {
     await change(person, tab, { disabled: !person.disabled });
 }
 
-async function resetPassword({ user, name }, { client }) {
+async function resetPassword({ user, name, claimed }, { client }) {
   const { code, expires } = await client.createReset(user);
-  showDialog(`Reset link for ${name}`,
+  showDialog(`${claimed ? "Reset link" : "Password link"} for ${name}`,
     linkBox(`${currentNode()}/#reset=${code}`),
     h("p", { class: "hint centered" },
       `Send it only to @${user}. It works once, until ${shortTimeOf(expires)}. `
-      + "Using it logs them out everywhere, and tells them that you made it."));
+      + (claimed
+        ? "Using it logs them out everywhere, and tells them that you made it."
+        : "Whoever uses it gets this account, with all its conversations.")));
 }
 
 async function endSessions({ user, name }, { client, store }) {
@@ -72,6 +74,8 @@ function menuOf(person, tab) {
     "-",
     canLogIn && (operator || person.role === "member")
       && { label: "Reset password", icon: "key", run: run(resetPassword) },
+    operator && !person.claimed && !person.disabled
+      && { label: "Make password link", icon: "key", run: run(resetPassword) },
     canLogIn && { label: "End sessions", icon: "devices", run: run(endSessions) },
     { label: person.disabled ? "Enable" : "Disable", icon: "block",
       run: run(toggleDisabled) },
@@ -88,6 +92,7 @@ function rowOf(person, tab) {
     recordText(name, `@${user}`,
                isMe ? "you" : last_seen > 0 && `seen ${shortTimeOf(last_seen)}`),
     disabled && h("span", { class: "role disabled" }, "Disabled"),
+    !disabled && !person.claimed && h("span", { class: "role" }, "Unclaimed"),
     role !== "member" && h("span", { class: "role" }, roleOf(person)),
     mayManage && iconButton("more", label, ({ currentTarget }) =>
       openMenu(currentTarget, label, menuOf(person, tab)),

@@ -6,7 +6,6 @@
 
 #include "auth/access_codes.hpp"
 #include "auth/password.hpp"
-#include "model/limits.hpp"
 #include "storage/apply/access_rules.hpp"
 
 #include <algorithm>
@@ -48,9 +47,7 @@ struct reset_attempt {
     steps->read(
       link.by,
       [*this, login](const storage::credentials_row& maker) {
-        const auto made_ms
-          = link.expires_ms - in_ms(limits::access_link_lifetime);
-        if (maker.tokens.since_ms > made_ms)
+        if (!maker.tokens.is_current(login.reset->by_token))
           refuse();
         else
           check_role_of_maker(login);

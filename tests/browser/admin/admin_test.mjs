@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { login, register } from "../../../clients/javascript/caucus.js";
+import { login, register, resetPassword } from "../../../clients/javascript/caucus.js";
 import { command } from "../support/over_http.mjs";
 import { PASSWORD, Person } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
@@ -78,6 +78,17 @@ withNode("the page for admins", scene => {
     await confirm("Close");
     const answer = await fetch(link.replace("#reset=", "api/v1/resets/"));
     assert.deepEqual(await answer.json(), { user: "ben", by: olga.name });
+  });
+
+  it("makes a link for the first password of an unclaimed account", limit, async () => {
+    await command(base, await logIn(olga.name), "user.put", { user: "ida", name: "Ida Falk" });
+    await page.getByLabel("Search people").fill("ida");
+    await rowOf("ida").getByText("Unclaimed").waitFor();
+    await choose("ida", "Make password link");
+    const link = await page.getByRole("dialog").getByRole("textbox").inputValue();
+    await confirm("Close");
+    await resetPassword(base, { code: link.split("#reset=")[1], password: PASSWORD });
+    assert.equal((await logIn("ida")).user, "ida");
   });
 
   it("makes a key, and revokes what it has made", limit, async () => {

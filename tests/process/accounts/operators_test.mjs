@@ -143,10 +143,53 @@ test("an admin cannot reset another admin, not even after demoting them", async 
   assert.equal((await use(await root.ask("user.reset", { user }))).status, 200);
 });
 
-test("an account without a password gets no link", async () => {
-  for (const user of ["customer", "unclaimed"]) await shop.ask("user.put", { user });
+test("after an admin's reset, a promotion needs an operator's reset", async () => {
+  const [admin, { user }] = [await newPerson({ role: "admin" }), await newPerson()];
+  const { body } = await use(await admin.ask("user.reset", { user }), password);
+  const stolen = await backEnd(node, body.token)("POST", "password",
+    { password, new_password: "covers the tracks" });
+  for (const rights of [{ role: "admin" }, { operator: true }])
+    for (const sender of [root, admin])
+      assert.equal(await sender.refusal("user.put", { user, ...rights }), "forbidden");
+  await use(await root.ask("user.reset", { user }));
+  await root.ask("user.put", { user, operator: true });
+  assert.equal(await statusAt(stolen, "admin/keys"), 401);
+});
+
+test("a link belongs to its maker's current tokens, however it was made", async () => {
+  const [maker, { user }] = [await newPerson({ operator: true }), await newPerson()];
+  await root.ask("user.logout", { user: maker.user });
+  for (const makeLink of [(session) => session.ask("user.reset", { user }),
+    ({ token }) => backEnd(node, token)("POST", `admin/users/${user}/reset`)]) {
+    const link = await makeLink(await connect(await node.login(maker.user)));
+    assert.equal((await check(link)).status, 200);
+    await root.ask("user.logout", { user: maker.user });
+    assert.equal((await check(link)).status, 403);
+  }
+});
+
+test("only an operator's link opens an account without a login", async () => {
+  const [admin, user] = [await newPerson({ role: "admin" }), "unclaimed"];
+  for (const fields of [{}, { password_hash: "" }]) {
+    await shop.ask("user.put", { user, ...fields });
+    assert.equal(await admin.refusal("user.reset", { user }), "forbidden");
+    const { session } = await connect((await use(await root.ask("user.reset", { user }))).body);
+    assert.equal("password_reset" in session, "password_hash" in fields);
+    assert.equal((await root.ask("user.info", { user })).claimed, true);
+  }
+});
+
+test("a link for an unclaimed account ends when somebody claims it", async () => {
+  const { user } = await shop.ask("user.put", { user: "overtaken" });
+  const link = await root.ask("user.reset", { user });
+  await shop.ask("user.token", { user });
+  assert.equal((await use(link)).status, 403);
+});
+
+test("an account with another kind of login gets no link", async () => {
+  await shop.ask("user.put", { user: "customer" });
   await shop.ask("user.token", { user: "customer" });
-  for (const user of ["customer", "unclaimed", "shop"])
+  for (const user of ["customer", "shop"])
     assert.equal(await root.refusal("user.reset", { user }), "forbidden");
   assert.equal(await root.refusal("user.logout", { user: "shop" }), "forbidden");
 });

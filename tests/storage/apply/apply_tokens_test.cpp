@@ -133,4 +133,14 @@ TEST_CASE_FIXTURE(of_ann,
   CHECK(kept->password_hash.empty());
 }
 
+TEST_CASE_FIXTURE(
+  of_ann, "a token is current until all tokens end, whatever the clocks say") {
+  const token_facts token{.hash = 7, .epoch = 0, .issued_ms = 50};
+  run(end_token{ann, 7, 100, 60});
+  CHECK(kept().tokens.is_current(token));
+  run(end_all_tokens{ann, 10});
+  CHECK_FALSE(kept().tokens.is_current(token));
+  CHECK(kept().tokens.is_current({.hash = 8, .epoch = 1, .issued_ms = 6}));
+}
+
 } // namespace apply_tokens_test
