@@ -11,9 +11,9 @@
 namespace caucus {
 
 /// Whether somebody who is no member may join. The id is the key to an open
-/// group, so it must be one that nobody can guess.
+/// group, so it must be one that nobody can guess, unless the group is public.
 [[nodiscard]] inline bool may_be_joined(const conversation_row& conv) {
-  return conv.open && is_secret(conv.conv);
+  return conv.open && (conv.is_public || is_secret(conv.conv));
 }
 
 /// Whether `user`, who is no member yet, may write first in a direct

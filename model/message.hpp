@@ -159,12 +159,15 @@ struct conversation_row {
   message_seq first_seq{1};
   /// Direct: one of the two people blocks the other.
   bool blocked = false;
+  /// While it is open, anybody may join, although its id can be guessed.
+  bool is_public = false;
   /// Open, and shown in the directory. A group that was opened before there was
   /// a directory is not: its owner meant only those who have its link.
   bool listed = false;
 
   static constexpr std::tuple added_fields{
     added_field{&conversation_row::blocked, 2},
+    added_field{&conversation_row::is_public, 2},
     added_field{&conversation_row::listed, 2}};
 
   bool operator==(const conversation_row&) const = default;

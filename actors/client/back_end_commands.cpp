@@ -186,7 +186,8 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                             .members = request.members,
                             .title = request.title.value_or(""),
                             .open = request.open.value_or(false),
-                            .data = request.data.value_or("")};
+                            .data = request.data.value_or(""),
+                            .is_public = request.is_public};
   const auto conv = request.conv;
   auto then = [parts, ref, by, request = std::move(request),
                update = std::move(update)](const frame::reply* reply,

@@ -91,6 +91,11 @@ void write_details(const audit_fields& put, const frame::user_put& command) {
     put("password", std::string_view{hash->empty() ? "removed" : "set"});
 }
 
+void write_details(const audit_fields& put, const frame::conv_put& command) {
+  if (command.is_public)
+    put("public", std::optional{true});
+}
+
 /// A device gets the user's messages. The rest of its URL may be a secret.
 void write_details(const audit_fields& put,
                    const frame::push_register& command) {

@@ -785,7 +785,8 @@ private:
       .open = request.open,
       .data = request.data,
       .privileged = named,
-      .adder = call.privileged ? user_id{} : call.user};
+      .adder = call.privileged ? user_id{} : call.user,
+      .is_public = request.is_public};
     if (direct && members != people_in(conv_))
       return refuse(promise, errc::bad_request);
     if (members.size() > limits::members_max)

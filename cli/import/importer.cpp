@@ -537,6 +537,7 @@ private:
       const auto rest = std::span{plan.members}.subspan(first);
       put("members", rest.first(std::min(rest.size(), members_at_once)));
       put("open", plan.is_open);
+      put("public", plan.is_open);
       if (!known_groups_.contains(plan.conv))
         put("data", net::raw_json{imported_data});
       if (!plan.title.empty())

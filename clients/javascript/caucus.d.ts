@@ -53,6 +53,7 @@ export interface Conversation {
   readonly peer: string | null;
   readonly creator: string | null;
   readonly open: boolean;
+  readonly public: boolean;
   readonly role: MemberRole;
   readonly members: number;
   readonly created: number;

@@ -43,7 +43,8 @@ export class CaucusServer {
   token(user: string, options?: { ttl_s?: number }): Promise<Token>;
 
   putConversation(conv: string, fields?: {
-    title?: string; members?: string[]; open?: boolean; data?: Data }):
+    title?: string; members?: string[]; open?: boolean; public?: boolean;
+    data?: Data }):
     Promise<{ conv: string; created: boolean }>;
   conversation(conv: string): Promise<ConversationRow>;
   deleteConversation(conv: string): Promise<object>;

@@ -110,9 +110,10 @@ export class CaucusServer {
   // -- conversations ----------------------------------------------------------
 
   /** Creates the group with this id, such as "a:order-17", or changes the fields
-   * that are given: title, members, open, data. Nobody is removed. */
+   * that are given: title, members, open, data. Nobody is removed. If a new
+   * group is `public`, everybody can find and join it while it is open. */
   async putConversation(conv, fields = {}) {
-    checkedOptions(fields, "title", "members", "open", "data");
+    checkedOptions(fields, "title", "members", "open", "public", "data");
     return this.#ask("PUT", `conversations/${part(conv)}`, fields);
   }
 

@@ -91,6 +91,7 @@ export interface ConversationRow {
   title: string;
   peer?: string;
   open?: boolean;
+  public?: true;
   role?: MemberRole;
   first_seq: number;
   head: number;

@@ -1907,6 +1907,7 @@ components:
         title: { $ref: "#/components/schemas/Title" }
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean, description: "Everyone who knows the group's id may join." }
+        public: { const: true, description: "As in `conv.put`." }
         role: { $ref: "#/components/schemas/Role" }
         first_seq: { $ref: "#/components/schemas/FirstSeq" }
         head: { $ref: "#/components/schemas/Head" }
@@ -1931,6 +1932,7 @@ components:
         title: { $ref: "#/components/schemas/Title" }
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean }
+        public: { const: true }
         role: { $ref: "#/components/schemas/Role" }
         first_seq: { $ref: "#/components/schemas/FirstSeq" }
         head: { $ref: "#/components/schemas/Head" }
@@ -1959,6 +1961,7 @@ components:
         title: { $ref: "#/components/schemas/Title" }
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean }
+        public: { const: true }
         role: { $ref: "#/components/schemas/Role" }
         first_seq: { $ref: "#/components/schemas/FirstSeq" }
         head: { $ref: "#/components/schemas/Head" }
@@ -2749,6 +2752,7 @@ components:
         title: { $ref: "#/components/schemas/Title" }
         members: { type: array, maxItems: 5000, items: { $ref: "#/components/schemas/User" } }
         open: { type: boolean }
+        public: { type: boolean, description: "Only for a new group: everybody can find and join it while it is open." }
         data: { $ref: "#/components/schemas/NewData" }
     ConvDeleteCommand:
       description: "Deletes a conversation with all its messages"
@@ -3741,6 +3745,7 @@ components:
         created: { $ref: "#/components/schemas/Time" }
         data: { $ref: "#/components/schemas/Data" }
         open: { type: boolean }
+        public: { const: true }
         members: { $ref: "#/components/schemas/SomeUsers" }
       if: { properties: { kind: { const: group } } }
       then: { required: [open] }

@@ -577,6 +577,7 @@ paths:
                   maxItems: 5000
                   items: { $ref: "#/components/schemas/User" }
                 open: { type: boolean }
+                public: { type: boolean, description: "Only for a new group: everybody can find and join it while it is open." }
                 data: { $ref: "asyncapi.yaml#/components/schemas/NewData" }
       responses:
         "200":

@@ -290,7 +290,11 @@ struct conv_create {
   bool open = false;
   /// A retry with the same `cid` gets the same group. Empty: always a new one.
   std::string cid{};
-  std::string data{}; // a JSON object of the product's own; empty: none
+  std::string data{};     // a JSON object of the product's own; empty: none
+  bool is_public = false; // INTERNAL: `conv.put` sets it
+
+  static constexpr std::tuple added_fields{
+    added_field{&conv_create::is_public, 2}};
 
   static constexpr declaration declared{
     "conv.create",  runs_at::conversation, user_role::member, needs::nothing,
@@ -709,8 +713,10 @@ struct conv_put {
   std::vector<user_id> members{};
   std::optional<bool> open{};
   std::optional<std::string> data{};
+  bool is_public = false; // only for a new group; see conversation_row
 
-  static constexpr std::tuple added_fields{added_field{&conv_put::data, 2}};
+  static constexpr std::tuple added_fields{
+    added_field{&conv_put::data, 2}, added_field{&conv_put::is_public, 2}};
 
   static constexpr declaration declared{
     "conv.put",     runs_at::conversation, user_role::admin, needs::nothing,

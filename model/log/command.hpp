@@ -115,6 +115,10 @@ struct create_conversation {
   /// so, and there is no owner.
   bool privileged = false;
   user_id adder{}; // as in membership_row
+  bool is_public = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&create_conversation::is_public, 2}};
 };
 
 /// Names a message before it has a `seq`.

@@ -150,6 +150,7 @@ frame::op read_group(field_reader& in) {
     .members = in.users("members", limits::members_max, optional,
                         errc::too_many_members),
     .data = in.data("data"),
+    .is_public = in.flag("public", false),
   };
   if (in.has("title"))
     result.title = in.label("title", limits::title_bytes_max, optional);

@@ -223,6 +223,8 @@ void write(json_fields& put, const frame::conv_summary& row) {
     put("peer", row.peer);
   if (row.conv.kind == conv_kind::group) {
     put("open", row.conv.open);
+    if (row.conv.is_public)
+      put("public", true);
     put("role", to_string(row.role));
   }
   put("first_seq", row.conv.first_seq);
@@ -584,6 +586,8 @@ void write(json_fields& put, const frame::conv_added_event& event) {
   put("created", event.conv.created_ms);
   if (event.conv.kind == conv_kind::group)
     put("open", event.conv.open);
+  if (event.conv.is_public)
+    put("public", true);
   if (!event.members.empty())
     put("members", event.members);
   write_data(put, event.conv.data);

@@ -79,6 +79,7 @@ struct conversation_commands : state_machine {
                          .unannounced = unannounced,
                          .data = command.data,
                          .blocked = blocked,
+                         .is_public = command.is_public,
                          .listed = command.open
                                    && version_ >= start_directory::added_in};
     view_.put(keys_.conversation(command.conv), row);

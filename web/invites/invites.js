@@ -15,11 +15,18 @@ const ENDS = [[3600, "In an hour"], [DAY_S, "In a day"], [7 * DAY_S, "In a week"
 const USES_MAX = 1_000_000;
 const ENDED = { used: "Used up", expired: "Expired", revoked: "Revoked" };
 
+/** Whether people can join the group while it is open. The id of a group that a
+ * product has named can be guessed, so that group must also be public. */
+export function isJoinable(group) {
+  return group.public || !group.conv.startsWith("a:");
+}
+
 /** Whether the user can make links to this group. A product decides by itself
  * who is in the groups that it names or shows in a frame. */
-export function mayInviteTo({ conv, kind, role, open }, client) {
+export function mayInviteTo(group, client) {
+  const { kind, role, open } = group;
   return kind === "group" && (role !== "member" || open) && parent === window
-    && !conv.startsWith("a:") && client.knows("invite.create");
+    && isJoinable(group) && client.knows("invite.create");
 }
 
 function targetOf(invite) {

@@ -1,7 +1,7 @@
 // The dialog of a group: its title, who may join, its members, and the
 // button to leave.
 
-import { mayInviteTo, showInvites } from "../invites/invites.js";
+import { isJoinable, mayInviteTo, showInvites } from "../invites/invites.js";
 import { openText } from "../people/open_groups.js";
 import { PeoplePicker } from "../people/picker.js";
 import { ask } from "../ui/ask.js";
@@ -9,12 +9,6 @@ import { h, icon, iconButton } from "../ui/dom.js";
 import { membersText, nameOf } from "../ui/format.js";
 import { withNames } from "../ui/names.js";
 import { groupMembers } from "./group_members.js";
-
-/** Whether people can join the group while it is open. The id of a group that a
- * product has named can be guessed, so the node lets nobody join by it. */
-function isJoinable({ conv }) {
-  return !conv.startsWith("a:");
-}
 
 export class GroupDialog {
   #store;

@@ -4,7 +4,7 @@ import { changed, isMessage } from "./entries.js";
 import { MessageLog } from "./message_log.js";
 
 const ROW_FIELDS = ["kind", "title", "peer", "creator", "created", "open",
-                    "role", "members", "data"];
+                    "public", "role", "members", "data"];
 
 export class Conversation {
   log;
@@ -15,6 +15,8 @@ export class Conversation {
   /** For groups: whether everyone may join, and the user's own role. */
   open = false;
   role = "member";
+  /** People can join it while it is open, although a product has named it. */
+  public = false;
   members = 0;
   created = 0;
   /** The product's own object; null if there is none. */

@@ -78,6 +78,21 @@ test("members find the messages, and none is unread", async () => {
   await ann.close();
 });
 
+test("a newcomer finds and joins the public channels, until they are closed", async () => {
+  const newcomer = await Client.open(node, (await node.accounts("newcomer"))[0]);
+  const listed = async () => (await newcomer.ask("group.list")).groups.map(({ conv }) => conv);
+  const conv = "a:slack-C01";
+  assert.deepEqual(await listed(), [conv]);
+  await service.ask("conv.put", { conv, open: false });
+  await service.ask("conv.put", { conv: "a:order", open: true, members: ["importer"] });
+  assert.deepEqual(await listed(), []);
+  for (const hidden of [conv, "a:slack-G01", "a:order"])
+    assert.equal(await newcomer.refusal("conv.join", { conv: hidden }), "conv_not_found");
+  await service.ask("conv.put", { conv, open: true });
+  await newcomer.ask("conv.join", { conv });
+  assert.equal((await newcomer.ask("conv.info", { conv })).public, true);
+});
+
 test("a second import changes nothing", async () => {
   const { head } = await service.ask("conv.info", { conv: "a:slack-C01" });
   const { code, text } = await run("slack", zip);

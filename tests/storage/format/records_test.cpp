@@ -214,7 +214,7 @@ TEST_CASE("the encoding of a row never changes") {
   std::string all;
   for (const auto& one : samples())
     all += one.value;
-  CHECK(stable_hash(all) == 0x240d6ed0b0d9108c);
+  CHECK(stable_hash(all) == 0x166f8f4f9382fe07);
 }
 
 TEST_CASE("a log entry can be encoded in parts") {
