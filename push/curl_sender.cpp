@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cstdlib>
 #include <deque>
 #include <map>
 #include <mutex>
@@ -88,6 +89,14 @@ int http_version(const request& request) {
            : CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE;
 }
 
+/// OpenSSL reads these variables, but libcurl does not.
+void set_trusted_authorities(transfer& call) {
+  if (const char* file = std::getenv("SSL_CERT_FILE"); file && *file)
+    set(call, CURLOPT_CAINFO, file);
+  if (const char* folder = std::getenv("SSL_CERT_DIR"); folder && *folder)
+    set(call, CURLOPT_CAPATH, folder);
+}
+
 void prepare(transfer& call) {
   if (!call.handle)
     throw std::bad_alloc{};
@@ -112,6 +121,7 @@ void prepare(transfer& call) {
   set(call, CURLOPT_OPENSOCKETDATA, &call);
   set(call, CURLOPT_WRITEFUNCTION, keep_body);
   set(call, CURLOPT_WRITEDATA, &call);
+  set_trusted_authorities(call);
   set_headers(call);
 }
 

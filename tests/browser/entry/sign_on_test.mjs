@@ -2,7 +2,7 @@
 // is behind a proxy with a path.
 
 import assert from "node:assert/strict";
-import { rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 
@@ -11,6 +11,7 @@ import { finishSignOn, login, register, renew, startSignOn }
 import { Cluster } from "../../process/lib/cluster.mjs";
 import { fetch } from "../../process/lib/contract/contract_http.mjs";
 import { Node, tempDir } from "../../process/lib/node.mjs";
+import { makeCertificate } from "../../process/lib/tls.mjs";
 import { until } from "../../process/lib/wait.mjs";
 import { command } from "../support/over_http.mjs";
 import { launchBrowser, PASSWORD, Person } from "../support/person.mjs";
@@ -146,6 +147,22 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
       [1, 2, 3].map(() => signOn("6", { name: "Cleo" })));
     assert.deepEqual(sessions.map(({ user }) => user), ["cleo", "cleo", "cleo"]);
     assert.equal(provider.keyFetches, 3);
+  });
+
+  it("trusts a private CA only if SSL_CERT_FILE names it", async t => {
+    makeCertificate(folder, "id");
+    const [cert, key] = ["id.pem", "id.key"].map(name => readFileSync(join(folder, name)));
+    const secure = await Provider.reserve({ cert, key });
+    await secure.start([]);
+    t.after(() => secure.stop());
+    const node = await Node.start({ args: ["--oidc", `issuer=${secure.issuer},client_id=x`] });
+    t.after(() => node.remove());
+    await assert.rejects(start(node), { code: "unavailable" });
+    await until("the reason", () => /oidc_unavailable.*certificate/.test(node.said));
+    await node.kill();
+    node.wrap = ["env", `SSL_CERT_FILE=${join(folder, "ca.pem")}`];
+    await node.up();
+    assert.equal(new URL((await start(node)).url).origin, secure.issuer);
   });
 
   it("needs no secret, and with trust_user claims only unclaimed accounts", async t => {

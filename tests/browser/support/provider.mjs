@@ -3,6 +3,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
+import { createServer as createTlsServer } from "node:https";
 
 import OidcProvider from "oidc-provider";
 
@@ -15,15 +16,21 @@ export class Provider {
   keyFetches = 0;
   #clients;
   #handle;
-  #server = createServer((request, response) => {
-    this.keyFetches += request.url === "/jwks";
-    this.#handle(request, response);
-  });
+  #server;
 
-  /** Returns a provider that has an address, but is still down. */
-  static async reserve() {
-    const port = await freePort();
-    return Object.assign(new Provider(), { port, issuer: `http://localhost:${port}` });
+  constructor(port, tls) {
+    this.port = port;
+    this.issuer = tls ? `https://127.0.0.1:${port}` : `http://localhost:${port}`;
+    this.#server = tls ? createTlsServer(tls) : createServer();
+    this.#server.on("request", (request, response) => {
+      this.keyFetches += request.url === "/jwks";
+      this.#handle(request, response);
+    });
+  }
+
+  /** Returns a provider that has an address, but is still down. `tls`: {cert, key}. */
+  static async reserve(tls) {
+    return new Provider(await freePort(), tls);
   }
 
   async start(clients) {
