@@ -4,6 +4,7 @@
 #include "model/limits.hpp"
 #include "model/limits/sign_on.hpp"
 #include "support/encoding.hpp"
+#include "support/folding.hpp"
 #include "support/text.hpp"
 
 #include <nlohmann/json.hpp>
@@ -96,14 +97,24 @@ void add_claims(const options& settings, const json& fields, person& known) {
     known.is_admin = has_value(roles, settings.admin_value);
 }
 
-/// `Ann.Lee@example.org` becomes `ann.lee`. Leaves room for a suffix.
+/// `Jörg-Uwe Weiß` and `Jorg-Uwe.Weiss@example.org` become `jorg-uwe.weiss`.
+/// Leaves room for a suffix.
 std::string make_plain_id(std::string_view text) {
   std::string id;
-  for (const char c : take_part(text, '@')) {
-    if (c >= 'A' && c <= 'Z')
-      id += static_cast<char>(c - 'A' + 'a');
-    else if (is_letter_or_digit(c) || (!id.empty() && is_plain_name({&c, 1})))
-      id += c;
+  char separator = '.';
+  for (auto rest = take_part(text, '@'); !rest.empty();) {
+    const auto part = rest.substr(0, rest.find_first_of(" ._-"));
+    std::string letters;
+    for (const auto& word : fold_words(part))
+      letters += word;
+    std::erase_if(letters, [](char c) { return !is_letter_or_digit(c); });
+    if (!id.empty() && !letters.empty())
+      id += separator;
+    id += letters;
+    if (part.size() == rest.size())
+      break;
+    separator = rest[part.size()] == ' ' ? '.' : rest[part.size()];
+    rest.remove_prefix(part.size() + 1);
   }
   return id.substr(0, limits::user_bytes_max / 2);
 }

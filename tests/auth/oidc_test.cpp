@@ -121,6 +121,16 @@ TEST_CASE_FIXTURE(with_provider, "only a trusted claim is an id as it is") {
   CHECK(first_id(R"(,"email_verified":true)") == "Ann@x.org");
 }
 
+TEST_CASE_FIXTURE(with_provider, "an id loses accents, but not their letters") {
+  const auto id_of = [this](const std::string& name) {
+    return suggest_ids(settings, userinfo(R"("name":")" + name + '"'))[0]
+      .value();
+  };
+  CHECK(id_of("Jörg-Uwe Weiß") == "jorg-uwe.weiss");
+  CHECK(id_of("_Łukasz  O'Żółć.") == "lukasz.ozolc");
+  CHECK(id_of("Иван Ким") == "user");
+}
+
 TEST_CASE_FIXTURE(with_provider, "two providers never share an identity") {
   CHECK(identity_of(settings, {"7"}) != identity_of({"https://b"}, {"7"}));
 }
