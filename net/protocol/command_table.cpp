@@ -6,6 +6,7 @@
 #include "model/limits/directory.hpp"
 #include "model/limits/invites.hpp"
 #include "model/limits/reports.hpp"
+#include "model/snowflake.hpp"
 #include "net/encoding/cbor.hpp"
 #include "net/encoding/utf8.hpp"
 #include "net/protocol/field_reader.hpp"
@@ -102,7 +103,10 @@ frame::op read_update(field_reader& in) {
 
 frame::op read_notify(field_reader& in) {
   const auto until = in.number("until", optional);
-  if (until && (*until == 0 || *until > limits::import_time_max))
+  // A time in seconds would be in 1970, and the level would never hold.
+  if (until
+      && (std::cmp_less(*until, snowflake::epoch_ms)
+          || *until > limits::import_time_max))
     in.fail(errc::bad_request, "`until` must be a time in ms since 1970");
   return frame::conv_notify{
     .conv = in.conv("conv"),

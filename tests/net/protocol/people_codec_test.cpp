@@ -1,4 +1,4 @@
-// Tests commands and answers about presence and contacts.
+// Tests commands and answers about presence, contacts and notifications.
 #include "model/limits.hpp"
 #include "tests/net/protocol/decoded.hpp"
 
@@ -69,6 +69,12 @@ TEST_CASE("watching needs a list of users; unwatching can also mean all") {
   CHECK(bad(R"({"op":"presence.watch"})") == errc::bad_request);
   CHECK(bad(R"({"op":"presence.unwatch","users":[]})") == errc::bad_request);
   CHECK(bad(R"({"op":"presence.watch","users":["N!"]})") == errc::bad_request);
+}
+
+TEST_CASE("a notification level cannot end at a time in seconds") {
+  CHECK(bad(R"({"op":"conv.notify","conv":"g:1","level":"nothing",)"
+            R"("until":1764000000})")
+        == errc::bad_request);
 }
 
 TEST_CASE("rows in answers have the same fields as the presence event") {
