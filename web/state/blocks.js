@@ -40,6 +40,13 @@ export class Blocks {
       && !this.#unfolded.has(`${conv} ${seq}`);
   }
 
+  /** Returns [[reaction, users]] without blocked people: a reaction can be a word. */
+  shownReactionsOf({ reactions = {} }) {
+    return Object.entries(reactions)
+      .map(([reaction, users]) => [reaction, users.filter(user => !this.has(user))])
+      .filter(([, users]) => users.length > 0);
+  }
+
   unfold({ conv, seq }) {
     this.#unfolded.add(`${conv} ${seq}`);
     this.#onChange();

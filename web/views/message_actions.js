@@ -116,7 +116,8 @@ export class MessageActions {
     const { reactions = {}, seq } = this.#message;
     this.#paletteSeq = seq;
     const names = new Map(PALETTE);
-    const all = new Set([...names.keys(), ...Object.keys(reactions)]);
+    const shown = new Map(this.#store.blocks.shownReactionsOf(this.#message));
+    const all = new Set([...names.keys(), ...shown.keys()]);
     this.palette.replaceChildren(...[...all].map(reaction => h("button", {
       type: "button", "aria-label": names.get(reaction) ?? reaction,
       "data-reaction": reaction,

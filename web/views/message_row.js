@@ -35,10 +35,11 @@ function reactorsOf(users, { profiles }) {
 
 /** Changes when a name in the message changes, or when it is folded. */
 export function peopleVersionOf(message, store) {
-  const { from, mentions = [], reactions: putOn = {} } = message;
+  const { from, mentions = [] } = message;
   return [store.blocks.folds(message),
           ...[from, ...mentions].map(user => store.profiles.nameOf(user)),
-          ...Object.values(putOn).map(users => reactorsOf(users, store))].join();
+          ...store.blocks.shownReactionsOf(message)
+            .map(([, users]) => reactorsOf(users, store))].join();
 }
 
 function tick(state, seq, actions) {
@@ -88,7 +89,7 @@ function meta(row, ticks, actions) {
 }
 
 function reactions(message, { store, me, actions }) {
-  const all = Object.entries(message.reactions ?? {});
+  const all = store.blocks.shownReactionsOf(message);
   return all.length > 0 && h("div", { class: "reactions" },
     all.map(([reaction, users]) => h("button", {
       // Not reached by Tab: from the keyboard, use the palette.

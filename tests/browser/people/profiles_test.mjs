@@ -47,7 +47,8 @@ withClub("people on the page", [], club => {
     const conv = await club.group("ben", "Hikes", ["ann", "zola"]);
     const seq = await club.say("ben", conv, "rude one");
     await club.ask("ben", "msg.pin", { conv, seq, on: true });
-    await club.say("zola", conv, "Calm down", { reply_to: seq });
+    const reply = await club.say("zola", conv, "Calm down", { reply_to: seq });
+    await club.ask("ben", "msg.react", { conv, seq: reply, reaction: "rude", on: true });
     await club.say("ben", conv, "rude two");
     await club.ask("ann", "conv.create", { kind: "direct", members: ["ben"] });
     const ann = await club.visit("ann", "#/c/d:ann:ben");
@@ -72,6 +73,7 @@ withClub("people on the page", [], club => {
     await checkScreen(page, "blocked_list");
     await button(page, "Unblock").click();
     await ann.seesExactly(["rude one", "Calm down", "rude two"]);
+    await page.locator(".reaction", { hasText: "rude" }).waitFor();
     await club.ask("ann", "block.add", { user: "zola" }); // on another device
     await page.getByRole("dialog").getByText("@zola").waitFor();
   });
