@@ -13,6 +13,8 @@ const RETRY_MS = 3000;
 const KEPT_MAX = 5000;
 /** Names that imitate what the page itself writes: "Ann (@ann)", or "You". */
 const IMITATION = /@|^(you)?$/;
+/** A Cyrillic or Greek letter beside a Latin one: many of them look the same. */
+const MIXED_SCRIPTS = /[a-z][\p{sc=Cyrl}\p{sc=Grek}]|[\p{sc=Cyrl}\p{sc=Grek}][a-z]/u;
 
 export class Profiles {
   #client;
@@ -54,7 +56,7 @@ export class Profiles {
     if (!name || name === user)
       return user;
     const isAmbiguous = this.#holders.get(folded).size > 1
-      || IMITATION.test(folded);
+      || IMITATION.test(folded) || MIXED_SCRIPTS.test(folded);
     return isAmbiguous ? `${name} (@${user})` : name;
   }
 

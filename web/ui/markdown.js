@@ -83,6 +83,13 @@ function readTokens(text, isUser) {
   return isTooMuch || isEmpty ? [{ type: "text", content: text }] : tokens;
 }
 
+/** Whether the text of a link shows an address on another host than its own. */
+function isMisleading(href, children) {
+  const hostOf = url => url.split(/[/?#]/)[2]?.toLowerCase();
+  return linkParts(flatten(children))
+    .some(part => part.href && hostOf(part.href) !== hostOf(href));
+}
+
 class TreeBuilder {
   roots = [];
   #open = [{ children: this.roots }];
@@ -106,6 +113,8 @@ class TreeBuilder {
       const { href, children } = this.#open.pop();
       if (href && children.length === 0)
         children.push({ text: href });
+      else if (href && isMisleading(href, children)) // a phone shows no title
+        children.push({ text: ` (${href})` });
     } else if (type === "fence" || type === "code_inline") {
       this.#siblings.push({ tag: type === "fence" ? "pre" : "code",
                             children: [{ text: content.replace(/\n$/, "") }] });

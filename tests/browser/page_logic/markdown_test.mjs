@@ -42,10 +42,15 @@ test("addresses become links, and have no formatting inside", () => {
   check("(www.a.org).", "(<a https://www.a.org|www.a.org>).");
   check("[a](www.a.org) [](http://b)",
         "<a https://www.a.org|a> <a http://b|http://b>");
-  check("[http://a](http://b)", "<a http://b|http://a>");
   const url = "http://a/__init__.py/*/x/*/y";
   check(`_${url}_ **${url}**`,
         `<em|<a ${url}|${url}>> <strong|<a ${url}|${url}>>`);
+});
+
+test("a link that names another host also shows where it leads", () => {
+  check("[http://a](http://b)", "<a http://b|http://a (http://b)>");
+  check("[*www.a* b](http://b)", "<a http://b|<em|www.a> b (http://b)>");
+  check("[www.a.org](http://www.a.org/x)", "<a http://www.a.org/x|www.a.org>");
 });
 
 test("a link leads only to the web or to mail, and an image is only a link", () => {

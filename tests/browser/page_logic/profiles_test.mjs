@@ -37,12 +37,12 @@ describe("names", () => {
 
   it("have the id beside them if they could be somebody else's", async () => {
     const names = { a: "Zoë", b: "zo\u200be", ben: "", c: "Ben", d: "Zoë (@a)",
-                    e: "You", fay: "Fay" };
+                    e: "You", fay: "Fay", g: "F\u0430y", h: "Иван Lee" };
     const { profiles, client } = profilesOf(names);
     await profiles.load(Object.keys(names));
     assert.deepEqual(Object.keys(names).map(user => profiles.nameOf(user)), [
       "Zoë (@a)", "zo\u200be (@b)", "ben", "Ben (@c)", "Zoë (@a) (@d)", "You (@e)",
-      "Fay"]);
+      "Fay", "F\u0430y (@g)", "Иван Lee"]);
     client.emit("profile", { user: "b", name: "Bea", about: "" });
     assert.equal(profiles.nameOf("a"), "Zoë");
   });
