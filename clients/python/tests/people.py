@@ -7,7 +7,7 @@ passwords. tests/process/clients/clients_test.mjs starts the server.
 import asyncio
 import sys
 
-from caucus_chat import CaucusClient, CaucusServer
+from caucus_chat import CaucusClient, CaucusError, CaucusServer, account
 
 
 async def meet(ann: CaucusClient, bob: CaucusServer) -> str:
@@ -40,6 +40,24 @@ async def quarrel(ann: CaucusClient, bob: CaucusServer, conv: str) -> None:
     await ann.unblock("bob")
 
 
+async def get_in(url: str, ann: CaucusClient, shop: CaucusServer) -> None:
+    assert (await account.registration(url))["registration"] == "open"
+    conv = await ann.create([], title="Chess")
+    code = (await ann.create_invite(conv=conv))["code"]
+    assert (await account.invite_info(url, code))["title"] == "Chess"
+    joined = await account.register(url, "cyd", "forgotten", invite=code)
+    assert joined == {"user": "cyd", "conv": conv}
+    code = (await shop.create_reset("cyd"))["code"]
+    assert await account.reset_info(url, code) == {"user": "cyd", "by": "shop"}
+    token = (await account.reset_password(url, code, "the second"))["token"]
+    await account.change_password(url, token, "the second", "the third")
+    token = (await account.login(url, "cyd", "the third"))["token"]
+    renewed = await account.renew(url, token)
+    await account.logout(url, renewed["token"], everywhere=True)
+    [error] = await asyncio.gather(account.renew(url, token), return_exceptions=True)
+    assert isinstance(error, CaucusError) and error.code == "bad_token"
+
+
 async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
     async with CaucusServer(http_url, key) as shop, CaucusClient(ws_url, token) as ann:
         bob = shop.as_user("bob")
@@ -47,7 +65,7 @@ async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
         [report] = [row async for row in shop.reports()]
         await shop.close_report(report["conv"], report["seq"])
         assert [user["user"] async for user in shop.users("lee")] == ["ann"]
-        assert (await shop.create_reset("bob"))["code"]
+        await get_in(http_url, ann, shop)
         await shop.log_out_user("bob")
     print("all worked")
 

@@ -1,9 +1,11 @@
 """The client of a Caucus chat server.
 
 `CaucusClient` is for programs that chat, `CaucusServer` for the back end of a
-product: users, tokens, conversations and the event feed.
+product: users, tokens, conversations and the event feed. `account` registers people
+and logs them in.
 """
 
+from . import account
 from .client import CaucusClient
 from .errors import CaucusError
 from .server import CaucusServer
@@ -14,5 +16,6 @@ from .webhook import sign_webhook, verify_webhook
 __all__ = [
     "Ack", "CaucusClient", "CaucusError", "CaucusServer", "Event", "Group",
     "ImportedMessage", "Invite", "Notify", "NotifyLevel", "Page", "Profile", "Report",
-    "Reset", "SearchResult", "Token", "User", "sign_webhook", "verify_webhook",
+    "Reset", "SearchResult", "Token", "User", "account", "sign_webhook",
+    "verify_webhook",
 ]

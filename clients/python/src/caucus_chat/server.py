@@ -10,53 +10,19 @@ import asyncio
 import copy
 import inspect
 import itertools
-import json
 import math
-import re
-import ssl
 import time
 import uuid
 from collections.abc import AsyncIterator, Callable, Iterable
 from typing import Any, Self, cast
-from urllib.parse import quote
 
 import httpx
 
 from .checks import checked_fields, checked_id, checked_list, given
 from .errors import CaucusError, retry_wait
 from .people import PeopleCommands
+from .transport import WAIT_S, bearer, open_http, path_of, send_request
 from .types import Ack, Event, ImportedMessage, Page, Token, User
-
-_WAIT_S = 30
-"""How long a request for events waits for the next one. Caucus allows no more."""
-_ANSWER_S = _WAIT_S + 15.0
-"""Longer than Caucus works on a request."""
-
-
-def _path(*parts: str) -> str:
-    return "/".join(quote(checked_id(part), safe="") for part in parts)
-
-
-def _checked_url(url: str) -> str:
-    """Returns the node's address without a slash at its end."""
-    if not re.fullmatch(r"https?://[^\s/?#@]+(/[^\s?#]*)?", url):
-        raise ValueError(
-            "url must be like http://127.0.0.1:8080 or https://host.example/chat")
-    return url.rstrip("/")
-
-
-def _error_of(response: httpx.Response) -> CaucusError:
-    try:
-        problem = response.json()
-        code, text = problem["code"], problem.get("detail", "")
-    except (ValueError, TypeError, KeyError):
-        code, text = "unavailable", f"the server answered {response.status_code}"
-    wait = response.headers.get("Retry-After", "")
-    return CaucusError(
-        code, text,
-        retry=(response.status_code == 429 or response.status_code >= 500)
-        and code != "quota_exceeded",
-        retry_after=float(wait) if wait.isdecimal() else 0)
 
 
 class CaucusServer(PeopleCommands):
@@ -73,14 +39,9 @@ class CaucusServer(PeopleCommands):
 
     def __init__(self, url: str, key: str, *, patience: float = 30,
                  transport: httpx.AsyncBaseTransport | None = None) -> None:
-        if not isinstance(key, str) or not re.fullmatch("[!-~]+", key):
-            raise ValueError("the key is empty, or has a space, a newline or "
-                             "another character that it cannot have")
         self._patience = patience
         self._user: str | None = None
-        self._http = httpx.AsyncClient(
-            base_url=f"{_checked_url(url)}/api/v1/", timeout=_ANSWER_S,
-            transport=transport, headers={"Authorization": f"Bearer {key}"})
+        self._http = open_http(url, bearer(key), transport)
 
     async def __aenter__(self) -> Self:
         return self
@@ -109,13 +70,13 @@ class CaucusServer(PeopleCommands):
                        origin: str | None = None) -> User:
         """Creates a user, or changes the fields that are given."""
         return cast(User, await self._ask(
-            "PUT", _path("users", user),
+            "PUT", path_of("users", user),
             given(name=name, data=data, role=role, disabled=disabled,
                   password_hash=password_hash, origin=origin)))
 
     async def user(self, user: str) -> User:
         """Returns a user."""
-        return cast(User, await self._ask("GET", _path("users", user)))
+        return cast(User, await self._ask("GET", path_of("users", user)))
 
     async def users(self, text: str | None = None) -> AsyncIterator[User]:
         """All users by their ids, or those whose id or name matches `text`."""
@@ -131,35 +92,37 @@ class CaucusServer(PeopleCommands):
     async def token(self, user: str, *, ttl_s: int | None = None) -> Token:
         """Makes a token with which the user's front end connects."""
         return cast(Token, await self._ask(
-            "POST", _path("users", user, "token"), given(ttl_s=ttl_s)))
+            "POST", path_of("users", user, "token"), given(ttl_s=ttl_s)))
 
     # -- conversations ---------------------------------------------------------
 
     async def put_conversation(self, conv: str, *, title: str | None = None,
                                members: Iterable[str] | None = None,
-                               open: bool | None = None,
+                               open: bool | None = None, public: bool | None = None,
                                data: dict[str, Any] | None = None) -> None:
         """Creates the group with this id, such as "a:order-17", or changes the
-        fields that are given. Nobody is removed."""
+        fields that are given. Nobody is removed. If a new group is `public`,
+        everybody can find and join it while it is open."""
         people = None if members is None else checked_list(members, "members")
-        await self._ask("PUT", _path("conversations", conv),
-                        given(title=title, members=people, open=open, data=data))
+        await self._ask("PUT", path_of("conversations", conv),
+                        given(title=title, members=people, open=open, public=public,
+                              data=data))
 
     async def conversation(self, conv: str) -> dict[str, Any]:
         """Returns the row of a conversation, as `conv.info` does."""
-        return await self._ask("GET", _path("conversations", conv))
+        return await self._ask("GET", path_of("conversations", conv))
 
     async def delete_conversation(self, conv: str) -> None:
         """Deletes the conversation with all its messages."""
-        await self._ask("DELETE", _path("conversations", conv))
+        await self._ask("DELETE", path_of("conversations", conv))
 
     async def add_member(self, conv: str, user: str) -> None:
         """Adds a user to a group."""
-        await self._ask("PUT", _path("conversations", conv, "members", user))
+        await self._ask("PUT", path_of("conversations", conv, "members", user))
 
     async def remove_member(self, conv: str, user: str) -> None:
         """Removes a user from a group."""
-        await self._ask("DELETE", _path("conversations", conv, "members", user))
+        await self._ask("DELETE", path_of("conversations", conv, "members", user))
 
     # -- messages --------------------------------------------------------------
 
@@ -174,7 +137,7 @@ class CaucusServer(PeopleCommands):
         """
         named = {} if author is None else {"from": checked_id(author, "author")}
         return cast(Ack, await self._ask(
-            "POST", _path("conversations", conv, "messages"),
+            "POST", path_of("conversations", conv, "messages"),
             {"cid": uuid.uuid4().hex if cid is None else cid, "body": body,
              "mentions": checked_list(mentions, "mentions"), **named,
              **given(reply_to=reply_to)}))
@@ -186,7 +149,7 @@ class CaucusServer(PeopleCommands):
         has the log itself: also each edit, reaction and pin. With `thread`, it has
         the replies to that message."""
         return cast(Page, await self._ask(
-            "GET", _path("conversations", conv, "messages"),
+            "GET", path_of("conversations", conv, "messages"),
             given(before=before, after=after, limit=limit, thread=thread,
                   entries="true" if entries else None)))
 
@@ -230,7 +193,7 @@ class CaucusServer(PeopleCommands):
         while True:
             # The first answer only says where "now" is. Save that at once.
             page = await self._ask("GET", "events", given(
-                after=after or None, types=wanted, wait_s=_WAIT_S if after else 0),
+                after=after or None, types=wanted, wait_s=WAIT_S if after else 0),
                 math.inf)
             for event in page["events"]:
                 yield event
@@ -267,23 +230,4 @@ class CaucusServer(PeopleCommands):
     async def _try(self, method: str, path: str,
                    fields: dict[str, Any]) -> dict[str, Any]:
         headers = {"Caucus-User": self._user} if self._user else {}
-        if method == "GET":
-            request = self._http.build_request(
-                method, path, params=fields, headers=headers)
-        else:
-            request = self._http.build_request(
-                method, path, headers=headers | {"Content-Type": "application/json"},
-                content=json.dumps(fields, allow_nan=False, ensure_ascii=False,
-                                   separators=(",", ":")))
-        try:
-            response = await self._http.send(request)
-        except (httpx.TransportError, ssl.SSLError) as error:
-            raise CaucusError.from_network(error, lasting=isinstance(
-                error, httpx.LocalProtocolError)) from error
-        if not response.is_success:
-            raise _error_of(response)
-        try:
-            return cast(dict[str, Any], response.json())
-        except ValueError:
-            raise CaucusError("cannot_connect", "the answer is not JSON; is this "
-                              "the address of Caucus?") from None
+        return await send_request(self._http, method, path, fields, headers)
