@@ -111,9 +111,25 @@ export function whySessionEnded({ token }) {
   })).then(() => null, error => needsLogin(error) ? error.message : null);
 }
 
+/** Says who has reset the password since `session` began. Null: nobody. */
+export async function resetNoticeFor(session) {
+  const reason = await whySessionEnded(session);
+  return reason?.startsWith("Your password") ? reason : null;
+}
+
 /** Logs in and remembers the session. Returns {user, token, expires_ms}. */
 export async function login(user, password) {
-  return remember(await ask(account.login, { user, password }));
+  try {
+    return remember(await ask(account.login, { user, password }));
+  } catch (error) {
+    // An admin may have ended the session first, and reset the password later.
+    const ended = rememberedSession();
+    const notice = error.code === "bad_credentials" && ended?.user === user
+      && await resetNoticeFor(ended);
+    if (notice)
+      error.message = `Wrong password. ${notice}`;
+    throw error;
+  }
 }
 
 /** Changes the password. Remembers and returns the new session. */

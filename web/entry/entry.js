@@ -1,8 +1,8 @@
 // Leads a person from an address to a session: by the login, by single sign-on,
 // or by a setup link, an invite link or a reset link.
 
-import { acceptInvite, followSession, inviteInfo, resetInfo, serverInfo,
-         whySessionEnded } from "../api.js";
+import { acceptInvite, followSession, inviteInfo, resetInfo, resetNoticeFor,
+         serverInfo, whySessionEnded } from "../api.js";
 import { BASE } from "../base_url.js";
 import { h } from "../ui/dom.js";
 import { linkOf } from "../ui/names.js";
@@ -108,8 +108,8 @@ class Entry {
   async #login() {
     const [server, reason] = await Promise.all([
       serverInfo().catch(() => ({ registration: "open" })),
-      this.#expired && whySessionEnded(this.#expired)]);
-    const notice = reason?.startsWith("Your password") ? reason : EXPIRED;
+      this.#expired && resetNoticeFor(this.#expired)]);
+    const notice = reason ?? EXPIRED;
     return loginView({
       server, onSession: this.#finish, invitation: invitationOf(location.hash),
       signOnProblem: this.#signOnProblem,

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { inviteInfo, login } from "../../../clients/javascript/caucus.js";
+import { inviteInfo, login, resetPassword } from "../../../clients/javascript/caucus.js";
 import { until } from "../../process/lib/wait.mjs";
 import { command } from "../support/over_http.mjs";
 import { PASSWORD, Person } from "../support/person.mjs";
@@ -113,6 +113,18 @@ withNode("the links that let people in", scene => {
     await zoe.page.getByRole("tab", { name: "Log in" }).click();
     await zoe.logIn("another horse 7");
     await isIn(zoe, "Bridge");
+  });
+
+  it("a person who was logged out before a reset learns who made it", limit, async () => {
+    await ask("user.logout", { user: "zoe" });
+    await zoe.page.getByText("Your session has ended").waitFor();
+    const { code } = await ask("user.reset", { user: "zoe" });
+    await resetPassword(base, { code, password: "olga knows it" });
+    await zoe.page.getByLabel("Password", { exact: true }).fill("another horse 7");
+    await press(zoe, "Log in");
+    await zoe.page.getByText(/^Wrong password.*reset.*olga\.berg/).waitFor();
+    await zoe.page.reload();
+    await zoe.page.getByText(/^Your password was reset.*olga\.berg/).waitFor();
     await zoe.leave();
   });
 });
