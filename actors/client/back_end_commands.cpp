@@ -65,8 +65,8 @@ void add_members(command_parts parts, command_ref ref, const person& by,
 
 // -- users and the event feed -------------------------------------------------
 
-void run_for_back_end(command_parts parts, command_ref ref, const person&,
-                      frame::user_put request) {
+void run_in_connection(command_parts parts, command_ref ref, const person&,
+                       frame::user_put request) {
   const auto& hash = request.password_hash;
   if (hash && !hash->empty() && !auth::is_password_hash(*hash))
     return parts.commands.fail(
@@ -86,8 +86,8 @@ void run_for_back_end(command_parts parts, command_ref ref, const person&,
   parts.calls.call_user(ref, user, std::move(request));
 }
 
-void run_for_back_end(command_parts parts, command_ref ref, const person&,
-                      frame::user_reset request) {
+void run_in_connection(command_parts parts, command_ref ref, const person&,
+                       frame::user_reset request) {
   // A stolen token must not replace the password that it lacks.
   if (request.user == parts.client.user)
     return parts.commands.fail(
@@ -106,22 +106,22 @@ void run_for_back_end(command_parts parts, command_ref ref, const person&,
   parts.calls.call_user(ref, request.user, request, std::move(then));
 }
 
-void run_for_back_end(command_parts parts, command_ref ref, const person&,
-                      frame::user_logout request) {
+void run_in_connection(command_parts parts, command_ref ref, const person&,
+                       frame::user_logout request) {
   request.by_operator = parts.client.is_operator;
   parts.calls.call_user(ref, request.user, request);
 }
 
-void run_for_back_end(command_parts parts, command_ref ref, const person&,
-                      frame::user_list request) {
+void run_in_connection(command_parts parts, command_ref ref, const person&,
+                       frame::user_list request) {
   const auto query = request.text.empty() ? list_query{all_users_query{}}
                                           : matching_users_query{request.text};
   parts.calls.call_list(ref, {query, request.after, request.limit});
 }
 
 /// The user may lose the role while the command waits for an event.
-void run_for_back_end(command_parts parts, command_ref ref, const person&,
-                      frame::event_list request) {
+void run_in_connection(command_parts parts, command_ref ref, const person&,
+                       frame::event_list request) {
   auto then = [parts, ref](const frame::reply* reply, const caf::error& why) {
     if (reply == nullptr)
       parts.commands.pass_error(ref, why);
@@ -138,8 +138,8 @@ void run_for_back_end(command_parts parts, command_ref ref, const person&,
 
 // -- tokens for front ends ----------------------------------------------------
 
-void run_for_back_end(command_parts parts, command_ref ref, const person&,
-                      frame::user_token request) {
+void run_in_connection(command_parts parts, command_ref ref, const person&,
+                       frame::user_token request) {
   parts.calls.call_user(
     ref, request.user, request,
     [parts, ref, request](const frame::reply* reply, const caf::error& why) {
@@ -153,8 +153,8 @@ void run_for_back_end(command_parts parts, command_ref ref, const person&,
 // -- groups -------------------------------------------------------------------
 
 /// If there is nothing to delete, an earlier try may have succeeded.
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::conv_delete request) {
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::conv_delete request) {
   auto then = [parts, ref](const frame::reply* reply, const caf::error& why) {
     if (reply != nullptr || to_errc(why) == errc::conv_not_found)
       parts.commands.answer(ref, frame::done{});
@@ -167,8 +167,8 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
 
 /// `conv.put` is a chain of commands. Each changes nothing the second time,
 /// so a retry after a lost answer is safe.
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::conv_put request) {
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::conv_put request) {
   if (auto people = people_in(request.conv);
       !people.empty()
       && std::ranges::all_of(people, valid_user_id, &user_id::value)

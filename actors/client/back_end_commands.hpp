@@ -16,41 +16,43 @@ struct command_parts {
 };
 
 /// Creates or changes a user.
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::user_put request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::user_put request);
 
 /// Reads a page of the users of all shards.
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::user_list request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::user_list request);
 
 /// Issues a token for a user who has no password.
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::user_token request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::user_token request);
 
 /// Makes a link with which the user chooses a new password.
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::user_reset request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::user_reset request);
 
 /// Ends all tokens and sessions of a user.
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::user_logout request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::user_logout request);
 
 /// Reads a page of the event feed, or waits for the next event.
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::event_list request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::event_list request);
 
 /// Creates a group, or changes it and adds the members.
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::conv_put request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::conv_put request);
 
 /// Deletes a group. Succeeds if there is none.
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::conv_delete request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::conv_delete request);
 
-/// A command that has one of the functions above.
+/// A command that has a function `run_in_connection`, here or in another
+/// header.
 template <class Request>
-concept has_back_end_handler = requires(command_parts parts, Request request) {
-  run_for_back_end(parts, command_ref{}, person{}, std::move(request));
+concept has_connection_handler
+  = requires(command_parts parts, Request request) {
+  run_in_connection(parts, command_ref{}, person{}, std::move(request));
 };
 
 } // namespace caucus

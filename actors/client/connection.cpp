@@ -417,9 +417,9 @@ private:
   template <class Request>
   void on(command_ref ref, const person& by, Request& request) {
     constexpr auto site = site_of<Request>;
-    if constexpr (has_back_end_handler<Request>) {
-      run_for_back_end({client_, commands_, calls_}, ref, by,
-                       std::move(request));
+    if constexpr (has_connection_handler<Request>) {
+      run_in_connection({client_, commands_, calls_}, ref, by,
+                        std::move(request));
     } else if constexpr (site == runs_at::conversation
                          && !compound_command<Request>) {
       auto conv = request.conv;

@@ -18,14 +18,14 @@ bool use_directory_privilege(command_parts parts, const person& by,
 
 } // namespace
 
-void run_for_back_end(command_parts parts, command_ref ref, const person&,
-                      frame::profile_get request) {
+void run_in_connection(command_parts parts, command_ref ref, const person&,
+                       frame::profile_get request) {
   parts.calls.call_list(
     ref, {.query = profiles_query{sorted_unique(request.users)}});
 }
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::user_search request) {
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::user_search request) {
   const auto mode = parts.client.node().directory;
   const bool has_conv = !request.conv.value().empty();
   if (request.limit == 0)
@@ -42,8 +42,8 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
       ref, {errc::forbidden, "the directory is turned off on this server"});
 }
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::group_list request) {
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::group_list request) {
   const bool is_public
     = !request.all && parts.client.node().directory == directory_mode::all;
   if (!is_public && !use_directory_privilege(parts, by, request))

@@ -6,13 +6,13 @@
 
 namespace caucus {
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::profile_get request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::profile_get request);
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::user_search request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::user_search request);
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::group_list request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::group_list request);
 
 } // namespace caucus

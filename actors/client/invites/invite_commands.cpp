@@ -98,8 +98,8 @@ void join_by_link(const invite_chain& chain, const invite_row& link) {
 
 } // namespace
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::invite_create request) {
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::invite_create request) {
   const invite_chain chain{{parts, ref, by}};
   const auto& policy = chain.policy();
   const bool has_group = !request.conv.value().empty();
@@ -117,8 +117,8 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
   });
 }
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::invite_list request) {
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::invite_list request) {
   const invite_chain chain{{parts, ref, by}};
   if (is_direct(request.conv))
     return chain.forbid("that works only in a group");
@@ -142,8 +142,8 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
     }));
 }
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::invite_revoke request) {
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::invite_revoke request) {
   const invite_chain chain{{parts, ref, by}};
   if (request.id.size() != invite_id_size)
     return chain.forbid(unknown_invite_text);
@@ -161,8 +161,8 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
   });
 }
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::invite_accept request) {
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::invite_accept request) {
   const invite_chain chain{{parts, ref, by}};
   chain.read_link(request.code, [chain](const frame::invite_info& found) {
     const auto& link = found.link;

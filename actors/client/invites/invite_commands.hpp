@@ -6,13 +6,13 @@
 
 namespace caucus {
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::invite_create request);
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::invite_list request);
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::invite_revoke request);
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::invite_accept request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::invite_create request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::invite_list request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::invite_revoke request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::invite_accept request);
 
 } // namespace caucus

@@ -32,8 +32,8 @@ void delete_if_reported(const command_chain& chain,
 
 } // namespace
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::msg_report request) {
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::msg_report request) {
   const command_chain chain{parts, ref, by};
   chain.commit(shard_of(request.conv), request.conv, request,
                [chain, request](bool privileged) {
@@ -43,13 +43,13 @@ void run_for_back_end(command_parts parts, command_ref ref, const person& by,
                });
 }
 
-void run_for_back_end(command_parts parts, command_ref ref, const person&,
-                      frame::report_list request) {
+void run_in_connection(command_parts parts, command_ref ref, const person&,
+                       frame::report_list request) {
   parts.calls.call_list(ref, {reports_query{}, request.after, request.limit});
 }
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::report_close request) {
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::report_close request) {
   const command_chain chain{parts, ref, by};
   if (request.delete_message)
     return delete_if_reported(chain, request);

@@ -6,11 +6,11 @@
 
 namespace caucus {
 
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::msg_report request);
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::report_list request);
-void run_for_back_end(command_parts parts, command_ref ref, const person& by,
-                      frame::report_close request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::msg_report request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::report_list request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::report_close request);
 
 } // namespace caucus
