@@ -9,6 +9,7 @@ import { CaucusClient } from "./caucus.js";
 import { baseOf } from "./client/account.js";
 import { followDevice } from "./device.js";
 import { enter, followEntryLinks } from "./entry/entry.js";
+import { entryLinkIn } from "./entry/links.js";
 import { showResetNotice } from "./entry/reset_notice.js";
 import { hideUseless } from "./hidden.js";
 import { followKeys } from "./keyboard/shortcuts.js";
@@ -59,7 +60,10 @@ function forgetAddress() {
 /** `known`: {session} or {expired}, see `enter`. */
 function showEntry(known) {
   document.title = "Caucus";
-  enter({ ...known, show, onSession: showConversations });
+  enter({ ...known, show, onSession: async session => {
+    await findNodes();
+    showConversations(session);
+  } });
 }
 
 function makeClient(session, written) {
@@ -185,9 +189,13 @@ function showConversations(remembered) {
   client.connect();
 }
 
-// An `await` here would make the bundler split this script.
-findNodes().then(() => {
+async function start() {
+  // A link needs a request of its own, and the first view may take only five.
+  if (!entryLinkIn(location.hash))
+    await findNodes();
   showEntry({ session: rememberedSession() });
   showOfflineNotice();
   installWorker();
-});
+}
+
+start(); // an `await` here would make the bundler split this script

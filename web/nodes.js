@@ -11,13 +11,18 @@ const NODE_IS_GONE = ["disconnected", "shutting_down"];
 
 let bases = [BASE];
 let current = BASE;
+let search = null;
 
-/** Call this once, when the page loads: its Content-Security-Policy names the
- * nodes of that moment. Never fails. */
-export async function findNodes() {
+async function loadNodes() {
   const { urls = [] } = await fetchJson(fetch, `${BASE}/api/v1/nodes`, {
     signal: AbortSignal.timeout(PATIENCE_MS) }).catch(() => ({}));
   bases = [BASE, ...urls.map(url => url.replace(/\/$/, ""))];
+}
+
+/** Asks for the other nodes, once. Call this early: the page's
+ * Content-Security-Policy names the nodes at the time it loaded. Never fails. */
+export function findNodes() {
+  return search ??= loadNodes();
 }
 
 /** The address of the node that has answered last. */

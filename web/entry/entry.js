@@ -19,6 +19,10 @@ function setAddress(url = `${BASE}/`) {
   history.replaceState(null, "", url);
 }
 
+function loadingView() {
+  return h("p", { class: "loading" }, "Loading…");
+}
+
 class Entry {
   #show;
   #onSession;
@@ -37,7 +41,7 @@ class Entry {
   }
 
   async start() {
-    this.#show(h("p", { class: "loading" }, "Loading…"));
+    this.#show(loadingView());
     const { signal } = this.#done;
     // After an expired session, use the next one that another tab gets.
     if (this.#expired)
@@ -69,6 +73,7 @@ class Entry {
     else if (isOtherUser || entryLinkIn(location.hash)
              || invitationOf(location.hash))
       setAddress();
+    this.#show(loadingView());
     this.#onSession(session);
   };
 
@@ -136,7 +141,8 @@ class Entry {
   }
 
   async #invite(code) {
-    const [server, found] = await Promise.all([serverInfo(), inviteInfo(code)]);
+    const [server, found] = await Promise.all([
+      this.#session ? null : serverInfo(), inviteInfo(code)]);
     const invite = { ...found, code,
                      isForGroup: "title" in found || "members" in found };
     if (invite.state !== "active")

@@ -74,6 +74,23 @@ withNode("the links that let people in", scene => {
     await isIn(zoe, "Go");
   });
 
+  it("the first view of a link takes five requests, logged in or not", limit, async () => {
+    const guest = await Person.arrive(scene.browser, "about:blank", "guest");
+    const links = {
+      "Join Darts": `#i=${(await inviteTo("Darts")).code}`,
+      "Choose a new password": `#reset=${(await ask("user.reset", { user: "zoe" })).code}`,
+    };
+    for (const person of [guest, zoe])
+      for (const [heading, hash] of Object.entries(links)) {
+        await person.page.goto("about:blank");
+        const urls = [];
+        person.page.on("request", request => urls.push(request.url()));
+        await open(person, hash, heading);
+        assert.ok(urls.length <= 5, urls.join("\n"));
+      }
+    await guest.leave();
+  });
+
   it("an invite link says why it no longer works", limit, async () => {
     const { code, id } = await ask("invite.create");
     await open(zoe, `#i=${code}`, "You are already here");
