@@ -13,8 +13,8 @@ export class Reading {
   excerpt = null;
   /** The Excerpt with the replies of the open thread, or null. */
   replies = null;
-  /** Where the list must scroll to: {seq, isExact, state}, or null. The state
-   * is "wanted", "loading" or "loaded". */
+  /** Where the list must scroll to: {seq, isExact, isQuiet, state}, or null. The
+   * state is "wanted", "loading" or "loaded". */
   target = null;
   #store;
   #originals;
@@ -31,9 +31,9 @@ export class Reading {
   }
 
   /** Shows a message among those around it. Without `isExact`, any later line
-   * will do. */
-  goTo(seq, { isExact = true } = {}) {
-    this.target = { seq, isExact, state: "wanted" };
+   * will do. With `isQuiet`, it neither stands out nor takes the focus. */
+  goTo(seq, { isExact = true, isQuiet = false } = {}) {
+    this.target = { seq, isExact, isQuiet, state: "wanted" };
     this.loadTarget();
   }
 

@@ -34,6 +34,11 @@ export class ScrollPosition {
     return this.#distanceToEnd < NEAR_EDGE;
   }
 
+  toStart() {
+    this.#scroller.scrollTop = 0;
+    this.#measure();
+  }
+
   toEnd() {
     this.#scroller.scrollTop = this.#scroller.scrollHeight;
     this.#knownTop = this.#scroller.scrollTop;

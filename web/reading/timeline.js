@@ -83,7 +83,9 @@ export class Timeline {
       seq >= target.seq && this.#list.nodeOf(seq));
     if (target.isExact && line?.seq !== target.seq)
       this.#store.emit("problem", { text: "This message does not exist." });
-    if (line)
+    if (line && target.isQuiet)
+      this.#list.position.toNode(this.#list.nodeOf(line.seq));
+    else if (line)
       this.#list.reveal(line.seq);
   }
 
@@ -94,6 +96,20 @@ export class Timeline {
     this.#hasScrolled = true;
     if (this.#list.divider)
       this.#list.position.toNode(this.#list.divider);
+    else if (!this.#reading.target)
+      this.#goToOlderUnread(one);
+  }
+
+  /** Goes to the first unread message if it is older than the loaded ones. */
+  #goToOlderUnread({ conv, log }) {
+    const readUpTo = this.#store.dividerOf(conv);
+    // Imported messages may follow the read mark, but they are not unread.
+    if (readUpTo === null || !log.hasOlder || readUpTo >= log.base
+        || log.lines[0]?.imported)
+      return;
+    // If the load fails, a list at its end would mark everything as read.
+    this.#list.position.toStart();
+    this.#reading.goTo(readUpTo + 1, { isExact: false, isQuiet: true });
   }
 
   #afterMove() {

@@ -46,6 +46,22 @@ withNode("finding one's way", scene => {
     await club.close();
   });
 
+  it("many unread messages open at the first one, and stay unread until the last",
+     LIMIT, async () => {
+    const club = await GroupScene.found(scene);
+    const seqs = await club.fill("line", 130);
+    const anna = await club.arrive();
+    await anna.sees("line 0");
+    await button(anna.page, "Go to the newest message, 130 unread").waitFor();
+    const { y } = await anna.message("line 0").boundingBox();
+    assert.ok(y > 0 && y < anna.page.viewportSize().height);
+    assert.equal(await anna.page.locator("#composer:focus").count(), 1);
+    assert.equal(club.count("mark.read"), 0);
+    await club.scrollUntil("Messages", "bottom", seqs.at(-1));
+    await anna.row("Chess club").locator(".badge").waitFor({ state: "detached" });
+    await club.close();
+  });
+
   it("buttons lead to a mention, the first unread message and a pin",
      LIMIT, async () => {
     const club = await GroupScene.found(scene);
@@ -53,7 +69,7 @@ withNode("finding one's way", scene => {
     await club.ask("anna", "msg.pin", { seq: pinned, on: true });
     const seqs = await club.fill("line", 200, i =>
       i === 70 && { mentions: [club.session.user] });
-    const anna = await club.arrive();
+    const anna = await club.arrive({ seq: seqs[150] });
     const { page } = anna;
     const mention = button(page, "Go to the next mention");
     const unread = button(page, "Go to the first unread message");
