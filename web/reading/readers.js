@@ -1,31 +1,49 @@
 // Shows who has read a message.
 
+import { isLargeGroup } from "../state/group_watch.js";
 import { personAvatar } from "../ui/avatar.js";
 import { h } from "../ui/dom.js";
 import { openPopover } from "../ui/menu.js";
+import { PagedList } from "../ui/paged_list.js";
 
-/** The node sends no receipts for larger groups. */
-const RECEIPTS_MEMBERS_MAX = 100;
+/** The node's limit for `conv.members`. */
+const PAGE = 100;
 
 /** Map user -> {delivered, read} of the open conversation, if that is known. */
 export function receiptsOf(store) {
   const one = store.current;
-  return one?.members <= RECEIPTS_MEMBERS_MAX ? store.membersOf(one.conv)
-    : undefined;
+  return isLargeGroup(one) ? undefined : store.membersOf(one?.conv);
+}
+
+function personRow(user, store) {
+  return h("li", {}, personAvatar(user, store, { size: "tiny" }),
+           h("bdi", {}, store.profiles.nameOf(user)));
 }
 
 function peopleList(title, users, store) {
   return users.length === 0 ? [] : [
     h("h2", {}, title),
-    h("ul", { "aria-label": title }, users.map(user => h("li", {},
-      personAvatar(user, store, { size: "tiny" }),
-      h("bdi", {}, store.profiles.nameOf(user)))))];
+    h("ul", { "aria-label": title }, users.map(user => personRow(user, store)))];
 }
 
-function contentOf(seq, store) {
-  if (store.current?.members > RECEIPTS_MEMBERS_MAX)
-    return [h("p", {}, `Groups of more than ${RECEIPTS_MEMBERS_MAX} people do `
-                       + "not show who has read a message.")];
+/** A large group sends no marks as events, but its pages of members have them. */
+function pagedReaders(seq, store) {
+  const { client, profiles, me, openConv } = store;
+  const list = new PagedList({
+    label: "Read by", empty: "Nobody yet.", rowOf: user => personRow(user, store),
+    load: async after => {
+      const { members, next } = await client.members(openConv, { after, limit: PAGE });
+      const items = members.filter(({ user, read }) => user !== me && read >= seq)
+        .map(({ user }) => user);
+      await profiles.load(items);
+      return { items, next };
+    },
+  });
+  list.reload();
+  return [h("h2", {}, "Read by"), list.element];
+}
+
+function knownReaders(seq, store) {
   const receipts = receiptsOf(store);
   const others = [...receipts?.keys() ?? []].filter(user => user !== store.me);
   const hasRead = user => receipts.get(user).read >= seq;
@@ -36,16 +54,21 @@ function contentOf(seq, store) {
                         store)];
 }
 
-/** Opens the list at `anchor`. It follows new receipts while it is open. */
+/** Opens the list at `anchor`. Except in a large group, it follows new receipts. */
 export function showReaders(anchor, seq, store) {
-  const draw = () => element.replaceChildren(...contentOf(seq, store));
-  const stopDrawing = store.on("change", draw);
   const element = h("div", {
     class: "menu readers", role: "dialog", tabindex: 0,
     "aria-label": "Who has read this message",
-    onToggle: ({ newState }) => newState === "closed" && stopDrawing(),
   });
-  draw();
+  if (isLargeGroup(store.current)) {
+    element.append(...pagedReaders(seq, store));
+  } else {
+    const draw = () => element.replaceChildren(...knownReaders(seq, store));
+    const stopDrawing = store.on("change", draw);
+    element.addEventListener(
+      "toggle", ({ newState }) => newState === "closed" && stopDrawing());
+    draw();
+  }
   openPopover(anchor, element);
   element.focus();
 }

@@ -8,15 +8,13 @@ import { nameOf } from "../ui/format.js";
 import { summaryOf } from "../ui/markdown.js";
 import { Blocks } from "./blocks.js";
 import { Contacts } from "./contacts.js";
+import { GroupWatch } from "./group_watch.js";
 import { Profiles } from "./profiles.js";
-import { Watching } from "./watching.js";
 
 /** The node does not repeat events. If an "off" is lost, typing ends after this
  * time. */
 const TYPING_SHOWN_MS = 7000;
 const MEMBERS_PAGE = 100;
-/** For larger groups the node sends no presence events unless asked. */
-const TOLD_MEMBERS_MAX = 100;
 
 /** The part of the store that is about people. */
 export class People extends Emitter {
@@ -25,7 +23,7 @@ export class People extends Emitter {
   contacts;
   profiles;
   blocks;
-  #watching;
+  groupWatch;
   #client;
   /** conv -> {rows: Map user -> {role, delivered, read}, next?} */
   #members = new Map();
@@ -42,13 +40,13 @@ export class People extends Emitter {
     const onRow = row => this.#onPresence(row);
     this.contacts = new Contacts(
       client, { onRow, onChange: () => this.changed() });
-    this.#watching = new Watching(client, { onRow, timers: realTimers });
+    this.groupWatch = new GroupWatch(client, {
+      onStarted: conv => this.#onWatchStarted(conv), timers: realTimers });
     client.on("ready", () => this.contacts.load().catch(() => {}));
-    for (const name of ["ready", "heads"])
-      client.on(name, () => this.#watching.renew());
     client.on("entries", event => this.#onEntries(event));
     client.on("mark", event => this.#onMark(event));
     client.on("presence", onRow);
+    client.on("presence.batch", ({ presence }) => presence.forEach(onRow));
     client.on("typing", event => this.#onTyping(event));
     client.on("removed", ({ conv }) => this.#members.delete(conv));
     client.on("restarted", ({ conv }) => this.#forgetMarks(conv));
@@ -113,14 +111,6 @@ export class People extends Emitter {
       .map(user => this.profiles.nameOf(user));
   }
 
-  /** Call this with the members who are on screen. In large groups the page
-   * must ask for their presence; otherwise the node sends it anyway. */
-  watchMembers(one, users) {
-    const large = one && one.members > TOLD_MEMBERS_MAX;
-    this.#watching.want(large ? users.filter(
-      user => user !== this.me && !this.contacts.has(user)) : []);
-  }
-
   /** People to suggest: contacts, and members of the conversations. */
   knownPeople() {
     const people = new Set(this.contacts.names);
@@ -150,6 +140,8 @@ export class People extends Emitter {
     } finally {
       this.#loadingMembers.delete(conv);
     }
+    if (this.#stale.has(conv)) // it has changed during the request
+      await this.loadMembers(conv);
   }
 
   async loadMoreMembers(conv) {
@@ -204,6 +196,12 @@ export class People extends Emitter {
   }
 
   // -- events from the client -------------------------------------------------
+
+  #onWatchStarted(conv) {
+    this.profiles.doubt();
+    this.#stale.add(conv);
+    this.loadMembers(conv).catch(() => {}); // the next entry tries again
+  }
 
   #onEntries({ conversation: { conv }, entries }) {
     for (const entry of entries)

@@ -6,7 +6,8 @@ import { foldName } from "../ui/names.js";
 
 /** The node's limit for `profile.get`. */
 const BATCH_MAX = 100;
-/** No event says when a member of a large group gets another name. */
+/** No event says when somebody gets another name whose presence the page does
+ * not hear, for example a former member. */
 const FRESH_MS = 10 * 60_000;
 const RETRY_MS = 3000;
 /** Beyond this, the page forgets the profiles that no view has used lately. */
@@ -36,11 +37,14 @@ export class Profiles {
     this.#onChange = onChange;
     this.#timers = timers;
     client.on("profile", profile => this.takeChange(profile));
-    for (const name of ["ready", "heads"]) // events may have been missed
-      client.on(name, () => {
-        this.#askedAt.clear();
-        onChange();
-      });
+    for (const name of ["ready", "heads"])
+      client.on(name, () => this.doubt());
+  }
+
+  /** Call this when events may have been missed. Names in use are loaded again. */
+  doubt() {
+    this.#askedAt.clear();
+    this.#onChange();
   }
 
   /** Returns {name, about}, each "" if it is not set or not loaded yet. */

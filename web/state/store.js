@@ -31,6 +31,7 @@ export class Store extends People {
   constructor(client) {
     super(client);
     this.pins = new Pins(client, () => this.changed());
+    this.on("change", () => this.groupWatch.follow(this.current));
     client.on("conversation", () => {
       this.#prepareCurrent();
       this.changed();

@@ -47,9 +47,6 @@ export class GroupDialog {
     }, "Show more");
     this.element = h("dialog", {
       class: "dialog group-dialog", "aria-labelledby": "group-h",
-      onScroll: () => this.element.open
-        && this.#members.watch(this.#store.current),
-      onClose: () => this.#members.unwatch(),
     },
       h("header", {}, this.heading,
         iconButton("close", "Close", () => this.element.close())),

@@ -22,17 +22,7 @@ function rolePicker(person, role, onRole) {
     h("option", { value, selected: value === role }, name)));
 }
 
-/** Returns the rows that are visible in the dialog. */
-function inView(element) {
-  const box = element.closest("dialog").getBoundingClientRect();
-  return [...element.children].filter(row => {
-    const { top, bottom } = row.getBoundingClientRect();
-    return bottom > box.top && top < box.bottom;
-  });
-}
-
-/** Returns {element, draw, watch, unwatch}. `attempt(action)` runs an action
- * and shows its error. */
+/** Returns {element, draw}. `attempt(action)` runs an action and shows its error. */
 export function groupMembers(store, attempt) {
   const element = h("ul", { class: "people", "aria-label": "Members" });
 
@@ -77,13 +67,7 @@ export function groupMembers(store, attempt) {
     const members = [...store.membersOf(one.conv) ?? []];
     reconcile(element, members.map(
       ([user, { role }]) => rowOf(one, user, role)));
-    watch(one);
   }
 
-  /** Call this when other rows come into view: it asks for their presence. */
-  function watch(one) {
-    store.watchMembers(one, inView(element).map(row => row.dataset.user));
-  }
-
-  return { element, draw, watch, unwatch: () => store.watchMembers(null, []) };
+  return { element, draw };
 }

@@ -1,13 +1,13 @@
-// Contacts, and the users whose presence the page watches. With a fake node.
+// Contacts, and the group that the page watches. With a fake node.
 
 import assert from "node:assert/strict";
-import { beforeEach, describe, it } from "node:test";
+import { describe, it } from "node:test";
 
 import { Contacts } from "../../../web/state/contacts.js";
 import { Store } from "../../../web/state/store.js";
-import { Watching } from "../../../web/state/watching.js";
+import { GroupWatch } from "../../../web/state/group_watch.js";
 import { connected, oneConversation, reconnect } from "../support/client.mjs";
-import { FakeTimers, settled } from "../support/fake_timers.mjs";
+import { settled } from "../support/fake_timers.mjs";
 
 async function storeOf(node) {
   const { client, timers } = await connected(node, {});
@@ -86,93 +86,44 @@ describe("contacts", () => {
   });
 });
 
-describe("the list of watched users", () => {
-  let timers;
-  let heard;
-  let answer;
-  let watching;
-  let rows;
+describe("the watch of a large group", () => {
+  const large = conv => ({ conv, members: 101 });
 
-  beforeEach(() => {
-    timers = new FakeTimers();
-    heard = [];
-    rows = [];
-    answer = () => {};
-    const say = async (...what) => {
-      heard.push(what);
-      await answer(what);
-    };
-    watching = new Watching({
-      watch: async users => {
-        await say("watch", users);
-        return { presence: users.map(user => ({ user, status: "away" })) };
-      },
-      unwatch: users => say("unwatch", users),
-    }, { onRow: ({ user }) => rows.push(user), timers });
-  });
+  async function watchAt(node) {
+    const { store: { client }, timers } = await storeOf(node);
+    const started = [];
+    return { timers, started, watch: new GroupWatch(
+      client, { timers, onStarted: conv => started.push(conv) }) };
+  }
 
-  it("has the users on the screen, and drops those who left it", async () => {
-    watching.want(["a", "b"]);
-    watching.want(["a", "b", "c"]);
-    await timers.advance(300);
-    watching.want(["b", "c", "d"]);
-    await timers.advance(300);
-    watching.want([]);
-    await timers.advance(300);
-    assert.deepEqual(heard, [["watch", ["a", "b", "c"]], ["unwatch", ["a"]],
-                             ["watch", ["d"]], ["unwatch", ["b", "c", "d"]]]);
-    assert.deepEqual(rows, ["a", "b", "c", "d"]);
-  });
-
-  it("is sent once, even if the same users are shown again", async () => {
-    for (let i = 0; i < 5; ++i) {
-      watching.want(["a"]);
-      await timers.advance(300);
+  it("follows the open conversation", async () => {
+    const node = oneConversation();
+    const { watch, started } = await watchAt(node);
+    for (const [one, watched] of [[large("a"), ["a"]], [large("a"), ["a"]],
+                                  [large("b"), ["b"]], [{ members: 100 }, []]]) {
+      watch.follow(one);
+      await settled();
+      assert.deepEqual([...node.watched], watched);
     }
-    assert.deepEqual(heard, [["watch", ["a"]]]);
+    assert.deepEqual(started, ["a", "b"]);
   });
 
-  it("has at most as many users as the node allows", async () => {
-    watching.want(Array.from({ length: 150 }, (_, i) => `u${i}`));
+  it("starts again after a refusal, a reconnect and a resync", async () => {
+    const node = oneConversation();
+    const { watch, started, timers } = await watchAt(node);
+    node.intercept = ({ rid }, socket) => (socket.say({ re: rid, err: {
+      code: "rate_limited", retry: true, retry_after_ms: 3000 } }), true);
+    watch.follow(large("a"));
+    await settled();
+    node.intercept = () => false;
+    await timers.advance(2999);
+    assert.equal(started.length, 0);
+    await timers.advance(1);
+    assert.equal(started.length, 1);
+    await reconnect(node, timers);
+    assert.equal(started.length, 2);
+    node.tell({ ev: "resync" });
     await timers.advance(1000);
-    assert.equal(heard.length, 1);
-    assert.equal(heard[0][1].length, 100);
-  });
-
-  it("is sent again in a new session, if it is not empty", async () => {
-    watching.renew();
-    await timers.advance(300);
-    assert.deepEqual(heard, []);
-    watching.want(["a"]);
-    await timers.advance(300);
-    watching.renew();
-    await timers.advance(300);
-    assert.deepEqual(heard.slice(1), [["unwatch", undefined],
-                                      ["watch", ["a"]]]);
-  });
-
-  it("is sent again after a temporary error", async () => {
-    let refusals = 2;
-    answer = () => {
-      if (refusals-- > 0)
-        throw Object.assign(new Error(), { code: "rate_limited", retry: true });
-    };
-    watching.want(["a"]);
-    await timers.advance(2000);
-    assert.deepEqual(heard.length, 3);
-    assert.deepEqual(rows, ["a"]);
-  });
-
-  it("waits for the next session if the connection is lost", async () => {
-    answer = () => {
-      throw Object.assign(new Error(), { code: "disconnected", retry: true });
-    };
-    watching.want(["a"]);
-    await timers.advance(10_000);
-    assert.equal(heard.length, 1);
-    answer = () => {};
-    watching.renew();
-    await timers.advance(300);
-    assert.deepEqual(rows, ["a"]);
+    assert.equal(started.length, 3);
   });
 });

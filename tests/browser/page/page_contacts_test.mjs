@@ -1,5 +1,4 @@
-// Contacts and members of large groups on the page, in Chromium with a fake
-// node.
+// Contacts on the page, in Chromium with a fake node.
 
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, it } from "node:test";
@@ -99,36 +98,4 @@ describe("contacts on the page", {
     }
     await anna.leave();
   });
-
-  it("are not watched, but other members of a large group are, while they are on screen",
-     { timeout: LIMIT_MS }, async () => {
-    const group = node.addConversation("g", 1, { kind: "group", title: "All" });
-    const names = ["clara", ...Array.from({ length: 150 },
-                                          (_, i) => `user${1000 + i}`)];
-    group.people = new Map(["anna", ...names].map(name => [name, "member"]));
-    const anna = await annaAt({ hash: "#/c/g" });
-    const asked = () => node.heard.filter(({ op }) => op === "presence.watch");
-    const dialog = await anna.openGroup();
-    await until(() => node.watched.has("user1000"));
-    assert.ok(!node.watched.has("anna") && !node.watched.has("clara"));
-    assert.ok(node.watched.size < 30, `${node.watched.size}`);
-    node.tell({ ev: "presence", user: "user1001", status: "busy",
-                last_seen: 1 });
-    await anna.member("user1001").getByText("Do not disturb").waitFor();
-    await anna.member("user1100").evaluate(row => row.scrollIntoView());
-    await until(() => node.watched.has("user1100")
-                && !node.watched.has("user1000"));
-    assert.ok(asked().length < 10);
-    await anna.closeGroup();
-    await dialog.waitFor({ state: "hidden" });
-    await until(() => node.watched.size === 0);
-    await anna.leave();
-  });
 });
-
-/** Waits until `holds()` is true. The page sends its commands a moment
- * later. */
-async function until(holds) {
-  while (!holds())
-    await new Promise(resolve => setImmediate(resolve));
-}

@@ -162,7 +162,7 @@ export class FakeNode {
     }
   }
 
-  #tellPeople({ op, user, users, status, after = "", limit = 50 }) {
+  #tellPeople({ op, user, users, conv, status, after = "", limit = 50 }) {
     const row = name => ({ user: name, status: "online", last_seen: 0 });
     switch (op) {
       case "presence.set":
@@ -182,10 +182,11 @@ export class FakeNode {
         return pageOf([...this.contacts].sort().filter(name => name > after)
           .map(row), limit);
       case "presence.watch":
-        users.forEach(name => this.watched.add(name));
-        return { presence: users.map(row) };
+        (users ?? [conv]).forEach(name => this.watched.add(name));
+        return { presence: users?.map(row) };
       case "presence.unwatch":
-        (users ?? [...this.watched]).forEach(name => this.watched.delete(name));
+        (conv ? [conv] : users ?? [...this.watched])
+          .forEach(name => this.watched.delete(name));
         return {};
       default:
         return null;
