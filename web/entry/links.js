@@ -1,5 +1,7 @@
 // Reads the links that let people in, and suggests usernames. Plain functions.
 
+import { foldName } from "../ui/names.js";
+
 const KINDS = { setup: "setup", i: "invite", reset: "reset" };
 
 /** Returns {kind, code} for a hash such as `#i=CODE`, or null. */
@@ -15,13 +17,8 @@ export function invitationOf(text) {
   return token ?? "";
 }
 
-/** Unicode does not split these into a letter and an accent. */
-const LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ð: "d",
-                  þ: "th", ı: "i" };
-
 /** "Zoë O'Neill" becomes "zoe.oneill". "" if the name has no Latin letters. */
 export function suggestUsername(name) {
-  const plain = name.normalize("NFKD").toLowerCase()
-    .replace(/[^a-z0-9\s._-]/gu, letter => LETTERS[letter] ?? "");
+  const plain = foldName(name).replace(/[^a-z0-9 ._-]/g, "");
   return (plain.match(/[a-z0-9][a-z0-9_-]*/g) ?? []).join(".").slice(0, 64);
 }

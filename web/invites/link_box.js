@@ -1,5 +1,6 @@
 // A link to hand to somebody: as a QR code, and as text to copy.
 
+import { copyText } from "../ui/clipboard.js";
 import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
@@ -30,14 +31,8 @@ function qrCode(text) {
 /** A button that copies the text of `input`. */
 export function copyButton(label, input) {
   const button = textButton(label, async () => {
-    try {
-      await navigator.clipboard.writeText(input.value);
-    } catch { // over plain HTTP
-      input.select();
-      if (!document.execCommand("copy"))
-        return;
-    }
-    button.textContent = "Copied";
+    if (await copyText(input.value))
+      button.textContent = "Copied";
   }, "primary");
   return button;
 }

@@ -5,6 +5,10 @@ import { claimsOf } from "../client/claims.js";
 
 const USER = /^(?!\.{1,2}$)[a-z0-9._@|+=~-]{1,64}$/i;
 const LINK = /#\/c\/([^\s/]+)(?:\/(\d{1,15}))?$/;
+/** Unicode does not split these into a letter and an accent. The node's directory
+ * treats them alike (support/folding.cpp). */
+const PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ð: "d",
+                        þ: "th", ħ: "h", ı: "i", ς: "σ" };
 
 export const NAME_RULES
   = "Names can only have letters, digits and these characters: . _ - + = ~ @ |";
@@ -15,6 +19,7 @@ export const isUserId = text => USER.test(text);
 export function foldName(name) {
   return name.normalize("NFKD").toLowerCase()
     .replace(/[\p{M}\p{Default_Ignorable_Code_Point}]/gu, "")
+    .replace(/\P{ASCII}/gu, letter => PLAIN_LETTERS[letter] ?? letter)
     .replace(/\s+/g, " ").trim();
 }
 

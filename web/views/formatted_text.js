@@ -1,5 +1,6 @@
 // Builds the elements of a message's text from the tree of ui/markdown.js.
 
+import { copyText } from "../ui/clipboard.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { parseText } from "../ui/markdown.js";
 
@@ -16,17 +17,6 @@ export function pieces(text) {
   return text.replace(PILED_UP, "$1").match(/[^]{1,500}\p{M}*/gu) ?? [];
 }
 
-/** Returns whether it has worked. If not, the text is at least selected. */
-async function copyText(element) {
-  try {
-    await navigator.clipboard.writeText(element.textContent);
-    return true;
-  } catch { // over plain HTTP, and in most frames
-    getSelection().selectAllChildren(element);
-    return document.execCommand("copy");
-  }
-}
-
 function codeBlock(children) {
   const code = h("code", {}, children);
   const showState = (name, label) => {
@@ -34,7 +24,7 @@ function codeBlock(children) {
     button.title = button.ariaLabel = label;
   };
   const button = iconButton("copy", "Copy code", async () => {
-    if (!await copyText(code))
+    if (!await copyText(code.textContent))
       return;
     showState("check", "Copied");
     setTimeout(showState, COPIED_MS, "copy", "Copy code");

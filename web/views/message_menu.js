@@ -3,17 +3,13 @@
 import { BASE } from "../base_url.js";
 import { reportMessage } from "../people/blocking.js";
 import { showReaders } from "../reading/readers.js";
+import { copyText } from "../ui/clipboard.js";
 import { textOf } from "../ui/format.js";
 import { linkOf } from "../ui/names.js";
 
 async function copy(store, text) {
-  try {
-    await navigator.clipboard.writeText(text);
+  if (await copyText(text))
     store.emit("problem", { text: "Copied." });
-  } catch {
-    // Browsers offer no clipboard over plain HTTP, or in most frames.
-    prompt("Copy this:", text);
-  }
 }
 
 /** The items for `openMenu`. `button`: where the menu opens. */

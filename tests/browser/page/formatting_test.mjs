@@ -26,6 +26,8 @@ withNode("formatting and emoji", scene => {
     for (const [{ context, page }, rights] of [[anna, ["clipboard-write"]],
                                                [ben, []]]) {
       await context.grantPermissions(["clipboard-read", ...rights]);
+      // Both pages share one clipboard.
+      await anna.page.evaluate(() => navigator.clipboard.writeText("old"));
       await page.getByRole("button", { name: "Copy code" }).click();
       await page.getByRole("button", { name: "Copied" }).waitFor();
       assert.equal(await page.evaluate(() => navigator.clipboard.readText()), CODE);

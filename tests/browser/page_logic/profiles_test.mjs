@@ -6,6 +6,7 @@ import { describe, it } from "node:test";
 import { Emitter } from "../../../web/client/emitter.js";
 import { Blocks } from "../../../web/state/blocks.js";
 import { Profiles } from "../../../web/state/profiles.js";
+import { foldName } from "../../../web/ui/names.js";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
 function fakeClient(methods) {
@@ -45,6 +46,11 @@ describe("names", () => {
       "Fay", "F\u0430y (@g)", "Иван Lee"]);
     client.emit("profile", { user: "b", name: "Bea", about: "" });
     assert.equal(profiles.nameOf("a"), "Zoë");
+  });
+
+  it("are compared as in the node's directory", () => {
+    assert.equal(foldName("Weiß  Łukasz Søren İpek"), "weiss lukasz soren ipek");
+    assert.ok(foldName("Κώστας").startsWith(foldName("ΚΩΣ")));
   });
 
   it("stay until they are loaded again after a reconnect or a resync", async () => {

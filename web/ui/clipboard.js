@@ -1,0 +1,31 @@
+// Copies text to the clipboard.
+
+import { h } from "./dom.js";
+
+function copyBySelection(text) {
+  const focused = document.activeElement;
+  const box = h("textarea", { class: "visually-hidden", readonly: true }, text);
+  box.style.top = "0";
+  box.style.whiteSpace = "pre"; // or code would lose its indentation
+  // Nothing outside of the topmost dialog can be selected.
+  ([...document.querySelectorAll("dialog[open]")].at(-1) ?? document.body).append(box);
+  box.focus({ preventScroll: true });
+  box.select();
+  const isCopied = document.execCommand("copy");
+  box.remove();
+  focused?.focus({ preventScroll: true });
+  return isCopied;
+}
+
+/** Returns whether it has worked. If not, it shows the text to copy by hand. */
+export async function copyText(text) {
+  try {
+    await navigator.clipboard.writeText(text);
+    return true;
+  } catch { // over plain HTTP, and in most frames
+    if (copyBySelection(text))
+      return true;
+    prompt("Copy this:", text);
+    return false;
+  }
+}
