@@ -29,7 +29,7 @@ import { chatView } from "./views/chat.js";
 import { ContactsDialog } from "./views/contacts.js";
 import { GroupDialog } from "./views/group.js";
 import { NewConversation } from "./views/new_conversation.js";
-import { PasswordDialog } from "./views/password.js";
+import { showPasswordDialog } from "./views/password.js";
 import { sidebarView } from "./views/sidebar.js";
 import { toastView } from "./views/toast.js";
 import { Written } from "./state/written.js";
@@ -82,11 +82,24 @@ function setTitle(store) {
   document.title = unread > 0 ? `(${unread}) ${name}` : name;
 }
 
+/** Registers this device for pushes again, with the next session's token. */
+function renewDevice(client, notifications) {
+  const off = client.on("ready", () => {
+    off();
+    notifications.keepOn().catch(() => {}); // retried at the next page load
+  });
+}
+
 /** The actions of the account menu. */
-function accountActions(store, session, password, notifications, written) {
+function accountActions(store, session, notifications, written) {
   const logOut = async () => {
     await notifications.turnOff().catch(() => {});
     session.logOut();
+  };
+  const changePassword = async (password, newPassword) => {
+    await session.changePassword(password, newPassword);
+    store.emit("problem", { text: "Password changed." });
+    renewDevice(store.client, notifications);
   };
   return {
     onLogout: async () => {
@@ -94,7 +107,8 @@ function accountActions(store, session, password, notifications, written) {
         title: "Log out?", button: "Log out", text: UNSENT }))
         await logOut();
     },
-    onPassword: session.hasPassword && (() => password.open(store.me ?? "")),
+    onPassword: session.hasPassword
+      && (() => showPasswordDialog(store.me, changePassword)),
     onLogoutEverywhere: async () => {
       const wanted = await ask({
         title: "Log out everywhere?", button: "Log out",
@@ -135,20 +149,7 @@ function showConversations(remembered) {
     show(...adminPage(store, session, ended.signal));
     return client.connect();
   }
-  const renewDevice = () => {
-    const off = client.on("ready", () => { // with the newest token
-      off();
-      notifications.keepOn().catch(() => {}); // retried at the next page load
-    });
-  };
-  const password = new PasswordDialog({
-    change: (...both) => session.changePassword(...both),
-    onChanged: () => {
-      store.emit("problem", { text: "Password changed." });
-      renewDevice();
-    },
-  });
-  renewDevice();
+  renewDevice(client, notifications);
   const goTo = ({ conv }) => {
     location.hash = hashOf(conv);
   };
@@ -160,7 +161,7 @@ function showConversations(remembered) {
     onLeft: () => { location.hash = "#/"; } });
   const sidebar = sidebarView(store, {
     user: remembered.user, alerts, onNew, onContacts: () => contacts.open(),
-    ...accountActions(store, session, password, notifications, written) });
+    ...accountActions(store, session, notifications, written) });
   const chat = chatView(store, {
     written, bell: levelButton(store, alerts),
     onNew, onMembers: () => group.open(),
@@ -183,8 +184,7 @@ function showConversations(remembered) {
   written.follow({
     onGone: cid => client.outbox.get(cid) && client.discard(cid),
     onDraft: conv => chat.redrawDraft(conv) }, ended.signal);
-  show(banner.element, shell, dialog.element, contacts.element, group.element,
-       password.element, toastView(store), announcer(store));
+  show(banner.element, shell, toastView(store), announcer(store));
   followAddress(store, ended.signal);
   client.connect();
 }

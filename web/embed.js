@@ -179,7 +179,7 @@ function showConversation(token) {
     onGone: cid => client.outbox.get(cid) && client.discard(cid),
     onDraft: conv => chat.redrawDraft(conv) }, signal);
   document.getElementById("app").replaceChildren(
-    banner.element, shell, group.element, toastView(store), announcer(store));
+    banner.element, shell, toastView(store), announcer(store));
   store.watchView(shell, signal);
   store.open(convOfAddress());
   client.connect();

@@ -63,14 +63,16 @@ function keyForm(operate, list) {
                  h("option", { value: "admin" }, "Admin"));
   const end = h("select", {},
     KEY_ENDS.map(([value, label]) => h("option", { value }, label)));
-  return actionForm("Create key", async () => {
+  async function action() {
     const made = await operate("POST", "admin/keys",
       { name: name.value, role: role.value, expires_s: Number(end.value) });
     name.value = "";
     showSecret(`The key “${made.name}”`, made.key);
     await list.reload();
-  }, h("div", { class: "field-row" },
-       field("Name", name), field("Role", role), field("Ends", end)));
+  }
+  return actionForm({ button: "Create key", action },
+    h("div", { class: "field-row" },
+      field("Name", name), field("Role", role), field("Ends", end)));
 }
 
 export function keysTab({ operate }) {

@@ -29,7 +29,7 @@ function webhookForm(operate, list) {
   const name = nameInput("archive");
   const url = h("input", { type: "url", required: true, placeholder: "https://" });
   const types = h("input", { placeholder: "All", autocapitalize: "none" });
-  const form = actionForm("Add webhook", async () => {
+  async function action() {
     // PUT would silently change the other one.
     const known = await operate("GET", "webhooks");
     if (known.webhooks.some(hook => hook.name === name.value))
@@ -41,8 +41,10 @@ function webhookForm(operate, list) {
     const made = webhooks.find(hook => hook.secret);
     if (made)
       showSecret(`The webhook “${made.name}”`, made.secret);
-  }, h("div", { class: "field-row" },
-       field("Address", url), field("Name", name), field("Events", types)));
+  }
+  const form = actionForm({ button: "Add webhook", action },
+    h("div", { class: "field-row" },
+      field("Address", url), field("Name", name), field("Events", types)));
   return form;
 }
 

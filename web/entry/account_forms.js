@@ -1,9 +1,10 @@
 // The forms to log in with a password, and to create an account.
 
 import { login, register } from "../api.js";
+import { actionForm, field } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { NAME_RULES, userIn } from "../ui/names.js";
-import { actionForm, field, passwordField } from "./card.js";
+import { passwordField } from "./card.js";
 import { invitationOf, suggestUsername } from "./links.js";
 
 /** Which usernames a form takes. People choose a new one from fewer characters,

@@ -1,10 +1,10 @@
 // The screens of setup links, invite links and reset links.
 
 import { resetPassword } from "../api.js";
+import { actionForm, field } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { registerForm } from "./account_forms.js";
-import { actionForm, card, field, heading, messageCard, passwordField }
-  from "./card.js";
+import { card, heading, messageCard, passwordField } from "./card.js";
 
 const ENDED = {
   used: "This invite link has been used",

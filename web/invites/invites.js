@@ -78,9 +78,10 @@ function inviteForm(client, conv, onCreated) {
     conv: conv ?? (target.value || undefined),
     expires_s: Number(end.value) || undefined,
     max_uses: Number(uses.value) || undefined }));
-  return actionForm("Create link", create, h("div", { class: "field-row" },
-    !conv && groups.length > 0 && field("Leads to", target),
-    field("Ends", end), field("Number of uses", uses)));
+  return actionForm({ button: "Create link", action: create },
+    h("div", { class: "field-row" },
+      !conv && groups.length > 0 && field("Leads to", target),
+      field("Ends", end), field("Number of uses", uses)));
 }
 
 /** The form and the list. Without `conv`: all links that the user may see. */

@@ -42,7 +42,7 @@ export function followKeys(store, { shell, onOpen }, signal) {
   const actionOf = ({ key, ctrlKey, metaKey, altKey, shiftKey, target }) => {
     const hasCtrl = (ctrlKey || metaKey) && !altKey;
     if (hasCtrl && !shiftKey && key.toLowerCase() === "k")
-      return () => new Switcher(store, onOpen).open(shell);
+      return () => new Switcher(store, onOpen).open();
     if (altKey && !shiftKey && (key === "ArrowUp" || key === "ArrowDown"))
       return () => walkList(shell, key === "ArrowUp" ? -1 : 1);
     // In a box, "?" is text: it can be a whole message.

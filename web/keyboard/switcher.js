@@ -2,6 +2,7 @@
 
 import { PeopleSearch } from "../people/search.js";
 import { avatarOf, personAvatar } from "../ui/avatar.js";
+import { drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, reconcile } from "../ui/dom.js";
 import { isComposing } from "../ui/keys.js";
 import { foldName } from "../ui/names.js";
@@ -21,15 +22,12 @@ export class Switcher {
   #list = h("ul", { id: "switcher-list", role: "listbox",
                     "aria-label": "Conversations and people" });
   #input = h("input", {
-    class: "filter", role: "combobox", autocomplete: "off",
+    class: "filter", role: "combobox", autocomplete: "off", autofocus: true,
     placeholder: "Go to a conversation or a person",
     "aria-label": "Conversation or person", "aria-controls": "switcher-list",
     onInput: () => this.#choose(null), onKeydown: event => this.#onKey(event),
   });
-  #dialog = h("dialog", { class: "dialog switcher", "aria-label": "Go to",
-                          closedby: "any" },
-    h("div", { class: "filter-box" }, icon("search"), this.#input),
-    this.#list, this.#status);
+  #dialog;
 
   /** `onOpen(conversation)`: the user has chosen it. */
   constructor(store, onOpen) {
@@ -38,16 +36,13 @@ export class Switcher {
     this.#search = new PeopleSearch(store, () => this.#draw());
   }
 
-  /** Shows the dialog. It leaves the screen together with `parent`. */
-  open(parent) {
-    const stopDrawing = this.#store.on("change", () => this.#draw());
-    this.#dialog.addEventListener("close", () => {
-      stopDrawing();
-      this.#dialog.remove();
-    });
-    this.#draw();
-    parent.append(this.#dialog);
-    this.#dialog.showModal();
+  open() {
+    this.#dialog = showDialog("Go to",
+      h("div", { class: "filter-box" }, icon("search"), this.#input),
+      this.#list, this.#status);
+    this.#dialog.classList.add("switcher");
+    this.#dialog.setAttribute("closedby", "any");
+    drawWhileOpen(this.#dialog, this.#store, () => this.#draw());
   }
 
   #findChoices(text) {

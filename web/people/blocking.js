@@ -64,7 +64,8 @@ export function reportMessage(store, message) {
     dialog.close();
     store.emit("problem", { text: "Reported to the admins." });
   }
-  const dialog = showDialog("Report this message", actionForm("Report", send,
+  const dialog = showDialog("Report this message", actionForm(
+    { button: "Report", action: send },
     h("blockquote", { class: "reported", dir: "auto" },
       h("strong", {}, store.profiles.nameOf(message.from)), summaryOf(message)),
     field("Reason (optional)", reason,

@@ -30,7 +30,8 @@ export async function editProfile(store) {
       profiles.takeChange(await client.setProfile(Object.fromEntries(changes)));
     dialog.close();
   }
-  const dialog = showDialog("Your profile", actionForm("Save", save,
+  const dialog = showDialog("Your profile", actionForm(
+    { button: "Save", action: save },
     field("Your name", inputs.name, me && `Your username stays @${me}.`),
     field("About you", inputs.about, "One line that everyone here can read.")));
 }

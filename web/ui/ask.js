@@ -1,24 +1,24 @@
-// A small dialog that asks people to confirm an action.
+// Small dialogs with a text and buttons, for example to confirm an action.
 
+import { showDialog, uniqueId } from "./dialog.js";
 import { h } from "./dom.js";
+
+/** Returns the dialog. Each button closes it, and the first has the focus. */
+export function showPrompt(title, text, ...buttons) {
+  const words = h("p", { id: uniqueId() }, text);
+  buttons[0].autofocus = true;
+  const dialog = showDialog(title, words,
+    h("form", { method: "dialog", class: "ask-buttons" }, buttons));
+  dialog.classList.add("ask");
+  dialog.setAttribute("aria-describedby", words.id);
+  return dialog;
+}
 
 /** Resolves with true if the person confirms. */
 export function ask({ title, text, button }) {
-  return new Promise(resolve => {
-    const dialog = h("dialog", {
-      class: "dialog ask", "aria-labelledby": "ask-h",
-      "aria-describedby": "ask-text",
-      onClose: () => {
-        dialog.remove();
-        resolve(dialog.returnValue === "yes");
-      },
-    },
-    h("h2", { id: "ask-h" }, title),
-    h("p", { id: "ask-text" }, text),
-    h("form", { method: "dialog", class: "ask-buttons" },
-      h("button", { class: "quiet", value: "no" }, "Cancel"),
-      h("button", { class: "primary danger", value: "yes" }, button)));
-    document.body.append(dialog);
-    dialog.showModal();
-  });
+  const dialog = showPrompt(title, text,
+    h("button", { class: "quiet", value: "no" }, "Cancel"),
+    h("button", { class: "primary danger", value: "yes" }, button));
+  return new Promise(resolve => dialog.addEventListener(
+    "close", () => resolve(dialog.returnValue === "yes")));
 }

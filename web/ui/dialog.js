@@ -1,4 +1,4 @@
-// Dialogs that exist only while they are open, and the parts of their forms.
+// Dialogs, which exist only while they are open, and the parts of forms.
 
 import { h, iconButton } from "./dom.js";
 
@@ -29,11 +29,12 @@ export function drawWhileOpen(dialog, store, draw) {
   draw();
 }
 
-export function field(label, input, hint) {
+/** `control`: an element around the input, if it has one. */
+export function field(label, input, hint, control = input) {
   input.id ||= uniqueId();
   if (hint)
     input.setAttribute("aria-describedby", `${input.id}-hint`);
-  return h("div", { class: "field" }, h("label", { for: input.id }, label), input,
+  return h("div", { class: "field" }, h("label", { for: input.id }, label), control,
            hint && h("span", { class: "hint", id: `${input.id}-hint` }, hint));
 }
 
@@ -57,10 +58,13 @@ export function problemLine() {
   return { element, attempt };
 }
 
-/** A form with one button, which runs `action`. */
-export function actionForm(label, action, ...children) {
+/** A form with one button, which runs `action()` and shows its error. `notice`:
+ * a text to show until then. */
+export function actionForm({ button, action, notice = "", style = "primary" },
+                           ...children) {
   const problem = problemLine();
-  const submit = h("button", { type: "submit", class: "primary" }, label);
+  problem.element.textContent = notice;
+  const submit = h("button", { type: "submit", class: style }, button);
   return h("form", { class: "card-form", onSubmit: async event => {
     event.preventDefault();
     submit.disabled = true;

@@ -3,6 +3,7 @@
 
 import { PeopleSearch } from "../people/search.js";
 import { personAvatar } from "../ui/avatar.js";
+import { showDialog } from "../ui/dialog.js";
 import { h, iconButton, reconcile } from "../ui/dom.js";
 import { presenceText } from "../ui/format.js";
 import { NAME_RULES, namesIn, withNames } from "../ui/names.js";
@@ -17,6 +18,7 @@ function textOf(error, user) {
 
 export class ContactsDialog {
   #store;
+  #dialog = null;
   #onTalk;
   #search;
 
@@ -27,7 +29,7 @@ export class ContactsDialog {
     this.#search = new PeopleSearch(store, () => this.#draw());
     this.#build();
     store.on("change", () => this.#draw());
-    store.client.on("heads", () => this.element.open && this.#load());
+    store.client.on("heads", () => this.#dialog?.open && this.#load());
   }
 
   #build() {
@@ -36,7 +38,7 @@ export class ContactsDialog {
       autocapitalize: "none", placeholder: "Name",
       onInput: () => this.#draw(),
     });
-    const form = h("form", { class: "field", onSubmit: event => {
+    this.form = h("form", { class: "field", onSubmit: event => {
       event.preventDefault();
       this.#addTyped();
     } }, h("label", { for: "add-contact" }, "Add a contact"),
@@ -46,21 +48,16 @@ export class ContactsDialog {
     this.problem = h("p", { class: "problem", role: "alert" });
     this.list = h("ul", { class: "people", "aria-label": "Contacts" });
     this.empty = h("p", { class: "hint" });
-    this.heading = h("h2", { id: "contacts-h", tabindex: -1 }, "Contacts");
-    this.element = h("dialog", { class: "dialog contacts-dialog",
-                                 "aria-labelledby": "contacts-h" },
-      h("header", {}, this.heading,
-        iconButton("close", "Close", () => this.element.close())),
-      form, this.suggestions, this.problem, this.empty, this.list);
   }
 
   open() {
     this.#search.reset();
     this.input.value = "";
     this.problem.textContent = "";
-    this.element.showModal();
-    // Not the input: a phone's keyboard would hide the list.
-    this.heading.focus();
+    // The input gets no focus: a phone's keyboard would hide the list.
+    this.#dialog = showDialog("Contacts", this.form, this.suggestions, this.problem,
+                              this.empty, this.list);
+    this.#dialog.classList.add("contacts-dialog");
     this.#draw();
     this.#load();
   }
@@ -116,13 +113,13 @@ export class ContactsDialog {
     await this.#attempt(async () => {
       const one = await this.#store.client.create({ kind: "direct",
                                                     members: [user] });
-      this.element.close();
+      this.#dialog.close();
       this.#onTalk(one);
     }, user);
   }
 
   #draw() {
-    if (!this.element.open)
+    if (!this.#dialog?.open)
       return;
     const { contacts } = this.#store;
     reconcile(this.list, contacts.names.map(user => this.#rowOf(user)));

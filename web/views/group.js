@@ -5,13 +5,15 @@ import { isJoinable, mayInviteTo, showInvites } from "../invites/invites.js";
 import { openText } from "../people/open_groups.js";
 import { PeoplePicker } from "../people/picker.js";
 import { ask } from "../ui/ask.js";
-import { h, icon, iconButton } from "../ui/dom.js";
+import { showDialog } from "../ui/dialog.js";
+import { h, icon } from "../ui/dom.js";
 import { membersText, nameOf } from "../ui/format.js";
 import { withNames } from "../ui/names.js";
 import { groupMembers } from "./group_members.js";
 
 export class GroupDialog {
   #store;
+  #dialog = null;
   #onLeft;
   #conv = null;
   #members;
@@ -29,7 +31,7 @@ export class GroupDialog {
   }
 
   #build() {
-    this.heading = h("h2", { id: "group-h" });
+    this.heading = h("span");
     this.#buildFacts();
     this.people = new PeoplePicker(this.#store, {
       id: "add-people", label: "Add people",
@@ -45,16 +47,6 @@ export class GroupDialog {
     this.more = h("button", { type: "button", class: "quiet", onClick: () =>
       this.#attempt(() => this.#store.loadMoreMembers(this.#conv)),
     }, "Show more");
-    this.element = h("dialog", {
-      class: "dialog group-dialog", "aria-labelledby": "group-h",
-    },
-      h("header", {}, this.heading,
-        iconButton("close", "Close", () => this.element.close())),
-      this.facts, this.addForm, this.problem, this.count,
-      this.#members.element, this.more,
-      h("button", { type: "button", class: "quiet danger leave",
-                    onClick: () => this.#leave() },
-        icon("logout"), "Leave group"));
   }
 
   #buildFacts() {
@@ -87,19 +79,22 @@ export class GroupDialog {
     this.title.value = one.title;
     this.people.clear();
     this.problem.textContent = "";
-    this.element.showModal();
-    // Not the title: keys pressed by accident would change it.
-    this.heading.tabIndex = -1;
-    this.heading.focus();
+    this.heading.textContent = nameOf(one);
+    this.#dialog = showDialog(this.heading, this.facts, this.addForm, this.problem,
+      this.count, this.#members.element, this.more,
+      h("button", { type: "button", class: "quiet danger leave",
+                    onClick: () => this.#leave() },
+        icon("logout"), "Leave group"));
+    this.#dialog.classList.add("group-dialog");
     this.#draw();
   }
 
   #draw() {
-    if (!this.element.open)
+    if (!this.#dialog?.open)
       return;
     const one = this.#store.current;
     if (!one || one.conv !== this.#conv)
-      return this.element.close();
+      return this.#dialog.close();
     const governs = one.role !== "member";
     this.heading.textContent = nameOf(one);
     this.titleForm.hidden = !governs;
@@ -171,7 +166,7 @@ export class GroupDialog {
       return;
     const left = await this.#attempt(() => this.#store.leave(one.conv));
     if (left) {
-      this.element.close();
+      this.#dialog.close();
       this.#onLeft();
     }
   }

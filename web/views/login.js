@@ -1,9 +1,10 @@
 // The page to log in or to create an account.
 
 import { loginForm, registerForm } from "../entry/account_forms.js";
-import { actionForm, card, heading } from "../entry/card.js";
+import { card, heading } from "../entry/card.js";
 import { inviteHeading } from "../entry/link_cards.js";
 import { goToProvider } from "../entry/sign_on.js";
+import { actionForm } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
 const WELCOME = ["Welcome back", "Log in to continue your conversations."];

@@ -3,11 +3,13 @@
 
 import { OpenGroups, openText } from "../people/open_groups.js";
 import { PeoplePicker } from "../people/picker.js";
-import { h, iconButton } from "../ui/dom.js";
+import { showDialog } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
 import { withNames } from "../ui/names.js";
 
 export class NewConversation {
   #store;
+  #dialog = null;
   #onCreated;
   #picker;
   #groups;
@@ -24,7 +26,7 @@ export class NewConversation {
     this.#groups = new OpenGroups(store.client,
                                   { onJoined: one => this.#finish(one) });
     this.#build();
-    store.on("change", () => this.element.open && this.#picker.draw());
+    store.on("change", () => this.#dialog?.open && this.#picker.draw());
   }
 
   #build() {
@@ -43,16 +45,11 @@ export class NewConversation {
                      this.openBox, h("span"));
     this.problem = h("p", { class: "problem", role: "alert" });
     this.submit = h("button", { type: "submit", class: "primary" });
-    const form = h("form", { class: "card-form", onSubmit: event => {
+    this.form = h("form", { class: "card-form", onSubmit: event => {
       event.preventDefault();
       this.#create();
     } }, this.#picker.element, this.groupRow, this.titleRow,
          this.openRow, this.problem, this.submit);
-    this.element = h("dialog", { class: "dialog", "aria-labelledby": "new-h",
-                                 id: "new-dialog" },
-      h("header", {}, h("h2", { id: "new-h" }, "New conversation"),
-        iconButton("close", "Close", () => this.element.close())), form,
-      this.#groups.element);
   }
 
   /** `asGroup`: the user has already said that they want a new group. */
@@ -64,7 +61,8 @@ export class NewConversation {
     this.problem.textContent = "";
     this.#picker.clear();
     this.#groups.open();
-    this.element.showModal();
+    this.#dialog = showDialog("New conversation", this.form, this.#groups.element);
+    this.#dialog.id = "new-dialog";
     (asGroup ? this.title : this.#picker.input).focus();
   }
 
@@ -87,7 +85,7 @@ export class NewConversation {
   }
 
   #finish(conversation) {
-    this.element.close();
+    this.#dialog.close();
     this.#onCreated(conversation);
   }
 

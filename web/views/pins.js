@@ -1,7 +1,8 @@
 // The bar above a conversation with the newest pinned message. A click
 // opens the list of all pinned messages.
 
-import { h, icon, iconButton, reconcile } from "../ui/dom.js";
+import { drawWhileOpen, showDialog } from "../ui/dialog.js";
+import { h, icon, reconcile } from "../ui/dom.js";
 import { fullTimeOf, hueOf } from "../ui/format.js";
 import { peopleVersionOf, wordsOf } from "./message_row.js";
 
@@ -24,33 +25,36 @@ function rowOf(message, store, onGoTo) {
   };
 }
 
+function showPins(store) {
+  const list = h("ul", { class: "pins" });
+  const dialog = showDialog("Pinned messages", list);
+  function goTo(seq) {
+    dialog.close();
+    store.reading.goTo(seq);
+  }
+  drawWhileOpen(dialog, store, () => {
+    const { messages } = store.pins;
+    if (!store.current || messages.length === 0)
+      return dialog.close();
+    reconcile(list, messages.map(message => rowOf(message, store, goTo)));
+  });
+}
+
 export function pinsView(store) {
   const newest = h("span", { class: "pin-newest", dir: "auto" });
   const count = h("span", { class: "badge" });
   const bar = h("button", {
     type: "button", class: "pin-bar", title: "Pinned messages",
-    onClick: () => dialog.showModal(),
+    onClick: () => showPins(store),
   }, icon("pin"), newest, count);
-  const list = h("ul", { class: "pins" });
-  const dialog = h("dialog", { class: "dialog", "aria-labelledby": "pins-h" },
-    h("header", {}, h("h2", { id: "pins-h" }, "Pinned messages"),
-      iconButton("close", "Close", () => dialog.close())), list);
-
-  function goTo(seq) {
-    dialog.close();
-    store.reading.goTo(seq);
-  }
 
   function draw() {
     const { messages } = store.pins;
     bar.hidden = messages.length === 0;
-    if (bar.hidden)
-      dialog.close();
-    else
+    if (!bar.hidden)
       newest.textContent = `${store.profiles.nameOf(messages[0].from)}: `
         + store.summaryOf(messages[0]);
     count.textContent = messages.length;
-    reconcile(list, messages.map(message => rowOf(message, store, goTo)));
   }
-  return { element: h("div", {}, bar, dialog), draw };
+  return { element: h("div", {}, bar), draw };
 }
