@@ -55,12 +55,29 @@ function keepMarksWhole(state, isSilent) {
   return true;
 }
 
+/** Stars inside a word or a formula, and the arm of a shrug. Only Latin letters
+ * count, because Chinese and Japanese have no blank before a bold word. */
+const LITERAL = /(?<=[a-z\d])\*(?=[a-z\d])|(?<=\d)\*\*(?=\d)|\\_\(ツ\)_/iy;
+
+/** A rule for the parser: CommonMark would show 2*3*4 as 234. */
+function keepLiteral(state, isSilent) {
+  LITERAL.lastIndex = state.pos;
+  const [text] = LITERAL.exec(state.src) ?? [];
+  if (!text)
+    return false;
+  if (!isSilent)
+    state.pending += text;
+  state.pos += text.length;
+  return true;
+}
+
 // Leaves out what people type by accident, such as indented code, and what would
 // hide their words or load something: HTML, references and images.
 const parser = new MarkdownIt("zero", { maxNesting: NESTING_MAX }).enable([
   "fence", "blockquote", "list", "heading", "escape", "entity", "backticks",
   "emphasis", "strikethrough", "link", "autolink"]);
 parser.inline.ruler.after("text", "marks", keepMarksWhole);
+parser.inline.ruler.after("marks", "literal", keepLiteral);
 // In CommonMark, an answer in the line below a quote or a list would belong to it.
 // These rules come after "paragraph", so the parser only asks them if a block ends.
 parser.block.ruler.push("quote_end", () => true, { alt: ["blockquote"] });

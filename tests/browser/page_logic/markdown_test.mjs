@@ -38,6 +38,13 @@ test("ordinary text stays as it was typed", () => {
     check(text);
 });
 
+test("a star inside a word or a formula is no formatting", () => {
+  for (const text of ["2*3*4", "a*b + c*d", "2**8 or 2**16", "¯\\_(ツ)_/¯",
+                      "Spieler*innen und Trainer*innen"])
+    check(text);
+  check("*2*3* **un**fair 很*好*的", "<em|2*3> <strong|un>fair 很<em|好>的");
+});
+
 test("addresses become links, and have no formatting inside", () => {
   check("(www.a.org).", "(<a https://www.a.org|www.a.org>).");
   check("[a](www.a.org) [](http://b)",
