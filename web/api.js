@@ -21,7 +21,7 @@ function textOf({ code, message }) {
     case "user_exists":
       return "This username is taken. Choose another one, or log in.";
     case "bad_credentials":
-      return "Unknown name or wrong password.";
+      return "Unknown username or wrong password.";
     case "rate_limited":
       return "Too many attempts from your network. Wait a minute.";
     case "unavailable":

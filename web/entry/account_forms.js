@@ -3,8 +3,8 @@
 import { login, register } from "../api.js";
 import { actionForm, field } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
-import { NAME_RULES, userIn } from "../ui/names.js";
 import { passwordField } from "./card.js";
+import { isUserId, NAME_RULES, userIn } from "../ui/names.js";
 import { invitationOf, suggestUsername } from "./links.js";
 
 /** Which usernames a form takes. People choose a new one from fewer characters,
@@ -24,12 +24,10 @@ function tidy(input) {
     input.value = value;
 }
 
-function usernameInput(value = "") {
+function usernameInput(attributes) {
   return h("input", {
     id: "user", name: "user", autocomplete: "username", required: true,
-    maxlength: 64, spellcheck: "false", autocapitalize: "none", ...ANY_ID,
-    onInput: event => event.isComposing || tidy(event.target),
-    onChange: event => tidy(event.target), ".value": value,
+    maxlength: 64, spellcheck: "false", autocapitalize: "none", ...attributes,
   });
 }
 
@@ -46,8 +44,11 @@ function nameInput(user) {
 }
 
 /** `Bob` and `bob` can be two people, so the name counts as it was typed. If
- * that fails, the capitals may have come from the keyboard. */
-async function logInAs(name, password) {
+ * that fails, the capitals may have come from the keyboard. "Ben Okafor" means
+ * the username that the page suggested, which Ben has never typed. */
+async function logInAs(typed, password) {
+  const plain = typed.normalize("NFKC").trim();
+  const name = isUserId(plain) ? plain : suggestUsername(plain) || typed;
   try {
     return await login(name, password);
   } catch (error) {
@@ -59,7 +60,7 @@ async function logInAs(name, password) {
 
 /** `user`: the username to fill in. `notice`: a text to show first. */
 export function loginForm({ onSession, button, user: known, notice }) {
-  const user = usernameInput(known);
+  const user = usernameInput({ ".value": known ?? "" });
   const password = passwordField("Password", { isNew: false });
   const action = async () =>
     onSession(await logInAs(user.value, password.input.value));
@@ -76,7 +77,9 @@ export function loginForm({ onSession, button, user: known, notice }) {
  * this text. Calls `onSession(session, conv)`, with the group that the person
  * has joined. */
 export function registerForm({ onSession, button, link = {}, invitation }) {
-  const user = usernameInput();
+  const user = usernameInput({
+    onInput: event => event.isComposing || tidy(event.target),
+    onChange: event => tidy(event.target) });
   const name = nameInput(user);
   const password = passwordField("Password", { isNew: true });
   const invited = h("input", {
@@ -105,7 +108,8 @@ export function registerForm({ onSession, button, link = {}, invitation }) {
 
   followInvitation();
   return actionForm(
-    { button, action }, invitation !== undefined && field("Invitation", invited),
+    { button, action }, invitation !== undefined
+      && field("Invitation", invited, "Paste the link that you were sent."),
     field("Your name", name),
     field("Username", user, "You log in with it. It cannot be changed."),
     password.element);

@@ -11,7 +11,7 @@ const PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d",
                         þ: "th", ħ: "h", ı: "i", ς: "σ" };
 
 export const NAME_RULES
-  = "Names can only have letters, digits and these characters: . _ - + = ~ @ |";
+  = "Usernames can only have letters, digits and these characters: . _ - + = ~ @ |";
 
 export const isUserId = text => USER.test(text);
 

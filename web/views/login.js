@@ -8,6 +8,8 @@ import { actionForm } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
 const WELCOME = ["Welcome back", "Log in to continue your conversations."];
+const SETUP_HINT = "Is this your new server? Open the setup link that it "
+  + "printed when it started.";
 /** The heading of the other tab, by who may register. */
 const REGISTRATION = {
   open: ["Create your account", "Others find you by your name."],
@@ -51,7 +53,7 @@ function signOnButton({ label }, notice) {
           h("p", { class: "login-or" }, "or")];
 }
 
-/** `server`: {registration, oidc}. `onSession(session, conv)`: the user has
+/** `server`: {registration, setup, oidc}. `onSession(session, conv)`: the user has
  * logged in. Optional: `user`, the username to fill in; `notice` and
  * `signOnProblem`, texts to show first; `invite` or `invitation` from a link. */
 export function loginView(options) {
@@ -73,5 +75,6 @@ export function loginView(options) {
   return card(
     head, server.oidc && signOnButton(server.oidc, signOnProblem),
     tabs.length > 1 && h("div", { class: "segments", role: "tablist" }, buttons),
-    panel);
+    panel, server.setup && !server.oidc && !invite && !invitation
+      && h("p", { class: "hint setup-hint" }, SETUP_HINT));
 }

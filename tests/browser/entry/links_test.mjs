@@ -32,7 +32,9 @@ withNode("the links that let people in", scene => {
   it("the setup link makes an operator, once", limit, async () => {
     base = scene.node.url.slice(0, -1);
     const link = await scene.node.setupLink();
-    olga = await Person.arrive(scene.browser, link, "olga.berg");
+    olga = await Person.arrive(scene.browser, base, "olga.berg");
+    await olga.page.getByText("Open the setup link").waitFor();
+    await olga.page.goto(link);
     await olga.page.getByRole("heading", { name: "Set up your server" }).waitFor();
     await checkScreen(olga.page, "setup");
     await olga.createAccount("Olga Berg");
@@ -47,6 +49,13 @@ withNode("the links that let people in", scene => {
     await zoe.page.getByText("Forgot your password?").click();
     await zoe.page.getByText("Ask an admin of this server").waitFor();
     await checkScreen(zoe.page, "login");
+  });
+
+  it("a name logs in as the username that was suggested for it", limit, async () => {
+    const phone = await Person.arrive(scene.browser, base, "Olga Berg");
+    await phone.logIn();
+    await phone.page.locator(".me-name", { hasText: "Olga Berg" }).waitFor();
+    await phone.leave();
   });
 
   it("an invite link registers a person, but never under a taken name", limit, async () => {

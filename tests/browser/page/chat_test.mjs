@@ -161,7 +161,7 @@ withNode("two people in two browsers", scene => {
     await ben.sees("still here?");
     await anna.choose("Log out");
     await anna.knock("wrong one");
-    await anna.page.getByText("Unknown name or wrong password.").waitFor();
+    await anna.page.getByText("Unknown username or wrong password.").waitFor();
     await anna.logIn();
     await anna.page.reload(); // the page has stored the new session
     await anna.connected();

@@ -45,7 +45,7 @@ withNode("the user's own account", scene => {
     await anna.connected();
     await anna.sees("Still here");
     await phone.knock(PASSWORD);
-    await phone.page.getByText("Unknown name or wrong password.").waitFor();
+    await phone.page.getByText("Unknown username or wrong password.").waitFor();
     await phone.logIn(NEW_PASSWORD);
     await tab.close();
     await scene.leave(anna, ben, phone);
