@@ -161,6 +161,7 @@ function showConversations(remembered) {
     onLeft: () => { location.hash = "#/"; } });
   const sidebar = sidebarView(store, {
     user: remembered.user, alerts, onNew, onContacts: () => contacts.open(),
+    onTalk: goTo,
     ...accountActions(store, session, notifications, written) });
   const chat = chatView(store, {
     written, bell: levelButton(store, alerts),

@@ -7,6 +7,7 @@ import { showInvites } from "../invites/invites.js";
 import { showKeys } from "../keyboard/shortcuts.js";
 import { showBlocked } from "../people/blocking.js";
 import { editProfile } from "../people/card.js";
+import { foundPeople } from "../people/found_people.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
 import { avatarOf, personAvatar } from "../ui/avatar.js";
 import { h, icon, iconButton, reconcile } from "../ui/dom.js";
@@ -138,13 +139,17 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
 }
 
 /** Returns {element, draw}. */
-export function sidebarView(store, { onNew, onContacts, ...accountDoes }) {
+export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }) {
   const list = h("ul", { class: "rows" });
   const account = accountMenu(store, accountDoes);
   const filter = h("input", {
     type: "search", class: "filter", placeholder: "Search",
     "aria-label": "Search conversations", onInput: () => draw(),
   });
+  const people = foundPeople(store, { redraw: draw, onTalk: conversation => {
+    filter.value = "";
+    onTalk(conversation);
+  } });
   const steps = firstSteps(store, onNew);
   const empty = h("div", { class: "list-empty" });
   const element = h("section", { class: "sidebar", "aria-label": "Caucus" },
@@ -153,20 +158,21 @@ export function sidebarView(store, { onNew, onContacts, ...accountDoes }) {
       iconButton("compose", "New conversation", onNew,
                  { id: "new-conversation" })),
     h("div", { class: "filter-box" }, icon("search"), filter),
-    h("nav", { class: "list", "aria-label": "Conversations" }, list, empty,
-      steps.element));
+    h("nav", { class: "list", "aria-label": "Conversations" }, list,
+      people.element, empty, steps.element));
 
   function draw() {
     account.draw();
     const wanted = foldName(filter.value);
     const now = store.client.nodeTime();
-    const all = store.sorted();
-    const shown = all.filter(one => !wanted
+    const shown = store.sorted().filter(one => !wanted
       || foldName(`${store.titleOf(one)} ${one.peer ?? ""}`).includes(wanted));
     reconcile(list, shown.map(one => rowOf(one, store, now)));
+    people.draw(filter.value.trim(), shown);
     steps.draw();
-    empty.hidden = shown.length > 0 || !steps.element.hidden;
-    empty.textContent = all.length > 0 ? "Nothing found."
+    empty.hidden = shown.length > 0
+      || [people, steps].some(part => !part.element.hidden);
+    empty.textContent = wanted ? "Nothing found."
       : store.me ? "No conversations yet. Start one with the button above."
       : store.connection.state === "waiting"
         ? "Your conversations appear when the connection is back." : "Loading…";

@@ -42,6 +42,18 @@ withClub("the directory", [], club => {
     await ann.member("olga").getByText("Olga Berg").waitFor();
   });
 
+  it("is part of the search above the list", async () => {
+    const olga = await club.visit("olga");
+    const search = olga.page.getByLabel("Search", { exact: true });
+    await search.fill("emi");
+    const found = olga.page.getByRole("button", { name: "Émile Zola" });
+    await found.waitFor();
+    await checkScreen(olga.page, "search");
+    await found.click();
+    await olga.page.locator(".chat-title", { hasText: "Émile Zola" }).waitFor();
+    assert.equal(await search.inputValue(), "");
+  });
+
   it("completes a mention of a member whom the page has not loaded", async () => {
     const members = Array.from({ length: 100 }, (_, i) => `m${i}`);
     for (const user of members)

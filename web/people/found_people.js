@@ -1,0 +1,30 @@
+// The people whom the search above the list of conversations has found.
+
+import { h, reconcile } from "../ui/dom.js";
+import { personLabel } from "./label.js";
+import { PeopleSearch } from "./search.js";
+
+/** Returns {element, draw(text, conversations)}, which leaves out the people of
+ * those direct conversations. `onTalk(conversation)`: the user has chosen
+ * somebody. `redraw()`: the node has answered. */
+export function foundPeople(store, { onTalk, redraw }) {
+  const search = new PeopleSearch(store, redraw);
+  const element = h("ul", { class: "rows found-people" });
+  const talkTo = user => store.attempt(async () => onTalk(
+    await store.client.create({ kind: "direct", members: [user] })));
+  const rowOf = user => ({
+    key: user,
+    version: [store.profiles.bareNameOf(user), store.presenceOf(user)?.status].join(),
+    build: () => h("li", {}, h("button", {
+      type: "button", class: "mention-option", onClick: () => talkTo(user),
+    }, personLabel(user, store))),
+  });
+
+  function draw(text, conversations) {
+    const skip = user => conversations.some(({ peer }) => peer === user);
+    const users = text ? search.find(text, { skip }) : [];
+    element.hidden = users.length === 0;
+    reconcile(element, users.map(rowOf));
+  }
+  return { element, draw };
+}
