@@ -48,10 +48,14 @@ export class Notifications {
     return await worker?.pushManager?.getSubscription() ?? null;
   }
 
+  async isOn() {
+    return await this.#subscription() !== null;
+  }
+
   /** Turns notifications on if they are off, and off if they are on. Returns
    * whether they are on now. Errors have a text for people. */
   async toggle() {
-    if (await this.#subscription()) {
+    if (await this.isOn()) {
       await this.turnOff();
       return false;
     }

@@ -56,8 +56,18 @@ export class Alerts {
     });
   }
 
+  /** Whether `toggle` would turn them off. Unlike `isOn`, this is false after a
+   * logout has ended the pushes. */
+  async isSwitchedOn() {
+    return this.#isOnWithoutPushes || this.#pushes.isOn().catch(() => false);
+  }
+
+  get #isOnWithoutPushes() {
+    return this.isOn && localStorage.getItem(MODE_KEY) === "no pushes";
+  }
+
   async #switchPushes() {
-    if (this.isOn && localStorage.getItem(MODE_KEY) === "no pushes")
+    if (this.#isOnWithoutPushes)
       return "off";
     try {
       return await this.#pushes.toggle() ? "on" : "off";

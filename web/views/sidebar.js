@@ -66,15 +66,28 @@ function rowOf(one, store, now) {
   return { key: one.conv, version, build };
 }
 
-function soundItem(alerts) {
-  return h("button", {
+/** A menu item with a check mark. Returns {element, draw}. `isOn` may return a
+ * promise. */
+function switchItem(iconName, label, isOn, toggle) {
+  const element = h("button", {
     type: "button", class: "menu-item", role: "menuitemcheckbox",
-    "aria-checked": String(alerts.hasSound),
-    onClick: ({ currentTarget }) => {
-      alerts.toggleSound();
-      currentTarget.ariaChecked = String(alerts.hasSound);
+    "aria-checked": "false", onClick: () => {
+      element.parentElement.hidePopover(); // it would cover the toast
+      toggle();
     },
-  }, icon("sound"), "Sound", icon("check"));
+  }, icon(iconName), label, icon("check"));
+  async function draw() {
+    element.ariaChecked = String(await isOn());
+  }
+  return { element, draw };
+}
+
+function alertSwitches(alerts) {
+  return [
+    switchItem("bell", "Notifications", () => alerts.isSwitchedOn(),
+               () => alerts.toggle()),
+    switchItem("sound", "Sound", () => alerts.hasSound, () => alerts.toggleSound()),
+  ];
 }
 
 function accountMenu(store, { user, alerts, onPassword, onLogout,
@@ -96,15 +109,17 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   }, h("span", { class: `dot still ${status}` }), label, icon("check")));
   const admin = item("people", "Administration", () => location.assign(ADMIN_URL));
   const invite = item("link", "Invite people", () => showInvites(store));
+  const switches = alertSwitches(alerts);
   const menu = arrowKeys(h("div", {
     class: "menu", id: "account-menu", popover: "auto", role: "menu",
     "aria-label": "Account",
+    onBeforetoggle: () => switches.forEach(one => one.draw()),
     onToggle: ({ newState }) => newState === "open" && options.find(
       option => option.ariaChecked === "true")?.focus(),
   }, options, h("hr"),
   item("person", "Your profile", () => editProfile(store)), invite, admin,
   item("block", "Blocked people", () => showBlocked(store)),
-  item("bell", "Notifications", () => alerts.toggle()), soundItem(alerts),
+  switches.map(({ element }) => element),
   !isTouchScreen() && item("keyboard", "Keyboard shortcuts", showKeys),
   onPassword && item("key", "Change password", onPassword),
   item("logout", "Log out", onLogout),
@@ -115,7 +130,8 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   const button = h("button", { type: "button", class: "me",
                                popovertarget: menu.id,
                                title: "Account and status" },
-                   face, h("span", { class: "me-text" }, name, statusText));
+                   face, h("span", { class: "me-text" }, name, statusText),
+                   icon("expand"));
   let drawn = "";
   function draw() {
     const { status } = store.client;

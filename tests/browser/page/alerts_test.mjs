@@ -56,7 +56,6 @@ withNode("notifications", scene => {
     const switchSound = async () => {
       await page.getByTitle("Account and status").click();
       await page.getByRole("menuitemcheckbox", { name: "Sound" }).click();
-      await page.keyboard.press("Escape");
     };
     await phone.ask("block.add", { user: tom.user });
     await phone.ask("conv.notify", { conv: board, level: "mentions" });
@@ -90,6 +89,13 @@ withNode("notifications", scene => {
     await page.waitForFunction(() => shown[0].isClosed);
     await page.evaluate(() => shown[1].onclick());
     await anna.sees("Sunday?");
+
+    for (const [checked, answer] of [[false, "are on"], [true, "are off"]]) {
+      await page.getByTitle("Account and status").click();
+      await page.getByRole("menuitemcheckbox", { name: "Notifications", checked })
+        .click();
+      await page.locator(".toast", { hasText: answer }).waitFor();
+    }
     await scene.leave(anna);
   });
 
