@@ -52,7 +52,8 @@ export function groupMembers(store, attempt) {
                     onClick: () => store.showPerson(user) },
         personAvatar(user, store, { status: presence?.status }),
         h("span", { class: "person-text" },
-          h("strong", {}, own ? `${name} (you)` : name), h("span", {}, text))),
+          h("strong", {}, own ? `${store.profiles.bareNameOf(user)} (you)` : name),
+          h("span", {}, text))),
       mine === "owner"
         ? rolePicker(name, role, (wanted, picker) =>
           give(conv, user, wanted, picker, role))
