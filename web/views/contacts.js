@@ -6,7 +6,7 @@ import { personAvatar } from "../ui/avatar.js";
 import { showDialog } from "../ui/dialog.js";
 import { h, iconButton, reconcile } from "../ui/dom.js";
 import { presenceText } from "../ui/format.js";
-import { NAME_RULES, namesIn, withNames } from "../ui/names.js";
+import { isUserId, NAME_RULES, namesIn, withNames } from "../ui/names.js";
 
 function textOf(error, user) {
   if (error.code === "user_not_found")
@@ -83,8 +83,18 @@ export class ContactsDialog {
       () => withNames([user], ([id]) => this.#store.contacts.add(id)), user);
   }
 
+  /** "Ann Lee" is one person, not two ids. But "ann" leads to her only if it
+   * cannot be the id of somebody else. */
+  #findTyped() {
+    const text = this.input.value.trim();
+    const isName = !isUserId(text) || this.#search.isComplete;
+    const [best] = text && text !== this.#store.me && isName
+      ? this.#search.find(text) : [];
+    return namesIn(best ?? text);
+  }
+
   async #addTyped() {
-    const { good, bad } = namesIn(this.input.value);
+    const { good, bad } = this.#findTyped();
     if (bad.length > 0 || good.includes(this.#store.me)) {
       this.problem.textContent = bad.length > 0 ? NAME_RULES : "That is you.";
       return;

@@ -54,6 +54,15 @@ withClub("the directory", [], club => {
     assert.equal(await search.inputValue(), "");
   });
 
+  it("adds a contact by a typed name", async () => {
+    const { page } = await club.visit("ben");
+    await button(page, "Contacts").click();
+    await page.getByLabel("Add a contact").fill("Émile Zola");
+    await button(page, "Add Émile Zola to your contacts").waitFor();
+    await page.keyboard.press("Enter");
+    await button(page, "Remove Émile Zola").waitFor();
+  });
+
   it("completes a mention of a member whom the page has not loaded", async () => {
     const members = Array.from({ length: 100 }, (_, i) => `m${i}`);
     for (const user of members)
