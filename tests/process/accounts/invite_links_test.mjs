@@ -24,6 +24,8 @@ before(async () => {
   await cluster.ready();
   other = await cluster.launch({ args });
   await cluster.ready();
+  await cluster.balanced();
+  await cluster.leadersPlaced(); // revoking a key needs every shard
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
   root = await person("root", { role: "admin", name: "Ruth Root" });
   [ann, bob] = await Promise.all([person("ann"), person("bob")]);
