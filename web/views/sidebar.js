@@ -160,7 +160,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
   const account = accountMenu(store, accountDoes);
   const filter = h("input", {
     type: "search", class: "filter", placeholder: "Search",
-    "aria-label": "Search conversations", onInput: () => draw(),
+    "aria-label": "Search", onInput: () => draw(),
   });
   const people = foundPeople(store, { redraw: draw, onTalk: conversation => {
     filter.value = "";
