@@ -259,7 +259,8 @@ export class CaucusServer {
     return this.#persist("report.list", options);
   }
 
-  async closeReport(conv, seq, { delete_message } = {}) {
+  async closeReport(conv, seq, options = {}) {
+    const { delete_message } = checkedOptions(options, "delete_message");
     return this.#persist("report.close", { conv, seq, delete_message });
   }
 

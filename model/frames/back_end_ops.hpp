@@ -7,6 +7,7 @@
 #include "model/ids.hpp"
 #include "model/limits/feed.hpp"
 #include "model/message.hpp"
+#include "model/token_rule.hpp"
 
 namespace caucus::frame {
 

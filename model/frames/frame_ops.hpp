@@ -15,7 +15,6 @@
 #include "model/frames/report_ops.hpp"
 #include "model/ids.hpp"
 #include "model/message.hpp"
-#include "model/token_rule.hpp"
 #include "support/large_variant.hpp"
 
 #include <span>

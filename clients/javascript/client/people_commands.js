@@ -109,7 +109,8 @@ export class PeopleCommands extends Commands {
     return this.request("report.list", fieldsOf(options, "after", "limit"));
   }
 
-  closeReport(conv, seq, { delete_message } = {}) {
+  closeReport(conv, seq, options = {}) {
+    const { delete_message } = checkedOptions(options, "delete_message");
     return this.persist("report.close", { conv, seq, delete_message });
   }
 

@@ -75,7 +75,7 @@ withNode("the links that let people in", scene => {
   });
 
   it("an invite link asks a person who is logged in", limit, async () => {
-    const { id, code } = await inviteTo("Go");
+    const { code } = await inviteTo("Go");
     await open(zoe, `#i=${code}`, "Join Go");
     await checkScreen(zoe.page, "invite_logged_in");
     assert.equal((await inviteInfo(base, { code })).members, 1);

@@ -33,7 +33,8 @@ test("CaucusServer has the commands about people", async (t) => {
 
   await bob.report(conv, seq);
   assert.equal((await shop.reports()).reports[0].reporter, "bob");
-  await shop.closeReport(conv, seq);
+  await assert.rejects(shop.closeReport(conv, seq, { deleteMessage: true }), /deleteMessage/);
+  await shop.closeReport(conv, seq, { delete_message: true });
   await bob.block("ann");
   assert.deepEqual((await bob.blocks()).users, ["ann"]);
   await bob.unblock("ann");
