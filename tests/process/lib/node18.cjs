@@ -1,4 +1,4 @@
-// Adds the two features of Node 20 that the tests and the JavaScript client
+// Adds the features of Node 20 that the tests and the JavaScript client
 // use. Debian 12 has Node 18, and scripts/deps/node.sh loads this file there.
 globalThis.crypto ??= require("node:crypto").webcrypto;
 
@@ -7,3 +7,8 @@ Object.defineProperty(Array.prototype, "toSorted", {
     return [...this].sort(compare);
   },
 });
+
+// The comma in a cookie's date is not followed by `name=`.
+Headers.prototype.getSetCookie ??= function () {
+  return this.get("set-cookie")?.split(/, (?=[^\s;,]+=)/) ?? [];
+};
