@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
-import { Cluster, moveMs } from "../lib/cluster.mjs";
+import { Cluster } from "../lib/cluster.mjs";
 import { oneOfEachShard } from "../lib/shards.mjs";
 import { mint } from "../lib/token.mjs";
 import { parallel, rest, until } from "../lib/wait.mjs";
@@ -81,15 +81,15 @@ async function everyoneIsHeard(status, clients = users) {
       watcher.events.slice(since).some(isOf(user, status)));
 }
 
-/// Waits until the victim leads a good part of the groups. Returns how many.
+/// Waits until the victim leads its share of the groups. Returns how many.
 /// After a restart this takes limits::leader_settle, which is longer than a new
 /// leader waits for the nodes to report their sessions.
-const leads = () =>
-  until("the node to lead its part", async () => {
-    const { nodes } = await cluster.settled();
-    const { leaders } = nodes.find((one) => one.node === victim.number);
-    return leaders >= 10 ? leaders : 0;
-  }, { ms: moveMs, pause: 200 });
+/// A status that changes during a hand-over may get no event (decision 0049).
+async function leads() {
+  await cluster.leadersPlaced();
+  const { nodes } = await cluster.settled();
+  return nodes.find((one) => one.node === victim.number).leaders;
+}
 
 const openAtVictim = (who) => parallel(who, 8, (name) =>
   Client.open(victim, mint(victim, name)));
