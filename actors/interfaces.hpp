@@ -56,5 +56,6 @@
 // the files, and PURGE COORDINATOR does so on all nodes for an operator.
 #include "actors/jobs/interface.hpp"
 
-// Three small actors declare their own messages: SUPERVISOR (supervisor.hpp),
-// EVENT WRITER (event_writer.hpp), HORIZON KEEPER (conversation/sequencer.hpp).
+// Four small actors declare their own messages: SUPERVISOR (supervisor.hpp),
+// EVENT WRITER (event_writer.hpp), HORIZON KEEPER (conversation/sequencer.hpp),
+// INDEXER (search/indexer.hpp).

@@ -82,6 +82,7 @@ function(caucus_fuzz_programs)
     target_link_libraries(${name} PRIVATE nlohmann_json::nlohmann_json)
   endforeach()
   target_link_libraries(import_fuzz PRIVATE caucus_cli)
+  target_link_libraries(search_fuzz PRIVATE caucus_search)
   target_link_libraries(zip_fuzz PRIVATE caucus_cli)
 endfunction()
 
@@ -98,6 +99,7 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/tests/main.cpp")
   caucus_tests(mutants caucus_test_main)
   caucus_sim_program()
   caucus_tests(storage caucus_test_main RocksDB::rocksdb)
+  caucus_tests(search caucus_test_main)
   caucus_tests(auth caucus_test_main PkgConfig::sodium PkgConfig::jwt
                OpenSSL::Crypto)
   caucus_tests(net caucus_test_main caucus_auth nlohmann_json::nlohmann_json

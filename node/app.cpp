@@ -138,7 +138,7 @@ int run(int argc, const char* const* argv) {
   if (!opened.db)
     return refuse_to_start(opened.text);
 
-  node self{*settings.value, std::move(opened.db), shares.connections};
+  node self{*settings.value, std::move(opened.db), shares};
   bool asked = false;
   const auto stopped = [&asked] {
     const timespec now{};

@@ -16,6 +16,7 @@ file_shares share_files(std::size_t files) {
   file_shares out;
   out.connections = std::min(files - reserve, limits::connections_max);
   out.store = std::min((files - out.connections) / 2, limits::store_files_max);
+  out.search = (files - out.connections) / 4;
   return out;
 }
 

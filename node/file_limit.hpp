@@ -12,11 +12,14 @@ struct file_shares {
   std::size_t connections = 0;
   /// Tables that RocksDB keeps open; at most `limits::store_files_max`.
   std::size_t store = 0;
+  /// Files that the search index keeps open.
+  std::size_t search = 0;
 };
 
 /// Divides `files`. Sockets leave `limits::files_reserve` free, or a quarter of
 /// `files` if it is less than two reserves. The store gets half of what they
-/// leave. The rest is for logs, compactions, libraries and short-lived files.
+/// leave, and search a quarter. The rest is for logs, compactions, libraries
+/// and short-lived files.
 [[nodiscard]] file_shares share_files(std::size_t files);
 
 /// Raises the soft limit of open files to the hard limit, and returns the limit

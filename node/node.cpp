@@ -27,6 +27,7 @@
 #include "actors/replica/replica.hpp"
 #include "actors/replica/snapshot_transfer.hpp"
 #include "actors/routing/router.hpp"
+#include "actors/search/indexer.hpp"
 #include "actors/services/event_writer.hpp"
 #include "actors/shard/shard.hpp"
 #include "auth/group_id.hpp"
@@ -155,18 +156,26 @@ std::string copy_store_to(storage::database& db, const std::string& dir) {
   return error;
 }
 
+void append_search_metrics(std::string& out, const search::node_index& index) {
+  append_numbers(
+    out, {{"caucus_search_shards_behind",
+           "Shards whose search index has work left.", index.shards_behind()},
+          {"caucus_search_index_failures_total",
+           "Search indexes that failed, and were deleted.", index.failures()}});
+}
+
 } // namespace
 
 node::node(config settings, std::unique_ptr<storage::database> db,
-           std::size_t connections_max)
+           file_shares open_files)
   : settings_(std::move(settings)), remoting_(remoting_of(settings_.cluster)),
-    db_(std::move(db)),
+    db_(std::move(db)), open_files_(open_files),
     server_(std::make_unique<net::server>(
       net::server_options{
         settings_.host,
         settings_.port,
         settings_.io_threads,
-        connections_max,
+        open_files.connections,
         {settings_.access.tls_cert.string(), settings_.access.tls_key.string()},
         settings_.access.limits,
         settings_.access.addresses,
@@ -197,6 +206,8 @@ std::string node::start(const std::function<bool()>& stopped) {
     stop_if(bound.error);
     port_ = bound.port;
     find_identity(stopped);
+    if (!settings_.search) // no purge would reach an index of earlier days
+      std::filesystem::remove_all(settings_.data / search::folder_name);
     load(found);
   } catch (const std::exception& why) {
     return why.what();
@@ -243,6 +254,7 @@ void node::start_all(found_on_disk found) {
   if (identity_.map.version != 0) // replicas need the cluster version at once
     services_->map.put(identity_.map);
   start_disk(found.horizon_ms);
+  start_search();
   start_pusher(std::move(found.accounts));
   start_webhooks();
   start_shards(std::move(found.logs));
@@ -284,6 +296,24 @@ void node::start_disk(unix_ms horizon_ms) {
     spawn_snapshot_fetch(*system_, services_, services_->snapshots, die));
   services_->backup = keep(spawn_backup(
     *system_, {services_, std::bind_front(copy_store_to, std::ref(db))}));
+}
+
+void node::start_search() {
+  if (!settings_.search)
+    return;
+  search::index_options options{settings_.data / search::folder_name,
+                                open_files_.search};
+  options.has_room = [this] { return services_->room == disk_room::enough; };
+  options.on_failure = [this](shard_id shard, const std::string& reason) {
+    services_->events.add(log_level::warning, "index_failed",
+                          {"shard", shard.value()},
+                          "the search index will be built again: " + reason);
+  };
+  index_ = std::make_unique<search::node_index>(db_->state(), options);
+  keep(spawn_indexer(*system_, index_.get()));
+  services_->searcher
+    = keep(spawn_reader(*system_, &db_->state(), &db_->log(), die,
+                        &services_->reads, nullptr, index_.get()));
 }
 
 void node::start_pusher(push::accounts accounts) {
@@ -336,7 +366,8 @@ void node::start_jobs() {
   services_->job_runner
     = keep(spawn_job_runner(*system_, {services_, &db_->state(), &db_->purges(),
                                        settings_.purge_interval}));
-  services_->purger = keep(spawn_purger(*system_, services_, &db_->purges()));
+  services_->purger
+    = keep(spawn_purger(*system_, services_, &db_->purges(), index_.get()));
   services_->purge_coordinator
     = keep(spawn_purge_coordinator(*system_, services_));
 }
@@ -577,6 +608,8 @@ std::string node::metrics_text() {
       services_->audit.ordinary},
      {"caucus_work_units_total", "Units of work that clients have paid for.",
       services_->units_paid}});
+  if (index_)
+    append_search_metrics(out, *index_);
   append_token_metrics(out, *refusals_);
   append_frame_metrics(out, services_->frames);
   append_push_metrics(out, *push_stats_);

@@ -18,10 +18,12 @@
 #include "net/socket/server.hpp"
 #include "node/config/config.hpp"
 #include "node/data_folder/identity.hpp"
+#include "node/file_limit.hpp"
 #include "node/http_frontend.hpp"
 #include "node/metrics.hpp"
 #include "node/refreshed_text.hpp"
 #include "push/request_maker.hpp"
+#include "search/node_index.hpp"
 #include "storage/rocks/database.hpp"
 
 #include <caf/actor_system.hpp>
@@ -43,9 +45,8 @@ namespace caucus::node {
 /// actor system outlives the units.
 class node {
 public:
-  /// `connections_max`: how many sockets the limit of open files allows.
   node(config settings, std::unique_ptr<storage::database> db,
-       std::size_t connections_max);
+       file_shares open_files);
   ~node();
   node(const node&) = delete;
   node& operator=(const node&) = delete;
@@ -106,6 +107,7 @@ private:
   // `start_all` calls the others
   void start_all(found_on_disk found);
   void start_disk(unix_ms horizon_ms);
+  void start_search();
   void start_pusher(push::accounts accounts);
   void start_webhooks();
   void start_shards(std::vector<shard_log> logs);
@@ -137,6 +139,8 @@ private:
   remoting_options remoting_;
   std::string remoting_problem_; // a one-line message
   std::unique_ptr<storage::database> db_;
+  file_shares open_files_;
+  std::unique_ptr<search::node_index> index_; // null: search is off
   std::optional<refreshed_text> store_sizes_; // from `start` on
   cluster_gauges gauges_;
   http_frontend frontend_;

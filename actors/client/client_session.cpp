@@ -189,13 +189,14 @@ void client_session::begin_session() {
                      connection_actor{client_.self});
   constexpr auto ping_s = in_ms(limits::ping_interval) / 1000;
   commands_.answer(
-    hello->ref, frame::hello_ok{
-                  client_.user, client_.session, client_.node().node,
-                  static_cast<std::uint32_t>(ping_s), hello->since.has_value(),
-                  set_expiry(hello->expires_ms), client_.services->limits,
-                  client_.status, client_.role, client_.is_operator,
-                  hello->last_reset, client_.node().directory,
-                  client_.node().invites.may_invite(client_.role)});
+    hello->ref,
+    frame::hello_ok{
+      client_.user, client_.session, client_.node().node,
+      static_cast<std::uint32_t>(ping_s), hello->since.has_value(),
+      set_expiry(hello->expires_ms), client_.services->limits, client_.status,
+      client_.role, client_.is_operator, hello->last_reset,
+      client_.node().directory, client_.node().invites.may_invite(client_.role),
+      client_.node().has_search()});
   if (hello->since)
     resume(*hello->since);
   released_ = std::move(hello->behind);

@@ -343,6 +343,11 @@ private:
     return request.conv.value().empty() ? user.value() : request.conv.value();
   }
 
+  static std::string subject_of(const frame::msg_search& request,
+                                const user_id& user) {
+    return request.conv.value().empty() ? user.value() : request.conv.value();
+  }
+
   /// Without a `cid`, no other command can know the new group's id.
   std::string subject_of(const frame::conv_create& request,
                          const user_id& user) const {

@@ -2,6 +2,7 @@
 #include "actors/client/directory_commands.hpp"
 
 #include "model/limits/directory.hpp"
+#include "model/limits/search.hpp"
 
 namespace caucus {
 
@@ -51,6 +52,21 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
       ref, {errc::forbidden, "only services and admins may list these groups"});
   parts.calls.call_list(ref, {groups_query{request.text, request.all},
                               request.after, request.limit});
+}
+
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::msg_search request) {
+  if (request.limit == 0)
+    request.limit = limits::match_page_default;
+  if (!parts.client.node().searcher)
+    parts.commands.fail(
+      ref, {errc::forbidden, "search is turned off on this server"});
+  else if (request.conv.value().empty())
+    parts.calls.call_user(ref, by.user, std::move(request));
+  else
+    parts.calls.call_list(
+      ref, {messages_query{request.text, request.from, by.user, {request.conv}},
+            request.before, request.limit});
 }
 
 } // namespace caucus

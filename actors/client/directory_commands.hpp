@@ -1,5 +1,6 @@
 // Runs the commands that find people and groups, as far as `--directory`
-// allows. Each function answers `ref` exactly once.
+// allows, and the one that finds messages. Each function answers `ref` exactly
+// once.
 #pragma once
 
 #include "actors/client/back_end_commands.hpp"
@@ -14,5 +15,8 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
 
 void run_in_connection(command_parts parts, command_ref ref, const person& by,
                        frame::group_list request);
+
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::msg_search request);
 
 } // namespace caucus

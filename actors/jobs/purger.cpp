@@ -5,6 +5,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "model/limits/jobs.hpp"
+#include "search/node_index.hpp"
 
 namespace caucus {
 
@@ -15,8 +16,9 @@ public:
   static inline const char* name = "purger";
 
   purger_state(purger_actor::pointer self, services_ptr services,
-               storage::purge_store* store)
-    : self_(self), services_(std::move(services)), store_(store) {}
+               storage::purge_store* store, search::node_index* index)
+    : self_(self), services_(std::move(services)), store_(store),
+      index_(index) {}
 
   purger_actor::behavior_type make_behavior() {
     return {[this](caf::tick_atom) {
@@ -43,6 +45,12 @@ private:
     if (!ready_.empty() && ready_.size() <= before) {
       if (const auto status = store_->begin(ready_); !status.ok())
         return fail(status.error);
+      // Before the store's steps, because the last one records the purge as
+      // done.
+      for (const auto& task : ready_)
+        if (index_ != nullptr
+            && !index_->purge(task.shard, services_->stopping))
+          return fail("a file of the search index cannot be deleted");
       is_running_ = true;
       services_->jobs.set_problem({});
     }
@@ -86,6 +94,7 @@ private:
   purger_actor::pointer self_;
   services_ptr services_;
   storage::purge_store* store_;
+  search::node_index* index_;
   std::vector<storage::purge_task> ready_;
   bool is_running_ = false;
 };
@@ -93,9 +102,10 @@ private:
 } // namespace
 
 purger_actor spawn_purger(caf::actor_system& system, services_ptr services,
-                          storage::purge_store* store) {
+                          storage::purge_store* store,
+                          search::node_index* index) {
   return spawn_blocking<purger_actor::stateful_impl<purger_state>>(
-    system, std::move(services), store);
+    system, std::move(services), store, index);
 }
 
 } // namespace caucus

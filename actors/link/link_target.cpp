@@ -23,6 +23,11 @@ link_target to_reader(const node_services& services) {
   return services.readers.empty() ? link_target{} : to(services.reader());
 }
 
+link_target to_reader(const node_services& services, const read_list& list) {
+  return services.readers.empty() ? link_target{}
+                                  : to(services.reader_for(list));
+}
+
 /// This node is either the receiver, or the third node that passes it on.
 link_target to_link(const node_services& services,
                     const link_forward& relayed) {
@@ -78,10 +83,11 @@ link_target target_of(const node_services& services,
       return replica(as<change_members>(message).shard);
     case caf::type_id_v<transfer_leader>:
       return replica(as<transfer_leader>(message).shard);
+    case caf::type_id_v<read_list>:
+      return to_reader(services, as<read_list>(message));
     case caf::type_id_v<read_summaries>:
     case caf::type_id_v<read_sync>:
     case caf::type_id_v<read_users>:
-    case caf::type_id_v<read_list>:
     case caf::type_id_v<read_members>:
     case caf::type_id_v<read_feed>:
     case caf::type_id_v<read_credentials>:

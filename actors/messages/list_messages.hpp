@@ -83,9 +83,21 @@ struct reports_query {
   message_seq seq{};
 };
 
-using list_query
-  = std::variant<all_users_query, matching_users_query, people_query,
-                 profiles_query, groups_query, invites_query, reports_query>;
+/// Messages that match, the newest first. search/finder.hpp reads these rows.
+struct messages_query {
+  static constexpr unsigned wire_id = 11;
+  static constexpr version_number added_in = 2;
+  using page = frame::match_page; // also has `incomplete`
+
+  std::string text{};
+  user_id from{};
+  user_id viewer{};
+  std::vector<conv_id> convs{}; // those without `viewer` are skipped
+};
+
+using list_query = std::variant<all_users_query, matching_users_query,
+                                people_query, profiles_query, groups_query,
+                                invites_query, reports_query, messages_query>;
 
 // -- reading a page -----------------------------------------------------------
 

@@ -139,9 +139,10 @@ public:
 
   reader_state(reader_actor::pointer self, storage::state_store* state,
                storage::log_store* log, fatal_handler fatal,
-               const read_floor* floor, pending_adds* adds)
+               const read_floor* floor, pending_adds* adds,
+               search::node_index* index)
     : self_(self), state_(state), log_(log), fatal_(std::move(fatal)),
-      floor_(floor), adds_(adds) {}
+      floor_(floor), adds_(adds), index_(index) {}
 
   reader_actor::behavior_type make_behavior() {
     return {
@@ -187,9 +188,7 @@ public:
         return state_->outbox(query.shard, query.after, query.limit);
       },
       [this](const read_log& query) { return entries(query); },
-      [this](const read_list& query) {
-        return in_turn<list_part>(query, load_list_part);
-      },
+      [this](const read_list& query) { return answer_list(query); },
       [this](const read_online& query) {
         return state_->online_users(query.shard, query.after, query.limit);
       },
@@ -247,9 +246,8 @@ private:
   // -- clients' pages ---------------------------------------------------------
 
   /// Answers with the result of `read`, when it is the user's turn.
-  template <class R, class Query, class Found>
-  caf::result<R> in_turn(const Query& query,
-                         Found (*read)(storage::state_store&, const Query&)) {
+  template <class R, class Query, class Read>
+  caf::result<R> in_turn(const Query& query, Read read) {
     auto to = self_->make_response_promise<R>();
     const auto asked = current_message(self_); // shared
     page job{[this, to, asked, read](errc why) mutable {
@@ -272,6 +270,13 @@ private:
     if (const auto dropped = pages_.push(query.user, std::move(job)))
       dropped->finish(errc::overloaded);
     return to;
+  }
+
+  caf::result<list_part> answer_list(const read_list& query) {
+    return in_turn<list_part>(
+      query, [this](storage::state_store& store, const read_list& list) {
+        return load_list_part(store, list, index_);
+      });
   }
 
   /// Reads one page. Then messages that have arrived meanwhile have their turn.
@@ -305,6 +310,7 @@ private:
   fatal_handler fatal_;
   const read_floor* floor_; // null in some tests
   pending_adds* adds_;
+  search::node_index* index_; // null unless this reader is for searches
 };
 
 } // namespace
@@ -312,9 +318,9 @@ private:
 reader_actor spawn_reader(caf::actor_system& system,
                           storage::state_store* state, storage::log_store* log,
                           fatal_handler fatal, const read_floor* floor,
-                          pending_adds* adds) {
+                          pending_adds* adds, search::node_index* index) {
   return spawn_blocking<reader_actor::stateful_impl<reader_state>>(
-    system, state, log, std::move(fatal), floor, adds);
+    system, state, log, std::move(fatal), floor, adds, index);
 }
 
 } // namespace caucus

@@ -8,6 +8,10 @@
 #include "storage/rocks/log_store.hpp"
 #include "storage/rocks/state_store.hpp"
 
+namespace caucus::search {
+class node_index;
+} // namespace caucus::search
+
 namespace caucus {
 
 /// The node's own reads are small and done at once. Clients' pages wait for
@@ -21,6 +25,7 @@ reader_actor spawn_reader(caf::actor_system& system,
                           storage::state_store* state, storage::log_store* log,
                           fatal_handler fatal,
                           const read_floor* floor = nullptr,
-                          pending_adds* adds = nullptr);
+                          pending_adds* adds = nullptr,
+                          search::node_index* index = nullptr);
 
 } // namespace caucus

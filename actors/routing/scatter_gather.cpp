@@ -68,8 +68,13 @@ caf::result<Whole> scatter_gather::scatter(const std::vector<Item>& items,
     std::vector<Part>(nodes.size()));
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     auto query = make(std::move(parts[i]));
-    const auto target = find_receiver<Part, decltype(query)>(
-      services_, nodes[i], [this] { return services_.reader(); });
+    const auto target
+      = find_receiver<Part, decltype(query)>(services_, nodes[i], [&] {
+          if constexpr (std::is_same_v<Part, list_part>)
+            return services_.reader_for(query);
+          else
+            return services_.reader();
+        });
     ask_part(self_, job, i, target, std::move(query));
   }
   return job->to;
@@ -88,15 +93,12 @@ caf::result<std::vector<user_id>> scatter_gather::ask(const find_users& query) {
 
 caf::result<frame::reply> scatter_gather::ask(const read_list& query) {
   if (!has_valid_cursor(query))
-    return caf::make_error(errc::bad_request,
-                           std::string{"`after` must be the `next` of a page"});
+    return caf::make_error(
+      errc::bad_request,
+      std::string{"the cursor must be the `next` of a page"});
   return scatter<frame::reply, list_part>(
     shards_to_ask(query),
-    [&query](auto led) {
-      auto part = query;
-      part.shards = std::move(led);
-      return part;
-    },
+    [&query](auto led) { return narrow_to_shards(query, std::move(led)); },
     [query](const auto&, auto found) {
       return merge_list_parts(query, std::move(found));
     });

@@ -126,6 +126,8 @@ struct node_actors {
   /// Reads for recovery and for work that no client waits for.
   /// Null in most tests: see `background`.
   reader_actor recovery;
+  /// Reads only searches, so that they delay no history. Null: search is off.
+  reader_actor searcher;
   std::vector<relay_actor> relays;
   /// By shard id; the control group is the last one.
   std::vector<shard_actor> shards;
@@ -196,6 +198,16 @@ struct node_services : node_actors {
   [[nodiscard]] const reader_actor& reader() const noexcept {
     auto n = next_reader_.fetch_add(1, std::memory_order_relaxed);
     return readers[n % readers.size()];
+  }
+
+  [[nodiscard]] const reader_actor& reader_for(const read_list& list) const {
+    return searcher && std::holds_alternative<messages_query>(list.query)
+             ? searcher
+             : reader();
+  }
+
+  [[nodiscard]] bool has_search() const noexcept {
+    return searcher && cluster_version() >= frame::msg_search::added_in;
   }
 
   /// For reads that must not wait behind those of clients.

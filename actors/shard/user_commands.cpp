@@ -4,6 +4,7 @@
 #include "actors/reading/lists/people_search.hpp"
 #include "actors/reading/user_lists.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/search/message_search.hpp"
 #include "actors/services/blocks.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/messaging.hpp"
@@ -312,6 +313,11 @@ void user_commands::propose_put(const put_user& command,
 caf::result<frame::reply> user_commands::on(const user_call& call,
                                             const frame::user_search& request) {
   return search_known_people(self_, services_, call, request);
+}
+
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::msg_search& request) {
+  return search_own_messages(self_, services_, call, request);
 }
 
 // -- users, for back ends ---------------------------------------------------

@@ -42,6 +42,7 @@ private:
   outcome on(const user_call& call, const frame::push_unregister& request);
   outcome on(const user_call& call, const frame::profile_set& request);
   outcome on(const user_call& call, const frame::user_search& request);
+  outcome on(const user_call& call, const frame::msg_search& request);
   outcome on(const user_call& call, const frame::user_info& request);
   outcome on(const user_call& call, const frame::user_put& request);
   outcome on(const user_call& call, const frame::user_token& request);

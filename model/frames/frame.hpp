@@ -34,11 +34,15 @@ struct hello_ok {
   std::optional<password_reset> last_reset{};
   std::optional<directory_mode> directory{}; // absent: the server has none
   bool may_invite = false;                   // may make links to the server
+  bool has_search = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&hello_ok::role, 2}, added_field{&hello_ok::is_operator, 2},
-    added_field{&hello_ok::last_reset, 2}, added_field{&hello_ok::directory, 2},
-    added_field{&hello_ok::may_invite, 2}};
+    added_field{&hello_ok::role, 2},
+    added_field{&hello_ok::is_operator, 2},
+    added_field{&hello_ok::last_reset, 2},
+    added_field{&hello_ok::directory, 2},
+    added_field{&hello_ok::may_invite, 2},
+    added_field{&hello_ok::has_search, 2}};
 };
 
 /// The answer to `token.renew`.
@@ -251,7 +255,8 @@ using reply_content = large_variant<std::variant<
   sync_page, entry_made, conv_summary, presence_row, presence_list,
   contact_page, token_renewed, user_reply, user_page, token_made, event_page,
   import_done, reset_made, block_page, profile, profile_page, search_page,
-  group_page, invite_info, invite_page, invite_accepted, report_page>>;
+  match_page, group_page, invite_info, invite_page, invite_accepted,
+  report_page>>;
 
 struct reply : reply_content {
   using reply_content::reply_content;

@@ -13,6 +13,7 @@
 #include "model/frames/invite_ops.hpp"
 #include "model/frames/preference_ops.hpp"
 #include "model/frames/report_ops.hpp"
+#include "model/frames/search_ops.hpp"
 #include "model/ids.hpp"
 #include "model/message.hpp"
 #include "support/large_variant.hpp"
@@ -592,7 +593,7 @@ using op = large_variant<std::variant<
   push_unregister, msg_pin, user_put, user_info, user_list, user_token,
   conv_put, conv_delete, event_list, msg_import, user_reset, user_logout,
   block_add, block_remove, block_list, conv_notify, mark_unread, profile_set,
-  profile_get, user_search, group_list, invite_create, invite_list,
+  profile_get, user_search, group_list, msg_search, invite_create, invite_list,
   invite_revoke, invite_accept, msg_report, report_list, report_close>>;
 
 [[nodiscard]] const declaration& declaration_of(const op& command);

@@ -6,6 +6,7 @@
 #include "model/limits/directory.hpp"
 #include "model/limits/invites.hpp"
 #include "model/limits/reports.hpp"
+#include "model/limits/search.hpp"
 #include "model/snowflake.hpp"
 #include "net/encoding/cbor.hpp"
 #include "net/encoding/utf8.hpp"
@@ -453,6 +454,16 @@ constexpr command_entry commands[] = {
      return frame::user_search{
        .text = in.prose("text", limits::name_bytes_max, optional),
        .conv = in.has("conv") ? in.conv("conv") : conv_id{},
+       .limit = in.page("limit", limits::list_page_max),
+     };
+   }},
+  {"msg.search",
+   [](field_reader& in) -> frame::op {
+     return frame::msg_search{
+       .text = in.opaque("text", limits::search_text_bytes_max, optional),
+       .conv = in.has("conv") ? in.conv("conv") : conv_id{},
+       .from = in.has("from") ? in.user("from") : user_id{},
+       .before = in.text("before", limits::list_cursor_bytes_max, optional),
        .limit = in.page("limit", limits::list_page_max),
      };
    }},

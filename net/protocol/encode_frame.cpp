@@ -298,6 +298,8 @@ void write(json_fields& put, const frame::hello_ok& reply) {
     put("directory", to_string(*reply.directory));
   put("role", to_string(reply.role));
   put("may_invite", reply.may_invite);
+  if (reply.has_search)
+    put("search", true);
   if (reply.is_operator)
     put("operator", true);
   if (const auto& reset = reply.last_reset)
@@ -383,6 +385,24 @@ void write(json_fields& put, const frame::sync_page& reply) {
   write_next(put, reply.next);
   if (!reply.gone.empty())
     put("gone", reply.gone);
+}
+
+void write_match(json_fields& put, const frame::matched_message& row) {
+  write_entry(put, row.conv, row.message, false);
+  put.list("matches", row.matches,
+           [](json_fields& put, const frame::match_place& place) {
+             put("start", place.start);
+             put("end", place.end);
+             if (place.file)
+               put("file", *place.file);
+           });
+}
+
+void write(json_fields& put, const frame::match_page& reply) {
+  put.list("messages", reply.messages, write_match);
+  write_next(put, reply.next);
+  if (reply.incomplete)
+    put("incomplete", true);
 }
 
 // -- profiles and the directory -----------------------------------------------

@@ -172,6 +172,10 @@ void describe_options(CLI::App& app, config& c) {
   add(app, "feed-days", c.feed_days,
       "how long back ends can read an event from the feed; 0: no feed")
     ->check(CLI::Range(0, limits::feed_days_max));
+  add(app, "search", c.search,
+      "keep an index, so that people can search their messages")
+    ->type_name("on|off")
+    ->default_str("on");
   describe_purges(app, c);
   app
     .add_flag("--repair", c.repair,

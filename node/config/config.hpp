@@ -91,6 +91,7 @@ struct config {
   std::size_t block_cache_mib = 64;
   std::string min_free{}; // see `min_free_of`
   int feed_days = limits::feed_days_default;
+  bool search = true;
   std::chrono::seconds purge_interval = limits::purge_interval_default;
   bool repair = false;
   std::string log_level = "info";

@@ -4,6 +4,7 @@
 #include "model/limits.hpp"
 #include "node/data_folder/identity.hpp"
 #include "replication/raft_peer.hpp"
+#include "search/node_index.hpp"
 #include "storage/repair/repair.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/folder_lock.hpp"
@@ -202,6 +203,7 @@ void repair(const fs::path& data) {
     stop_with(fresh.string()
               + " is left from an earlier repair: remove it first");
   if (make_fresh_store(data, fresh)) {
+    fs::remove_all(data / search::folder_name); // it has words of lost rows
     const auto kept = replace_store(data, fresh);
     std::cout
       << "Repaired. Start the node as usual. The damaged store is now in "

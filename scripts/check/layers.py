@@ -18,11 +18,12 @@ MAY_INCLUDE = {
     "auth": {"auth", "model"},
     "net": {"net", "model"},
     "push": {"push", "model"},
+    "search": {"search", "storage", "net", "model"},
     "actors": {"actors", "cluster", "replication", "storage", "net", "auth",
-               "push", "model"},
+               "push", "search", "model"},
     "web": {"web"},
     "node": {"node", "web", "actors", "cluster", "replication", "storage",
-             "net", "auth", "push", "model"},
+             "net", "auth", "push", "search", "model"},
     "cli": {"cli", "node", "net", "auth", "model"},
     # Of actors/ only headers that need no other file.
     "redis": {"redis", "actors", "web", "net", "auth", "model"},
@@ -53,7 +54,7 @@ SUBFOLDERS = {
         "reading": {"feed"},
         "routing": {"reading", "feed"},
         "outbox": {"reading"},
-        "shard": {"reading", "conversation", "presence"},
+        "shard": {"reading", "conversation", "presence", "search"},
     },
 }
 SHARED = {"runtime", "messages", "services"}
@@ -71,6 +72,7 @@ LIBRARIES = {
     "nlohmann": ({"auth", "net", "push", "node", "cli"}, NOT_IN_HEADERS),
     "nlohmann/json_fwd.hpp": ({"cli"}, ANYWHERE),  # declares only names
     "rocksdb": ({"storage"}, {".cpp"}),
+    "sqlite3.h": ({"search"}, {".cpp"}),
     "sodium": ({"auth"}, NOT_IN_HEADERS),
     "sodium.h": ({"support", "auth"}, NOT_IN_HEADERS),
     "jwt.h": ({"auth"}, NOT_IN_HEADERS),

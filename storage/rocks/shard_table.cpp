@@ -32,6 +32,7 @@ void shard_table::dropped(shard_id shard) {
   ++drops_[shard.value()];
   ++replacements_;
   set(shard, {});
+  tracker_.note_replacement(shard);
   set_log_seconds(shard, 0);
   std::erase_if(outdated_, [shard](const auto& one) {
     return one.first == shard; // already deleted, and the number may come again
@@ -61,6 +62,7 @@ void shard_table::installed(shard_id shard) {
   ++replacements_;
   outdate(shard, states_[shard.value()].generation);
   set(shard, shard_state::at(one.mapped().meta, one.mapped().generation));
+  tracker_.note_replacement(shard);
 }
 
 void shard_table::outdate(shard_id shard, data_generation generation) {

@@ -5,6 +5,7 @@
 #include "model/limits.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
+#include "storage/rocks/change_tracker.hpp"
 #include "storage/rocks/log_store.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 
@@ -32,6 +33,8 @@ class shard_table {
 public:
   /// Reads every shard's state row. Call it once, before all other functions.
   io_status load(const rocks_handles& handles);
+
+  [[nodiscard]] change_tracker& tracker() noexcept { return tracker_; }
 
   // -- any thread -------------------------------------------------------------
   // These functions take no lock.
@@ -104,6 +107,7 @@ public:
   take_outdated();
 
 private:
+  change_tracker tracker_;
   std::mutex mutex_;
   std::array<shard_state, limits::group_count> states_;
   std::array<std::uint32_t, limits::group_count> newest_generation_{};

@@ -177,6 +177,8 @@ public:
       out.clear();
       return status;
     }
+    if (table_.tracker().is_enabled())
+      note_changed_conversations();
     view_.done();
     for (auto& [shard, state] : states)
       table_.set(shard, std::move(state));
@@ -220,6 +222,15 @@ private:
     table_.set_log_seconds(
       shard, view_.clock(shard, data_keys{shard, state.generation}).seconds);
     return {};
+  }
+
+  void note_changed_conversations() {
+    constexpr auto table = data_table::conversation;
+    static const auto id_offset = data_keys{shard_id{}}.begin_of(table).size();
+    for (const auto& [key, value] : view_.changes())
+      if (table_of(key) == table)
+        table_.tracker().note_change(generation_of(key)->first,
+                                     key.substr(id_offset));
   }
 
   /// An entry of a newer version is no damage, and needs no repair.
@@ -266,6 +277,10 @@ state_store::~state_store() = default;
 io_status state_store::apply(std::span<const apply_request> requests,
                              std::vector<std::vector<applied_entry>>& out) {
   return writer_->apply(requests, out);
+}
+
+change_tracker& state_store::tracker() noexcept {
+  return table_.tracker();
 }
 
 // -- reading rows -------------------------------------------------------------

@@ -24,6 +24,7 @@
 namespace caucus::storage {
 
 struct rocks_handles;
+class change_tracker;
 class shard_table;
 
 /// Committed entries of one shard, in order and without gaps.
@@ -78,6 +79,8 @@ public:
   /// must stop, or its tables would differ from other replicas'.
   io_status apply(std::span<const apply_request> requests,
                   std::vector<std::vector<applied_entry>>& out);
+
+  [[nodiscard]] change_tracker& tracker() noexcept;
 
   // -- reads: empty if the row does not exist ---------------------------------
 
@@ -190,7 +193,7 @@ private:
   class writer;
 
   const rocks_handles& handles_;
-  const shard_table& table_;
+  shard_table& table_;
   std::unique_ptr<writer> writer_; // only `apply` uses it
 };
 

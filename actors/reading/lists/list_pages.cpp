@@ -6,7 +6,9 @@
 #include "actors/reading/page_budget.hpp"
 #include "actors/reading/user_lists.hpp"
 #include "model/limits/directory.hpp"
+#include "model/limits/search.hpp"
 #include "net/protocol/frame_codec.hpp"
+#include "search/finder.hpp"
 #include "support/encoding.hpp"
 
 #include <map>
@@ -26,10 +28,11 @@ std::optional<std::string> start_position(const read_list& request) {
                                    : from_base64url(request.after);
 }
 
-std::vector<shard_id> shards_of_users(const std::vector<user_id>& users) {
+template <class Id>
+std::vector<shard_id> shards_of_ids(const std::vector<Id>& ids) {
   std::set<shard_id> shards;
-  for (const auto& user : users)
-    shards.insert(shard_of(user));
+  for (const auto& id : ids)
+    shards.insert(shard_of(id));
   return {shards.begin(), shards.end()};
 }
 
@@ -86,6 +89,10 @@ auto& rows_in_page(Page& page) {
   return rows;
 }
 
+auto& rows_in_page(frame::match_page& page) {
+  return page.messages;
+}
+
 /// Fills a page up to its limits of rows and bytes.
 template <class Page>
 struct page_filler {
@@ -132,6 +139,39 @@ list_part load_part_of(storage::state_store& store, const Query& query,
   return part;
 }
 
+list_part load_matches(storage::state_store& store, const messages_query& query,
+                       const read_list& request, search::node_index* index) {
+  if (index == nullptr)
+    return {.page = frame::match_page{.incomplete = true}};
+  std::vector<std::string> positions;
+  page_filler<frame::match_page> filler{page_rows(request.limit)};
+  const auto found = search::find_messages(
+    store, *index,
+    {{query.text, query.from},
+     query.viewer,
+     query.convs,
+     start_position(request).value_or("")},
+    [&](frame::matched_message row, const std::string& position) {
+      const bool fits = filler.add(std::move(row));
+      if (fits)
+        positions.push_back(position);
+      return fits;
+    });
+  filler.page.incomplete = !found.is_complete;
+  return {std::move(filler.page), std::move(positions), found.stopped_at,
+          found.work};
+}
+
+bool lacks_matches(const read_list& request,
+                   const std::vector<list_part>& parts) {
+  return std::get<messages_query>(request.query).convs.size()
+           >= limits::search_conversations_max
+         || std::ranges::any_of(parts, [](const list_part& part) {
+              const auto* page = std::get_if<frame::match_page>(&part.page);
+              return page == nullptr || page->incomplete;
+            });
+}
+
 /// Rows after this position may be missing. Empty: all nodes got to the end.
 std::string first_stop(const std::vector<list_part>& parts) {
   std::string stop;
@@ -162,6 +202,8 @@ Page merge_pages(const read_list& request, std::vector<list_part>& parts) {
     }
     last = position;
   }
+  if constexpr (std::is_same_v<Page, frame::match_page>)
+    filler.page.incomplete = lacks_matches(request, parts);
   filler.page.next = has_plain_cursor(request) ? stop : to_base64url(stop);
   return std::move(filler.page);
 }
@@ -176,20 +218,36 @@ std::vector<shard_id> shards_to_ask(const read_list& request) {
   if (!request.shards.empty())
     return request.shards;
   if (const auto* profiles = std::get_if<profiles_query>(&request.query))
-    return shards_of_users(profiles->users);
+    return shards_of_ids(profiles->users);
   if (const auto* people = std::get_if<people_query>(&request.query);
       people != nullptr && people->among)
-    return shards_of_users(*people->among);
+    return shards_of_ids(*people->among);
+  if (const auto* messages = std::get_if<messages_query>(&request.query))
+    return shards_of_ids(messages->convs);
   std::vector<shard_id> all;
   for (std::uint16_t i = 0; i < limits::shard_count; ++i)
     all.emplace_back(i);
   return all;
 }
 
-list_part load_list_part(storage::state_store& store,
-                         const read_list& request) {
+read_list narrow_to_shards(read_list request, std::vector<shard_id> shards) {
+  if (auto* messages = std::get_if<messages_query>(&request.query))
+    std::erase_if(messages->convs, [&shards](const conv_id& conv) {
+      return std::ranges::find(shards, shard_of(conv)) == shards.end();
+    });
+  request.shards = std::move(shards);
+  return request;
+}
+
+list_part load_list_part(storage::state_store& store, const read_list& request,
+                         search::node_index* index) {
   return std::visit(
-    [&](const auto& query) { return load_part_of(store, query, request); },
+    [&]<class Query>(const Query& query) {
+      if constexpr (std::is_same_v<Query, messages_query>)
+        return load_matches(store, query, request, index);
+      else
+        return load_part_of(store, query, request);
+    },
     request.query);
 }
 

@@ -4,6 +4,10 @@
 #include "actors/messages/list_messages.hpp"
 #include "storage/rocks/state_store.hpp"
 
+namespace caucus::search {
+class node_index;
+} // namespace caucus::search
+
 namespace caucus {
 
 /// Whether `after` could be the `next` of a page of this list.
@@ -11,10 +15,16 @@ namespace caucus {
 
 [[nodiscard]] std::vector<shard_id> shards_to_ask(const read_list& request);
 
+/// The request for the node that leads `shards`.
+[[nodiscard]] read_list narrow_to_shards(read_list request,
+                                         std::vector<shard_id> shards);
+
 /// The first rows of `request.shards`. Reads one key of each range in each
-/// shard, and then one key and one row for each position. Blocks.
+/// shard, and then one key and one row for each position. Blocks. Without
+/// `index`, a search is empty and incomplete.
 [[nodiscard]] list_part load_list_part(storage::state_store& store,
-                                       const read_list& request);
+                                       const read_list& request,
+                                       search::node_index* index = nullptr);
 
 /// The query's `page`, with the units of all parts.
 [[nodiscard]] frame::reply merge_list_parts(const read_list& request,

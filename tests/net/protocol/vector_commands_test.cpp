@@ -378,6 +378,16 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::msg_search& request) const {
+    json result{{"op", "msg.search"}};
+    put(result, "text", request.text);
+    put(result, "conv", request.conv.value());
+    put(result, "from", request.from.value());
+    put(result, "before", request.before);
+    put(result, "limit", request.limit);
+    return result;
+  }
+
   json operator()(const frame::group_list& request) const {
     json result{{"op", "group.list"}};
     put(result, "text", request.text);

@@ -342,6 +342,17 @@ frame::event_page event_page(const json& from) {
   return result;
 }
 
+frame::match_page match_page(const json& from) {
+  frame::match_page page{{}, text(from, "next"), from.contains("incomplete")};
+  for (const auto& row : from.at("messages")) {
+    page.messages.push_back({conv(row), entries(json::array({row})).at(0)});
+    for (const auto& place : row.at("matches"))
+      page.messages.back().matches.push_back(
+        {place.at("start"), place.at("end")});
+  }
+  return page;
+}
+
 std::optional<frame::reply> directory_reply(const std::string& op,
                                             const json& from) {
   std::vector<frame::profile> profiles;
@@ -353,6 +364,8 @@ std::optional<frame::reply> directory_reply(const std::string& op,
     return frame::profile_page{profiles};
   if (op == "user.search")
     return frame::search_page{profiles, from.at("more") == true ? "x" : ""};
+  if (op == "msg.search")
+    return match_page(from);
   if (op != "group.list")
     return std::nullopt;
   frame::group_page page{{}, text(from, "next")};

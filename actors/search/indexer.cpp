@@ -1,0 +1,49 @@
+// Adds new messages to the search index, off the path of a send.
+#include "actors/search/indexer.hpp"
+
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
+#include "model/limits/search.hpp"
+
+namespace caucus {
+
+namespace {
+
+class indexer_state {
+public:
+  static inline const char* name = "indexer";
+
+  indexer_state(indexer_actor::pointer self, search::node_index* index)
+    : self_(self), index_(index) {}
+
+  indexer_actor::behavior_type make_behavior() {
+    self_->send(self_, caf::tick_atom_v);
+    return {[this](caf::tick_atom) { tick(); }};
+  }
+
+private:
+  void tick() {
+    if (const auto now = mono_now(self_); now >= next_round_) {
+      index_->begin_round();
+      next_round_ = now + in_ms(limits::index_interval);
+    }
+    // The pause after a step lets a waiting search get the index's lock.
+    const std::chrono::milliseconds pause{
+      index_->step() ? 1 : next_round_ - mono_now(self_)};
+    self_->delayed_send(self_, pause, caf::tick_atom_v);
+  }
+
+  indexer_actor::pointer self_;
+  search::node_index* index_;
+  mono_ms next_round_ = 0;
+};
+
+} // namespace
+
+indexer_actor spawn_indexer(caf::actor_system& system,
+                            search::node_index* index) {
+  return spawn_blocking<indexer_actor::stateful_impl<indexer_state>>(system,
+                                                                     index);
+}
+
+} // namespace caucus

@@ -1,0 +1,56 @@
+// The few calls of SQLite that the index needs.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <initializer_list>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <variant>
+#include <vector>
+
+struct sqlite3;
+struct sqlite3_stmt;
+
+namespace caucus::search {
+
+/// After the first failure every call does nothing, so callers check `error`
+/// once, at the end. For one thread at a time.
+class sqlite_connection {
+public:
+  using argument = std::variant<std::int64_t, std::string_view>;
+
+  /// Creates the file if it is missing. Closing never waits for the disk.
+  explicit sqlite_connection(const std::filesystem::path& path);
+  ~sqlite_connection();
+  sqlite_connection(const sqlite_connection&) = delete;
+  sqlite_connection& operator=(const sqlite_connection&) = delete;
+
+  void run_script(const std::string& sql);
+
+  /// Returns the columns of all rows, row after row. `sql` must be a literal.
+  /// Gives up after `pages_max` pages: it then returns nothing, without error.
+  std::vector<std::int64_t> run(const char* sql,
+                                std::initializer_list<argument> arguments = {},
+                                std::size_t pages_max = SIZE_MAX);
+
+  /// How many pages the last `run` has read.
+  [[nodiscard]] std::size_t pages_read() const { return count_pages(false); }
+
+  /// Empty: all calls have succeeded.
+  [[nodiscard]] const std::string& error() const noexcept { return error_; }
+  void fail(std::string reason);
+
+private:
+  bool check(int code);
+  std::size_t count_pages(bool reset) const;
+
+  sqlite3* db_ = nullptr;
+  std::unordered_map<const char*, sqlite3_stmt*> statements_;
+  std::size_t pages_max_ = SIZE_MAX;
+  std::string error_;
+};
+
+} // namespace caucus::search

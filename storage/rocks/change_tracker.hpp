@@ -1,0 +1,56 @@
+// Remembers which conversations have changed, for the search index.
+#pragma once
+
+#include "model/ids.hpp"
+#include "model/limits.hpp"
+#include "model/limits/search.hpp"
+
+#include <array>
+#include <atomic>
+#include <mutex>
+#include <set>
+#include <utility>
+
+namespace caucus::storage {
+
+struct shard_changes {
+  std::set<std::string> conversations{};
+  bool has_overflowed = false; // others may have changed too
+  bool is_replaced = false;    // by a snapshot, or the replica was dropped
+};
+
+/// A change is here when its rows can be read, and before its command is
+/// answered. Thread safe.
+class change_tracker {
+public:
+  /// Until this call, apply does not report changes.
+  void enable() noexcept { is_enabled_ = true; }
+  [[nodiscard]] bool is_enabled() const noexcept { return is_enabled_; }
+
+  void note_change(shard_id shard, std::string conv) {
+    std::lock_guard lock{mutex_};
+    auto& changes = shards_.at(shard.value());
+    if (changes.conversations.size() < limits::changed_conversations_max)
+      changes.conversations.insert(std::move(conv));
+    else
+      changes.has_overflowed = true;
+  }
+
+  void note_replacement(shard_id shard) {
+    std::lock_guard lock{mutex_};
+    shards_.at(shard.value()) = {.is_replaced = true};
+  }
+
+  /// The changes since the last call.
+  [[nodiscard]] shard_changes take(shard_id shard) {
+    std::lock_guard lock{mutex_};
+    return std::exchange(shards_.at(shard.value()), {});
+  }
+
+private:
+  std::atomic<bool> is_enabled_{false};
+  std::mutex mutex_;
+  std::array<shard_changes, limits::group_count> shards_{};
+};
+
+} // namespace caucus::storage
