@@ -2,7 +2,8 @@
 
 import type { Ack, Body, CaucusError, Change, ConversationRow,
               Data, Invite, ListedGroup, MemberRole, Message, Notify, NotifyLevel, Page, Paging,
-              Profile, Report, Token, User, UserRole } from "./types.js";
+              Profile, Report, Token, User, UserRole,
+              MatchPage, MessageQuery } from "./types.js";
 
 export * from "./types.js";
 
@@ -115,6 +116,7 @@ export class CaucusClient {
   readonly commands?: string[];
   /** The node's newest answer to `hello`; {} at first. */
   readonly hello: { role?: UserRole; operator?: true; may_invite?: boolean;
+                    search?: true;
                     directory?: "all" | "shared" | "off";
                     password_reset?: { by?: string; ts: number } };
   readonly conversations: Map<string, Conversation>;
@@ -180,6 +182,7 @@ export class CaucusClient {
   profiles(users: string[]): Promise<{ profiles: Profile[] }>;
   searchUsers(options?: { text?: string; conv?: string; limit?: number }):
     Promise<{ profiles: Profile[]; more: boolean }>;
+  searchMessages(options: MessageQuery): Promise<MatchPage>;
   groups(options?: Paging & { text?: string; all?: boolean }):
     Promise<{ groups: ListedGroup[]; next?: string }>;
   block(user: string): Promise<object>;

@@ -2,7 +2,8 @@
 
 import type { Ack, Body, Change, ConversationRow, Data, Invite, ListedGroup,
               Message, NotifyLevel, Page, Profile, Report, Token, User,
-              UserRole } from "./types.js";
+              UserRole,
+              MatchPage, MessageQuery } from "./types.js";
 
 export * from "./types.js";
 
@@ -68,6 +69,7 @@ export class CaucusServer {
   profiles(users: string[]): Promise<{ profiles: Profile[] }>;
   searchUsers(options?: { text?: string; conv?: string; limit?: number }):
     Promise<{ profiles: Profile[]; more: boolean }>;
+  searchMessages(options: MessageQuery): Promise<MatchPage>;
   groups(options?: {
     text?: string; all?: boolean; after?: string; limit?: number }):
     Promise<{ groups: ListedGroup[]; next?: string }>;

@@ -193,6 +193,13 @@ export class CaucusServer {
     return this.#persist("user.search", options);
   }
 
+  /** Finds messages in the conversations of the user whom this acts for:
+   * {messages, next?, incomplete?}. */
+  async searchMessages(options = {}) {
+    checkedOptions(options, "text", "conv", "from", "before", "limit");
+    return this.#persist("msg.search", options);
+  }
+
   /** Returns a page of open groups, or of `all`: {groups, next?}. */
   async groups(options = {}) {
     checkedOptions(options, "text", "all", "after", "limit");

@@ -127,6 +127,22 @@ export interface User {
 }
 
 /** Until they are set, `name` is the id and `about` is "". */
+export interface MessageQuery {
+  text: string;
+  conv?: string;
+  from?: string;
+  /** The `next` of the page before. */
+  before?: string;
+  limit?: number;
+}
+
+export interface MatchPage {
+  /** `matches` count UTF-8 bytes of `body.text`, or of `files[file].name`. */
+  messages: (Message & { matches: { start: number; end: number; file?: number }[] })[];
+  next?: string;
+  incomplete?: true;
+}
+
 export interface Profile {
   user: string;
   name: string;

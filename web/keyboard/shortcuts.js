@@ -29,7 +29,7 @@ export function showKeys() {
 
 /** Opens the row above or below in the list, which a search may have filtered. */
 function walkList(shell, step) {
-  const rows = [...shell.querySelectorAll("a.row")];
+  const rows = [...shell.querySelectorAll("a.row:not(.result)")];
   const index = rows.findIndex(row => row.hash === location.hash);
   const next = rows[index < 0 ? 0 : index + step];
   next?.scrollIntoView({ block: "nearest" });

@@ -8,6 +8,7 @@ import { showKeys } from "../keyboard/shortcuts.js";
 import { showBlocked } from "../people/blocking.js";
 import { editProfile } from "../people/card.js";
 import { foundPeople } from "../people/found_people.js";
+import { searchResults } from "../search/results.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
 import { avatarOf, personAvatar } from "../ui/avatar.js";
 import { h, icon, iconButton, reconcile } from "../ui/dom.js";
@@ -160,8 +161,9 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
   const account = accountMenu(store, accountDoes);
   const filter = h("input", {
     type: "search", class: "filter", placeholder: "Search",
-    "aria-label": "Search", onInput: () => draw(),
+    "aria-label": "Search", maxlength: 80, onInput: () => draw(),
   });
+  const results = searchResults(store);
   const people = foundPeople(store, { redraw: draw, onTalk: conversation => {
     filter.value = "";
     onTalk(conversation);
@@ -175,7 +177,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
                  { id: "new-conversation" })),
     h("div", { class: "filter-box" }, icon("search"), filter),
     h("nav", { class: "list", "aria-label": "Conversations" }, list,
-      people.element, empty, steps.element));
+      people.element, empty, results.element, steps.element));
 
   function draw() {
     account.draw();
@@ -184,10 +186,11 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
     const shown = store.sorted().filter(one => !wanted
       || foldName(`${store.titleOf(one)} ${one.peer ?? ""}`).includes(wanted));
     reconcile(list, shown.map(one => rowOf(one, store, now)));
+    results.draw(filter.value);
     people.draw(filter.value.trim(), shown);
     steps.draw();
     empty.hidden = shown.length > 0
-      || [people, steps].some(part => !part.element.hidden);
+      || [people, results, steps].some(part => !part.element.hidden);
     empty.textContent = wanted ? "Nothing found."
       : store.me ? "No conversations yet. Start one with the button above."
       : store.connection.state === "waiting"

@@ -29,6 +29,13 @@ export class PeopleCommands extends Commands {
                         fieldsOf(options, "text", "conv", "limit"));
   }
 
+  /** Finds messages in the user's conversations, the newest first:
+   * {messages, next?, incomplete?}. Pass `next` as `before` for older ones. */
+  async searchMessages(options) {
+    return this.request(
+      "msg.search", fieldsOf(options, "text", "conv", "from", "before", "limit"));
+  }
+
   /** Returns a page of open groups: {groups, next?}. `all` is for admins. */
   async groups(options) {
     return this.request("group.list",

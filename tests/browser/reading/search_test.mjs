@@ -1,0 +1,37 @@
+// Searching messages, in Chromium with a real node.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { GroupScene } from "../support/group_scene.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
+
+withNode("searching", scene => {
+  it("a result shows its context, leads to its message, and goes with it",
+     { timeout: LIMIT_MS }, async () => {
+    const club = await GroupScene.found(scene);
+    const old = await club.say("clara",
+      `${"Some 😀 words before it. ".repeat(20)}Meet at the Café <b>Royal</b>`);
+    await club.fill("line", 120);
+    const recent = await club.say("ben", "我们在北京 cafeteria");
+    const { page } = await club.arrive();
+    const input = page.getByRole("searchbox", { name: "Search", exact: true });
+    const results = page.locator("a.result");
+    await input.fill("CAFE");
+    await results.nth(1).waitFor();
+    assert.deepEqual(await results.locator("mark").allTextContents(), ["cafeteria", "Café"]);
+    assert.match(await results.nth(1).textContent(), /: ….{10,30}Café <b>Royal<\/b>$/);
+    await results.nth(1).click();
+    await club.reached(old);
+    await checkScreen(page, "search");
+    await club.ask("ben", "msg.delete", { seq: recent });
+    await results.getByText("cafeteria").waitFor({ state: "detached" });
+    await input.fill("line");
+    await page.getByRole("button", { name: "Show more" }).click();
+    await results.nth(39).getByText("line 80").waitFor();
+    await input.fill("nowhere");
+    await page.getByText("No messages found.").waitFor();
+    await club.close();
+  });
+});

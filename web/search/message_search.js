@@ -1,0 +1,77 @@
+// The state of a search in all messages, while the user types.
+
+const TYPING_PAUSE_MS = 200;
+/** A page may be empty and still have a next one. One load reads this many. */
+const EMPTY_PAGES_MAX = 10;
+
+export class MessageSearch {
+  text = "";
+  /** Those of the text before, until the first page has come. */
+  messages = [];
+  next;
+  isLoading = false;
+  isIncomplete = false;
+  /** Why the last load has failed, or "". */
+  problem = "";
+  #client;
+  #onChange;
+  #timer = null;
+  /** Only the newest load may show its answer. */
+  #turn = 0;
+
+  constructor(client, onChange) {
+    this.#client = client;
+    this.#onChange = onChange;
+    client.on("entries", event => this.#follow(event));
+    for (const name of ["ready", "restarted"]) // changes may have been missed
+      client.on(name, () => this.find(this.text));
+  }
+
+  /** Starts again, once the user pauses typing. */
+  find(text) {
+    clearTimeout(this.#timer);
+    ++this.#turn;
+    Object.assign(this, { text, next: undefined, isLoading: text !== "",
+                          isIncomplete: false, problem: "" });
+    if (text)
+      this.#timer = setTimeout(() => this.loadMore(), TYPING_PAUSE_MS);
+    else
+      this.messages = [];
+  }
+
+  async loadMore() {
+    const turn = ++this.#turn;
+    const earlier = this.next ? this.messages : [];
+    Object.assign(this, { isLoading: true, problem: "" });
+    this.#onChange();
+    let page = { messages: [], next: this.next };
+    for (let i = 0; i < EMPTY_PAGES_MAX; ++i) {
+      const before = page.next;
+      page = await this.#client.searchMessages({ text: this.text, before }).catch(
+        error => ({ messages: [], next: before, problem: error.message }));
+      if (turn !== this.#turn)
+        return;
+      this.isIncomplete ||= page.incomplete === true;
+      if (page.messages.length > 0 || !page.next || page.problem)
+        break;
+    }
+    Object.assign(this, { messages: [...earlier, ...page.messages], next: page.next,
+                          isLoading: false, problem: page.problem ?? "" });
+    this.#onChange();
+  }
+
+  /** Text that was deleted or replaced must leave the screen. */
+  #follow({ conversation, entries, changed }) {
+    const seqs = new Set([
+      ...changed.map(({ seq }) => seq),
+      ...entries.filter(({ ev }) => ["message.edited", "message.deleted"].includes(ev))
+        .map(({ target }) => target)]);
+    const kept = this.messages.filter(
+      ({ conv, seq }) => conv !== conversation.conv || !seqs.has(seq));
+    if (kept.length === this.messages.length)
+      return;
+    this.messages = kept;
+    this.find(this.text);
+    this.#onChange();
+  }
+}

@@ -1,0 +1,77 @@
+// The messages that match the search, below the list of conversations.
+
+import { avatarOf } from "../ui/avatar.js";
+import { textButton } from "../ui/dialog.js";
+import { h, reconcile } from "../ui/dom.js";
+import { fullTimeOf, listTime } from "../ui/format.js";
+import { hashOf } from "../ui/names.js";
+import { contextOf } from "./context.js";
+import { MessageSearch } from "./message_search.js";
+
+/** Unlike conversations, results are often years old. */
+function timeOf(ms, now) {
+  const date = new Date(ms);
+  return date.getFullYear() === new Date(now).getFullYear() ? listTime(ms, now)
+    : date.toLocaleDateString([], { dateStyle: "medium" });
+}
+
+function resultOf(message, store) {
+  const { conv, seq, from, ts } = message;
+  const conversation = store.client.conversations.get(conv);
+  const title = store.titleOf(conversation);
+  const author = from === store.me ? "You" : store.profiles.nameOf(from);
+  const build = () => h("li", {}, h("a", { class: "row result", href: hashOf(conv, seq) },
+    avatarOf(conversation, store),
+    h("span", { class: "row-main" },
+      h("span", { class: "row-top" },
+        h("span", { class: "row-name" }, title),
+        h("time", { class: "row-time", title: fullTimeOf(ts) },
+          timeOf(ts, store.client.nodeTime()))),
+      h("span", { class: "result-text" }, h("bdi", {}, author), ": ",
+        h("bdi", {}, contextOf(message).map(
+          (part, i) => i % 2 ? h("mark", {}, part) : part))))));
+  const status = store.presenceOf(conversation.peer)?.status;
+  return { key: message, version: [title, author, status].join("\n"), build };
+}
+
+function statusOf(search, count) {
+  if (search.isLoading)
+    return count > 0 ? "" : "Searching…";
+  if (search.problem)
+    return `Could not search: ${search.problem}`;
+  if (search.isIncomplete)
+    return "Some messages may be missing. Try again in a moment.";
+  return count > 0 || search.next ? "" : "No messages found.";
+}
+
+/** Returns {element, draw(text)}. The element is hidden without a text, and if
+ * the server has no search. */
+export function searchResults(store) {
+  const { client } = store;
+  const search = new MessageSearch(client, () => store.changed());
+  const list = h("ul", { class: "rows" });
+  const status = h("p", { class: "list-empty", role: "status" });
+  const more = textButton("Show more", () => search.loadMore());
+  const again = textButton("Try again", () => {
+    search.find(search.text);
+    store.changed();
+  });
+  const element = h("section", { class: "results", "aria-label": "Search results" },
+                    h("h2", {}, "Messages"), list, status, again, more);
+
+  function draw(typed) {
+    const text = client.hello.search ? typed.trim() : "";
+    if (text !== search.text)
+      search.find(text);
+    const shown = search.messages.filter(message =>
+      client.conversations.has(message.conv) && !store.blocks.folds(message));
+    reconcile(list, shown.map(message => resultOf(message, store)));
+    const statusText = text && statusOf(search, shown.length);
+    if (status.textContent !== statusText) // screen readers would repeat it
+      status.textContent = statusText;
+    element.hidden = !text;
+    more.hidden = !search.next;
+    again.hidden = !search.problem && !search.isIncomplete;
+  }
+  return { element, draw };
+}
