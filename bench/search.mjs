@@ -1,0 +1,93 @@
+// Measures `msg.search`, and what its index adds to a send.
+// scripts/bench/search.sh runs it.
+//
+// Usage: node search.mjs RESULTS MESSAGES
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { Client } from "../tests/process/lib/client.mjs";
+import { Node, binary } from "../tests/process/lib/node.mjs";
+import { parallel, rest, until } from "../tests/process/lib/wait.mjs";
+
+const results = process.argv[2];
+const messages = Number(process.argv[3]);
+const args = ["--commands-per-second", "0", "--user-commands-per-second", "0"];
+const range = (length, make) => Array.from({ length }, (_, i) => make(i));
+const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
+
+/// Ten words out of 22,000, by Zipf's law.
+const sentence = () => range(10, () =>
+  (Math.floor(Math.exp(10 * Math.random())) * 2654435761 % 36 ** 5).toString(36)).join(" ");
+
+/// Microseconds of CPU that the threads with a matching name have used.
+function cpuOf({ pid }, name) {
+  const read = (id, file) => readFileSync(`/proc/${pid}/task/${id}/${file}`, "utf8");
+  return sum(readdirSync(`/proc/${pid}/task`).filter((id) => name.test(read(id, "comm")))
+    .map((id) => parseInt(read(id, "schedstat")) / 1000));
+}
+
+async function indexed(node) {
+  await rest(1100); // the next round
+  await until("the index", async () => /^caucus_search_shards_behind 0$/m.test(
+    await (await fetch(`${node.http}/metrics`)).text()), { ms: 3600e3 });
+}
+
+async function timeSearch(client, text) {
+  const times = await parallel(range(11, () => text), 1, async () => {
+    const began = performance.now();
+    if ((await client.ask("msg.search", { text })).incomplete) throw new Error("incomplete");
+    return Math.round(10 * (performance.now() - began)) / 10;
+  });
+  return { first_ms: times[0], median_ms: times.sort((a, b) => a - b)[5] };
+}
+
+/// One user writes to `count` conversations in turn, and then searches them.
+async function measureSends(node, count) {
+  const client = await Client.open(node, ...await node.accounts(`writer${count}`));
+  const groups = await parallel(range(count, () => ({ kind: "group", members: [] })), 100,
+    (fields) => client.ask("conv.create", fields));
+  const send = (total) => parallel(range(total, (i) => groups[i % count].conv), 200,
+    (conv) => client.send(conv, `${sentence()} hello`));
+  await send(count);
+  await indexed(node);
+  const sends = Math.min(messages, 40_000);
+  const cpu = () => [/^indexer/, /^(?!indexer)/].map((name) => cpuOf(node, name));
+  const before = cpu();
+  await send(sends);
+  await indexed(node);
+  const [index_us, send_us] = cpu().map((now, i) => Math.round((now - before[i]) / sends));
+  return { index_us, send_us, common: await timeSearch(client, "hel"),
+    absent: await timeSearch(client, "nowhere") };
+}
+
+/// A tenth of the messages are in one conversation. The others have 90 each.
+async function measureFilled(node) {
+  const conversations = Math.floor(messages / 100);
+  const users = Math.floor(conversations * 2 / 3);
+  await node.stop();
+  execFileSync(join(dirname(binary), "caucus_fill"), ["--data", node.data,
+    "--conversations", conversations, "--users", users, "--messages", messages,
+    "--long-one", messages / 10].map(String), { stdio: "pipe" });
+  await node.up();
+  await indexed(node);
+  const folder = join(node.data, "search");
+  const found = { messages, build_cpu_s: cpuOf(node, /^indexer/) / 1e6,
+    index_bytes: sum(readdirSync(folder).map((name) => statSync(join(folder, name)).size)) };
+  for (const [who, number] of [["three small", conversations - users], ["one huge", 0]]) {
+    const { body } = await node.post("/api/v1/login",
+      { user: `fill-${number}`, password: "only for a load test" });
+    const client = await Client.open(node, body);
+    for (const text of ["message", "a", "usual people write", "nowhere"])
+      found[`${who}: ${text}`] = await timeSearch(client, text);
+  }
+  return found;
+}
+
+const report = {};
+for (const [name, measure] of [["64 conversations", (node) => measureSends(node, 64)],
+  ["2000 conversations", (node) => measureSends(node, 2000)], ["filled", measureFilled]]) {
+  const node = await Node.start({ args, realHashes: true });
+  report[name] = await measure(node).finally(() => node.remove());
+  console.log(name, report[name]);
+}
+writeFileSync(join(results, "search.json"), JSON.stringify(report));
