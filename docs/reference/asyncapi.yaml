@@ -165,6 +165,8 @@ channels:
       reply.profile.get: { $ref: "#/components/messages/reply.profile.get" }
       command.user.search: { $ref: "#/components/messages/command.user.search" }
       reply.user.search: { $ref: "#/components/messages/reply.user.search" }
+      command.msg.search: { $ref: "#/components/messages/command.msg.search" }
+      reply.msg.search: { $ref: "#/components/messages/reply.msg.search" }
       command.group.list: { $ref: "#/components/messages/command.group.list" }
       reply.group.list: { $ref: "#/components/messages/reply.group.list" }
       command.user.list: { $ref: "#/components/messages/command.user.list" }
@@ -735,6 +737,17 @@ operations:
       channel: { $ref: "#/channels/client" }
       messages:
         - { $ref: "#/channels/client/messages/reply.user.search" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  msg.search:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Finds messages by their words"
+    messages:
+      - { $ref: "#/channels/client/messages/command.msg.search" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.msg.search" }
         - { $ref: "#/channels/client/messages/reply.error" }
   group.list:
     action: receive
@@ -1373,6 +1386,16 @@ components:
       title: The answer to user.search
       correlationId: { $ref: "#/components/correlationIds/re" }
       payload: { $ref: "#/components/schemas/UserSearchReply" }
+    command.msg.search:
+      name: msg.search
+      title: "Finds messages by their words"
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/MsgSearchCommand" }
+    reply.msg.search:
+      name: ok of msg.search
+      title: The answer to msg.search
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/MsgSearchReply" }
     command.group.list:
       name: group.list
       title: "Returns a page of the open groups"
@@ -1860,6 +1883,7 @@ components:
         deleted: { $ref: "#/components/schemas/Time" }
         reactions: { $ref: "#/components/schemas/Reactions" }
         pinned: { const: true }
+        matches: { $ref: "#/components/schemas/Matches" }
       allOf:
         - $ref: "#/components/schemas/BodyOrDeleted"
     Imported:
@@ -2131,6 +2155,7 @@ components:
         - $ref: "#/components/schemas/ProfileSetCommand"
         - $ref: "#/components/schemas/ProfileGetCommand"
         - $ref: "#/components/schemas/UserSearchCommand"
+        - $ref: "#/components/schemas/MsgSearchCommand"
         - $ref: "#/components/schemas/GroupListCommand"
         - $ref: "#/components/schemas/UserListCommand"
         - $ref: "#/components/schemas/UserResetCommand"
@@ -2689,6 +2714,19 @@ components:
         text: { $ref: "#/components/schemas/SearchText" }
         conv: { $ref: "#/components/schemas/Conv" }
         limit: { $ref: "#/components/schemas/Limit" }
+    MsgSearchCommand:
+      description: "Finds messages by their words"
+      type: object
+      required: [op]
+      properties:
+        op: { const: msg.search }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        text: { type: string, maxLength: 256, description: At most 256 bytes. }
+        conv: { $ref: "#/components/schemas/Conv" }
+        from: { $ref: "#/components/schemas/User" }
+        before: { type: string, maxLength: 512, description: "The `next` of the page before." }
+        limit: { $ref: "#/components/schemas/Limit" }
     GroupListCommand:
       description: "Returns a page of the open groups"
       type: object
@@ -2826,6 +2864,7 @@ components:
           enum: [online, away, busy, invisible]
         role: { $ref: "#/components/schemas/UserRole" }
         operator: { const: true, description: This admin is also an operator. }
+        search: { const: true, description: "`msg.search` works." }
         may_invite: { type: boolean, description: The user may invite people to the server. }
         password_reset:
           description: A reset link has replaced the password in the last 30 days. Show it to the user.
@@ -3380,6 +3419,36 @@ components:
       properties:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/UserSearchResult" }
+    Matches:
+      description: "Only in `msg.search`: the UTF-8 bytes [start, end) of `body.text`, or of the name of `files[file]`."
+      type: array
+      minItems: 1
+      maxItems: 32
+      items:
+        type: object
+        required: [start, end]
+        properties:
+          start: { type: integer, minimum: 0 }
+          end: { type: integer, minimum: 1 }
+          file: { type: integer, minimum: 0 }
+    MsgSearchResult:
+      description: "The answer to `msg.search`."
+      type: object
+      required: [messages]
+      properties:
+        messages:
+          type: array
+          maxItems: 100
+          items: { allOf: [{ $ref: "#/components/schemas/Message" }, { required: [matches] }] }
+        next: { type: string }
+        incomplete: { const: true }
+    MsgSearchReply:
+      description: A frame with the answer to `msg.search`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/MsgSearchResult" }
     GroupListResult:
       description: "The answer to `group.list`."
       type: object

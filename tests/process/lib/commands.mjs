@@ -95,6 +95,8 @@ const cases = {
   "profile.set": { fields: () => ({ name: "a b c d e f g h i", about: "Tea" }),
     takesAway: () => ({ about: "" }) },
   "profile.get": { fields: (s) => ({ users: s.crowd?.slice(0, 100) ?? s.members }) },
+  "msg.search": { fields: (s) => ({ text: s.crowd ? "x" : "h", limit: 100,
+    conv: s.crowd ? undefined : s.conv }) },
   "user.search": { fields: (s) => ({ text: "u", limit: 100, conv: s.crowd && s.conv }) },
   "group.list": { fields: (s) => ({ text: s.crowd ? "" : "no such title" }) },
   "user.info": { fields: ({ user }) => ({ user }) },

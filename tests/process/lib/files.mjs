@@ -17,6 +17,10 @@ async function dump(file) {
   return (await promisify(execFile)(tool, args, { maxBuffer: 1 << 30 })).stdout;
 }
 
+/// What the search index shows of a word with more than 16 letters and digits. It
+/// keeps 24 bytes, without those that the word before it starts with too.
+const asIndexed = (word) => word.length > 16 ? word.toLowerCase().slice(6, 24) : word;
+
 async function search(dir, words) {
   const found = new Set();
   const files = filesIn(dir);
@@ -24,7 +28,7 @@ async function search(dir, words) {
     const bytes = readFileSync(file);
     const rows = /\d\.(sst|log)$/.test(file) ? await dump(file) : "";
     for (const word of words)
-      if (bytes.includes(word)
+      if (bytes.includes(file.includes(".sqlite") ? asIndexed(word) : word)
         || rows.includes(Buffer.from(word).toString("hex").toUpperCase()))
         found.add(word);
   }

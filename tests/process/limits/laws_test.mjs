@@ -149,12 +149,17 @@ test("law 3: an admin can do nothing in a direct conversation of others", async 
     { kind: "direct", members: ["member"] });
   const { seq } = await clients.author.send(conv, "secret");
   const scene = { conv, seq, members: ["member"], strangers: ["root"] };
-  for (const sender of [{ by: "root" }, { by: "helpdesk" }, { by: "shop", as: "root" }])
-    // `report.close` answers the same whether there is such a conversation or not.
+  const search = async ({ by, as }) =>
+    (await clients[by].ask("msg.search", { conv, text: "secret", as })).messages;
+  await until("the index", async () => (await search({ by: "member" })).length > 0);
+  for (const sender of [{ by: "root" }, { by: "helpdesk" }, { by: "shop", as: "root" }]) {
+    assert.deepEqual(await search(sender), []);
+    // These two answer the same whether there is such a conversation or not.
     await parallel(commands.filter(({ op, fields }) =>
-      fields(scene).conv && op !== "report.close"), 4,
+      fields(scene).conv && !["report.close", "msg.search"].includes(op)), 4,
       async ({ op, fields }) => assert.match(await clients[sender.by].refusal(op,
         { ...fields(scene), as: sender.as }), /conv_not_found|forbidden|bad_request/, op));
+  }
 });
 
 test("law 3: only a service has a way to become somebody else", async () => {

@@ -73,6 +73,7 @@ describe("the examples in tests/vectors", () => {
     const optionalIn = {
       "hello": ["role", "may_invite", "operator", "password_reset", "by"],
       "invite.create": ofInvites, "invite.list": ofInvites, "invite.accept": ["conv"],
+      "msg.search": ["incomplete"],
       "report.list": ["title", "reason"] };
     let lacking = 0;
     for (const { name, value, op } of [...events, ...replies])

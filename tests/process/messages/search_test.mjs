@@ -1,0 +1,83 @@
+// `msg.search` on real nodes. tests/search/ has the rules of matching and paging.
+import assert from "node:assert/strict";
+import { existsSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { adminAt } from "../lib/caucus.mjs";
+import { Client } from "../lib/client.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { wordsIn } from "../lib/files.mjs";
+import { Node } from "../lib/node.mjs";
+import { parallel, until } from "../lib/wait.mjs";
+
+const newGroup = async (client, members = []) =>
+  (await client.ask("conv.create", { kind: "group", members })).conv;
+
+/// The texts of all pages. Null if one is incomplete.
+async function find(client, fields) {
+  const texts = [];
+  for (let before; ;) {
+    const page = await client.ask("msg.search", { ...fields, before });
+    if (page.incomplete) return null;
+    texts.push(...page.messages.map(({ body }) => body.text));
+    before = page.next;
+    if (!before) return texts;
+  }
+}
+
+test("the index is purged, is built again after damage, and goes with --search off", async (t) => {
+  const node = await Node.start();
+  t.after(() => node.remove());
+  const [account] = await node.accounts("ann");
+  const folder = join(node.data, "search");
+  let ann = await Client.open(node, account);
+  assert.equal(ann.session.search, true);
+  const conv = await newGroup(ann);
+  const words = ["donaudampfschifffahrt", "kraftfahrzeughaftpflicht"];
+  const [{ seq }] = await ann.sendMany(conv, 2, () => words[0]);
+  assert.deepEqual((await ann.ask("msg.search", { conv, text: "\"DÖN*\n(" })).messages[0].matches,
+    [{ start: 0, end: 21 }]);
+  await ann.ask("msg.delete", { conv, seq });
+  await ann.ask("msg.edit", { conv, seq: seq + 1, body: { text: words[1] } });
+  await until("the indexer", async () => (await wordsIn(folder, words)).length === 2);
+  assert.equal((await adminAt(node, "purge")).code, 0);
+  assert.deepEqual(await wordsIn(folder, words), [words[1]]);
+
+  await node.kill();
+  for (const name of readdirSync(folder)) writeFileSync(join(folder, name), "x".repeat(9000));
+  await node.up();
+  ann = await Client.open(node, account);
+  assert.deepEqual(await until("the index", () => find(ann, { conv, text: "kraft" })), [words[1]]);
+  assert.deepEqual(await node.counters("search_index_failures"), [1]);
+
+  await node.kill();
+  node.args = ["--search", "off"];
+  await node.up();
+  ann = await Client.open(node, account);
+  assert.equal(ann.session.search, undefined);
+  assert.equal(await ann.refusal("msg.search", { text: "kraft" }), "forbidden");
+  assert.equal(existsSync(folder), false);
+});
+
+test("a search merges the pages of all nodes, also after one has died", async (t) => {
+  const cluster = await Cluster.start(3);
+  t.after(() => cluster.remove());
+  const [first, , last] = cluster.nodes;
+  const [ann, bob] = await parallel(await first.accounts("ann", "bob"), 2,
+    (account) => Client.open(last, account));
+  const convs = await parallel(Array(12).fill(), 12, () => newGroup(ann, ["bob"]));
+  const times = new Map();
+  for (const [i, conv] of [...convs, ...convs].entries())
+    times.set(`tea ${i}`, (await ann.send(conv, `tea ${i}`)).ts);
+  const secret = await newGroup(ann);
+  await ann.send(secret, "tea for one");
+  await until("Bob's list", async () => (await bob.ask("conv.list")).conversations.length === 12);
+  const texts = await find(bob, { text: "tea", limit: 5 });
+  assert.deepEqual(texts.toSorted(), [...times.keys()].sort());
+  assert.deepEqual(texts.map((text) => times.get(text)), [...times.values()].sort().reverse());
+  assert.deepEqual(await find(bob, { text: "tea", conv: secret }), []);
+  assert.deepEqual(await find(bob, { text: "tea", from: "bob" }), []);
+  await first.kill();
+  assert.deepEqual(await until("new leaders",
+    () => find(bob, { text: "tea" }).catch(() => null)), texts);
+});
