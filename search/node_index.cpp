@@ -138,10 +138,14 @@ bool node_index::purge(shard_id shard, const std::atomic<bool>& stop) {
   shard_index successor{store_, shard, path_of(successor_name)};
   if (!successor.file().remove())
     return false;
-  // Nobody waits for these transactions, and large ones are cheaper.
-  while (successor.has_work() && successor.file().error().empty()
-         && options_.has_room() && !stop)
-    successor.step(10 * limits::index_step_messages);
+  // The second sweep adds what people have written during the first.
+  for (int sweep = 0; sweep < 2; ++sweep) {
+    successor.plan_sweep();
+    // Nobody waits for these transactions, and large ones are cheaper.
+    while (successor.has_work() && successor.file().error().empty()
+           && options_.has_room() && !stop)
+      successor.step(10 * limits::index_step_messages);
+  }
   if (stop) {
     successor.file().remove();
     return false;

@@ -27,8 +27,11 @@ struct rig {
 
   void restart(std::size_t open_files = 200) {
     index.emplace(db->state(),
-                  search::index_options{dir.path(), open_files,
-                                        [this] { return has_room; }});
+                  search::index_options{dir.path(), open_files, [this] {
+                                          if (on_step)
+                                            std::exchange(on_step, {})();
+                                          return has_room;
+                                        }});
   }
 
   void apply(const conv_id& conv, const command& change) {
@@ -87,6 +90,7 @@ struct rig {
   std::unique_ptr<storage::database> db = test::open_in_memory();
   std::optional<search::node_index> index;
   std::vector<conv_id> convs;
+  std::function<void()> on_step; // runs once, before the next write
   bool has_room = true;
   unix_ms ids = 0;
   std::size_t page_size = 7;
@@ -205,6 +209,20 @@ TEST_CASE_FIXTURE(rig, "the index goes with its replica") {
   REQUIRE(db->log().drop(shard_of(club)).ok());
   run_round();
   CHECK(std::filesystem::is_empty(dir.path()));
+}
+
+TEST_CASE_FIXTURE(rig, "searches find new messages while a purge runs") {
+  say("tea");
+  run_round();
+  seqs meanwhile;
+  on_step = [&] {
+    say("tea");
+    meanwhile = find("tea");
+  };
+  CHECK(index->purge(shard_of(club), false));
+  CHECK(meanwhile == seqs{2, 1});
+  has_room = false; // so that the search cannot help
+  CHECK(find("tea") == seqs{2, 1});
 }
 
 } // namespace finder_test
