@@ -33,6 +33,8 @@ caucus_library(net PUBLIC caucus_model
                PRIVATE Boost::headers OpenSSL::SSL Threads::Threads
                        nlohmann_json::nlohmann_json unistring)
 caucus_add_emoji_codes(caucus_net)
+caucus_library(files PUBLIC caucus_model
+               PRIVATE PkgConfig::libcurl PkgConfig::sodium)
 caucus_library(push PUBLIC caucus_model
                PRIVATE PkgConfig::libcurl OpenSSL::Crypto Threads::Threads
                        nlohmann_json::nlohmann_json)
@@ -40,7 +42,7 @@ caucus_library(search PUBLIC caucus_storage
                PRIVATE caucus_net PkgConfig::sqlite unistring)
 caucus_library(actors PUBLIC caucus_model caucus_cluster caucus_replication
                              caucus_storage caucus_net caucus_auth caucus_push
-                             caucus_search CAF::core CAF::io
+                             caucus_search caucus_files CAF::core CAF::io
                PRIVATE OpenSSL::SSL)
 target_precompile_headers(caucus_actors PRIVATE <actors/services/services.hpp>
                           <actors/messages/type_ids.hpp>)

@@ -113,6 +113,7 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/tests/main.cpp")
   set_source_files_properties(
     "${PROJECT_SOURCE_DIR}/tests/model/declaration_test.cpp" PROPERTIES
     COMPILE_DEFINITIONS CAUCUS_DOCS="${PROJECT_SOURCE_DIR}/docs")
+  caucus_tests(files caucus_test_main)
   caucus_tests(push caucus_test_main OpenSSL::Crypto
                nlohmann_json::nlohmann_json)
   caucus_tests(web caucus_test_main)

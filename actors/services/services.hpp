@@ -19,6 +19,7 @@
 #include "actors/services/power_histogram.hpp"
 #include "actors/services/read_floor.hpp"
 #include "actors/shard/interface.hpp"
+#include "files/file_store.hpp"
 #include "model/limits/feed.hpp"
 #include "model/message.hpp"
 #include "model/time.hpp"
@@ -151,6 +152,8 @@ struct node_services : node_actors {
   directory_mode directory = directory_mode::all;
   /// How long the event feed keeps an event. 0: there is no feed.
   unix_ms feed_ms = in_ms(std::chrono::days{limits::feed_days_default});
+  /// The bytes of uploaded files. Null in most tests.
+  std::shared_ptr<files::file_store> file_store;
   /// The peers that can be reached now. Changes while messages flow.
   link_table links;
   /// The newest map, from the controller. Changes while messages flow.

@@ -17,14 +17,15 @@ MAY_INCLUDE = {
     "storage": {"storage", "model"},
     "auth": {"auth", "model"},
     "net": {"net", "model"},
+    "files": {"files", "model"},
     "push": {"push", "model"},
     "search": {"search", "storage", "net", "model"},
     "actors": {"actors", "cluster", "replication", "storage", "net", "auth",
-               "push", "search", "model"},
+               "files", "push", "search", "model"},
     "web": {"web"},
     "node": {"node", "web", "actors", "cluster", "replication", "storage",
-             "net", "auth", "push", "search", "model"},
-    "cli": {"cli", "node", "net", "auth", "model"},
+             "net", "auth", "files", "push", "search", "model"},
+    "cli": {"cli", "node", "files", "net", "auth", "model"},
     # Of actors/ only headers that need no other file.
     "redis": {"redis", "actors", "web", "net", "auth", "model"},
 }
