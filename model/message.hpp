@@ -7,6 +7,7 @@
 #include "model/key_grant.hpp"
 #include "model/password_reset.hpp"
 #include "model/preferences.hpp"
+#include "model/removal.hpp"
 #include "model/time.hpp"
 #include "support/version_marks.hpp"
 
@@ -239,10 +240,13 @@ struct user_row {
   std::optional<password_reset> last_reset{};
   /// The user's own line in the profile, which everybody may read.
   std::string about{};
+  /// Present: the row only keeps the id from being given out again.
+  std::optional<user_removal> removal{};
 
   static constexpr std::tuple added_fields{
     added_field{&user_row::is_operator, 2},
-    added_field{&user_row::last_reset, 2}, added_field{&user_row::about, 2}};
+    added_field{&user_row::last_reset, 2}, added_field{&user_row::about, 2},
+    added_field{&user_row::removal, 2}};
 
   bool operator==(const user_row&) const = default;
 };

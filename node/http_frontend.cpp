@@ -148,6 +148,22 @@ net::api_answer trace_answer(const key_trace& trace) {
   return {errc::none, {}, to_text(page)};
 }
 
+/// `reply` is a page of all users.
+std::string erasures_json(const frame::reply& reply) {
+  const auto& [users, next] = std::get<frame::user_page>(reply);
+  json page{{"erasures", json::array()}};
+  for (const auto& row : users)
+    if (const auto& removal = row.removal)
+      page["erasures"].push_back({{"user", row.user.value()},
+                                  {"ts", removal->at_ms},
+                                  {"messages", to_string(removal->mode)},
+                                  {"done", removal->shards_done()},
+                                  {"total", limits::shard_count}});
+  if (!next.empty())
+    page["next"] = next;
+  return to_text(page);
+}
+
 std::string pushes_json(const push_stats& stats) {
   auto rows = json::array();
   for (const auto& one : stats.dead())
@@ -223,6 +239,7 @@ admin_op op_of(net::admin_action action) noexcept {
     case net::admin_action::trace_key:
     case net::admin_action::revoke_key:
     case net::admin_action::reset_password:
+    case net::admin_action::erasures:
     case net::admin_action::purge:
     case net::admin_action::backup: break;
     case net::admin_action::drain: return admin_op::drain;
@@ -462,6 +479,10 @@ void http_frontend::administrate(net::admin_request request, on_answer done) {
   if (request.action == net::admin_action::purge)
     return ask<purge_report>(now->purges, caf::infinite, purge_now{},
                              purge_json, std::move(done));
+  if (request.action == net::admin_action::erasures)
+    return ask<frame::reply>(now->router, limits::admin_timeout,
+                             read_list{all_users_query{}, request.after},
+                             erasures_json, std::move(done));
   if (request.action == net::admin_action::reset_password)
     return make_reset_link(*now, request, std::move(done));
   admin_call call;

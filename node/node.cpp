@@ -16,6 +16,7 @@
 #include "actors/jobs/job_runner.hpp"
 #include "actors/jobs/purge_coordinator.hpp"
 #include "actors/jobs/purger.hpp"
+#include "actors/jobs/sweeper.hpp"
 #include "actors/link/link_keeper.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/outbox/outbox_worker.hpp"
@@ -216,6 +217,7 @@ std::string node::start(const std::function<bool()>& stopped) {
   for (const auto& replica : services_->replicas)
     caf::anon_send(replica, caf::tick_atom_v); // `services` is complete
   caf::anon_send(services_->controller, caf::tick_atom_v);
+  caf::anon_send(services_->sweeper, caf::tick_atom_v);
   caf::anon_send(services_->job_runner, caf::tick_atom_v);
   caf::anon_send(services_->purger, caf::tick_atom_v);
   auto error = open_cluster();
@@ -363,6 +365,7 @@ void node::start_shards(std::vector<shard_log> logs) {
 }
 
 void node::start_jobs() {
+  services_->sweeper = keep(spawn_sweeper(*system_, services_, &db_->state()));
   services_->job_runner
     = keep(spawn_job_runner(*system_, {services_, &db_->state(), &db_->purges(),
                                        settings_.purge_interval}));

@@ -366,6 +366,8 @@ private:
         const auto* found = std::get_if<frame::user_reply>(reply);
         if (found == nullptr) {
           waiting.refusal = {to_errc(why), text_of(why)};
+        } else if (found->row.removal) {
+          waiting.refusal = {errc::forbidden, "this user was removed"};
         } else if (found->row.disabled && !waiting.command.as.value().empty()) {
           waiting.refusal = {errc::forbidden, "this user is disabled"};
         } else {

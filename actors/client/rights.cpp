@@ -71,6 +71,8 @@ void write_targets(const audit_fields& put, const Command& command) {
     put("members", command.members);
   if constexpr (requires { command.delete_message; })
     put("delete_message", std::optional<bool>{command.delete_message});
+  if constexpr (requires { command.mode == removal_mode::erase; })
+    put("messages", to_string(command.mode));
   if constexpr (requires { command.open; })
     put("open", std::optional<bool>{command.open});
 }

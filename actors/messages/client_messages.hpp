@@ -94,7 +94,8 @@ struct propose {
 };
 
 /// Which of these users do not exist? errc::too_large: `adder` may not put one
-/// of them into another conversation of this kind.
+/// of them into another conversation of this kind. For a group, removed people
+/// do not exist.
 struct find_users {
   std::vector<user_id> users;
   user_id adder{}; // empty: there is no limit

@@ -66,7 +66,8 @@ caf::result<std::vector<user_row>> load_users(storage::state_store& store,
   std::vector<user_row> out;
   for (const auto& user : query.users) {
     auto row = store.user(user);
-    if (!row)
+    if (!row
+        || (row->removal && query.only_ids && query.kind == conv_kind::group))
       continue;
     // Each person can start only one direct conversation with a user.
     const bool is_limited

@@ -120,6 +120,7 @@ struct node_actors {
   controller_actor controller;
   rebalancer_actor rebalancer;
   backup_actor backup;
+  sweeper_actor sweeper;
   job_runner_actor job_runner;
   purger_actor purger;
   purge_coordinator_actor purge_coordinator;

@@ -8,6 +8,7 @@
 #include "actors/services/blocks.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/messaging.hpp"
+#include "model/limits/removals.hpp"
 #include "push/sender.hpp"
 
 #include <algorithm>
@@ -84,7 +85,9 @@ user_commands::check_contact(const user_id& user, const user_id& contact,
     return caf::make_error(errc::bad_request,
                            std::string{"nobody is their own contact"});
   auto to = self_->make_response_promise<frame::reply>();
-  self_->request(services_->router, caf::infinite, find_users{{contact}})
+  self_
+    ->request(services_->router, caf::infinite,
+              find_users{.users = {contact}, .kind = conv_kind::direct})
     .then(
       [contact, then, to](const std::vector<user_id>& missing) mutable {
         if (missing.empty())
@@ -318,6 +321,45 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
 caf::result<frame::reply> user_commands::on(const user_call& call,
                                             const frame::msg_search& request) {
   return search_own_messages(self_, services_, call, request);
+}
+
+// -- removing a person ------------------------------------------------------
+
+caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::user_remove& request) {
+  return remove_person(call.user, request.mode, {});
+}
+
+caf::result<frame::reply>
+user_commands::on(const user_call& call, const frame::account_remove& request) {
+  return remove_person(call.user, request.mode, limits::removal_grace);
+}
+
+/// Ends the user's sessions after `grace`. If this node dies before that, they
+/// check their tokens with the next leader. The sweeper does the rest.
+caf::result<frame::reply>
+user_commands::remove_person(const user_id& user, removal_mode mode,
+                             std::chrono::milliseconds grace) {
+  auto to = self_->make_response_promise<frame::reply>();
+  const auto end_all = [this, user] {
+    end_sessions(
+      self_, *services_,
+      {.user = user, .tokens = {.epoch = UINT64_MAX, .disabled = true}});
+  };
+  commit(user, remove_user{user, mode, services_->now()}, to,
+         [=, this](const apply_result& result) {
+           if (grace.count() == 0)
+             end_all();
+           else
+             self_->run_delayed(grace, end_all);
+           announce_profile_(user, [=, this](const frame::reply* profile) {
+             answer_row(user,
+                        {.units = result.units
+                                  + (profile != nullptr ? profile->units : 0)},
+                        to);
+           });
+         });
+  return to;
 }
 
 // -- users, for back ends ---------------------------------------------------

@@ -3,6 +3,7 @@
 
 #include "auth/token.hpp"
 #include "cli/admin/answers.hpp"
+#include "cli/admin/erasures.hpp"
 #include "cli/admin/requests.hpp"
 #include "cli/commands.hpp"
 #include "cli/http_client.hpp"
@@ -314,10 +315,17 @@ int restore(const admin_options& options) {
     = [](const std::string& line) { std::cerr << "  " << line << std::endl; };
   const std::vector<std::filesystem::path> from(options.from.begin(),
                                                 options.from.end());
-  if (const auto why = node::restore(from, options.data, say); !why.empty())
+  const auto erasures = options.erasures.empty()
+                          ? std::vector<remove_user>{}
+                          : read_erasures(options.erasures);
+  if (const auto why = node::restore(from, options.data, say, erasures);
+      !why.empty())
     throw std::runtime_error{why};
   std::cout << options.data << " is ready: caucusd --data " << options.data
             << " starts a new cluster with it\n";
+  if (!erasures.empty())
+    say("the node repeats the erasures when it starts. Let people in once "
+        "`caucus admin erasures` shows that they are done");
   return 0;
 }
 
@@ -494,6 +502,11 @@ void add_copies(CLI::App& admin, admin_options& into) {
       "A node's copy, or a folder with copies in node-N; can be repeated")
     ->required();
   renewed.add_option("--data", into.data, "The new data folder")->required();
+  renewed.add_option(
+    "--erasures", into.erasures,
+    "A list from `caucus admin erasures`: removes these people again");
+  add_request(admin, into, "erasures", print_erasures,
+              "Lists the people who were removed, for `restore --erasures`");
 }
 
 void add_webhooks(CLI::App& admin, admin_options& into) {

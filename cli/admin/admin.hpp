@@ -38,6 +38,7 @@ struct admin_options {
   // -- backup, restore, certs
   std::string dir{};
   std::vector<std::string> from{};
+  std::string erasures{}; // a file; empty: none
   std::vector<std::string> node_names{};
   std::vector<std::string> hosts{}; // names or addresses that every node has
   int cert_days = 3650;

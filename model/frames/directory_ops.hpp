@@ -83,10 +83,11 @@ struct profile {
   user_id user{};
   std::string name{};
   std::string about{};
+  bool removed = false;
 };
 
 [[nodiscard]] inline profile profile_of(const user_row& row) {
-  return {row.user, row.name, row.about};
+  return {row.user, row.name, row.about, row.removal.has_value()};
 }
 
 /// The answer to `profile.get`.

@@ -12,6 +12,7 @@
 #include "model/frames/directory_ops.hpp"
 #include "model/frames/invite_ops.hpp"
 #include "model/frames/preference_ops.hpp"
+#include "model/frames/removal_ops.hpp"
 #include "model/frames/report_ops.hpp"
 #include "model/frames/search_ops.hpp"
 #include "model/ids.hpp"
@@ -594,7 +595,8 @@ using op = large_variant<std::variant<
   conv_put, conv_delete, event_list, msg_import, user_reset, user_logout,
   block_add, block_remove, block_list, conv_notify, mark_unread, profile_set,
   profile_get, user_search, group_list, msg_search, invite_create, invite_list,
-  invite_revoke, invite_accept, msg_report, report_list, report_close>>;
+  invite_revoke, invite_accept, msg_report, report_list, report_close,
+  user_remove, account_remove>>;
 
 [[nodiscard]] const declaration& declaration_of(const op& command);
 [[nodiscard]] quota_cost cost_of(const op& command);

@@ -14,6 +14,7 @@
 #include "model/log/apply_result.hpp"
 #include "model/log/invite_commands.hpp"
 #include "model/log/preference_commands.hpp"
+#include "model/log/removal_commands.hpp"
 #include "model/log/report_commands.hpp"
 #include "model/message.hpp"
 #include "support/large_variant.hpp"
@@ -723,7 +724,8 @@ using command = large_variant<std::variant<
   sign_on, link_identity, log_out_user, start_reset, finish_reset, set_block,
   note_block, set_notify, set_unread, set_profile, start_directory,
   create_invite, revoke_invite, reserve_invite, settle_invite, report_message,
-  close_reports>>;
+  close_reports, remove_user, start_sweep, blank_reaction, note_sweep,
+  finish_sweep>>;
 
 /// Whether a replica takes the command although its disk is nearly full. These
 /// take access or data away, or replace a small row.

@@ -33,6 +33,12 @@ struct full_disk_rules {
     return true;
   }
 
+  // These remove a person, which works only once.
+  bool operator()(const one_of<remove_user, start_sweep, blank_reaction,
+                               note_sweep, finish_sweep> auto&) const {
+    return true;
+  }
+
   // These take an account back from an intruder, and add no row.
   bool operator()(
     const one_of<log_out_user, start_reset, finish_reset> auto&) const {

@@ -135,6 +135,8 @@ constexpr operation operations[] = {
   {http_method::get, "cluster", admin_action::list, also_for::admin_keys, ""},
   {http_method::get, "pushes", admin_action::pushes, also_for::nobody,
    "push.list"},
+  {http_method::get, "erasures", admin_action::erasures, also_for::nobody,
+   "erasure.list"},
   {http_method::post, "backup", admin_action::backup, also_for::nobody,
    "backup"},
   {http_method::post, "purge", admin_action::purge, also_for::nobody, "purge"},

@@ -181,6 +181,8 @@ enum class admin_action : std::uint8_t {
   revoke_key,
   /// Make a link with which a user chooses a new password.
   reset_password,
+  /// List the people who were removed.
+  erasures,
   /// Take removed text out of the files of all nodes.
   purge
 };
@@ -193,7 +195,7 @@ struct admin_request {
   // only for add_key
   user_role role = user_role::service;
   std::chrono::seconds life{0}; // 0: the key never expires
-  std::string after{};          // only for trace_key and revoke_key
+  std::string after{};          // only for answers in pages
   // only for reset_password
   user_id user{};
   user_id by{}; // as `token_owner::person`

@@ -149,6 +149,10 @@ frame::op read_user(field_reader& in) {
   return result;
 }
 
+removal_mode read_removal_mode(field_reader& in) {
+  return in.choice("messages", {removal_mode::keep, removal_mode::erase});
+}
+
 frame::op read_group(field_reader& in) {
   frame::conv_put result{
     .conv = in.conv("conv"),
@@ -503,6 +507,14 @@ constexpr command_entry commands[] = {
   {"user.logout",
    [](field_reader& in) -> frame::op {
      return frame::user_logout{in.user("user")};
+   }},
+  {"user.remove",
+   [](field_reader& in) -> frame::op {
+     return frame::user_remove{in.user("user"), read_removal_mode(in)};
+   }},
+  {"account.remove",
+   [](field_reader& in) -> frame::op {
+     return frame::account_remove{read_removal_mode(in)};
    }},
   {"conv.put", read_group},
   {"conv.delete",

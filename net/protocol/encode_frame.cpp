@@ -411,6 +411,8 @@ void write_profile(json_fields& put, const frame::profile& profile) {
   put("user", profile.user);
   put("name", profile.name);
   put("about", profile.about);
+  if (profile.removed)
+    put("removed", true);
 }
 
 void write(json_fields& put, const frame::profile& reply) {
@@ -460,6 +462,13 @@ void write_user(json_fields& put, const user_row& row) {
   put("created", row.created_ms);
   put("last_seen", row.last_seen_ms);
   write_data(put, row.data);
+  if (const auto& removal = row.removal)
+    put.object("removal", [&] {
+      put("ts", removal->at_ms);
+      put("messages", to_string(removal->mode));
+      put("done", removal->shards_done());
+      put("total", std::uint32_t{limits::shard_count});
+    });
 }
 
 void write(json_fields& put, const frame::user_reply& reply) {

@@ -242,9 +242,31 @@ void write_store(const std::vector<copy>& copies, const fs::path& to,
     save_identity(fresh->node(), {self, cluster_id{random_number()}, {}}));
 }
 
+/// Appends each command to the log of its user's shard, which is still empty.
+void write_erasures(const fs::path& dir,
+                    const std::vector<remove_user>& erasures) {
+  const auto db = open(dir);
+  for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
+    log_write job{.shard = shard_id{i}};
+    shard_log log;
+    stop_if(db->log().load(job.shard, log).error);
+    auto index = db->state().applied(job.shard).value();
+    for (const auto& erasure : erasures)
+      if (shard_of(erasure.user) == job.shard) {
+        const std::vector bytes{encode_command(erasure)};
+        job.entries.push_back(
+          {log_index{++index}, log.state.term, entry_kind::command,
+           std::make_shared<const std::string>(encode_batch(bytes))});
+      }
+    stop_if(db->log().write({&job, 1}).error);
+  }
+  stop_if(db->log().sync().error);
+}
+
 /// Works in a folder with another name, and renames it when it is complete.
 void make_folder(const std::vector<copy>& copies, const fs::path& given,
-                 const restore_progress& progress) {
+                 const restore_progress& progress,
+                 const std::vector<remove_user>& erasures) {
   const auto to = given.has_filename() ? given : given.parent_path();
   const auto part = to.string() + ".part";
   std::error_code error;
@@ -259,6 +281,8 @@ void make_folder(const std::vector<copy>& copies, const fs::path& given,
   fs::permissions(part, fs::perms::owner_all, error);
   try {
     write_store(copies, part, progress);
+    if (!erasures.empty())
+      write_erasures(part, erasures);
     fs::rename(part, to, error);
     if (error)
       stop_with(to.string() + ": " + error.message());
@@ -272,7 +296,8 @@ void make_folder(const std::vector<copy>& copies, const fs::path& given,
 
 std::string restore(const std::vector<std::filesystem::path>& from,
                     const std::filesystem::path& to,
-                    const restore_progress& progress) {
+                    const restore_progress& progress,
+                    const std::vector<remove_user>& erasures) {
   try {
     std::vector<copy> copies;
     for (const auto& dir : from)
@@ -283,7 +308,7 @@ std::string restore(const std::vector<std::filesystem::path>& from,
     for (auto& one : copies)
       inspect_copy(one, progress);
     choose_shards(copies);
-    make_folder(copies, to, progress);
+    make_folder(copies, to, progress, erasures);
     return {};
   } catch (const std::exception& why) {
     return why.what();

@@ -1,6 +1,8 @@
 // Creates a data folder from a backup.
 #pragma once
 
+#include "model/log/removal_commands.hpp"
+
 #include <filesystem>
 #include <functional>
 #include <string>
@@ -22,11 +24,14 @@ using restore_progress = std::function<void(const std::string&)>;
 /// incomplete ones are skipped. Reads one copy after the other, and each row
 /// that it needs once. Blocks.
 ///
+/// `erasures`: the new node applies these before it serves anybody.
+///
 /// Returns a one-line message if it fails: no copy has a shard, the copies are
 /// of different clusters, `to` exists, or a file is damaged. It then deletes
 /// what it has written. Until all is done, the folder is called `to`.part.
 [[nodiscard]] std::string
 restore(const std::vector<std::filesystem::path>& from,
-        const std::filesystem::path& to, const restore_progress& progress);
+        const std::filesystem::path& to, const restore_progress& progress,
+        const std::vector<remove_user>& erasures = {});
 
 } // namespace caucus::node

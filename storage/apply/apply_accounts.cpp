@@ -137,15 +137,6 @@ struct account_commands : state_machine {
     return had_some == !row.all.empty() ? 0 : put_reach(user, {}, !had_some);
   }
 
-  /// `now_ms` comes from any node, whose clock may be wrong. So it does not
-  /// advance the shard's clock: only the leader's times do.
-  void put_user_event(const user_id& user, unix_ms now_ms) {
-    put_event({.kind = feed_kind::user_changed,
-               .name = user.value(),
-               .at_ms = now_ms,
-               .log_seconds = view_.clock(shard_, keys_).seconds});
-  }
-
   // -- creating, claiming and changing ----------------------------------------
 
   apply_result on(const create_user& command) {
@@ -244,6 +235,9 @@ struct account_commands : state_machine {
     const auto issuer = account.login.tokens.issuer;
     const auto role = command.role.value_or(row.role);
     const bool is_service = role == user_role::service;
+    if (row.removal)
+      return refused(errc::conflict,
+                     "this user was removed, and the id is never used again");
     if (const auto why
         = refusal_of_put(row, account.login, command, sets_password);
         !why.empty())
@@ -511,7 +505,7 @@ struct account_commands : state_machine {
     if (shard_of(user) != shard_)
       return {.error = errc::internal};
     account_rows account;
-    if (!load(user, account))
+    if (!load(user, account) || account.row.removal)
       return {.error = errc::user_not_found};
     devices_row devices;
     view_.read(keys_.devices(user), devices);

@@ -300,7 +300,7 @@ struct conversation_commands : state_machine {
   }
 
   /// A group with members keeps an owner, unless a back end removes the last
-  /// one.
+  /// one. A removed person always leaves: the sweep has looked for an heir.
   apply_result check_remove(const remove_people& command, const context& at) {
     if (at.error != errc::none)
       return {.error = at.error};
@@ -325,7 +325,7 @@ struct conversation_commands : state_machine {
     const auto& row = at.conv->row;
     const bool leaves = command.users == std::vector{command.from};
     if ((leaves || !at.privileged) && owners > 0 && owners == row.owner_count
-        && going < row.member_count)
+        && going < row.member_count && !view_.exists(keys_.sweep(command.from)))
       return no_owner_left();
     return {};
   }

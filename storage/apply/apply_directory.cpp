@@ -12,7 +12,7 @@ struct directory_commands : state_machine {
   apply_result on(const set_profile& command) {
     const auto& user = command.user;
     user_row row;
-    if (!view_.read(keys_.user(user), row))
+    if (!view_.read(keys_.user(user), row) || row.removal)
       return {.error = errc::user_not_found};
     const auto before = row;
     row.name = command.name.value_or(row.name);

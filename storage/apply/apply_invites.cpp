@@ -98,6 +98,12 @@ struct invite_commands : state_machine {
     return links;
   }
 
+  void erase_link(const invite_row& link) {
+    view_.erase(keys_.invite(invite_id(link.code)));
+    for (auto& key : index_keys(link))
+      view_.erase(std::move(key));
+  }
+
   /// Deletes old links that no longer work. False: no further one fits.
   bool make_room(const std::vector<invite_row>& links, unix_ms now_ms) {
     auto count = links.size();
@@ -107,9 +113,7 @@ struct invite_commands : state_machine {
         break;
       if (find_state(link, now_ms) == invite_state::active)
         continue;
-      view_.erase(keys_.invite(invite_id(link.code)));
-      for (auto& key : index_keys(link))
-        view_.erase(std::move(key));
+      erase_link(link);
       --count;
     }
     return count < limits::invites_per_creator_max;
@@ -164,6 +168,12 @@ struct invite_commands : state_machine {
 };
 
 } // namespace
+
+void state_machine::erase_invites_of(const user_id& creator) {
+  invite_commands links{*this};
+  for (const auto& link : links.read_links_of(creator))
+    links.erase_link(link);
+}
 
 apply_result state_machine::use_invite(const add_people& command,
                                        unix_ms now_ms) {

@@ -27,6 +27,8 @@ apply_result state_machine::apply(const command& command, log_index index,
   if (!result)
     result = apply_to_account(command);
   if (!result)
+    result = apply_to_removals(command);
+  if (!result)
     result = apply_to_directory(command);
   if (!result)
     result = apply_to_invites(command);
@@ -101,6 +103,13 @@ void state_machine::note_event(feed_kind kind, const std::string& name,
              .seq = seq,
              .at_ms = at_ms,
              .log_seconds = now});
+}
+
+void state_machine::put_user_event(const user_id& user, unix_ms now_ms) {
+  put_event({.kind = feed_kind::user_changed,
+             .name = user.value(),
+             .at_ms = now_ms,
+             .log_seconds = view_.clock(shard_, keys_).seconds});
 }
 
 // Every message adds a row here, so this function must be fast.

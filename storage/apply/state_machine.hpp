@@ -99,6 +99,10 @@ protected:
   /// The same for one of a command's events, which have different numbers.
   void put_event(const feed_row& row, std::uint64_t number = 0);
 
+  /// `now_ms` comes from any node, whose clock may be wrong. So it does not
+  /// advance the shard's clock: only the leader's times do.
+  void put_user_event(const user_id& user, unix_ms now_ms);
+
   /// Numbers the rows and stores them. Returns how many there are.
   std::uint32_t put_outbox(std::vector<outbox_row> rows);
   /// Tells `conv`, or all of the user's conversations, whether pushes reach the
@@ -126,6 +130,7 @@ protected:
   /// Checks the command's invite link, and counts the use. Unless this fails,
   /// the caller must add the user.
   apply_result use_invite(const add_people& command, unix_ms now_ms);
+  void erase_invites_of(const user_id& creator);
   /// Returns whether the message had reports.
   bool erase_reports(const conv_id& conv, message_seq seq);
 
@@ -161,6 +166,7 @@ private:
   maybe_result apply_to_user(const command& command);
   maybe_result apply_to_preferences(const command& command);
   maybe_result apply_to_account(const command& command);
+  maybe_result apply_to_removals(const command& command);
   maybe_result apply_to_directory(const command& command);
   maybe_result apply_to_invites(const command& command);
   maybe_result apply_to_reports(const command& command);

@@ -80,6 +80,8 @@ enum class data_table : std::uint8_t {
   reply = 33,
   // In every shard: people who use single sign-on.
   identity = 45,
+  // In every shard: removed people whose rows it still has to find.
+  sweep = 57,
   // Blocks:
   block = 42,
   blocker = 43,
@@ -158,6 +160,9 @@ public:
   }
   std::string identity(std::string_view hash) const {
     return key(data_table::identity, {hash});
+  }
+  std::string sweep(const user_id& user) const {
+    return key(data_table::sweep, {user.value()});
   }
   std::string job(std::uint64_t number) const {
     return key(data_table::job, {}, number);

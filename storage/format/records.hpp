@@ -56,6 +56,14 @@ struct identity_row {
   user_id user{};
 };
 
+/// A removed person who waits for a sweep of this shard. See `start_sweep`.
+struct sweep_row {
+  static constexpr version_number added_in = 2;
+
+  removal_mode mode = removal_mode::keep;
+  std::string identity{};
+};
+
 /// The result of the first command with a `cid`, for retries.
 struct dedupe_row {
   message_seq seq;

@@ -423,6 +423,13 @@ std::optional<user_row> state_store::user(const user_id& user) {
   });
 }
 
+std::optional<sweep_row> state_store::sweep(shard_id shard,
+                                            const user_id& user) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    return find_row<sweep_row>(handles_, keys.sweep(user));
+  });
+}
+
 std::optional<credentials_row> state_store::credentials(const user_id& user) {
   return table_.stable(shard_of(user), [&](const data_keys& keys) {
     return find_row(handles_, keys.credentials(user), &credentials_row::user,

@@ -120,6 +120,7 @@ public:
                                 std::uint64_t last);
   std::optional<user_row> user(const user_id& user);
   std::optional<credentials_row> credentials(const user_id& user);
+  std::optional<sweep_row> sweep(shard_id shard, const user_id& user);
   /// The conversations that a user is in, sorted by id, starting after `after`.
   std::vector<membership_row> conversations_of(const user_id& user,
                                                std::string_view after,

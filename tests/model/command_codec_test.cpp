@@ -38,6 +38,11 @@ std::vector<command> commands_about_people(const user_id& ann,
     settle_invite{"c0de", {bob, 3}, true},
     report_message{conv, ann, message_seq{4}, "spam", 5, true},
     close_reports{conv, message_seq{4}, 5},
+    remove_user{ann, removal_mode::erase, 5, true},
+    start_sweep{ann, removal_mode::erase, "identity", 5},
+    blank_reaction{conv, message_seq{4}, 5},
+    note_sweep{ann, removal_mode::erase, shard_id{3}, 5},
+    finish_sweep{ann, removal_mode::erase},
   };
 }
 

@@ -322,6 +322,16 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::user_remove& request) const {
+    return {{"op", "user.remove"},
+            {"user", request.user.value()},
+            {"messages", to_string(request.mode)}};
+  }
+
+  json operator()(const frame::account_remove& request) const {
+    return {{"op", "account.remove"}, {"messages", to_string(request.mode)}};
+  }
+
   json operator()(const frame::report_close& request) const {
     json result{{"op", "report.close"}};
     if (request.delete_message)

@@ -1,0 +1,43 @@
+// The commands that remove a person. Both answer `user_reply`.
+#pragma once
+
+#include "model/frames/cost.hpp"
+#include "model/frames/declaration.hpp"
+
+namespace caucus::frame {
+
+/// Each shard starts a sweep, reports it, and ends it.
+inline constexpr std::size_t removal_units
+  = 3 * std::size_t{limits::shard_count};
+
+struct user_remove {
+  static constexpr unsigned wire_id = 68;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  removal_mode mode = removal_mode::keep;
+
+  static constexpr declaration declared{
+    "user.remove",      runs_at::named_user, user_role::admin, needs::nothing,
+    effect::takes_away, answers::once,       overlaps::never,  audited::always};
+
+  /// The answer adds `removal_units`.
+  [[nodiscard]] static quota_cost cost() { return {10, 0}; }
+};
+
+/// Removes the sender. It has a name of its own, so that an admin who forgets
+/// `user` loses nothing.
+struct account_remove {
+  static constexpr unsigned wire_id = 69;
+  static constexpr version_number added_in = 2;
+
+  removal_mode mode = removal_mode::keep;
+
+  static constexpr declaration declared{
+    "account.remove",   runs_at::own_user, user_role::member, needs::nothing,
+    effect::takes_away, answers::once,     overlaps::never,   audited::always};
+
+  [[nodiscard]] static quota_cost cost() { return user_remove::cost(); }
+};
+
+} // namespace caucus::frame

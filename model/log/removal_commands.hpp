@@ -1,0 +1,66 @@
+// The log's commands that remove a person (decision 0066), in the order of
+// their use. The rules at the top of command.hpp hold here too.
+#pragma once
+
+#include "model/message.hpp"
+#include "support/version_marks.hpp"
+
+namespace caucus {
+
+/// Empties and closes the account, and starts a sweep of the user's shard.
+/// `fresh` is false for a removed user, unless `erase` follows `keep`.
+/// `user_not_found`. `forbidden`: the user is an operator, or belongs to a key.
+struct remove_user {
+  static constexpr unsigned wire_id = 82;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  removal_mode mode = removal_mode::keep;
+  unix_ms now_ms = 0;
+  /// From `restore --erasures`: never refused, and all shards sweep again.
+  bool is_replay = false;
+};
+
+/// Asks a shard for a sweep, and deletes the person's invite links there.
+struct start_sweep {
+  static constexpr unsigned wire_id = 83;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  removal_mode mode = removal_mode::keep;
+  std::string identity{}; // of single sign-on, which becomes free. Empty: none
+  unix_ms now_ms = 0;
+};
+
+/// Takes the text out of the `reaction_entry` at `seq`.
+struct blank_reaction {
+  static constexpr unsigned wire_id = 84;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  message_seq seq{};
+  unix_ms now_ms = 0;
+};
+
+/// Tells the user's shard that `shard` has finished. This command and the next
+/// do nothing if the mode has changed in the meantime.
+struct note_sweep {
+  static constexpr unsigned wire_id = 85;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  removal_mode mode = removal_mode::keep;
+  shard_id shard{};
+  unix_ms now_ms = 0;
+};
+
+/// Deletes the row that `start_sweep` has written.
+struct finish_sweep {
+  static constexpr unsigned wire_id = 86;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  removal_mode mode = removal_mode::keep;
+};
+
+} // namespace caucus

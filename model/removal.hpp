@@ -1,0 +1,33 @@
+// What is stored about a person who was removed (decision 0066).
+#pragma once
+
+#include "model/time.hpp"
+#include "support/version_marks.hpp"
+
+#include <bit>
+#include <cstdint>
+#include <string_view>
+
+namespace caucus {
+
+/// What happens to the person's messages. Numbers are on disk: never renumber.
+enum class removal_mode : std::uint8_t { keep = 0, erase = 1, last = erase };
+
+[[nodiscard]] constexpr std::string_view to_string(removal_mode mode) noexcept {
+  return mode == removal_mode::erase ? "erase" : "keep";
+}
+
+struct user_removal {
+  static constexpr version_number added_in = 2;
+
+  unix_ms at_ms = 0;
+  removal_mode mode = removal_mode::keep;
+  std::uint64_t swept = 0; // a bit for each shard that has finished
+
+  [[nodiscard]] std::uint32_t shards_done() const noexcept {
+    return static_cast<std::uint32_t>(std::popcount(swept));
+  }
+  bool operator==(const user_removal&) const = default;
+};
+
+} // namespace caucus

@@ -1,0 +1,147 @@
+// Applies the commands that remove a person. Memberships and messages go by
+// ordinary commands, which actors/jobs/shard_sweep.cpp chooses.
+#include "model/frames/removal_ops.hpp"
+#include "storage/apply/state_machine.hpp"
+
+#include <algorithm>
+
+namespace caucus::storage {
+
+namespace {
+
+static_assert(limits::shard_count <= 64, "`swept` has a bit for each shard");
+
+struct removal_commands : state_machine {
+  apply_result on(const remove_user& command) {
+    const auto& user = command.user;
+    if (!valid_user_id(user.value()) || shard_of(user) != shard_)
+      return {.error = errc::internal};
+    user_row row;
+    credentials_row login;
+    const bool exists = view_.read(keys_.user(user), row)
+                        && view_.read(keys_.credentials(user), login);
+    if (command.is_replay)
+      return close_account(command, row, login);
+    if (!exists)
+      return {.error = errc::user_not_found};
+    if (row.removal && row.removal->mode >= command.mode)
+      return {};
+    // No operator can demote themselves, so this also keeps the last one.
+    if (row.is_operator)
+      return refused(errc::forbidden,
+                     "an operator cannot be removed: another operator must "
+                     "take that right away first");
+    if (login.tokens.issuer == key_issuer())
+      return refused(errc::forbidden,
+                     "this user is a program: operators remove its key");
+    return close_account(command, row, login);
+  }
+
+  /// Builds new rows, so that a field that is added later is forgotten too.
+  apply_result close_account(const remove_user& command, const user_row& before,
+                             const credentials_row& login) {
+    const auto& user = command.user;
+    const auto earlier = before.removal.value_or(user_removal{command.now_ms});
+    const auto mode = std::max(earlier.mode, command.mode);
+    // These three describe other rows, which go later.
+    user_row row{.status = before.status,
+                 .contacts = before.contacts,
+                 .conversations = before.conversations};
+    row.disabled = true;
+    row.removal = user_removal{earlier.at_ms, mode};
+    view_.put(keys_.user(user), row);
+    view_.put(keys_.credentials(user),
+              credentials_row{.tokens = {.epoch = login.tokens.epoch + 1,
+                                         .issuer = login.tokens.issuer,
+                                         .disabled = true}});
+    index_user(user, row);
+    const bool had_devices = view_.exists(keys_.devices(user));
+    view_.erase(keys_.devices(user));
+    view_.erase(keys_.written(user));
+    on(start_sweep{user, mode, login.identity, command.now_ms});
+    note_removed_text(command.now_ms);
+    put_user_event(user, command.now_ms);
+    return {.fresh = true,
+            .outbox_rows = had_devices ? put_reach(user, {}, false) : 0,
+            .untold = true,
+            .units = frame::removal_units};
+  }
+
+  apply_result on(const start_sweep& command) {
+    const auto& user = command.user;
+    sweep_row row{.identity = command.identity};
+    view_.read(keys_.sweep(user),
+               row); // there is one if `erase` follows `keep`
+    row.mode = std::max(row.mode, command.mode);
+    view_.put(keys_.sweep(user), row);
+    // If this is a retry, the person may have signed on to a new account.
+    if (identity_row link;
+        view_.read(keys_.identity(command.identity), link) && link.user == user)
+      view_.erase(keys_.identity(command.identity));
+    erase_invites_of(user);
+    if (command.mode == removal_mode::erase)
+      erase_reasons(user, command.now_ms);
+    return {.fresh = true};
+  }
+
+  /// The person's reports stay open, because they are about somebody else.
+  void erase_reasons(const user_id& user, unix_ms now_ms) {
+    reporter_row reporter;
+    if (!view_.read(keys_.reporter(user), reporter))
+      return;
+    for (const auto& [conv, seq] : reporter.messages)
+      if (report_row report;
+          view_.read(keys_.report(conv, seq, user), report)) {
+        report.reason.clear();
+        view_.put(keys_.report(conv, seq, user), report);
+      }
+    view_.erase(keys_.reporter(user));
+    note_removed_text(now_ms);
+  }
+
+  apply_result on(const blank_reaction& command) {
+    const auto key = keys_.change(command.conv, command.seq);
+    conv_entry entry;
+    auto* reaction
+      = view_.read(key, entry) ? entry.as<reaction_entry>() : nullptr;
+    if (reaction == nullptr)
+      return {};
+    *reaction = {.target = reaction->target, .added = false};
+    view_.put(key, entry);
+    note_removed_text(command.now_ms);
+    return {.fresh = true};
+  }
+
+  apply_result on(const note_sweep& command) {
+    if (command.shard.value() >= limits::shard_count)
+      return {.error = errc::bad_request};
+    const auto bit = std::uint64_t{1} << command.shard.value();
+    user_row row;
+    if (!view_.read(keys_.user(command.user), row) || !row.removal
+        || row.removal->mode != command.mode || (row.removal->swept & bit) != 0)
+      return {};
+    row.removal->swept |= bit;
+    view_.put(keys_.user(command.user), row);
+    const bool has_ended = row.removal->shards_done() == limits::shard_count;
+    if (has_ended)
+      put_user_event(command.user, command.now_ms);
+    return {.fresh = true, .untold = has_ended};
+  }
+
+  apply_result on(const finish_sweep& command) {
+    const auto key = keys_.sweep(command.user);
+    if (sweep_row row; !view_.read(key, row) || row.mode != command.mode)
+      return {};
+    view_.erase(key);
+    return {.fresh = true};
+  }
+};
+
+} // namespace
+
+std::optional<apply_result>
+state_machine::apply_to_removals(const command& command) {
+  return apply_with(removal_commands{*this}, command);
+}
+
+} // namespace caucus::storage
