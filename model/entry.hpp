@@ -143,6 +143,10 @@ struct settings_entry {
   std::string title{};
   bool open = false;
   std::string data{}; // as in conversation_row
+  std::uint32_t keep_messages_s = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&settings_entry::keep_messages_s, 2}};
 
   bool operator==(const settings_entry&) const = default;
 };

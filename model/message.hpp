@@ -165,11 +165,14 @@ struct conversation_row {
   /// Open, and shown in the directory. A group that was opened before there was
   /// a directory is not: its owner meant only those who have its link.
   bool listed = false;
+  /// Older messages are removed. 0: only `--keep-messages` counts.
+  std::uint32_t keep_messages_s = 0;
 
   static constexpr std::tuple added_fields{
     added_field{&conversation_row::blocked, 2},
     added_field{&conversation_row::is_public, 2},
-    added_field{&conversation_row::listed, 2}};
+    added_field{&conversation_row::listed, 2},
+    added_field{&conversation_row::keep_messages_s, 2}};
 
   bool operator==(const conversation_row&) const = default;
 };

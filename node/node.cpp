@@ -27,6 +27,7 @@
 #include "actors/replica/disk_writers.hpp"
 #include "actors/replica/replica.hpp"
 #include "actors/replica/snapshot_transfer.hpp"
+#include "actors/retention/retention.hpp"
 #include "actors/routing/router.hpp"
 #include "actors/search/indexer.hpp"
 #include "actors/services/event_writer.hpp"
@@ -219,6 +220,8 @@ std::string node::start(const std::function<bool()>& stopped) {
   caf::anon_send(services_->controller, caf::tick_atom_v);
   caf::anon_send(services_->sweeper, caf::tick_atom_v);
   caf::anon_send(services_->job_runner, caf::tick_atom_v);
+  caf::anon_send(keep(spawn_retention(*system_, services_, &db_->state())),
+                 caf::tick_atom_v);
   caf::anon_send(services_->purger, caf::tick_atom_v);
   auto error = open_cluster();
   server_->start(acceptors_); // also to stop: pinned actors need its threads
@@ -252,6 +255,7 @@ void node::start_all(found_on_disk found) {
     = {settings_.access.mode(), settings_.access.members_invite};
   services_->push_private = settings_.push.private_addresses;
   services_->directory = settings_.access.directory;
+  services_->keep_messages = settings_.keep_messages;
   services_->feed_ms = in_ms(std::chrono::days{settings_.feed_days});
   if (identity_.map.version != 0) // replicas need the cluster version at once
     services_->map.put(identity_.map);

@@ -196,7 +196,8 @@ void client_session::begin_session() {
       set_expiry(hello->expires_ms), client_.services->limits, client_.status,
       client_.role, client_.is_operator, hello->last_reset,
       client_.node().directory, client_.node().invites.may_invite(client_.role),
-      client_.node().has_search()});
+      client_.node().has_search(),
+      static_cast<std::uint32_t>(client_.node().keep_messages.count())});
   if (hello->since)
     resume(*hello->since);
   released_ = std::move(hello->behind);

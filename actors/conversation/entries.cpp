@@ -94,7 +94,8 @@ command make_command(const conv_call& call, const frame::conv_update& request) {
                              .title = request.title,
                              .open = request.open,
                              .privileged = call.privileged,
-                             .data = request.data};
+                             .data = request.data,
+                             .keep_messages_s = request.keep_messages_s};
 }
 
 command make_command(const conv_call& call, const frame::msg_import& request) {

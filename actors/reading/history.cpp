@@ -126,6 +126,7 @@ frame::history_page history_reader::read_after(message_seq after,
     if (!target)
       page.messages.push_back(std::move(entry));
   }
+  skip_expired(page);
   return page;
 }
 
@@ -203,6 +204,22 @@ void history_reader::fill(frame::history_page& page,
     page.messages.push_back(std::move(entry));
   }
   finish_page(page, newest);
+  skip_expired(page);
+}
+
+/// Retention may have removed entries since `conv_` was read. They must look
+/// like a beginning, and not like a gap.
+void history_reader::skip_expired(frame::history_page& page) {
+  auto& range = *page.range;
+  if (page.messages.size() == range.size())
+    return;
+  const auto now = store_.conversation(conv_.conv);
+  if (!now || now->first_seq <= range.from)
+    return;
+  range.from = page.first_seq = now->first_seq;
+  range.to = std::max(range.to, previous_seq(range.from));
+  std::erase_if(page.messages,
+                [&](const auto& one) { return one.seq < range.from; });
 }
 
 /// Adds the message that a change names, unless the page has it. False: it does

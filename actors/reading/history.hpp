@@ -52,6 +52,7 @@ private:
   load_messages(frame::seq_range range, std::size_t limit, bool newest);
   void merge_changes(std::vector<conv_entry>& messages, frame::seq_range range,
                      std::size_t limit);
+  void skip_expired(frame::history_page& page);
   void fill(frame::history_page& page, std::vector<conv_entry> entries,
             std::size_t limit, bool newest);
   [[nodiscard]] bool add_target(frame::history_page& page, message_seq target,

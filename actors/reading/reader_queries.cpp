@@ -41,7 +41,7 @@ std::uint64_t passed_ordinal(storage::state_store& store,
                              const member_row& member) {
   const auto unread = member.unread.value_or(
     unread_mark{next_seq(member.read), member.read_ordinal});
-  if (std::max(unread.from, next_seq(conv.start)) >= conv.first_seq)
+  if (unread.from > conv.first_seq || next_seq(conv.start) >= conv.first_seq)
     return unread.read_ordinal;
   const auto first = store.entry(conv, conv.first_seq);
   return first ? first->ordinal - (first->is_counted() ? 1 : 0) : conv.ordinal;

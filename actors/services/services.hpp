@@ -151,6 +151,7 @@ struct node_services : node_actors {
   bool push_private = false;
   invite_policy invites;
   directory_mode directory = directory_mode::all;
+  std::chrono::seconds keep_messages{}; // 0: for ever
   /// How long the event feed keeps an event. 0: there is no feed.
   unix_ms feed_ms = in_ms(std::chrono::days{limits::feed_days_default});
   /// The bytes of uploaded files. Null in most tests.

@@ -35,6 +35,7 @@ struct hello_ok {
   std::optional<directory_mode> directory{}; // absent: the server has none
   bool may_invite = false;                   // may make links to the server
   bool has_search = false;
+  std::uint32_t keep_messages_s = 0; // 0: for ever
 
   static constexpr std::tuple added_fields{
     added_field{&hello_ok::role, 2},
@@ -42,7 +43,8 @@ struct hello_ok {
     added_field{&hello_ok::last_reset, 2},
     added_field{&hello_ok::directory, 2},
     added_field{&hello_ok::may_invite, 2},
-    added_field{&hello_ok::has_search, 2}};
+    added_field{&hello_ok::has_search, 2},
+    added_field{&hello_ok::keep_messages_s, 2}};
 };
 
 /// The answer to `token.renew`.
@@ -367,10 +369,16 @@ struct error_event {
   failure why;
 };
 
+/// Retention has removed the entries before `first_seq`.
+struct conv_expired_event {
+  conv_id conv;
+  message_seq first_seq;
+};
+
 using event = large_variant<std::variant<
   entry_event, mark_event, presence_event, typing_event, conv_added_event,
   heads_event, resync_event, goaway_event, error_event, conv_removed_event,
   sync_event, presence_batch_event, user_changed_event, preferences_event,
-  block_event, profile_event>>;
+  block_event, profile_event, conv_expired_event>>;
 
 } // namespace caucus::frame

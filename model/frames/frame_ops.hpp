@@ -374,8 +374,11 @@ struct conv_update {
   std::optional<std::string> title;
   std::optional<bool> open;
   std::optional<std::string> data{};
+  std::optional<std::uint32_t> keep_messages_s{};
 
-  static constexpr std::tuple added_fields{added_field{&conv_update::data, 2}};
+  static constexpr std::tuple added_fields{
+    added_field{&conv_update::data, 2},
+    added_field{&conv_update::keep_messages_s, 2}};
 
   static constexpr declaration declared{
     "conv.update",  runs_at::conversation, user_role::member, needs::admin,
@@ -384,7 +387,7 @@ struct conv_update {
   /// The entry repeats the group's title and data, even if the command does
   /// not. Closing a group was paid for when it was opened.
   [[nodiscard]] quota_cost cost() const {
-    if (!title && !data && open == false)
+    if (!title && !data && !keep_messages_s && open == false)
       return {};
     return {1, entry_bytes(conv)
                  + (title ? title->size() : limits::title_bytes_max)

@@ -305,9 +305,22 @@ struct update_conversation {
   unix_ms ts = 0;
   bool privileged = false;
   std::optional<std::string> data{};
+  std::optional<std::uint32_t> keep_messages_s{};
 
   static constexpr std::tuple added_fields{
-    added_field{&update_conversation::data, 2}};
+    added_field{&update_conversation::data, 2},
+    added_field{&update_conversation::keep_messages_s, 2}};
+};
+
+/// Removes a conversation's entries before `first_seq`. The proposer has found
+/// them too old, and names limits::retention_step_entries at most.
+struct expire_entries {
+  static constexpr unsigned wire_id = 79;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  message_seq first_seq{};
+  unix_ms now_ms = 0;
 };
 
 /// Deletes a conversation with all its messages, and takes it off its members'
@@ -725,7 +738,7 @@ using command = large_variant<std::variant<
   note_block, set_notify, set_unread, set_profile, start_directory,
   create_invite, revoke_invite, reserve_invite, settle_invite, report_message,
   close_reports, remove_user, start_sweep, blank_reaction, note_sweep,
-  finish_sweep>>;
+  finish_sweep, expire_entries>>;
 
 /// Whether a replica takes the command although its disk is nearly full. These
 /// take access or data away, or replace a small row.

@@ -29,7 +29,7 @@ struct full_disk_rules {
                  choose_status, set_last_seen, count_bytes, finish_outbox,
                  finish_push, finish_unpushed, trim_feed, stop_feed,
                  grant_tokens, fence_key, revoke_grants, advance_job,
-                 start_purge> auto&) const {
+                 start_purge, expire_entries> auto&) const {
     return true;
   }
 

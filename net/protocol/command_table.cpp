@@ -6,6 +6,7 @@
 #include "model/limits/directory.hpp"
 #include "model/limits/invites.hpp"
 #include "model/limits/reports.hpp"
+#include "model/limits/retention.hpp"
 #include "model/limits/search.hpp"
 #include "model/snowflake.hpp"
 #include "net/encoding/cbor.hpp"
@@ -78,10 +79,23 @@ push_device read_device(field_reader& in) {
   return device;
 }
 
+std::optional<std::uint32_t> read_retention(field_reader& in) {
+  const auto seconds = in.number("keep_messages_s", optional);
+  if (!seconds)
+    return std::nullopt;
+  if (*seconds != 0
+      && (std::cmp_less(*seconds, limits::keep_messages_min.count())
+          || std::cmp_greater(*seconds, limits::keep_messages_max.count())))
+    in.fail(errc::bad_request,
+            "`keep_messages_s` must be 0, or from 10 seconds to 100 years");
+  return static_cast<std::uint32_t>(*seconds);
+}
+
 /// `conv.update`: changes the group, or gives `members` a `role`.
 frame::op read_update(field_reader& in) {
   auto data = in.data("data");
-  const bool about_group = in.has("title") || in.has("open") || data;
+  const auto keep_s = read_retention(in);
+  const bool about_group = in.has("title") || in.has("open") || data || keep_s;
   if (about_group && in.has("role"))
     in.fail(errc::bad_request, "`role` excludes `title`, `open` and `data`");
   if (!about_group && !in.has("role"))
@@ -99,6 +113,7 @@ frame::op read_update(field_reader& in) {
     result.title = in.label("title", limits::title_bytes_max, optional);
   if (in.has("open"))
     result.open = in.flag("open");
+  result.keep_messages_s = keep_s;
   return result;
 }
 

@@ -131,9 +131,15 @@ void write(json_fields& put, const roles_entry& roles) {
   put("members", roles.users);
 }
 
+void write_retention(json_fields& put, std::uint32_t keep_messages_s) {
+  if (keep_messages_s > 0)
+    put("keep_messages_s", keep_messages_s);
+}
+
 void write(json_fields& put, const settings_entry& settings) {
   put("title", settings.title);
   put("open", settings.open);
+  write_retention(put, settings.keep_messages_s);
   write_data(put, settings.data);
 }
 
@@ -241,6 +247,7 @@ void write(json_fields& put, const frame::conv_summary& row) {
              });
   put("members", row.conv.member_count);
   put("created", row.conv.created_ms);
+  write_retention(put, row.conv.keep_messages_s);
   write_data(put, row.conv.data);
 }
 
@@ -298,6 +305,7 @@ void write(json_fields& put, const frame::hello_ok& reply) {
     put("directory", to_string(*reply.directory));
   put("role", to_string(reply.role));
   put("may_invite", reply.may_invite);
+  write_retention(put, reply.keep_messages_s);
   if (reply.has_search)
     put("search", true);
   if (reply.is_operator)
@@ -613,6 +621,7 @@ void write(json_fields& put, const frame::conv_added_event& event) {
   put("title", event.conv.title);
   put("creator", event.conv.creator);
   put("created", event.conv.created_ms);
+  write_retention(put, event.conv.keep_messages_s);
   if (event.conv.kind == conv_kind::group)
     put("open", event.conv.open);
   if (event.conv.is_public)
@@ -630,6 +639,12 @@ void write(json_fields& put, const frame::conv_removed_event& event) {
 void write(json_fields& put, const frame::user_changed_event& event) {
   put("ev", "user.changed");
   write_user(put, event.row);
+}
+
+void write(json_fields& put, const frame::conv_expired_event& event) {
+  put("ev", "conv.expired");
+  put("conv", event.conv);
+  put("first_seq", event.first_seq);
 }
 
 void write(json_fields& put, const frame::heads_event& event) {

@@ -1,6 +1,7 @@
 // Reads the node's options from flags, the `CAUCUS_*` environment and a file.
 #include "node/config/config.hpp"
 
+#include "model/limits/retention.hpp"
 #include "net/discovery/discovery_text.hpp"
 #include "node/config/config_checks.hpp"
 #include "support/text.hpp"
@@ -116,18 +117,42 @@ void describe_threads(CLI::App& app, config& c) {
     ->check(threads);
 }
 
-void describe_purges(CLI::App& app, config& c) {
+/// Reads a time such as 30m or 365d. 0: it is none.
+std::chrono::seconds parse_duration(const std::string& text) {
   using std::chrono::seconds;
+  static const std::map<char, seconds> units{{'s', seconds{1}},
+                                             {'m', std::chrono::minutes{1}},
+                                             {'h', std::chrono::hours{1}},
+                                             {'d', std::chrono::days{1}}};
+  const auto unit = text.empty() ? units.end() : units.find(text.back());
+  const auto count
+    = parse_number<std::uint32_t>(text.substr(0, text.size() - 1));
+  return count && unit != units.end() ? *count * unit->second : seconds{0};
+}
+
+void describe_retention(CLI::App& app, config& c) {
   const auto read = [&c](const std::string& text) {
-    static const std::map<char, seconds> units{{'s', seconds{1}},
-                                               {'m', std::chrono::minutes{1}},
-                                               {'h', std::chrono::hours{1}},
-                                               {'d', std::chrono::days{1}}};
-    const auto unit = text.empty() ? units.end() : units.find(text.back());
-    const auto count
-      = parse_number<std::uint32_t>(text.substr(0, text.size() - 1));
-    c.purge_interval
-      = count && unit != units.end() ? *count * unit->second : seconds{0};
+    c.keep_messages = parse_duration(text);
+    if (text != "forever"
+        && (c.keep_messages < limits::keep_messages_min
+            || c.keep_messages > limits::keep_messages_max))
+      refuse_option("keep-messages",
+                    text + " is neither forever nor a time from 10s to 36500d");
+    // Somebody who means months would lose everything.
+    if (text.ends_with('m'))
+      refuse_option(
+        "keep-messages",
+        text + " could be minutes or months; use s, h or d, such as 180d");
+  };
+  add_read<std::string>(
+    app, "keep-messages", read,
+    "removes older messages and their files for good, such as 24h or 365d")
+    ->default_str("forever");
+}
+
+void describe_purges(CLI::App& app, config& c) {
+  const auto read = [&c](const std::string& text) {
+    c.purge_interval = parse_duration(text);
     if (c.purge_interval < limits::purge_interval_min
         || c.purge_interval > limits::purge_interval_max)
       refuse_option("purge-interval",
@@ -177,6 +202,7 @@ void describe_options(CLI::App& app, config& c) {
     ->type_name("on|off")
     ->default_str("on");
   describe_purges(app, c);
+  describe_retention(app, c);
   app
     .add_flag("--repair", c.repair,
               "repair a damaged store, list what is lost, and end")

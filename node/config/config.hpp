@@ -93,6 +93,7 @@ struct config {
   int feed_days = limits::feed_days_default;
   bool search = true;
   std::chrono::seconds purge_interval = limits::purge_interval_default;
+  std::chrono::seconds keep_messages{}; // 0: for ever
   bool repair = false;
   std::string log_level = "info";
   access_config access{};

@@ -207,6 +207,7 @@ struct conversation_commands : state_machine {
     start_job({.work = delete_entries_job{command.conv, start},
                .started_ms = command.now_ms,
                .total = conv->row.head.value() - start.value()});
+    set_retention(conv->row, 0);
     view_.erase(*conv);
     index_group(command.conv);
     view_.erase(keys_.unpushed(command.conv.value()));
@@ -444,15 +445,27 @@ struct conversation_commands : state_machine {
     const auto title = command.title.value_or(row.title);
     const bool open = command.open.value_or(row.open);
     const auto data = command.data.value_or(row.data);
-    if (title == row.title && open == row.open && data == row.data)
+    const auto keep_s = command.keep_messages_s.value_or(row.keep_messages_s);
+    if (title == row.title && open == row.open && data == row.data
+        && keep_s == row.keep_messages_s)
       return {};
+    set_retention(row, keep_s);
     row.title = title;
     if (open != row.open)
       row.listed = open && version_ >= start_directory::added_in;
     row.open = open;
     row.data = data;
     index_group(command.conv);
-    return put_entry(at, entry_of(command, settings_entry{title, open, data}));
+    return put_entry(
+      at, entry_of(command, settings_entry{title, open, data, keep_s}));
+  }
+
+  void set_retention(conversation_row& row, std::uint32_t keep_messages_s) {
+    if (keep_messages_s > 0)
+      view_.put(keys_.expiring(row.conv), expiring_row{});
+    else if (row.keep_messages_s > 0)
+      view_.erase(keys_.expiring(row.conv));
+    row.keep_messages_s = keep_messages_s;
   }
 };
 

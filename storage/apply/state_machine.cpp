@@ -21,6 +21,8 @@ apply_result state_machine::apply(const command& command, log_index index,
   if (!result)
     result = apply_to_conversation(command);
   if (!result)
+    result = apply_to_retention(command);
+  if (!result)
     result = apply_to_user(command);
   if (!result)
     result = apply_to_preferences(command);

@@ -163,6 +163,7 @@ private:
   maybe_result apply_to_control(const command& command);
   maybe_result apply_to_messages(const command& command);
   maybe_result apply_to_conversation(const command& command);
+  maybe_result apply_to_retention(const command& command);
   maybe_result apply_to_user(const command& command);
   maybe_result apply_to_preferences(const command& command);
   maybe_result apply_to_account(const command& command);

@@ -82,6 +82,8 @@ enum class data_table : std::uint8_t {
   identity = 45,
   // In every shard: removed people whose rows it still has to find.
   sweep = 57,
+  // Groups with a retention time of their own.
+  expiring = 55,
   // Blocks:
   block = 42,
   blocker = 43,
@@ -200,6 +202,9 @@ public:
   }
   std::string unpushed(std::string_view conv) const {
     return key(data_table::unpushed, {conv});
+  }
+  std::string expiring(const conv_id& conv) const {
+    return key(data_table::expiring, {conv.value()});
   }
   /// A deleted conversation.
   std::string former(const conv_id& conv) const {

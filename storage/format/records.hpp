@@ -218,6 +218,9 @@ struct deleted_row {
 /// A message is a reply in a thread. The key says everything.
 struct reply_row {};
 
+/// A group has `keep_messages_s`. The key says everything.
+struct expiring_row {};
+
 /// Hashes the content, to tell apart two messages with the same `cid`.
 [[nodiscard]] std::uint64_t message_hash(std::string_view body,
                                          const std::vector<user_id>& mentions,

@@ -43,6 +43,7 @@ std::vector<command> commands_about_people(const user_id& ann,
     blank_reaction{conv, message_seq{4}, 5},
     note_sweep{ann, removal_mode::erase, shard_id{3}, 5},
     finish_sweep{ann, removal_mode::erase},
+    expire_entries{conv, message_seq{4}, 5},
   };
 }
 

@@ -93,7 +93,7 @@ struct fixture {
              delete_message{tea, ann, message_seq{seq}, next_id()});
   }
 
-  /// No command does this yet. Call it last: apply has a cache of the row.
+  /// Call it last: apply has a cache of the row.
   void set_first_seq(std::uint64_t seq) {
     auto row = store.conversation(tea).value();
     row.first_seq = message_seq{seq};
@@ -128,14 +128,14 @@ struct fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "edits do not add to the cost of an older page") {
+TEST_CASE_FIXTURE(fixture, "any number of edits adds one row to a page") {
   say(20);
   (void)read(newest(10));
   const auto without_edits = rows_read;
   CHECK(without_edits == 12); // one more than the page, and the conversation
   edit(20, 300);
   const auto page = read(newest(10));
-  CHECK(rows_read == without_edits);
+  CHECK(rows_read == without_edits + 1); // `first_seq`, because seqs are absent
   CHECK(seqs(page.messages)
         == seq_list{11, 12, 13, 14, 15, 16, 17, 18, 19, 20});
   CHECK(page.messages.back().as<message_entry>()->body == body_of(320));
@@ -144,7 +144,7 @@ TEST_CASE_FIXTURE(fixture, "edits do not add to the cost of an older page") {
   CHECK_FALSE(page.changed);
   say(5); // now the edits are in the middle of a page
   CHECK(read(newest(10)).range == range(16, 325));
-  CHECK(rows_read == without_edits);
+  CHECK(rows_read == without_edits + 1);
 }
 
 TEST_CASE_FIXTURE(fixture, "a page has notices, and pins inside of messages") {

@@ -223,6 +223,8 @@ frame::event event_of(const json& from) {
   if (ev == "mark")
     return frame::mark_event{conv(from), user(from, "user"),
                              seq(from, "delivered"), seq(from, "read")};
+  if (ev == "conv.expired")
+    return frame::conv_expired_event{conv(from), seq(from, "first_seq")};
   if (ev == "block")
     return frame::block_event{user(from, "user"), from.at("on")};
   if (ev == "conv.preferences")

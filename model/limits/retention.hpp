@@ -1,0 +1,29 @@
+// Limits of retention: the removal of old messages.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+
+namespace caucus::limits {
+
+/// `--keep-messages` and a group's `keep_messages_s`. Beyond: refused.
+inline constexpr std::chrono::seconds keep_messages_min{10};
+inline constexpr std::chrono::seconds keep_messages_max{
+  std::chrono::days{36'500}};
+
+/// One step looks at this many conversations, and ends earlier once it has
+/// found this many expired entries. Beyond: the next step goes on.
+inline constexpr std::size_t retention_step_conversations = 100;
+inline constexpr std::uint64_t retention_step_entries = 500;
+/// The pause after a pass over all shards grows with the conversations that it
+/// has looked at. So retention takes the same small share of any idle node.
+inline constexpr std::chrono::milliseconds retention_pause_min{2000};
+inline constexpr std::chrono::milliseconds retention_pause_each{10};
+
+/// If the wall clock jumps further ahead, retention ignores the jump until it
+/// has lasted for `clock_jump_wait`.
+inline constexpr std::chrono::minutes clock_jump_max{1};
+inline constexpr std::chrono::hours clock_jump_wait{24};
+
+} // namespace caucus::limits
