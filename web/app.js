@@ -18,9 +18,10 @@ import { Notifications } from "./notifications.js";
 import { installWorker, showOfflineNotice } from "./offline.js";
 import { BASE } from "./base_url.js";
 import { showCard } from "./people/card.js";
+import { showRemoval } from "./people/removal.js";
 import { Session } from "./session.js";
 import { Store } from "./state/store.js";
-import { ask } from "./ui/ask.js";
+import { ask, showPrompt } from "./ui/ask.js";
 import { h } from "./ui/dom.js";
 import { convOf, hashOf, seqOf } from "./ui/names.js";
 import { announcer } from "./views/announcer.js";
@@ -90,6 +91,19 @@ function renewDevice(client, notifications) {
   });
 }
 
+function offerRemoval({ client, me }, session) {
+  async function remove(options) {
+    await client.removeAccount(options);
+    session.logOut();
+    showPrompt("Your account is deleted", options.messages === "erase"
+      ? "The server is now erasing your messages."
+      : "Others now see your messages under “Former member”.",
+    h("button", { class: "primary" }, "OK"));
+  }
+  showRemoval({ title: "Delete your account?", button: "Delete account", user: me,
+                remove });
+}
+
 /** The actions of the account menu. */
 function accountActions(store, session, notifications, written) {
   const logOut = async () => {
@@ -107,6 +121,7 @@ function accountActions(store, session, notifications, written) {
         title: "Log out?", button: "Log out", text: UNSENT }))
         await logOut();
     },
+    onRemove: () => offerRemoval(store, session),
     onPassword: session.hasPassword
       && (() => showPasswordDialog(store.me, changePassword)),
     onLogoutEverywhere: async () => {

@@ -171,7 +171,8 @@ void shard_sweep::sweep_reactions(sweep_work& work) {
       return;
     seq_ = entry.seq;
     if (const auto* reaction = entry.as<reaction_entry>();
-        reaction != nullptr && !reaction->text.empty() && erases(entry.from))
+        reaction != nullptr && reaction->text != blank_reaction_text
+        && erases(entry.from))
       work.commits.emplace_back(shard_, blank_reaction{conv_, seq_, now_});
   }
 }

@@ -204,6 +204,9 @@ export class CaucusClient {
     Promise<User & { is_new?: true }>;
   createReset(user: string): Promise<{ user: string; code: string; expires: number }>;
   logOutUser(user: string): Promise<object>;
+  userInfo(user: string): Promise<User>;
+  removeUser(user: string, options: { messages: "keep" | "erase" }): Promise<User>;
+  removeAccount(options: { messages: "keep" | "erase" }): Promise<User>;
   reports(options?: Paging): Promise<{ reports: Report[]; next?: string }>;
   closeReport(conv: string, seq: number, options?: { delete_message?: boolean }):
     Promise<object>;

@@ -98,6 +98,7 @@ export class CaucusServer {
   createReset(user: string):
     Promise<{ user: string; code: string; expires: number }>;
   logOutUser(user: string): Promise<object>;
+  removeUser(user: string, options: { messages: "keep" | "erase" }): Promise<User>;
 
   command(op: string, fields?: object): Promise<any>;
   events(options?: { after?: string; types?: string[];

@@ -281,6 +281,12 @@ export class CaucusServer {
     return this.#persist("user.logout", { user });
   }
 
+  /** Removes a person for good. `messages`: "keep" or "erase". The user's
+   * `removal` shows the progress. */
+  async removeUser(user, { messages } = {}) {
+    return this.#persist("user.remove", { user, messages });
+  }
+
   // -- events -----------------------------------------------------------------
 
   /**

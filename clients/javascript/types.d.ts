@@ -120,6 +120,8 @@ export interface User {
   about?: string;
   disabled: boolean;
   claimed: boolean;
+  /** It has ended when `done` reaches `total`. */
+  removal?: { ts: number; messages: "keep" | "erase"; done: number; total: number };
   origin?: string;
   created: number;
   last_seen: number;
@@ -147,6 +149,7 @@ export interface Profile {
   user: string;
   name: string;
   about: string;
+  removed?: true;
 }
 
 export interface ListedGroup {

@@ -174,7 +174,11 @@ channels:
       command.user.reset: { $ref: "#/components/messages/command.user.reset" }
       reply.user.reset: { $ref: "#/components/messages/reply.user.reset" }
       command.user.logout: { $ref: "#/components/messages/command.user.logout" }
+      command.user.remove: { $ref: "#/components/messages/command.user.remove" }
+      command.account.remove: { $ref: "#/components/messages/command.account.remove" }
       reply.user.logout: { $ref: "#/components/messages/reply.user.logout" }
+      reply.user.remove: { $ref: "#/components/messages/reply.user.remove" }
+      reply.account.remove: { $ref: "#/components/messages/reply.account.remove" }
       command.user.token: { $ref: "#/components/messages/command.user.token" }
       reply.user.token: { $ref: "#/components/messages/reply.user.token" }
       command.conv.put: { $ref: "#/components/messages/command.conv.put" }
@@ -792,6 +796,28 @@ operations:
       channel: { $ref: "#/channels/client" }
       messages:
         - { $ref: "#/channels/client/messages/reply.user.logout" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  user.remove:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Removes a person for good. For services and admins"
+    messages:
+      - { $ref: "#/channels/client/messages/command.user.remove" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.user.remove" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  account.remove:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Removes the caller for good"
+    messages:
+      - { $ref: "#/channels/client/messages/command.account.remove" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.account.remove" }
         - { $ref: "#/channels/client/messages/reply.error" }
   user.token:
     action: receive
@@ -1434,11 +1460,33 @@ components:
       summary: "Only operators may name an operator."
       correlationId: { $ref: "#/components/correlationIds/rid" }
       payload: { $ref: "#/components/schemas/UserLogoutCommand" }
+    command.user.remove:
+      name: user.remove
+      title: "Removes a person for good"
+      summary: "`user.info` shows the progress."
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/UserRemoveCommand" }
+    command.account.remove:
+      name: account.remove
+      title: "Removes the caller for good"
+      summary: "All sessions of the caller end after the answer."
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/AccountRemoveCommand" }
     reply.user.logout:
       name: ok of user.logout
       title: The answer to user.logout
       correlationId: { $ref: "#/components/correlationIds/re" }
       payload: { $ref: "#/components/schemas/UserLogoutReply" }
+    reply.user.remove:
+      name: ok of user.remove
+      title: The answer to user.remove
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/UserRemoveReply" }
+    reply.account.remove:
+      name: ok of account.remove
+      title: The answer to account.remove
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/AccountRemoveReply" }
     command.user.token:
       name: user.token
       title: "Makes a token with which a front end logs in"
@@ -2036,6 +2084,7 @@ components:
         user: { $ref: "#/components/schemas/User" }
         name: { $ref: "#/components/schemas/Name" }
         about: { $ref: "#/components/schemas/About" }
+        removed: { const: true, description: Show this person as a former member. }
     GroupRow:
       description: "A group in the directory."
       type: object
@@ -2046,6 +2095,18 @@ components:
         members: { type: integer, minimum: 0 }
         open: { type: boolean }
         created: { $ref: "#/components/schemas/Time" }
+    RemovalMode:
+      description: What becomes of the messages of a removed person.
+      enum: [keep, erase]
+    Removal:
+      description: The user was removed.
+      type: object
+      required: [ts, messages, done, total]
+      properties:
+        ts: { $ref: "#/components/schemas/Time" }
+        messages: { $ref: "#/components/schemas/RemovalMode" }
+        done: { type: integer, minimum: 0, description: Shards that have finished. }
+        total: { type: integer, description: The removal has ended when `done` reaches this. }
     UserInfo:
       description: A user, as services and admins see it.
       type: object
@@ -2058,6 +2119,7 @@ components:
         disabled: { type: boolean, description: The user cannot log in. }
         operator: { const: true, description: This admin is also an operator. }
         claimed: { type: boolean, description: The account has been given a way to log in. }
+        removal: { $ref: "#/components/schemas/Removal" }
         origin: { $ref: "#/components/schemas/Origin" }
         created: { $ref: "#/components/schemas/Time" }
         last_seen: { $ref: "#/components/schemas/LastSeen" }
@@ -2160,6 +2222,8 @@ components:
         - $ref: "#/components/schemas/UserListCommand"
         - $ref: "#/components/schemas/UserResetCommand"
         - $ref: "#/components/schemas/UserLogoutCommand"
+        - $ref: "#/components/schemas/UserRemoveCommand"
+        - $ref: "#/components/schemas/AccountRemoveCommand"
         - $ref: "#/components/schemas/UserTokenCommand"
         - $ref: "#/components/schemas/ConvPutCommand"
         - $ref: "#/components/schemas/ConvDeleteCommand"
@@ -2768,6 +2832,25 @@ components:
         rid: { $ref: "#/components/schemas/Rid" }
         as: { $ref: "#/components/schemas/As" }
         user: { $ref: "#/components/schemas/User" }
+    UserRemoveCommand:
+      description: "Removes a person for good"
+      type: object
+      required: [op, user, messages]
+      properties:
+        op: { const: user.remove }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        user: { $ref: "#/components/schemas/User" }
+        messages: { $ref: "#/components/schemas/RemovalMode" }
+    AccountRemoveCommand:
+      description: "Removes the caller for good"
+      type: object
+      required: [op, messages]
+      properties:
+        op: { const: account.remove }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        messages: { $ref: "#/components/schemas/RemovalMode" }
     UserTokenCommand:
       description: "Makes a token with which a front end logs in"
       type: object
@@ -3507,6 +3590,20 @@ components:
       properties:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/Nothing" }
+    UserRemoveReply:
+      description: A frame with the answer to `user.remove`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/UserInfo" }
+    AccountRemoveReply:
+      description: A frame with the answer to `account.remove`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/UserInfo" }
     UserTokenReply:
       description: A frame with the answer to `user.token`.
       type: object
@@ -3790,6 +3887,7 @@ components:
         user: { $ref: "#/components/schemas/User" }
         name: { $ref: "#/components/schemas/Name" }
         about: { $ref: "#/components/schemas/About" }
+        removed: { const: true, description: Show this person as a former member. }
     TypingEvent:
       description: "A member is typing, or has stopped"
       type: object
@@ -3841,6 +3939,7 @@ components:
         disabled: { type: boolean }
         operator: { const: true, description: This admin is also an operator. }
         claimed: { type: boolean, description: The account has been given a way to log in. }
+        removal: { $ref: "#/components/schemas/Removal" }
         origin: { $ref: "#/components/schemas/Origin" }
         created: { $ref: "#/components/schemas/Time" }
         last_seen: { $ref: "#/components/schemas/LastSeen" }

@@ -838,6 +838,39 @@ paths:
         "500": { $ref: "#/components/responses/Problem" }
         "503": { $ref: "#/components/responses/TryAgain" }
         "504": { $ref: "#/components/responses/Problem" }
+  /api/v1/admin/erasures:
+    get:
+      operationId: erasures
+      tags: [operators]
+      summary: Returns a page of the people who were removed
+      security: [{ operator: [] }]
+      parameters:
+        - { name: after, in: query, description: The `next` of the page before., schema: { type: string } }
+      responses:
+        "200":
+          description: "By id. A page may be empty and still have a `next`."
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [erasures]
+                properties:
+                  next: { type: string }
+                  erasures:
+                    type: array
+                    items:
+                      type: object
+                      required: [user, ts, messages, done, total]
+                      properties:
+                        user: { $ref: "#/components/schemas/User" }
+                        ts: { $ref: "asyncapi.yaml#/components/schemas/Time" }
+                        messages: { $ref: "asyncapi.yaml#/components/schemas/RemovalMode" }
+                        done: { type: integer, minimum: 0, description: Shards that have finished. }
+                        total: { type: integer, description: The removal has ended when `done` reaches this. }
+        "400": { $ref: "#/components/responses/Problem" }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
   /api/v1/admin/pushes:
     get:
       operationId: pushes
@@ -1405,6 +1438,8 @@ components:
         - $ref: "asyncapi.yaml#/components/schemas/UserListCommand"
         - $ref: "asyncapi.yaml#/components/schemas/UserResetCommand"
         - $ref: "asyncapi.yaml#/components/schemas/UserLogoutCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/UserRemoveCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/AccountRemoveCommand"
         - $ref: "asyncapi.yaml#/components/schemas/UserTokenCommand"
         - $ref: "asyncapi.yaml#/components/schemas/ConvPutCommand"
         - $ref: "asyncapi.yaml#/components/schemas/ConvDeleteCommand"
@@ -1462,6 +1497,8 @@ components:
           user.list: "asyncapi.yaml#/components/schemas/UserListCommand"
           user.reset: "asyncapi.yaml#/components/schemas/UserResetCommand"
           user.logout: "asyncapi.yaml#/components/schemas/UserLogoutCommand"
+          user.remove: "asyncapi.yaml#/components/schemas/UserRemoveCommand"
+          account.remove: "asyncapi.yaml#/components/schemas/AccountRemoveCommand"
           user.token: "asyncapi.yaml#/components/schemas/UserTokenCommand"
           conv.put: "asyncapi.yaml#/components/schemas/ConvPutCommand"
           conv.delete: "asyncapi.yaml#/components/schemas/ConvDeleteCommand"

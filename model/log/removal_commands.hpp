@@ -32,7 +32,10 @@ struct start_sweep {
   unix_ms now_ms = 0;
 };
 
-/// Takes the text out of the `reaction_entry` at `seq`.
+/// Not empty, because clients may rely on that.
+inline constexpr const char* blank_reaction_text = "-";
+
+/// Replaces the text of the `reaction_entry` at `seq`.
 struct blank_reaction {
   static constexpr unsigned wire_id = 84;
   static constexpr version_number added_in = 2;

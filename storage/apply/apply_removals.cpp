@@ -14,7 +14,9 @@ static_assert(limits::shard_count <= 64, "`swept` has a bit for each shard");
 struct removal_commands : state_machine {
   apply_result on(const remove_user& command) {
     const auto& user = command.user;
-    if (!valid_user_id(user.value()) || shard_of(user) != shard_)
+    if (!valid_user_id(user.value()))
+      return {.error = errc::bad_request};
+    if (shard_of(user) != shard_)
       return {.error = errc::internal};
     user_row row;
     credentials_row login;
@@ -106,7 +108,7 @@ struct removal_commands : state_machine {
       = view_.read(key, entry) ? entry.as<reaction_entry>() : nullptr;
     if (reaction == nullptr)
       return {};
-    *reaction = {.target = reaction->target, .added = false};
+    *reaction = {reaction->target, blank_reaction_text, false};
     view_.put(key, entry);
     note_removed_text(command.now_ms);
     return {.fresh = true};

@@ -2,6 +2,8 @@
 
 import { linkBox } from "../invites/link_box.js";
 import { currentNode } from "../nodes.js";
+import { showRemoval } from "../people/removal.js";
+import { FORMER_MEMBER } from "../state/profiles.js";
 import { ask } from "../ui/ask.js";
 import { personAvatar } from "../ui/avatar.js";
 import { field, showDialog } from "../ui/dialog.js";
@@ -19,11 +21,16 @@ const ROLES = {
                 + "read every conversation." },
 };
 
+const PROGRESS_POLL_MS = 1000;
+
 const roleOf = ({ role, operator }) => operator ? "operator" : role;
 
-async function change({ user }, { client, list }, fields) {
-  const changed = await client.putUser(user, fields);
-  list.update(rows => rows.map(row => row.user === user ? changed : row));
+function showChanged(person, { list }) {
+  list.update(rows => rows.map(row => row.user === person.user ? person : row));
+}
+
+async function change({ user }, tab, fields) {
+  showChanged(await tab.client.putUser(user, fields), tab);
 }
 
 async function setRole(person, tab, role) {
@@ -62,6 +69,42 @@ async function endSessions({ user, name }, { client, store }) {
   store.emit("problem", { text: `${name} is logged out everywhere.` });
 }
 
+function removePerson({ user, name }, tab) {
+  async function remove(options) {
+    const removed = await tab.client.removeUser(user, options);
+    await tab.store.profiles.reload(user);
+    showChanged(removed, tab);
+  }
+  showRemoval({ title: `Remove ${name}?`, button: "Remove", user, remove });
+}
+
+async function eraseMessages({ user }, tab) {
+  if (await ask({ title: `Erase the messages of @${user}?`, button: "Erase",
+                  text: "This cannot be undone." }))
+    showChanged(await tab.client.removeUser(user, { messages: "erase" }), tab);
+}
+
+/** Replaces itself until the removal has ended, as long as it is in the page. */
+function removedRowOf(person, tab) {
+  const { user, removal: { messages, done, total } } = person;
+  const hasEnded = done === total;
+  const row = h("li", { "data-user": user }, personAvatar(user, tab.store),
+    recordText(FORMER_MEMBER, `@${user}`,
+               hasEnded && `messages ${messages === "keep" ? "kept" : "erased"}`),
+    h("span", { class: "role disabled" },
+      hasEnded ? "Removed" : `Removing: ${Math.floor(100 * done / total)}%`),
+    hasEnded && messages === "keep"
+      && iconButton("trash", `Erase the messages of @${user}`,
+                    () => tab.list.attempt(() => eraseMessages(person, tab))));
+  async function refresh() {
+    if (row.isConnected) // after an error, the same row asks again
+      showChanged(await tab.client.userInfo(user).catch(() => ({ ...person })), tab);
+  }
+  if (!hasEnded)
+    setTimeout(refresh, PROGRESS_POLL_MS);
+  return row;
+}
+
 function menuOf(person, tab) {
   const { operator } = tab.client.hello;
   const run = (action, ...more) => () =>
@@ -79,10 +122,13 @@ function menuOf(person, tab) {
     canLogIn && { label: "End sessions", icon: "devices", run: run(endSessions) },
     { label: person.disabled ? "Enable" : "Disable", icon: "block",
       run: run(toggleDisabled) },
+    !person.operator && { label: "Remove", icon: "trash", run: run(removePerson) },
   ];
 }
 
 function rowOf(person, tab) {
+  if (person.removal)
+    return removedRowOf(person, tab);
   const { user, name, role, disabled, last_seen } = person;
   const isMe = user === tab.store.me;
   const mayManage = !isMe && role !== "service"

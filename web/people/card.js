@@ -76,7 +76,7 @@ export function showCard(store, user, onTalk) {
     facts.replaceChildren(personAvatar(user, store),
       h("span", { class: "person-text" }, h("strong", {}, `@${user}`),
         h("span", {}, status)));
-    talk.hidden = blocks.has(user);
+    talk.hidden = blocks.has(user) || profiles.get(user).removed === true;
     block.textContent = blocks.has(user) ? "Unblock" : "Block";
   });
 }

@@ -13,9 +13,11 @@ const RETRY_MS = 3000;
 /** Beyond this, the page forgets the profiles that no view has used lately. */
 const KEPT_MAX = 5000;
 /** Names that imitate what the page itself writes: "Ann (@ann)", or "You". */
-const IMITATION = /@|^(you)?$/;
+const IMITATION = /@|^(you|former member)?$/;
 /** A Cyrillic or Greek letter beside a Latin one: many of them look the same. */
 const MIXED_SCRIPTS = /[a-z][\p{sc=Cyrl}\p{sc=Grek}]|[\p{sc=Cyrl}\p{sc=Grek}][a-z]/u;
+
+export const FORMER_MEMBER = "Former member";
 
 export class Profiles {
   #client;
@@ -37,6 +39,12 @@ export class Profiles {
     this.#onChange = onChange;
     this.#timers = timers;
     client.on("profile", profile => this.takeChange(profile));
+    // In a large group, this is the only sign that somebody was removed.
+    client.on("entries", ({ entries }) => {
+      for (const { ev, from } of entries)
+        if (ev === "conv.member_removed")
+          this.#askedAt.delete(from);
+    });
     for (const name of ["ready", "heads"])
       client.on(name, () => this.doubt());
   }
@@ -56,7 +64,9 @@ export class Profiles {
   /** "Ann Lee", or "Ann Lee (@ann2)" if somebody else whom the page knows has
    * this name or id. */
   nameOf(user) {
-    const { name, folded } = this.get(user);
+    const { name, folded, removed } = this.get(user);
+    if (removed)
+      return FORMER_MEMBER;
     if (!name || name === user)
       return user;
     const isAmbiguous = this.#holders.get(folded).size > 1
@@ -66,7 +76,8 @@ export class Profiles {
 
   /** The name alone, for places that show the id anyway. */
   bareNameOf(user) {
-    return this.get(user).name || user;
+    const { name, removed } = this.get(user);
+    return removed ? FORMER_MEMBER : name || user;
   }
 
   /** Waits for names, for a text that cannot be redrawn. Never fails. */
@@ -84,10 +95,10 @@ export class Profiles {
   /** Takes profiles from an answer of the node. */
   take(profiles) {
     this.#trim();
-    for (const { user, name, about } of profiles) {
+    for (const { user, name, about, removed } of profiles) {
       const folded = foldName(name || user);
       this.#forget(user);
-      this.#profiles.set(user, { name, about, folded });
+      this.#profiles.set(user, { name, about, folded, removed });
       this.#askedAt.set(user, this.#timers.now());
       for (const key of [folded, foldName(user)])
         this.#holders.set(key, (this.#holders.get(key) ?? new Set()).add(user));

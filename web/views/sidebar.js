@@ -92,7 +92,7 @@ function alertSwitches(alerts) {
 }
 
 function accountMenu(store, { user, alerts, onPassword, onLogout,
-                                onLogoutEverywhere }) {
+                                onLogoutEverywhere, onRemove }) {
   const select = status => {
     store.client.setStatus(status);
     menu.hidePopover();
@@ -110,6 +110,7 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   }, h("span", { class: `dot still ${status}` }), label, icon("check")));
   const admin = item("people", "Administration", () => location.assign(ADMIN_URL));
   const invite = item("link", "Invite people", () => showInvites(store));
+  const remove = item("trash", "Delete account", onRemove);
   const switches = alertSwitches(alerts);
   const menu = arrowKeys(h("div", {
     class: "menu", id: "account-menu", popover: "auto", role: "menu",
@@ -124,7 +125,7 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   !isTouchScreen() && item("keyboard", "Keyboard shortcuts", showKeys),
   onPassword && item("key", "Change password", onPassword),
   item("logout", "Log out", onLogout),
-  item("devices", "Log out everywhere", onLogoutEverywhere)));
+  item("devices", "Log out everywhere", onLogoutEverywhere), remove));
   const face = h("span");
   const statusText = h("span", { class: "me-status" });
   const name = h("span", { class: "me-name" });
@@ -136,6 +137,7 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   let drawn = "";
   function draw() {
     const { status } = store.client;
+    remove.hidden = !store.client.knows("account.remove");
     admin.hidden = store.client.hello.role !== "admin";
     invite.hidden = !store.client.hello.may_invite;
     const online = store.connection.state === "online";

@@ -42,6 +42,11 @@ export class PeopleCommands extends Commands {
                         fieldsOf(options, "text", "all", "after", "limit"));
   }
 
+  /** Removes the user for good. `messages`: "keep" or "erase". */
+  async removeAccount(options) {
+    return this.persist("account.remove", fieldsOf(options, "messages"));
+  }
+
   // -- blocks and reports -----------------------------------------------------
 
   block(user) {
@@ -109,6 +114,16 @@ export class PeopleCommands extends Commands {
   /** Ends all sessions of a user. */
   logOutUser(user) {
     return this.persist("user.logout", { user });
+  }
+
+  /** Returns one account. Its `removal` shows the progress of `removeUser`. */
+  userInfo(user) {
+    return this.request("user.info", { user });
+  }
+
+  /** Removes a person for good. `messages`: "keep" or "erase". */
+  async removeUser(user, options) {
+    return this.persist("user.remove", { user, ...fieldsOf(options, "messages") });
   }
 
   /** Returns a page of open reports: {reports, next?}. */

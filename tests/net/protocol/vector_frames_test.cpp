@@ -210,6 +210,10 @@ user_row user_of(const json& from) {
   result.role = named(
     from, "role", {user_role::member, user_role::admin, user_role::service});
   result.disabled = from.at("disabled");
+  if (const auto removal = from.find("removal"); removal != from.end())
+    result.removal = user_removal{
+      removal->at("ts").get<unix_ms>(),
+      named(*removal, "messages", {removal_mode::keep, removal_mode::erase})};
   result.unclaimed = from.at("claimed") == false;
   result.origin = from.value("origin", "");
   return result;
@@ -380,7 +384,8 @@ std::optional<frame::reply> directory_reply(const std::string& op,
 /// The replies to the commands of back ends.
 std::optional<frame::reply> backend_reply(const std::string& op,
                                           const json& from) {
-  if (op == "user.put" || op == "user.info")
+  if (op == "user.put" || op == "user.info" || op == "user.remove"
+      || op == "account.remove")
     return frame::user_reply{user_of(from), from.value("is_new", false)};
   if (op == "user.list")
     return user_page(from);

@@ -25,6 +25,7 @@ export const forgetful = { user: "forgetful", password_hash };
 /// - `takesAway(scene)`: another form of it, which must work on a full disk
 /// - `undo`: the case that lets the command change something again
 /// - `cannotRepeat`: why the protocol does not promise that a repeat is harmless
+/// - `removes`: it removes a person, so laws_removal_test.mjs tests it
 const cases = {
   "hello": { fields: ({ token, since }) => ({ token, since }),
     cannotRepeat: "the second one is already_hello" },
@@ -103,6 +104,8 @@ const cases = {
   "user.list": { fields: () => ({}) },
   "user.reset": { fields: () => ({ user: forgetful.user }) },
   "user.logout": { fields: () => ({ user: forgetful.user }) },
+  "user.remove": { fields: ({ user }) => ({ user, messages: "erase" }), removes: true },
+  "account.remove": { fields: () => ({ messages: "erase" }), removes: true },
   "user.token": { fields: ({ user }) => ({ user }) },
   "event.list": { fields: () => ({ after: "@0", limit: 500 }) },
 };
@@ -115,13 +118,16 @@ const rows = [...readText("docs/reference/rights.md")
 });
 
 /// Each command's declaration, with its case and a unique `name`.
-export const commands = rows.map((row) => {
+const all = rows.map((row) => {
   const isShared = rows.some((other) => other !== row && other.op === row.op);
   const name = isShared ? `${row.op} by ${row.rank}` : row.op;
   assert(cases[name], `tests/process/lib/commands.mjs has no case for ${name}`);
   return { ...row, ...cases[name], name };
 });
-assert.equal(commands.length, Object.keys(cases).length);
+assert.equal(all.length, Object.keys(cases).length);
+
+export const commands = all.filter(({ removes }) => !removes);
+export const removals = all.filter(({ removes }) => removes);
 
 export const commandNamed = (name) => commands.find((one) => one.name === name);
 
