@@ -25,11 +25,13 @@ enum class admin_op : std::uint8_t {
   remove_key = 6,
   finish_upgrade = 7, // raises the cluster version
   change_setup = 8,   // reserves the setup link, or marks it as used
-  last = change_setup,
+  change_files = 9,   // sets the store_layout
+  last = change_files,
 };
 
 constexpr auto added_values(admin_op) {
-  return std::array{added_value{admin_op::change_setup, 2}};
+  return std::array{added_value{admin_op::change_setup, 2},
+                    added_value{admin_op::change_files, 2}};
 }
 
 } // namespace caucus

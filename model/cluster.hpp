@@ -3,6 +3,7 @@
 
 #include "model/ids.hpp"
 #include "model/message.hpp"
+#include "model/store_layout.hpp"
 #include "model/time.hpp"
 #include "model/version.hpp"
 
@@ -63,8 +64,10 @@ struct cluster_map {
   std::vector<service_key> keys{};        // by name
   cluster_format format{};
   std::string setup{}; // the value of `setting_setup`
+  store_layout files{};
 
-  static constexpr std::tuple added_fields{added_field{&cluster_map::setup, 2}};
+  static constexpr std::tuple added_fields{added_field{&cluster_map::setup, 2},
+                                           added_field{&cluster_map::files, 2}};
 
   bool operator==(const cluster_map&) const = default;
 };

@@ -10,6 +10,7 @@
 #include "auth/key_registry.hpp"
 #include "cluster/best_copies.hpp"
 #include "model/limits.hpp"
+#include "model/limits/file_store.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -46,6 +47,8 @@ json node_json(const admin_node& node) {
   if (node.program.highest != 0)
     result["versions"]
       = {{"lowest", node.program.lowest}, {"highest", node.program.highest}};
+  if (node.files && !node.files->problem.empty())
+    result["files_problem"] = node.files->problem;
   return result;
 }
 
@@ -58,6 +61,20 @@ json copy_json(const std::string& dir, const node_copy& copy) {
     result["problem"] = copy.problem;
   }
   return result;
+}
+
+/// Never shows the key of a bucket.
+json file_stores_json(const admin_answer& answer) {
+  auto stores = json::array();
+  for (const auto& row : answer.files)
+    stores.push_back(row.is_local() ? json{{"node", row.node.value()}}
+                                    : json{{"url", row.access.url}});
+  std::uint64_t moved = 0;
+  for (const auto& node : answer.nodes)
+    if (node.files && !answer.files.empty()
+        && node.files->store == answer.files.back().id)
+      moved += node.files->moved;
+  return {{"stores", std::move(stores)}, {"moved", moved}};
 }
 
 std::string admin_json(const admin_answer& answer) {
@@ -78,7 +95,8 @@ std::string admin_json(const admin_answer& answer) {
                   {"controller", answer.controller.value()},
                   {"unsettled", answer.unsettled},
                   {"nodes", std::move(nodes)},
-                  {"jobs", std::move(jobs)}});
+                  {"jobs", std::move(jobs)},
+                  {"files", file_stores_json(answer)}});
 }
 
 std::string webhooks_json(const webhook_answer& answer) {
@@ -241,6 +259,7 @@ admin_op op_of(net::admin_action action) noexcept {
     case net::admin_action::reset_password:
     case net::admin_action::erasures:
     case net::admin_action::purge:
+    case net::admin_action::move_files:
     case net::admin_action::backup: break;
     case net::admin_action::drain: return admin_op::drain;
     case net::admin_action::undrain: return admin_op::undrain;
@@ -476,6 +495,9 @@ void http_frontend::administrate(net::admin_request request, on_answer done) {
       now->services, now->controller, now->router,
       {std::move(request.key), std::move(request.after), revokes},
       [done](const key_trace& trace) { done(trace_answer(trace)); });
+  if (request.action == net::admin_action::move_files)
+    return ask<admin_answer>(now->store_keeper, limits::store_answer_time,
+                             request.move, admin_json, std::move(done));
   if (request.action == net::admin_action::purge)
     return ask<purge_report>(now->purges, caf::infinite, purge_now{},
                              purge_json, std::move(done));

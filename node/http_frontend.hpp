@@ -1,6 +1,7 @@
 // Passes HTTP requests to the node's actors, and returns their answers.
 #pragma once
 
+#include "actors/file_store/store_keeper.hpp"
 #include "actors/push/push_stats.hpp"
 #include "actors/services/services.hpp"
 #include "auth/token.hpp"
@@ -31,6 +32,7 @@ struct frontend_parts {
   std::string page_url{};              // for links; no slash at its end
   relying_party_actor relying_party{}; // null without `--oidc`
   std::string sign_on_label{};
+  store_keeper_actor store_keeper{};
 };
 
 /// Thread safe. Created before the actors and destroyed after them: before

@@ -33,6 +33,9 @@
 #include "actors/services/event_writer.hpp"
 #include "actors/shard/shard.hpp"
 #include "auth/group_id.hpp"
+#include "files/backup.hpp"
+#include "files/folder.hpp"
+#include "files/store_url.hpp"
 #include "model/limits.hpp"
 #include "node/clock.hpp"
 #include "node/config/config_checks.hpp"
@@ -146,10 +149,18 @@ address_finder(const std::weak_ptr<net::discovery>& from, cluster_id cluster) {
   };
 }
 
-/// Copies the store into a new folder. Returns a one-line message if it fails.
-std::string copy_store_to(storage::database& db, const std::string& dir) {
+/// Copies the store and the files into a new folder. Returns a one-line message
+/// if it fails.
+std::string copy_store_to(storage::database& db,
+                          const files::guarded_store& file_store, node_id self,
+                          const std::string& dir) {
   const auto begun = std::chrono::steady_clock::now();
   auto error = db.checkpoint(dir).error;
+  if (error.empty()) {
+    error = files::back_up_files(file_store, self, dir).problem;
+    if (std::error_code ignored; !error.empty())
+      std::filesystem::remove_all(dir, ignored);
+  }
   const auto took_ms = in_ms(std::chrono::steady_clock::now() - begun);
   if (error.empty())
     spdlog::info("msg=store_copied dir={} ms={}", dir, took_ms);
@@ -219,6 +230,7 @@ std::string node::start(const std::function<bool()>& stopped) {
     caf::anon_send(replica, caf::tick_atom_v); // `services` is complete
   caf::anon_send(services_->controller, caf::tick_atom_v);
   caf::anon_send(services_->sweeper, caf::tick_atom_v);
+  caf::anon_send(store_keeper_, caf::tick_atom_v);
   caf::anon_send(services_->job_runner, caf::tick_atom_v);
   caf::anon_send(keep(spawn_retention(*system_, services_, &db_->state())),
                  caf::tick_atom_v);
@@ -251,6 +263,7 @@ void node::load(found_on_disk& out) const {
 void node::start_all(found_on_disk found) {
   services_->node = identity_.node.value();
   services_->now = now_ms;
+  services_->file_store = file_store_;
   services_->invites
     = {settings_.access.mode(), settings_.access.members_invite};
   services_->push_private = settings_.push.private_addresses;
@@ -267,6 +280,7 @@ void node::start_all(found_on_disk found) {
   start_jobs();
   start_sockets();
   start_cluster();
+  start_store_keeper();
   start_disk_guard();
   start_accounts();
   supervisor_ = system_->spawn<supervisor_impl>(die);
@@ -301,7 +315,9 @@ void node::start_disk(unix_ms horizon_ms) {
   services_->snapshot_fetch = keep(
     spawn_snapshot_fetch(*system_, services_, services_->snapshots, die));
   services_->backup = keep(spawn_backup(
-    *system_, {services_, std::bind_front(copy_store_to, std::ref(db))}));
+    *system_,
+    {services_, std::bind_front(copy_store_to, std::ref(db),
+                                std::cref(*file_store_), services_->node)}));
 }
 
 void node::start_search() {
@@ -428,7 +444,7 @@ void node::start_accounts() {
                   push_maker_->public_key(), settings_.access.mode(),
                   services_->controller, services_->backup, services_->router,
                   services_->purge_coordinator, page_url(), relying_party,
-                  oidc ? oidc->label : ""});
+                  oidc ? oidc->label : "", store_keeper_});
 }
 
 // -- the node's part in the cluster -------------------------------------------
@@ -499,9 +515,19 @@ void node::start_cluster() {
   deps.on_removed = [this] { leave(); };
   deps.on_incompatible = std::bind_front(&node::leave, this, "incompatible");
   deps.keys = keys_;
+  deps.files = std::bind_front(&files::guarded_store::report, file_store_);
   services_->controller = keep(spawn_controller(*system_, std::move(deps)));
   if (keeper_)
     gate_ = keep(spawn_gate(*system_, keeper_, services_->controller));
+}
+
+void node::start_store_keeper() {
+  store_keeper_ = keep(
+    spawn_store_keeper(*system_, services_,
+                       {services_->node, identity_.cluster,
+                        (settings_.data / files::local_folder).string(),
+                        files::complete_url(settings_.files).value_or("")},
+                       file_store_));
 }
 
 /// Opens the cluster port: from here on other nodes can connect.
@@ -588,6 +614,7 @@ void node::end_actors() {
   core_.clear();
   gate_ = nullptr;
   keeper_ = nullptr;
+  store_keeper_ = nullptr;
   system_->await_all_actors_done();
   for (const auto& line : services_->events.take_all())
     write_event(line);
@@ -604,6 +631,9 @@ std::string node::metrics_text() {
       "Whether clients' writes are refused because less than --min-free is "
       "free.",
       services_->room != disk_room::enough},
+     {"caucus_file_store_failing",
+      "Whether the last check of the store of files found a problem.",
+      !file_store_->view()->report.problem.empty()},
      {"caucus_histories_read_here_total",
       "Histories that this node's own tables answered.",
       services_->histories.here},

@@ -114,6 +114,7 @@ private:
   void start_jobs();
   void start_sockets();
   void start_cluster();
+  void start_store_keeper();
   void start_disk_guard();
   void start_accounts();
   std::string open_cluster();
@@ -166,6 +167,9 @@ private:
   supervisor_actor supervisor_;
   std::shared_ptr<net::discovery> discovery_; // null: no cluster port
   link_keeper_actor keeper_;
+  std::shared_ptr<files::guarded_store> file_store_
+    = std::make_shared<files::guarded_store>();
+  store_keeper_actor store_keeper_;
   gate_actor gate_;
   held_port cluster_port_;      // until the gate is open
   std::uint16_t gate_port_ = 0; // 0: the gate is not open

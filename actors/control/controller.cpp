@@ -94,7 +94,7 @@ private:
     if (keeper_at_ && now >= *keeper_at_)
       tell_keeper();
     if (now < report_at_) {
-      if (now < quick_reports_until_)
+      if (now < quick_reports_until_ || deps_.files() != reported_files_)
         report();
       return;
     }
@@ -180,6 +180,7 @@ private:
 
   /// Reports to the leading controller. If it is unknown, to all that may lead.
   void report() {
+    reported_files_ = deps_.files();
     self_->request(deps_.services->rebalancer, caf::infinite, read_replicas{})
       .then(
         [this](const std::vector<replica_brief>& replicas) {
@@ -194,7 +195,8 @@ private:
                                  deps_.keys->used(),
                                  work.jobs,
                                  work.purging(),
-                                 deps_.services->program};
+                                 deps_.services->program,
+                                 reported_files_};
           on_report(mine);
           if (deps_.on_report)
             deps_.on_report(mine, map_);
@@ -581,7 +583,9 @@ private:
     if (call.op == admin_op::finish_upgrade)
       return finish_upgrade();
     if (call.op == admin_op::change_setup)
-      return change_setup(call);
+      return change_setting(setting_setup, call);
+    if (call.op == admin_op::change_files)
+      return change_setting(setting_files, call);
     // One operation at a time: its checks depend on the result of the last one.
     if (operator_writes_)
       return caf::make_error(errc::unavailable,
@@ -632,10 +636,11 @@ private:
     return promise;
   }
 
-  caf::result<admin_answer> change_setup(const admin_call& call) {
+  caf::result<admin_answer> change_setting(std::string_view setting,
+                                           const admin_call& call) {
     auto promise = self_->make_response_promise<admin_answer>();
-    write_setting(promise, {std::string{setting_setup}, call.setup_after,
-                            call.setup_before});
+    write_setting(
+      promise, {std::string{setting}, call.setting_after, call.setting_before});
     return promise;
   }
 
@@ -654,7 +659,8 @@ private:
                        unsettled(map_, reports_),
                        map_.keys,
                        jobs_of_leaders(reports_),
-                       map_.format};
+                       map_.format,
+                       map_.files};
     for (const auto& row : map_.nodes) {
       admin_node one{row, is_up(row.node)};
       one.placed
@@ -666,6 +672,7 @@ private:
         one.lag = lags_.of(row.node);
         one.purging = report.purging;
         one.program = report.program;
+        one.files = report.files;
         for (const auto& replica : report.replicas)
           one.leaders += replica.leads ? 1 : 0;
       }
@@ -749,6 +756,7 @@ private:
   cluster::client_drain client_drain_;
   mono_ms report_at_ = 0;
   mono_ms quick_reports_until_ = 0;
+  std::optional<store_report> reported_files_;
   std::optional<mono_ms> keeper_at_; // when to send the map to the link keeper
   std::map<node_id, claim> claims_;
   std::size_t turn_ = 0; // round robin, for requests and for clients

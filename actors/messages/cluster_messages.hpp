@@ -353,6 +353,9 @@ struct node_report {
   std::vector<job_brief> jobs{}; // of its replicas
   std::uint16_t purging = 0;     // shards that it has yet to purge
   program_format program{};
+  std::optional<store_report> files{};
+
+  static constexpr std::tuple added_fields{added_field{&node_report::files, 2}};
 };
 
 /// Any controller takes this; the leading one answers. errc::node_not_found,
@@ -365,13 +368,14 @@ struct admin_call {
   /// Came from another controller: do not pass it on again.
   bool forwarded = false;
   service_key key{}; // for `add_key`; `remove_key` needs only its name
-  /// For `change_setup`: the value that the setting must have, and its new one.
-  std::string setup_before{};
-  std::string setup_after{};
+  /// For `change_setup` and `change_files`: the value that the setting must
+  /// have, and its new one.
+  std::string setting_before{};
+  std::string setting_after{};
 
   static constexpr std::tuple added_fields{
-    added_field{&admin_call::setup_before, 2},
-    added_field{&admin_call::setup_after, 2}};
+    added_field{&admin_call::setting_before, 2},
+    added_field{&admin_call::setting_after, 2}};
 };
 
 /// A node, as an operator sees it.
@@ -387,6 +391,9 @@ struct admin_node {
   std::uint64_t lag = 0;
   std::uint16_t purging = 0; // shards that it has yet to purge
   program_format program{};  // 0: it has not reported
+  std::optional<store_report> files{};
+
+  static constexpr std::tuple added_fields{added_field{&admin_node::files, 2}};
 };
 
 struct admin_answer {
@@ -398,6 +405,10 @@ struct admin_answer {
   std::vector<service_key> keys{};
   std::vector<job_brief> jobs{}; // by shard, as their leaders see them
   cluster_format format{};
+  store_layout files{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&admin_answer::files, 2}};
 };
 
 /// To a backup actor: copies its node's store into the new folder `dir`/node-N.

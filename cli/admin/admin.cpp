@@ -7,8 +7,10 @@
 #include "cli/admin/requests.hpp"
 #include "cli/commands.hpp"
 #include "cli/http_client.hpp"
+#include "files/store_url.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "model/limits/file_store.hpp"
 #include "model/limits/jobs.hpp"
 #include "node/clock.hpp"
 #include "node/data_folder/restore.hpp"
@@ -329,6 +331,32 @@ int restore(const admin_options& options) {
   return 0;
 }
 
+// -- files --------------------------------------------------------------------
+
+int move_files_to_store(const admin_options& options) {
+  const auto url = files::complete_url(options.store);
+  if (!url)
+    throw wrong_options{options.store + " is " + files::url_advice};
+  json request{{"to", *url}, {"take_over", options.takes_over}};
+  if (const auto key = files::access_from_environment(*url);
+      !key.key_id.empty())
+    request.update({{"key_id", key.key_id}, {"secret", key.secret}});
+  auto cluster
+    = json::parse(ask(options, "POST", "/api/v1/admin/files/move", request,
+                      limits::store_answer_time + seconds{15}));
+  for (std::string said;
+       options.wait && cluster.at("files").at("stores").size() > 1;) {
+    if (auto lines = lines_of_files(cluster); lines != said) {
+      std::cerr << lines;
+      said = std::move(lines);
+    }
+    std::this_thread::sleep_for(limits::admin_poll);
+    cluster = json::parse(ask(options, "GET", cluster_path));
+  }
+  std::cout << line_of_file_store(cluster);
+  return 0;
+}
+
 // -- purges -------------------------------------------------------------------
 
 int purge(const admin_options& options) {
@@ -509,6 +537,21 @@ void add_copies(CLI::App& admin, admin_options& into) {
               "Lists the people who were removed, for `restore --erasures`");
 }
 
+void add_file_verbs(CLI::App& admin, admin_options& into) {
+  auto& verbs = *admin.add_subcommand("files", "Manages uploaded files");
+  verbs.require_subcommand(1);
+  auto& move
+    = add_request(verbs, into, "move", move_files_to_store,
+                  "Moves the files from their folder to a bucket or a shared "
+                  "folder, while people talk. The cluster keeps the key in "
+                  "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+  move.add_option("store", into.store, "As for caucusd --files")->required();
+  move.add_flag("--take-over", into.takes_over,
+                "Use the store although it is a copy, or belongs to another "
+                "cluster, which can then only read it");
+  move.add_flag("!--no-wait", into.wait, "Do not wait until all have moved");
+}
+
 void add_webhooks(CLI::App& admin, admin_options& into) {
   auto& hooks = *admin.add_subcommand(
     "webhook", "Manages the programs that get all events as HTTP requests");
@@ -584,6 +627,7 @@ runner add_admin(CLI::App& app) {
   add_upgrade(admin, into);
   add_keys(admin, into);
   add_copies(admin, into);
+  add_file_verbs(admin, into);
   add_query(admin, into, "purge", purge,
             "Takes deleted text out of the files of all nodes now");
   add_webhooks(admin, into);

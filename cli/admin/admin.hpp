@@ -35,6 +35,9 @@ struct admin_options {
   std::vector<std::string> types{}; // events; empty: all
   std::vector<std::string> convs{}; // conversations; empty: all
   std::string since{};
+  // -- files move
+  std::string store{};
+  bool takes_over = false;
   // -- backup, restore, certs
   std::string dir{};
   std::vector<std::string> from{};

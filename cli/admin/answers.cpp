@@ -103,6 +103,31 @@ std::string purge_text(const json& node) {
 
 } // namespace
 
+std::string line_of_file_store(const json& cluster) {
+  const auto& stores = cluster.at("files").at("stores");
+  if (stores.empty())
+    return "files have no store, so uploads are off\n";
+  const auto& last = stores.back();
+  if (!last.contains("url"))
+    return "files are in the data folder of node " + field_text(last, "node")
+           + "; with more nodes, uploads need `caucus admin files move`\n";
+  if (stores.size() == 1)
+    return "files are in " + field_text(last, "url") + '\n';
+  return "files are moving to " + field_text(last, "url") + ": "
+         + field_text(cluster.at("files"), "moved") + " so far\n";
+}
+
+std::string lines_of_files(const json& cluster) {
+  if (!cluster.contains("files"))
+    return {};
+  auto out = line_of_file_store(cluster);
+  for (const auto& node : cluster.at("nodes"))
+    if (node.contains("files_problem"))
+      out += "  node " + field_text(node, "node") + ": "
+             + field_text(node, "files_problem") + '\n';
+  return out;
+}
+
 std::string table_of_nodes(const json& cluster) {
   std::vector<row> rows{{"NODE", "STATE", "LINK", "LEADS", "REPLICAS", "LAG",
                          "CLIENTS", "VERSIONS", "URL", "CLUSTER ADDRESS"}};
@@ -123,7 +148,7 @@ std::string table_of_nodes(const json& cluster) {
             : moving == "1" ? "1 group on the move"
                             : moving + " groups on the move")
          + '\n' + aligned(rows) + line_of_upgrade(cluster)
-         + lines_of_jobs(cluster);
+         + lines_of_files(cluster) + lines_of_jobs(cluster);
 }
 
 std::string table_of_keys(const json& answer) {

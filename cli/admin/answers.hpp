@@ -32,6 +32,12 @@ namespace caucus::cli {
 /// clients leave before the replicas do, and this program may be connected too.
 [[nodiscard]] bool drained(const nlohmann::json& node);
 
+/// Where the files are, or how far their move is.
+[[nodiscard]] std::string line_of_file_store(const nlohmann::json& cluster);
+
+/// The same with each node's problem. Empty if the node knows no files.
+[[nodiscard]] std::string lines_of_files(const nlohmann::json& cluster);
+
 /// Where the copies of a backup are, and whether they are complete.
 [[nodiscard]] std::string lines_of_backup(const nlohmann::json& answer);
 

@@ -3,6 +3,7 @@
 
 #include "model/limits.hpp"
 #include "model/limits/feed.hpp"
+#include "model/limits/file_store.hpp"
 #include "net/encoding/json_writer.hpp"
 #include "net/http/invite_preview.hpp"
 #include "net/http/operator_access.hpp"
@@ -139,6 +140,8 @@ constexpr operation operations[] = {
    "erasure.list"},
   {http_method::post, "backup", admin_action::backup, also_for::nobody,
    "backup"},
+  {http_method::post, "files/move", admin_action::move_files, also_for::nobody,
+   "files.move"},
   {http_method::post, "purge", admin_action::purge, also_for::nobody, "purge"},
   {http_method::post, "upgrade/finish", admin_action::finish_upgrade,
    also_for::nobody, "upgrade.finish"},
@@ -178,7 +181,7 @@ std::string audit_text(const operation& found, const admin_request& asked) {
   auto line = "op=" + std::string{found.name};
   if (found.path.starts_with("nodes/"))
     add_field(line, "node", std::to_string(asked.node.value()));
-  if (!asked.key.empty() && asked.action != admin_action::finish_upgrade)
+  if (!asked.key.empty() && found.path.starts_with("keys"))
     add_field(line, "key", asked.key);
   if (asked.action == admin_action::add_key)
     add_field(line, "new_role", to_string(asked.role));
@@ -186,6 +189,9 @@ std::string audit_text(const operation& found, const admin_request& asked) {
     add_field(line, "user", asked.user.value());
   if (!asked.dir.empty())
     add_field(line, "dir", asked.dir);
+  if (!asked.move.to.url.empty())
+    add_field(line, asked.move.takes_over ? "take_over" : "to",
+              asked.move.to.url);
   return line;
 }
 
@@ -206,8 +212,19 @@ bool read_path(std::string_view path, admin_request& into) {
   return number && *number < limits::node_count_max;
 }
 
+void read_move(field_reader& in, move_files& into) {
+  into.to.url = in.text("to", limits::store_url_bytes_max);
+  if (in.has("key_id")) {
+    into.to.key_id = in.text("key_id", limits::store_url_bytes_max);
+    into.to.secret = in.text("secret", limits::store_url_bytes_max);
+  }
+  into.takes_over = in.flag("take_over", false);
+}
+
 /// Reads the body of a request that has one.
 void read_body(field_reader& in, admin_request& into) {
+  if (into.action == admin_action::move_files)
+    return read_move(in, into.move);
   if (into.action == admin_action::backup) {
     into.dir = in.text("dir", limits::admin_dir_bytes_max);
     if (!into.dir.starts_with('/'))
@@ -231,6 +248,7 @@ void read_body(field_reader& in, admin_request& into) {
 std::optional<http_response> read_arguments(const http_request& request,
                                             admin_request& into) {
   if (into.action == admin_action::backup
+      || into.action == admin_action::move_files
       || into.action == admin_action::add_key) {
     auto in = field_reader::of_body(request.body);
     read_body(in, into);

@@ -6,6 +6,7 @@
 #include "model/frames/frame.hpp"
 #include "model/ids.hpp"
 #include "model/registration.hpp"
+#include "model/store_layout.hpp"
 #include "model/time.hpp"
 #include "model/webhook.hpp"
 #include "net/admission/client_address.hpp"
@@ -170,6 +171,8 @@ enum class admin_action : std::uint8_t {
   finish_upgrade,
   /// Back up all nodes that can be reached.
   backup,
+  /// Keep the files in another store from now on.
+  move_files,
   /// List the push notifications that this node gave up.
   pushes,
   /// List, add and remove service keys.
@@ -200,6 +203,7 @@ struct admin_request {
   user_id user{};
   user_id by{}; // as `token_owner::person`
   std::string by_token{};
+  move_files move{}; // only for move_files
 };
 
 /// Who sends an operator's request.

@@ -1,6 +1,7 @@
 // Reads the node's options from flags, the `CAUCUS_*` environment and a file.
 #include "node/config/config.hpp"
 
+#include "files/store_url.hpp"
 #include "model/limits/retention.hpp"
 #include "net/discovery/discovery_text.hpp"
 #include "node/config/config_checks.hpp"
@@ -194,6 +195,10 @@ void describe_options(CLI::App& app, config& c) {
       "disk")
     ->check(check_that([](auto& text) { return min_free_of(text, 0); },
                        "no size such as 500M, 2G or 10%"));
+  add(app, "files", c.files,
+      "where uploads are kept: s3://BUCKET, or a folder that all nodes share; "
+      "default: in the data folder, for one node only")
+    ->check(check_if_given(files::complete_url, files::url_advice));
   add(app, "feed-days", c.feed_days,
       "how long back ends can read an event from the feed; 0: no feed")
     ->check(CLI::Range(0, limits::feed_days_max));

@@ -90,6 +90,7 @@ struct config {
   std::size_t account_threads = 0;
   std::size_t block_cache_mib = 64;
   std::string min_free{}; // see `min_free_of`
+  std::string files{};    // see files/store_url.hpp; empty: in the data folder
   int feed_days = limits::feed_days_default;
   bool search = true;
   std::chrono::seconds purge_interval = limits::purge_interval_default;

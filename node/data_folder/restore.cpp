@@ -4,6 +4,7 @@
 #include "actors/conversation/sequencer.hpp"
 #include "cluster/best_copies.hpp"
 #include "cluster/key_rules.hpp"
+#include "files/backup.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "model/webhook.hpp"
@@ -74,6 +75,7 @@ struct copy {
   std::vector<shard_id> chosen{}; // the shards to restore from here
   log_index control{};            // what it had applied of the control group
   std::vector<command> back_ends{};
+  store_layout file_stores{};
 };
 
 bool is_copy(const fs::path& dir) {
@@ -168,6 +170,7 @@ void inspect_copy(copy& one, const restore_progress& progress) {
   }
   one.control = db->state().applied(control_shard);
   one.back_ends = read_back_ends(db->state());
+  one.file_stores = db->state().cluster().files;
   progress(where + "node " + std::to_string(one.node.value()) + ", "
            + std::to_string(one.groups.size()) + " shards");
 }
@@ -209,6 +212,28 @@ void write_back_ends(const std::vector<copy>& copies, storage::log_store& log,
        std::make_shared<const std::string>(encode_batch(bytes))});
   }
   stop_if(log.write({&job, 1}).error);
+}
+
+/// Copies the files, and adds the command that says where they are.
+void write_files(std::vector<copy>& copies, const fs::path& to,
+                 const restore_progress& progress) {
+  auto& newest = *std::ranges::max_element(copies, {}, &copy::control);
+  auto layout = newest.file_stores;
+  if (layout.empty())
+    return;
+  std::vector<std::string> folders;
+  for (const auto& one : copies)
+    folders.push_back(one.dir.string());
+  stop_if(
+    files::restore_files(folders, to.string(), copies.front().node, layout)
+      .problem);
+  if (layout.empty())
+    return progress("no copy contains the uploaded files");
+  if (const auto& url = layout.back().access.url; !url.empty())
+    progress("the new cluster only reads the files in " + url
+             + ", until you run `caucus admin files move --take-over`");
+  newest.back_ends.emplace_back(
+    set_setting{std::string{setting_files}, encode_layout(layout)});
 }
 
 /// Writes the chosen shards into the existing folder `to`.
@@ -264,7 +289,7 @@ void write_erasures(const fs::path& dir,
 }
 
 /// Works in a folder with another name, and renames it when it is complete.
-void make_folder(const std::vector<copy>& copies, const fs::path& given,
+void make_folder(std::vector<copy>& copies, const fs::path& given,
                  const restore_progress& progress,
                  const std::vector<remove_user>& erasures) {
   const auto to = given.has_filename() ? given : given.parent_path();
@@ -280,6 +305,7 @@ void make_folder(const std::vector<copy>& copies, const fs::path& given,
   // As a node does: messages and password hashes are for one user only.
   fs::permissions(part, fs::perms::owner_all, error);
   try {
+    write_files(copies, part, progress);
     write_store(copies, part, progress);
     if (!erasures.empty())
       write_erasures(part, erasures);

@@ -18,7 +18,7 @@ using restore_progress = std::function<void(const std::string&)>;
 /// voter of all groups and has the number of the first copy's node. Each shard
 /// comes from the copy that had applied most of it, and so do the service keys
 /// and webhooks. The placement, other nodes and the old cluster's id are not
-/// restored. Webhooks get some events again.
+/// restored. Webhooks get some events again. For files, see files/backup.hpp.
 ///
 /// `from`: copies, or folders with copies in folders node-N, of which
 /// incomplete ones are skipped. Reads one copy after the other, and each row

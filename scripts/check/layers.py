@@ -75,10 +75,10 @@ LIBRARIES = {
     "rocksdb": ({"storage"}, {".cpp"}),
     "sqlite3.h": ({"search"}, {".cpp"}),
     "sodium": ({"auth"}, NOT_IN_HEADERS),
-    "sodium.h": ({"support", "auth"}, NOT_IN_HEADERS),
+    "sodium.h": ({"support", "files", "auth"}, NOT_IN_HEADERS),
     "jwt.h": ({"auth"}, NOT_IN_HEADERS),
     "curses.h": ({"cli"}, {".cpp"}),
-    "curl": ({"push", "cli"}, {".cpp"}),
+    "curl": ({"files", "push", "cli"}, {".cpp"}),
     "hiredis": ({"redis", "cli"}, {".cpp"}),
     "openssl": ({"auth", "net", "push", "actors"}, NOT_IN_HEADERS),
     "raft.h": ({"replication"}, {".c", ".h"}),
@@ -87,7 +87,7 @@ LIBRARIES = {
 # actors/ may include a header of these folders only if that header does not
 # include a heavy library, not even through other headers. So an actor test
 # compiles without Boost, RocksDB or JSON.
-OUTER = {"net", "storage", "auth", "push"}
+OUTER = {"files", "net", "storage", "auth", "push"}
 HEAVY = {"boost", "nlohmann", "rocksdb", "sodium", "sodium.h", "jwt.h",
          "openssl", "curl"}
 

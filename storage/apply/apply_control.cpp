@@ -142,7 +142,8 @@ struct control_commands : state_machine {
       view_.erase(key);
     else
       view_.put(key, setting_record{command.value});
-    if (command.name == setting_cluster_id || command.name == setting_setup)
+    if (command.name == setting_cluster_id || command.name == setting_setup
+        || command.name == setting_files)
       map_changed(); // the cluster map contains these
     return {.fresh = true};
   }

@@ -529,8 +529,8 @@ private:
                     std::function<void(errc)> then) override {
     admin_call call;
     call.op = admin_op::change_setup;
-    call.setup_before = before;
-    call.setup_after = after;
+    call.setting_before = before;
+    call.setting_after = after;
     ask_with_retries<admin_call, admin_answer>(
       call, retry_policy{mono_now(self_)},
       [then](const admin_answer&) { then(errc::none); }, then);

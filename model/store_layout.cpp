@@ -1,0 +1,17 @@
+// Converts the list of file stores to the value of its setting, and back.
+#include "model/store_layout.hpp"
+
+#include "support/codec.hpp"
+
+namespace caucus {
+
+std::string encode_layout(const store_layout& layout) {
+  return layout.empty() ? std::string{} : to_bytes(layout);
+}
+
+store_layout decode_layout(std::string_view bytes) {
+  store_layout layout;
+  return from_bytes(bytes, layout) ? layout : store_layout{};
+}
+
+} // namespace caucus
