@@ -228,11 +228,14 @@ private:
   }
 
   /// Makes a new list of the tables that are there.
-  rocksdb::Status list_tables(const rocksdb::DBOptions& options,
+  rocksdb::Status list_tables(rocksdb::DBOptions options,
                               const rocksdb::ColumnFamilyOptions& family) {
     for (const auto& file : fs::directory_iterator{copy_})
       if (file.path().extension() == ".log") // `read_rocks_logs` has read it
         fs::remove(file);
+    // RocksDB aborts if it begins another MANIFEST during a repair.
+    options.max_manifest_file_size
+      = rocksdb::DBOptions{}.max_manifest_file_size;
     return rocksdb::RepairDB(copy_.string(), options,
                              {{"default", family},
                               {"raft", family},

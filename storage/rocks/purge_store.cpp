@@ -159,7 +159,16 @@ private:
     if (!families_.empty())
       return {};
     phase_ = phase::await_deletion;
-    return status_of(note_files(".sst"));
+    const auto status = note_files(".sst");
+    return status_of(status.ok() ? replace_manifest() : status);
+  }
+
+  /// The MANIFEST still has keys of the files that its last change removed.
+  rocksdb::Status replace_manifest() {
+    auto status = note_files("MANIFEST-");
+    if (status.ok())
+      status = db_.Delete({}, handles_.node, fact_key({}));
+    return status.ok() ? db_.Flush({}, handles_.node) : status;
   }
 
   static std::uint64_t
@@ -197,11 +206,11 @@ private:
   }
 
   /// Adds files to those that must be in use or gone when the purge ends.
-  rocksdb::Status note_files(std::string_view ending) {
+  rocksdb::Status note_files(std::string_view affix) {
     std::vector<std::string> names;
     const auto status = db_.GetEnv()->GetChildren(db_.GetName(), &names);
     for (const auto& name : names)
-      if (name.ends_with(ending))
+      if (name.starts_with(affix) || name.ends_with(affix))
         old_files_.insert(name);
     return status;
   }

@@ -110,6 +110,10 @@ rocksdb::DBOptions rocks_db_options(rocksdb::Env* env, std::size_t open_files) {
   // Looks for unused files after every flush, instead of every 6 hours. A start
   // can leave an old log behind, and a purge waits until it is gone.
   options.delete_obsolete_files_period_micros = 0;
+  // The MANIFEST has the first and last key of each table file, and the keys of
+  // the directory contain names. So each change begins a new one, which forgets
+  // the files that are gone.
+  options.max_manifest_file_size = 1;
   // Write large files back in small steps. Otherwise a sync of the log may wait
   // for hundreds of megabytes.
   options.bytes_per_sync = mib;
