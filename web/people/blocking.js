@@ -41,17 +41,20 @@ export function showBlocked(store) {
   });
 }
 
-/** Stands in for the composer while the user blocks the other person. Returns
- * {element, draw}. */
+/** Stands in for the composer if the other person is blocked or was removed.
+ * Returns {element, draw}. */
 export function blockedBar(store) {
   const text = h("span");
-  const element = h("div", { class: "blocked-bar", hidden: true }, text,
-    textButton("Unblock",
-               () => store.attempt(() => store.blocks.remove(store.current.peer))));
+  const unblock = textButton("Unblock",
+    () => store.attempt(() => store.blocks.remove(store.current.peer)));
+  const element = h("div", { class: "blocked-bar", hidden: true }, text, unblock);
   function draw() {
-    element.hidden = !store.blocks.has(store.current.peer);
-    text.textContent = element.hidden ? ""
-      : `You have blocked ${store.titleOf(store.current)}.`;
+    const { peer } = store.current;
+    const { removed = false } = store.profiles.get(peer);
+    element.hidden = !removed && !store.blocks.has(peer);
+    unblock.hidden = removed;
+    text.textContent = removed ? "This account no longer exists."
+      : element.hidden ? "" : `You have blocked ${store.titleOf(store.current)}.`;
   }
   return { element, draw };
 }

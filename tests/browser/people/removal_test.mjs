@@ -1,0 +1,59 @@
+// Removing a person in the page: one's own account, and somebody else at /admin.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { register } from "../../../clients/javascript/caucus.js";
+import { PASSWORD, Person } from "../support/person.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
+
+const limit = { timeout: LIMIT_MS };
+
+async function confirmRemoval({ page }, way, user) {
+  await page.getByLabel(way).check();
+  await page.getByLabel("to confirm").fill(user);
+  await page.keyboard.press("Enter");
+}
+
+withNode("removing a person", scene => {
+  let olga;
+
+  it("deletes one's own account, and others see a former member", limit, async () => {
+    olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga");
+    await olga.createAccount("Olga");
+    const ben = await Person.arrive(scene.browser, scene.node.url, "ben");
+    await ben.register();
+    await ben.startConversation(["olga"]);
+    await ben.write("Goodbye");
+    await olga.open("ben");
+    await ben.choose("Delete account");
+    await confirmRemoval(ben, "Keep the messages", "olga");
+    await ben.page.getByRole("alert").getByText("Type ben").waitFor();
+    await checkScreen(ben.page, "delete_account");
+    await confirmRemoval(ben, "Keep the messages", "ben");
+    await ben.page.getByLabel("Password", { exact: true }).waitFor();
+    await ben.confirm("OK");
+    await olga.page.getByText("This account no longer exists.").waitFor();
+    await olga.sees("Goodbye");
+    assert.match(await olga.page.title(), /Former member/);
+    await checkScreen(olga.page, "former_member");
+  });
+
+  it("shows an admin the progress and the end", limit, async () => {
+    const { page } = olga;
+    const rowOf = user => page.locator(`li[data-user="${user}"]`);
+    await register(scene.node.url.slice(0, -1), { user: "mia", password: PASSWORD });
+    await olga.choose("Administration");
+    await rowOf("mia").getByRole("button").click();
+    await page.getByRole("menuitem", { name: "Remove" }).click();
+    await confirmRemoval(olga, "Erase the messages", "mia");
+    await rowOf("mia").getByText("Removing").waitFor();
+    await rowOf("ben").getByRole("button", { name: "Erase the messages" }).click();
+    await olga.confirm("Erase");
+    for (const user of ["mia", "ben"])
+      await rowOf(user).getByText("messages erased").waitFor();
+    assert.equal(await rowOf("mia").locator("strong").textContent(), "Former member");
+    await checkScreen(page, "admin_removed");
+  });
+});

@@ -1,0 +1,84 @@
+// The seven laws (docs/internals/laws.md) for the commands that remove a person.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { addKey } from "../lib/back_end.mjs";
+import { Client } from "../lib/client.mjs";
+import { outcome, removals } from "../lib/commands.mjs";
+import { Node } from "../lib/node.mjs";
+import { removalEnds } from "../lib/removals.mjs";
+import { until } from "../lib/wait.mjs";
+
+let node, key, shop;
+let count = 0;
+
+const connect = async () => shop = await until("the key", () =>
+  Client.open(node, { user: "shop", token: key }).catch(() => null));
+
+before(async () => {
+  node = await Node.start();
+  key = await addKey(node, "shop");
+  await connect();
+});
+after(() => node?.remove());
+
+const newUser = async (role) => (await shop.ask("user.put", { user: `u${++count}`, role })).user;
+
+const remove = ({ op, fields, sender }, user) =>
+  shop.ask(op, { ...fields({ user }), as: sender === "everybody" ? user : undefined });
+
+for (const command of removals)
+  test(`laws 1, 2, 4 and 5: ${command.op} is paid for, keeps its order and works once`, async () => {
+    const user = await newUser();
+    const counters = () => node.counters("work_units", "rows_written");
+    const earlier = await counters();
+    const rename = () => outcome(shop.ask("user.put", { user, name: "New" }));
+    const [first, answer, last] = await Promise.all([rename(), remove(command, user), rename()]);
+    assert.deepEqual([first.name, answer.name, last.error], ["New", "", "conflict"]);
+    assert(JSON.stringify(answer).length < 1024);
+    const row = await removalEnds(shop, user);
+    const [units, rows] = (await counters()).map((now, i) => now - earlier[i]);
+    assert(rows <= 2 * units, `${rows} rows for ${units} units`);
+    await outcome(remove(command, user));
+    assert.deepEqual(await shop.ask("user.info", { user }), row);
+  });
+
+test("laws 3 and 7: members remove only themselves, and a privilege leaves a line", async () => {
+  const from = node.said.length;
+  const expected = [];
+  for (const { op, fields, sender } of removals)
+    for (const role of ["member", "admin"])
+      for (const isOwnSession of [true, false]) {
+        const [who, user] = [await newUser(role), await newUser()];
+        const client = isOwnSession
+          ? await Client.open(node, await shop.ask("user.token", { user: who })) : shop;
+        const { error } = await outcome(
+          client.ask(op, { ...fields({ user }), as: isOwnSession ? undefined : who }));
+        const isPrivilege = sender !== "everybody";
+        assert.equal(error, isPrivilege && role === "member" ? "forbidden" : undefined);
+        if (!error && (isPrivilege || !isOwnSession))
+          expected.push(`${isOwnSession ? who : "shop"} ${op}`);
+      }
+  const mark = await newUser();
+  await until("the audit log", () => node.said.includes(`user=${mark}\n`));
+  assert.deepEqual([...node.said.slice(from).matchAll(/audit by=(\S+) .*op=(\S+) .*messages=erase/g)]
+    .map(([, by, op]) => `${by} ${op}`), expected);
+  for (const { op, fields } of removals) // a key is removed in another way
+    assert.equal(await shop.refusal(op, fields({ user: "shop" })), "forbidden");
+});
+
+test("law 6: a removal works, and ends, on a full disk", async () => {
+  const users = await Promise.all(removals.map(() => newUser()));
+  const { conv } = await shop.ask("conv.create",
+    { as: users[0], kind: "group", members: [...users, await newUser()] });
+  for (const as of users) await shop.send(conv, "hi", { as });
+  await node.stop();
+  node.args = ["--min-free", "1000T"];
+  await node.up();
+  await until("the node to see its disk", () => node.said.includes("msg=disk_low"));
+  await connect();
+  for (const [i, command] of removals.entries()) await remove(command, users[i]);
+  for (const user of users) await removalEnds(shop, user);
+  const { messages } = await shop.ask("msg.history", { conv });
+  assert.equal(messages.filter(({ deleted }) => deleted).length, users.length);
+  assert.equal((await shop.ask("conv.members", { conv })).members.length, 1);
+});
