@@ -49,6 +49,8 @@ if [ "${1:-}" = --full ]; then
   part "overload" "$root/scripts/bench/overload.sh"
   part "peers" "$root/scripts/bench/peers.sh"
   part "a node that is full" "$root/scripts/bench/growth.sh"
+  part "search" "$root/scripts/bench/search.sh"
+  part "retention" "$root/scripts/bench/retention.sh"
   python3 "$root/bench/report" write "$CAUCUS_BENCH_RESULTS" \
     "$root/bench/report.html" "$root/bench/report.json" \
     || parts_failed+=("the report (it lists problems above)")
