@@ -264,6 +264,9 @@ void client::take_event(const packet& packet) {
   const auto& ev = packet.ev;
   if (ev == "conv.added") {
     load_row(packet.content.conv);
+  } else if (ev == "conv.expired") {
+    if (auto* known = registry_.at(packet.content.conv))
+      take_first_seq(*known, packet.info.first_seq);
   } else if (ev == "conv.removed") {
     drop(packet.content.conv, {.code = "not_member"});
   } else if (packet.content.seq > 0

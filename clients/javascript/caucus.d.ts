@@ -54,6 +54,8 @@ export interface Conversation {
   readonly peer: string | null;
   readonly creator: string | null;
   readonly open: boolean;
+  /** The group's own retention time in seconds. 0: none. */
+  readonly keepMessagesS: number;
   readonly public: boolean;
   readonly role: MemberRole;
   readonly members: number;
@@ -86,6 +88,7 @@ export interface ClientEvents {
   entries: { conversation: Conversation; entries: (Message | Change)[];
              changed: Message[] };
   restarted: Conversation;
+  expired: Conversation;
   removed: Conversation;
   outbox: { conv: string; cid?: string };
   mark: { conv: string; user: string; delivered: number; read: number };
@@ -116,6 +119,7 @@ export class CaucusClient {
   readonly commands?: string[];
   /** The node's newest answer to `hello`; {} at first. */
   readonly hello: { role?: UserRole; operator?: true; may_invite?: boolean;
+                    keep_messages_s?: number;
                     search?: true;
                     directory?: "all" | "shared" | "off";
                     password_reset?: { by?: string; ts: number } };
@@ -165,7 +169,8 @@ export class CaucusClient {
   add(conv: string, members: string[]): Promise<Entered>;
   remove(conv: string, members: string[]): Promise<Entered>;
   setRole(conv: string, members: string[], role: MemberRole): Promise<Entered>;
-  update(conv: string, options: { title?: string; open?: boolean; data?: Data }):
+  update(conv: string, options: { title?: string; open?: boolean; data?: Data;
+                                  keep_messages_s?: number }):
     Promise<Entered>;
 
   setStatus(status: Status): void;

@@ -19,6 +19,7 @@
 //                 pins that the client missed do not come one by one: `changed`
 //                 then has the older messages as they are now
 //   restarted     a Conversation has dropped its entries: load them again
+//   expired       a Conversation has lost the entries before `log.firstSeq`
 //   removed       a Conversation that the user is no longer in
 //   outbox        {conv, cid}: an unsent message was added, removed or changed
 //   mark, presence, presence.batch, typing, profile, block   as the node sent them
@@ -324,6 +325,8 @@ export class CaucusClient extends PeopleCommands {
         return this.#inbox.takePreferences(event);
       case "conv.added":
         return this.#inbox.takeAdded(event);
+      case "conv.expired":
+        return this.#inbox.takeExpired(event);
       case "conv.removed":
         return this.#inbox.drop(event.conv);
       case "presence":

@@ -52,6 +52,7 @@ export type Change =
   | Entry<"conv.member_added"> & { members: string[] }
   | Entry<"conv.member_removed"> & { members: string[] }
   | Entry<"conv.updated"> & { title?: string; open?: boolean; data?: Data;
+                              keep_messages_s?: number;
                               members?: string[]; role?: MemberRole };
 
 /** The answer to a message that is on disk. */
@@ -91,6 +92,7 @@ export interface ConversationRow {
   title: string;
   peer?: string;
   open?: boolean;
+  keep_messages_s?: number;
   public?: true;
   role?: MemberRole;
   first_seq: number;

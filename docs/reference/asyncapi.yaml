@@ -206,6 +206,7 @@ channels:
       event.profile: { $ref: "#/components/messages/event.profile" }
       event.typing: { $ref: "#/components/messages/event.typing" }
       event.conv.added: { $ref: "#/components/messages/event.conv.added" }
+      event.conv.expired: { $ref: "#/components/messages/event.conv.expired" }
       event.conv.removed: { $ref: "#/components/messages/event.conv.removed" }
       event.user.changed: { $ref: "#/components/messages/event.user.changed" }
       event.heads: { $ref: "#/components/messages/event.heads" }
@@ -895,6 +896,7 @@ operations:
       - { $ref: "#/channels/client/messages/event.profile" }
       - { $ref: "#/channels/client/messages/event.typing" }
       - { $ref: "#/channels/client/messages/event.conv.added" }
+      - { $ref: "#/channels/client/messages/event.conv.expired" }
       - { $ref: "#/channels/client/messages/event.conv.removed" }
       - { $ref: "#/channels/client/messages/event.user.changed" }
       - { $ref: "#/channels/client/messages/event.heads" }
@@ -1622,6 +1624,11 @@ components:
       title: The caller is in a new conversation
       summary: "May come twice: at once, and when `conv.list` has the row. Large groups have no `members`."
       payload: { $ref: "#/components/schemas/ConvAddedEvent" }
+    event.conv.expired:
+      name: conv.expired
+      title: Old entries were removed
+      summary: May get lost. Rows and pages have `first_seq` too.
+      payload: { $ref: "#/components/schemas/ConvExpiredEvent" }
     event.conv.removed:
       name: conv.removed
       title: The caller is no longer in a conversation
@@ -1964,6 +1971,11 @@ components:
       else: { not: { anyOf: [{ required: [seq] }, { required: [id] }, { required: [ts] }] } }
 
     # -- rows of lists -------------------------------------------------------
+    KeepMessages:
+      description: Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit.
+      type: integer
+      maximum: 3153600000
+      anyOf: [{ const: 0 }, { minimum: 10 }]
     DirectOrGroup:
       description: A direct conversation has a peer; a group has `open`, and the caller a role.
       if: { properties: { kind: { const: group } } }
@@ -1979,6 +1991,7 @@ components:
         title: { $ref: "#/components/schemas/Title" }
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean, description: "Everyone who knows the group's id may join." }
+        keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
         public: { const: true, description: "As in `conv.put`." }
         role: { $ref: "#/components/schemas/Role" }
         first_seq: { $ref: "#/components/schemas/FirstSeq" }
@@ -2004,6 +2017,7 @@ components:
         title: { $ref: "#/components/schemas/Title" }
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean }
+        keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
         public: { const: true }
         role: { $ref: "#/components/schemas/Role" }
         first_seq: { $ref: "#/components/schemas/FirstSeq" }
@@ -2033,6 +2047,7 @@ components:
         title: { $ref: "#/components/schemas/Title" }
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean }
+        keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
         public: { const: true }
         role: { $ref: "#/components/schemas/Role" }
         first_seq: { $ref: "#/components/schemas/FirstSeq" }
@@ -2458,12 +2473,13 @@ components:
         conv: { $ref: "#/components/schemas/Conv" }
         title: { $ref: "#/components/schemas/Title" }
         open: { type: boolean }
+        keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
         data: { $ref: "#/components/schemas/NewData" }
         members: { $ref: "#/components/schemas/PeopleChange" }
         role: { $ref: "#/components/schemas/Role" }
       if: { required: [role] }
-      then: { required: [members], not: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }] } }
-      else: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }], not: { required: [members] } }
+      then: { required: [members], not: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }] } }
+      else: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }], not: { required: [members] } }
     ConvListCommand:
       description: Reads a page of the caller's conversations
       type: object
@@ -2949,6 +2965,7 @@ components:
         operator: { const: true, description: This admin is also an operator. }
         search: { const: true, description: "`msg.search` works." }
         may_invite: { type: boolean, description: The user may invite people to the server. }
+        keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
         password_reset:
           description: A reset link has replaced the password in the last 30 days. Show it to the user.
           type: object
@@ -3688,6 +3705,7 @@ components:
         - $ref: "#/components/schemas/ProfileEvent"
         - $ref: "#/components/schemas/TypingEvent"
         - $ref: "#/components/schemas/ConvAddedEvent"
+        - $ref: "#/components/schemas/ConvExpiredEvent"
         - $ref: "#/components/schemas/ConvRemovedEvent"
         - $ref: "#/components/schemas/UserChangedEvent"
         - $ref: "#/components/schemas/HeadsEvent"
@@ -3817,11 +3835,12 @@ components:
         from: { $ref: "#/components/schemas/User" }
         title: { $ref: "#/components/schemas/Title" }
         open: { type: boolean }
+        keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
         data: { $ref: "#/components/schemas/Data" }
         members: { $ref: "#/components/schemas/SomeUsers" }
         role: { $ref: "#/components/schemas/Role" }
       if: { required: [role] }
-      then: { required: [members], not: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }] } }
+      then: { required: [members], not: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }] } }
       else: { required: [title, open], not: { required: [members] } }
     MarkEvent:
       description: A member's marks have moved
@@ -3912,11 +3931,20 @@ components:
         created: { $ref: "#/components/schemas/Time" }
         data: { $ref: "#/components/schemas/Data" }
         open: { type: boolean }
+        keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
         public: { const: true }
         members: { $ref: "#/components/schemas/SomeUsers" }
       if: { properties: { kind: { const: group } } }
       then: { required: [open] }
       else: { not: { required: [open] } }
+    ConvExpiredEvent:
+      description: Old entries were removed
+      type: object
+      required: [ev, conv, first_seq]
+      properties:
+        ev: { const: conv.expired }
+        conv: { $ref: "#/components/schemas/Conv" }
+        first_seq: { type: integer, minimum: 2 }
     ConvRemovedEvent:
       description: The caller is no longer in a conversation
       type: object

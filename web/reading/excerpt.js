@@ -26,7 +26,9 @@ export class Excerpt extends Copies {
   }
 
   get lines() {
-    return [...this.bySeq.values()].sort((a, b) => a.seq - b.seq);
+    const firstSeq = this.store.client.conversations.get(this.conv)?.log.firstSeq ?? 1;
+    return [...this.bySeq.values()].filter(({ seq }) => seq >= firstSeq)
+      .sort((a, b) => a.seq - b.seq);
   }
 
   loadOlder() {

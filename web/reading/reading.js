@@ -26,6 +26,8 @@ export class Reading {
 
   /** Returns any message: null if it is gone, undefined while it is loading. */
   messageAt(seq) {
+    if (seq < this.#store.current?.log.firstSeq)
+      return null;
     return this.#store.current?.log.at(seq) ?? this.excerpt?.bySeq.get(seq)
       ?? this.replies?.bySeq.get(seq) ?? this.#originals.get(seq);
   }

@@ -55,8 +55,8 @@ export class Timeline {
       lines, hasNewer, isLoading: isLoading && hasOlder,
       base: hasOlder ? base : 0, readUpTo: store.dividerOf(one.conv),
       pending: store.client.outbox.of(one.conv),
-      start: hasOlder ? "" : lines.length > 0
-        ? "The beginning of the conversation" : "No messages yet. Say hello.",
+      start: hasOlder ? "" : one.log.firstSeq > 1 ? "Older messages were removed"
+        : lines.length > 0 ? "The beginning of the conversation" : "No messages yet. Say hello.",
     });
     this.#scrollToTarget(lines);
     this.#scrollOnce(one);

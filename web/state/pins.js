@@ -14,6 +14,10 @@ export class Pins {
     this.#onChange = onChange;
     client.on("ready", () => this.#load());
     client.on("restarted", () => this.#load());
+    client.on("expired", ({ conv, log }) => {
+      if (conv === this.#conv && this.messages.some(({ seq }) => seq < log.firstSeq))
+        this.#load();
+    });
     client.on("entries", ({ conversation, entries, changed }) => {
       const isAboutPin = ({ ev, pinned, seq, target = seq }) =>
         ev === "message.pinned" || pinned || this.has(target);

@@ -144,3 +144,11 @@ export function initialsOf(name) {
     : [...(words[0] ?? "?")].slice(0, 1).join("");
   return letters.toUpperCase();
 }
+
+/** 86400 gives "1 day", in the largest unit that fits exactly. */
+export function durationText(seconds) {
+  const [unit, size] = Object.entries(
+    { year: 365 * 86_400, day: 86_400, hour: 3600, minute: 60, second: 1 })
+    .find(([, length]) => seconds % length === 0);
+  return `${seconds / size} ${unit}${seconds === size ? "" : "s"}`;
+}

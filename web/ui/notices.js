@@ -1,6 +1,6 @@
 // Describes changes to a group in words. Plain functions.
 
-import { listNames } from "./format.js";
+import { durationText, listNames } from "./format.js";
 
 const ROLES = { owner: "an owner", admin: "an admin", member: "a member" };
 /** For several people. */
@@ -22,7 +22,11 @@ function peopleText({ ev, from, members }, who, me, nameOf) {
 
 /** An entry has the new title and openness, but not what has changed. The entry
  * before it shows that. */
-function groupText({ title, open }, who, earlier) {
+function groupText({ title, open, keep_messages_s }, who, earlier) {
+  if (keep_messages_s !== earlier?.keep_messages_s)
+    return `${who} changed the group: ` + (keep_messages_s
+      ? `messages are removed after ${durationText(keep_messages_s)}`
+      : "it no longer limits the age of messages");
   const named = `named the group “${title}”`;
   const opened = open ? "opened the group to everyone"
     : "closed the group to others";

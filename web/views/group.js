@@ -10,6 +10,7 @@ import { h, icon } from "../ui/dom.js";
 import { membersText, nameOf } from "../ui/format.js";
 import { withNames } from "../ui/names.js";
 import { groupMembers } from "./group_members.js";
+import { groupRetention } from "./group_retention.js";
 
 export class GroupDialog {
   #store;
@@ -68,8 +69,9 @@ export class GroupDialog {
     this.link = h("button", { type: "button", class: "quiet", onClick: () =>
       showInvites(this.#store, this.#store.current),
     }, icon("link"), "Invite with a link");
+    this.retention = groupRetention(this.#store.client, what => this.#change(what));
     this.facts = h("div", { class: "facts" }, this.titleForm,
-                   this.openRow, this.link);
+                   this.openRow, this.retention.element, this.link);
   }
 
   open() {
@@ -107,6 +109,7 @@ export class GroupDialog {
     this.openBox.checked = this.#choice?.open ?? one.open;
     this.openText.textContent = isJoinable(one) ? openText(this.#store.client)
       : "Every member can add people";
+    this.retention.draw(one);
     this.link.hidden = !mayInviteTo(one, this.#store.client);
     this.addForm.hidden = !governs && !one.open;
     this.people.draw();

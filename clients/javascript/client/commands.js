@@ -95,8 +95,9 @@ export class Commands extends Emitter {
   // -- the group --------------------------------------------------------------
 
   /** Changes the title, whether everyone may join, or your own `data`. */
-  update(conv, { title, open, data }) {
-    return this.enter("conv.update", { conv, ...given({ title, open, data }) });
+  update(conv, { title, open, data, keep_messages_s }) {
+    return this.enter("conv.update",
+                      { conv, ...given({ title, open, data, keep_messages_s }) });
   }
 
   /** Creates a conversation and returns it. `kind`: "direct" or "group". A

@@ -17,6 +17,8 @@ export class Conversation {
   role = "member";
   /** People can join it while it is open, although a product has named it. */
   public = false;
+  /** The group's own retention time in seconds. 0: none. */
+  keepMessagesS = 0;
   members = 0;
   created = 0;
   /** The product's own object; null if there is none. */
@@ -118,6 +120,7 @@ export class Conversation {
       for (const field of ROW_FIELDS)
         if (row[field] !== undefined)
           this[field] = row[field];
+      this.keepMessagesS = row.keep_messages_s ?? 0;
       this.#asOf = row.head;
     }
     if (row.last && row.last.seq >= (this.#listed?.seq ?? 0))
@@ -190,6 +193,7 @@ export class Conversation {
       case "conv.updated":
         if (entry.role === undefined)
           Object.assign(this, { title: entry.title, open: entry.open,
+                                keepMessagesS: entry.keep_messages_s ?? 0,
                                 data: entry.data ?? this.data });
         else if (entry.members.includes(me))
           this.role = entry.role;
@@ -215,6 +219,7 @@ export class Conversation {
   /** Forgets the messages that the node no longer has. */
   dropBefore(firstSeq) {
     this.log.dropBefore(firstSeq);
+    this.#listedMentions = this.#listedMentions.filter(({ seq }) => seq >= firstSeq);
     if (this.#listed?.seq < firstSeq)
       this.#listed = null;
     this.#unsure = true;

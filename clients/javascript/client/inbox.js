@@ -187,6 +187,16 @@ export class Inbox {
       this.loadRow(conv).catch(() => {});
   }
 
+  /** Takes the event `conv.expired`. */
+  takeExpired(event) {
+    const one = this.conversations.get(event.conv);
+    if (!one)
+      return;
+    this.#takeFirstSeq(one, event);
+    if (one.wantsRow && one.firstUnread < event.first_seq)
+      this.loadRow(one.conv).catch(() => {});
+  }
+
   /** Removes a conversation that the user is no longer in. */
   drop(conv) {
     const one = this.conversations.get(conv);
@@ -290,6 +300,8 @@ export class Inbox {
     if (!(first_seq > one.log.firstSeq))
       return;
     one.dropBefore(first_seq);
+    if (!one.unknown)
+      this.#emit("expired", one);
     if (one.log.seen < first_seq - 1)
       this.#restart(one, first_seq - 1);
     else if (!one.unknown)

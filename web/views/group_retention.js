@@ -1,0 +1,41 @@
+// How long a group keeps its messages. Members see it, and admins choose it.
+
+import { ask } from "../ui/ask.js";
+import { field } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+import { durationText } from "../ui/format.js";
+
+const CHOICES_S = [1, 7, 30, 90, 365].map(days => days * 86_400);
+
+/** Returns {element, draw(conversation)}. `change(fields)` updates the group. */
+export function groupRetention(client, change) {
+  const select = h("select", { onChange: () => choose(Number(select.value)) });
+  const element = field("Keep messages", select);
+  let shownS = null;
+
+  async function choose(seconds) {
+    select.value = shownS; // until the node tells of the change
+    const isShorter = seconds > 0 && seconds < (shownS || Infinity);
+    if (!isShorter || await ask({
+      title: `Remove messages after ${durationText(seconds)}?`, button: "Remove",
+      text: "Older messages and their files go at once, for everyone and for good.",
+    }))
+      await change({ keep_messages_s: seconds });
+  }
+
+  function draw({ keepMessagesS, role }) {
+    const serverS = client.hello.keep_messages_s;
+    const isAllowed = seconds => seconds < (serverS ?? Infinity);
+    const ownS = isAllowed(keepMessagesS) ? keepMessagesS : 0;
+    select.disabled = role === "member";
+    element.hidden = select.disabled && !ownS && !serverS;
+    if (ownS === shownS)
+      return;
+    const textOf = seconds => seconds ? `For ${durationText(seconds)}` : "Forever";
+    select.replaceChildren(...[...new Set([0, ...CHOICES_S, ownS])].filter(isAllowed)
+      .map(seconds => h("option", { value: `${seconds}` }, textOf(seconds || serverS))));
+    select.value = shownS = ownS;
+  }
+
+  return { element, draw };
+}
