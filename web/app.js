@@ -8,6 +8,7 @@ import { followSession, rememberedSession } from "./api.js";
 import { CaucusClient } from "./caucus.js";
 import { baseOf } from "./client/account.js";
 import { followDevice } from "./device.js";
+import { messageCard } from "./entry/card.js";
 import { enter, followEntryLinks } from "./entry/entry.js";
 import { entryLinkIn } from "./entry/links.js";
 import { showResetNotice } from "./entry/reset_notice.js";
@@ -21,7 +22,7 @@ import { showCard } from "./people/card.js";
 import { showRemoval } from "./people/removal.js";
 import { Session } from "./session.js";
 import { Store } from "./state/store.js";
-import { ask, showPrompt } from "./ui/ask.js";
+import { ask } from "./ui/ask.js";
 import { h } from "./ui/dom.js";
 import { convOf, hashOf, seqOf } from "./ui/names.js";
 import { announcer } from "./views/announcer.js";
@@ -94,11 +95,11 @@ function renewDevice(client, notifications) {
 function offerRemoval({ client, me }, session) {
   async function remove(options) {
     await client.removeAccount(options);
-    session.logOut();
-    showPrompt("Your account is deleted", options.messages === "erase"
+    const text = options.messages === "erase"
       ? "The server is now erasing your messages."
-      : "Others now see your messages under “Former member”.",
-    h("button", { class: "primary" }, "OK"));
+      : "Others now see your messages under “Former member”.";
+    session.logOut(
+      messageCard("Your account is deleted", text, () => showEntry({}), "OK"));
   }
   showRemoval({ title: "Delete your account?", button: "Delete account", user: me,
                 remove });
@@ -145,7 +146,7 @@ function showConversations(remembered) {
   const ended = new AbortController();
   const notifications = new Notifications(client);
   const alerts = new Alerts(store, notifications, ended.signal);
-  const session = new Session(remembered, client, { onEnd: expired => {
+  const session = new Session(remembered, client, { onEnd: (expired, farewell) => {
     ended.abort();
     // The next user of this browser must not get notifications about this
     // user's messages.
@@ -154,7 +155,10 @@ function showConversations(remembered) {
       written.forget();
       forgetAddress();
     }
-    showEntry({ expired: expired ? remembered : null });
+    if (farewell)
+      show(farewell);
+    else
+      showEntry({ expired: expired ? remembered : null });
   } });
   followSession({ onLogOut: () => session.followOut() }, ended.signal);
   followEntryLinks(ended.signal);

@@ -49,10 +49,11 @@ export class Session {
     }
   }
 
-  /** Logs out in this browser: the other tabs follow. */
-  logOut() {
+  /** Logs out in this browser: the other tabs follow. `onEnd` gets
+   * `farewell`, an optional screen to show before the login. */
+  logOut(farewell) {
     forgetUser(this.#session);
-    this.#end(false);
+    this.#end(false, farewell);
     logOut(this.#session);
   }
 
@@ -99,13 +100,13 @@ export class Session {
       this.#client.connect();
   }
 
-  #end(expired) {
+  #end(expired, farewell) {
     this.#ended = true;
     this.#client.close();
     // An expired session stays in the browser: another tab may be storing a
     // newer one right now, and this would delete the newer one.
     if (!expired)
       forgetSession(this.#session);
-    this.#onEnd(expired);
+    this.#onEnd(expired, farewell);
   }
 }

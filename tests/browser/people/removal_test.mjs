@@ -32,8 +32,8 @@ withNode("removing a person", scene => {
     await ben.page.getByRole("alert").getByText("Type ben").waitFor();
     await checkScreen(ben.page, "delete_account");
     await confirmRemoval(ben, "Keep the messages", "ben");
+    await ben.page.getByRole("button", { name: "OK", exact: true }).click();
     await ben.page.getByLabel("Password", { exact: true }).waitFor();
-    await ben.confirm("OK");
     await olga.page.getByText("This account no longer exists.").waitFor();
     await olga.sees("Goodbye");
     assert.match(await olga.page.title(), /Former member/);
