@@ -87,13 +87,13 @@ TEST_CASE("an applier that hangs gets few entries, and the rest later") {
   const auto hangs = std::make_shared<bool>(true);
   const auto held = cluster.spawn<test::held_applier>(applier, hangs);
   applier = held;
-  const std::string name(limits::batch_bytes_max, 'x');
+  const std::string large(limits::batch_bytes_max, 'x');
   const auto count = 2
                      * (limits::applier_bytes_max + limits::unapplied_bytes_max)
-                     / name.size();
+                     / large.size();
   for (std::size_t n = 0; n < count; ++n)
     REQUIRE(cluster.ask<apply_result>(cluster.replica(leader),
-                                      replica_cluster::user(n, name)));
+                                      replica_cluster::user(n, large)));
   cluster.advance(1s);
   CHECK(cluster.status(slow).commit == cluster.status(leader).commit);
   std::size_t bytes = 0;

@@ -14,8 +14,8 @@ namespace {
 
 const shard_id shard{5};
 
-create_user user(std::size_t n, std::string name = "name") {
-  return {user_in(shard, n), std::move(name), "hash", 1};
+create_user user(std::size_t n, std::string hash = "hash") {
+  return {user_in(shard, n), "name", std::move(hash), 1};
 }
 
 /// Writes entries directly to the log. A node that crashes between the sync and
