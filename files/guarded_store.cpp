@@ -68,7 +68,9 @@ result guarded_store::remove(const std::string& name) {
   const auto now = checked_view();
   if (now->stores.size() > 1)
     return failure("no file is deleted until the move of files has ended");
-  if (now->report.differs)
+  // Deleting in a mere copy would leave the file in the real store for ever.
+  const bool is_local = !now->stores.empty() && now->stores[0].row.is_local();
+  if (!is_local && (!now->is_confirmed || !now->why_off.empty()))
     return not_ready(*now);
   return change_if_owned(
     *now, [&](backend& objects) { return objects.remove(name); });

@@ -180,6 +180,7 @@ void store_manager::check_last(const result& read, const marker& found) {
     return note(read);
   if (!read.ok()) {
     view_.report.differs = true;
+    view_.report.probe.clear(); // it may be lost with the marker
     return turn_off(off_while_different,
                     row.access.url + " has no file " + marker_name + " with `"
                       + row.id + ' ' + view_.owner + "`: is it mounted?");
