@@ -83,6 +83,7 @@ function(caucus_fuzz_programs)
   endforeach()
   target_link_libraries(import_fuzz PRIVATE caucus_cli)
   target_link_libraries(search_fuzz PRIVATE caucus_search)
+  target_link_libraries(store_fuzz PRIVATE caucus_files)
   target_link_libraries(zip_fuzz PRIVATE caucus_cli)
 endfunction()
 

@@ -69,6 +69,7 @@ class Node:
     def start(self, programs, cluster_name):
         data = self.folder / "data"
         line = [programs / "caucusd", "--data", data, "--cluster-name", cluster_name,
+                "--files", self.folder.parent / "files",
                 "--listen", f"127.0.0.1:{self.port}",
                 "--cluster-listen", f"127.0.0.1:{self.link_port}"]
         if not (data / "token.key").exists():  # it has never been in the cluster

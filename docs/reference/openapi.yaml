@@ -1145,6 +1145,37 @@ paths:
         "500": { $ref: "#/components/responses/Problem" }
         "503": { $ref: "#/components/responses/TryAgain" }
         "504": { $ref: "#/components/responses/Problem" }
+  /api/v1/admin/files/move:
+    post:
+      operationId: moveFiles
+      tags: [operators]
+      summary: "Moves the files from their folder to another store. Answers when the move has begun"
+      security: [{ operator: [] }]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [to]
+              properties:
+                to: { type: string, maxLength: 1024, description: "An absolute path, or a bucket as for `--files`." }
+                key_id: { type: string, maxLength: 1024, description: "Without it, each node uses the key in its environment." }
+                secret: { type: string, maxLength: 1024 }
+                take_over: { type: boolean, description: "Use the store although it is a copy, or belongs to another cluster." }
+      responses:
+        "200":
+          description: The state of the cluster.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Cluster" }
+        "400": { $ref: "#/components/responses/Problem" }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "409": { $ref: "#/components/responses/Problem" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
   /api/v1/admin/purge:
     post:
       operationId: purge
@@ -1611,6 +1642,19 @@ components:
         shards: { $ref: "#/components/schemas/Number" }
         map_version: { $ref: "#/components/schemas/Number", description: Rises with each change of the map. }
         controller: { $ref: "#/components/schemas/Number", description: The node that answered. }
+        files:
+          type: object
+          required: [stores, moved]
+          properties:
+            stores:
+              description: New files go to the last one. The files of the others are moving there.
+              type: array
+              items:
+                type: object
+                properties:
+                  url: { type: string }
+                  node: { $ref: "#/components/schemas/Number", description: "Without `url`: the files are in this node's data folder." }
+            moved: { $ref: "#/components/schemas/Number", description: Files that the running nodes have moved to the last store. }
         unsettled:
           description: Groups with replicas that are not where they should be.
           type: integer
@@ -1646,6 +1690,7 @@ components:
         replicas: { $ref: "#/components/schemas/Number", description: Replicas that the node has. }
         placed: { $ref: "#/components/schemas/Number", description: Replicas that the node should have. }
         lag: { $ref: "#/components/schemas/Number", description: "Committed entries that the node's replicas lack or have not applied, without the newest ones." }
+        files_problem: { type: string, description: What the node finds wrong with the store of files. }
         purging: { $ref: "#/components/schemas/Number", description: Shards that the node has yet to purge. }
         versions:
           description: The cluster versions that the node's program knows. Missing while the node is down.

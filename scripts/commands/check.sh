@@ -1,18 +1,18 @@
 # shellcheck shell=bash
 # ./dev check: checks the sources; needs no build.
-# ./dev check all, sim, fuzz, tsan: longer checks, see scripts/check/.
+# ./dev check all, sim, fuzz, tsan, s3: longer checks, see scripts/check/.
 
 long="${1:-}"
 long="${long#--}"
 case "$long" in
-  all | sim | fuzz | tsan)
+  all | sim | fuzz | tsan | s3)
     shift
     # shellcheck source=/dev/null
     . "$root/scripts/check/$long.sh"
     exit 0
     ;;
 esac
-[ $# = 0 ] || fail "usage: ./dev check [all | sim [SEEDS] | fuzz [SECONDS] | tsan]"
+[ $# = 0 ] || fail "usage: ./dev check [all | sim [SEEDS] | fuzz [SECONDS] | tsan | s3]"
 
 failed=()
 

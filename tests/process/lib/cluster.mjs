@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { fetch } from "./contract/contract_http.mjs";
 import { Node, freePort, tempDir } from "./node.mjs";
 import { adminToken } from "./token.mjs";
@@ -14,6 +16,8 @@ export const moveMs = 300000;
 export class Cluster {
   /// All nodes that were started and not taken out, including dead ones.
   nodes = [];
+  /// The shared folder for uploads. The first node creates it.
+  filesDir = join(tmpdir(), `caucus-test-files-${randomUUID()}`);
 
   constructor(name = `test-${randomUUID()}`) { this.name = name; }
 
@@ -34,9 +38,10 @@ export class Cluster {
   }
 
   /// Starts one more node without waiting for it. `links` is the HOST:PORT for
-  /// connections between nodes; `wrap` and `program`: see Node.
+  /// connections between nodes; `wrap` and `program`: see Node. `files` is the
+  /// value of --files, or null for none.
   async launch({ begins = false, args = [], data = tempDir(),
-    host = "127.0.0.1", links, wrap, program } = {}) {
+    host = "127.0.0.1", links, wrap, program, files = this.filesDir } = {}) {
     const node = new Node({
       data,
       port: await freePort(),
@@ -45,7 +50,7 @@ export class Cluster {
       program,
       args: ["--cluster-listen", links ?? `${host}:${await freePort()}`,
         "--cluster-name", this.name, ...(begins ? ["--bootstrap"] : []),
-        ...args],
+        ...(files && !args.includes("--files") ? ["--files", files] : []), ...args],
     });
     this.nodes.push(node);
     node.launch();
@@ -143,6 +148,7 @@ export class Cluster {
     const problems = [];
     await parallel(this.nodes, this.nodes.length, (node) =>
       node.remove().catch((error) => problems.push(error)));
+    rmSync(this.filesDir, { recursive: true, force: true });
     if (problems.length > 0) throw problems[0];
   }
 }

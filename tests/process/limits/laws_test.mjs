@@ -189,6 +189,7 @@ test("laws 3 and 7: keys, webhooks and backups are not for admins, and leave a l
       ["DELETE", "admin/keys/crm", undefined, "key.remove key=crm"],
       ["POST", "admin/keys/crm/revoke", undefined, "key.revoke key=crm"],
       ["POST", "admin/backup", { dir: `${node.data}/copy` }, `backup dir="${node.data}/copy"`],
+      ["POST", "admin/files/move", { to: `${node.data}/moved` }, `files.move to="${node.data}/moved"`],
       ["PUT", "webhooks/crm", hook, "webhook.put webhook=crm host=\"127.0.0.1:9\""],
       ["DELETE", "webhooks/crm", undefined, "webhook.remove webhook=crm"],
     ]) {

@@ -1,0 +1,13 @@
+# shellcheck shell=bash
+# ./dev check s3: tests files against a real S3 server. CAUCUSD may name a
+# program that is built already. Source lib.sh first.
+
+[ $# = 0 ] || fail "usage: ./dev check s3"
+. "$root/scripts/deps/garage.sh"
+. "$root/scripts/deps/node.sh"
+use_garage
+[ -n "${CAUCUSD:-}" ] || "$root/dev" build quick caucusd caucus
+use_node
+install_npm_packages "$root/tests/process"
+CAUCUSD="${CAUCUSD:-$root/build/quick/caucusd}" \
+  node --test-reporter=spec "$root/tests/process/files/s3.mjs"

@@ -1,0 +1,19 @@
+// Treats any bytes as the address of a store, and as an error of an S3 server.
+#include "files/s3_answer.hpp"
+#include "files/store_url.hpp"
+
+#include <cstdlib>
+
+using namespace caucus;
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
+                                      std::size_t size) {
+  const std::string text{reinterpret_cast<const char*>(data), size};
+  if (const auto url = files::complete_url(text);
+      url && files::complete_url(*url) != url)
+    std::abort();
+  const auto answer = files::read_s3_answer(404, text);
+  if (answer.ok() || answer.problem.find_first_of("\"\n") != text.npos)
+    std::abort();
+  return 0;
+}

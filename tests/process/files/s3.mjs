@@ -1,0 +1,110 @@
+// Tests files in a real bucket. `./dev check s3` runs this.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { adminAt } from "../lib/caucus.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { Node, promptMs } from "../lib/node.mjs";
+import { addressOf } from "../lib/uploads.mjs";
+import { until, within } from "../lib/wait.mjs";
+import { Album, objectsIn, startRestored, succeeds } from "./album.mjs";
+import { Garage } from "./garage.mjs";
+
+/// Programs that start after this have the key in their environment.
+async function startGarage(t) {
+  const garage = new Garage();
+  t.after(() => garage.remove());
+  await garage.start();
+  Object.assign(process.env, garage.key);
+  return { garage, url: await garage.createBucket("files") };
+}
+
+async function startNode(t, url) {
+  const node = await Node.start({ args: ["--files", url] });
+  t.after(() => node.remove());
+  return { node, album: await Album.begin(node) };
+}
+
+async function statusOf(address) {
+  const reply = await fetch(address);
+  await reply.arrayBuffer();
+  return reply.status;
+}
+
+test("a bucket keeps files until a purge, and a restored copy only reads them", async (t) => {
+  const { url } = await startGarage(t);
+  const { node, album } = await startNode(t, url);
+  for (const size of [0, 1, 5_000_001]) await album.add(node, size);
+  const restored = await startRestored(t, node, ["--files", url]);
+  await album.untilOff(restored, /another cluster/);
+  await album.check(restored);
+
+  const { id, seq } = album.files.at(-1);
+  const address = await addressOf(restored, album.account.token, id);
+  await album.ask(restored, "msg.delete", { conv: album.conv, seq });
+  assert.match((await adminAt(restored, "purge")).text, /another cluster/);
+  await album.check(node);
+
+  await succeeds(adminAt(restored, "files", "move", "--take-over", url));
+  await album.untilOff(node, /another cluster/);
+  await until("the purge", async () => (await adminAt(restored, "purge")).code === 0);
+  assert.equal(await statusOf(address), 404);
+  await album.add(restored);
+});
+
+test("messages go on while the bucket hangs or is away, and uploads wait for it", async (t) => {
+  const { garage, url } = await startGarage(t);
+  const { node, album } = await startNode(t, url);
+  await album.add(node);
+  const address = await addressOf(node, album.account.token, album.files[0].id);
+  const talk = () => within(10000, "a message", album.send(node, { body: { text: "hi" } }));
+  const hang = () => {
+    Object.assign(garage, { delayMs: Infinity, pieces: 0 });
+    return until("a request to hang", () => garage.pieces > 0);
+  };
+
+  const hangs = hang();
+  const uploads = Promise.all([1, 2, 3].map(() => album.add(node)));
+  await hangs;
+  for (let i = 0; i < 10; ++i) await talk();
+  garage.setAway(true);
+  await talk();
+  assert.equal(await statusOf(address), 503);
+  await until("the status to say so", async () => /node \d+: s3:/.test((await adminAt(node, "status")).text));
+  assert.equal(album.files.length, 1);
+  garage.setAway(false);
+  await uploads;
+  await album.check(node);
+
+  await hang();
+  await within(promptMs, "the node to stop", node.stop());
+  await node.up();
+  await talk();
+});
+
+test("files move to a slow bucket while people talk and the mover crashes", async (t) => {
+  const cluster = await Cluster.start(3); // without the key
+  t.after(() => cluster.remove());
+  const [mover, second, third] = cluster.nodes;
+  const album = await Album.begin(second);
+  for (let i = 0; i < 30; ++i) await album.add(cluster.nodes[i % 3]);
+  const { garage, url } = await startGarage(t);
+  assert.match((await adminAt(second, "files", "move", url.replace("files", "typo"))).text, /NoSuchBucket/);
+  assert.match((await adminAt(second, "files", "move", `${url}x`)).text, /check the region/);
+
+  garage.delayMs = 100;
+  const move = adminAt(second, "files", "move", url);
+  await until("the move to begin", () => objectsIn(cluster.filesDir).length < 30);
+  await mover.kill();
+  assert(objectsIn(cluster.filesDir).length > 0);
+  await album.add(third);
+  await album.check(third);
+  garage.delayMs = 0;
+  assert.match(await succeeds(move), /files are in s3:/);
+
+  await mover.up(); // with the old --files
+  await album.add(mover);
+  for (const node of cluster.nodes) await album.check(node);
+  assert.deepEqual(objectsIn(cluster.filesDir), []);
+  for (const text of [JSON.stringify(await cluster.status()), ...cluster.nodes.map(({ said }) => said)])
+    assert(!text.includes(garage.key.AWS_SECRET_ACCESS_KEY));
+});
