@@ -2,7 +2,7 @@
 #pragma once
 
 #include "files/file_store.hpp"
-#include "model/store_layout.hpp"
+#include "model/files/store_layout.hpp"
 
 #include <atomic>
 #include <memory>

@@ -3,7 +3,7 @@
 // bucket is optional.
 #pragma once
 
-#include "model/store_layout.hpp"
+#include "model/files/store_layout.hpp"
 
 #include <optional>
 

@@ -1,9 +1,9 @@
 // The nodes of a cluster, and which nodes have which shard.
 #pragma once
 
+#include "model/files/store_layout.hpp"
 #include "model/ids.hpp"
 #include "model/message.hpp"
-#include "model/store_layout.hpp"
 #include "model/time.hpp"
 #include "model/version.hpp"
 

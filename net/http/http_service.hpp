@@ -3,10 +3,10 @@
 #pragma once
 
 #include "model/error.hpp"
+#include "model/files/store_layout.hpp"
 #include "model/frames/frame.hpp"
 #include "model/ids.hpp"
 #include "model/registration.hpp"
-#include "model/store_layout.hpp"
 #include "model/time.hpp"
 #include "model/webhook.hpp"
 #include "net/admission/client_address.hpp"

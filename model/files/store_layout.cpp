@@ -1,5 +1,5 @@
 // Converts the list of file stores to the value of its setting, and back.
-#include "model/store_layout.hpp"
+#include "model/files/store_layout.hpp"
 
 #include "support/codec.hpp"
 
