@@ -13,9 +13,11 @@ namespace caucus::net {
 namespace {
 
 /// Allows only our own files, and forbids plug-ins and embedding in frames.
+/// The page reads a video as `blob:` to measure it before its upload.
 constexpr std::string_view closed_policy
-  = "default-src 'self'; img-src 'self' data:; object-src 'none'; "
-    "base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
+  = "default-src 'self'; img-src 'self' data:; media-src 'self' blob:; "
+    "object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors "
+    "'none'";
 /// The end of `closed_policy`, which the allowed origins replace.
 constexpr std::string_view no_frames = "'none'";
 

@@ -372,7 +372,7 @@ std::string http_router::content_policy(std::string_view target,
   std::string policy{origins_.content_policy(target)};
   if (const auto path = path_of(target);
       path == "/" || path == "/index.html" || path == "/admin")
-    policy += other_nodes{service_.client_urls(), host}.connect_policy();
+    return other_nodes{service_.client_urls(), host}.extend_policy(policy);
   return policy;
 }
 

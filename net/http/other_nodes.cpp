@@ -51,14 +51,19 @@ std::vector<std::string> other_nodes::fallback_urls() const {
   return found;
 }
 
-std::string other_nodes::connect_policy() const {
+std::string other_nodes::extend_policy(std::string policy) const {
+  std::string origins;
   std::string sources;
   for (const auto& url : fallback_urls()) {
     const auto origin = origin_of_url(url);
     const auto behind_http = origin.substr(std::string_view{"http"}.size());
+    origins += ' ' + origin;
     sources += ' ' + origin + " ws" + behind_http;
   }
-  return sources.empty() ? sources : "; connect-src 'self'" + sources;
+  for (const std::string_view rule : {"img-src 'self'", "media-src 'self'"})
+    if (const auto start = policy.find(rule); start != std::string::npos)
+      policy.insert(start + rule.size(), origins);
+  return sources.empty() ? policy : policy + "; connect-src 'self'" + sources;
 }
 
 } // namespace caucus::net

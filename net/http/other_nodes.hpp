@@ -26,9 +26,9 @@ public:
   /// The addresses that this node's page tries: limits::page_other_nodes_max.
   [[nodiscard]] std::vector<std::string> fallback_urls() const;
 
-  /// The end of a Content-Security-Policy that lets the page connect to
-  /// `fallback_urls`. Empty if there are none.
-  [[nodiscard]] std::string connect_policy() const;
+  /// Returns this Content-Security-Policy, but lets the page connect to
+  /// `fallback_urls`, and show their files.
+  [[nodiscard]] std::string extend_policy(std::string policy) const;
 
 private:
   std::vector<std::string> urls_;

@@ -17,8 +17,10 @@ TEST_CASE("a page may move to the other nodes, and theirs may come here") {
     "n1.example"};
   CHECK(others.fallback_urls()
         == urls{"https://N2.example:443/chat/", "https://n3:8443"});
-  CHECK(others.connect_policy()
-        == "; connect-src 'self' https://n2.example wss://n2.example "
+  CHECK(others.extend_policy("img-src 'self' data:; media-src 'self'")
+        == "img-src 'self' https://n2.example https://n3:8443 data:; "
+           "media-src 'self' https://n2.example https://n3:8443"
+           "; connect-src 'self' https://n2.example wss://n2.example "
            "https://n3:8443 wss://n3:8443");
   CHECK(others.has_origin("https://n2.example"));
   for (const auto* origin : {"", "null", "http://n2.example", "https://n3",
@@ -30,7 +32,7 @@ TEST_CASE("behind a proxy, the nodes' own addresses are not used") {
   const other_nodes others{{"http://10.0.0.1:8080", "http://10.0.0.2:8080"},
                            "chat.example"};
   CHECK(others.fallback_urls().empty());
-  CHECK(others.connect_policy().empty());
+  CHECK(others.extend_policy("img-src 'self'") == "img-src 'self'");
   CHECK_FALSE(others.has_origin("http://10.0.0.2:8080"));
 }
 
