@@ -1,6 +1,7 @@
 // Types of caucus.js, whose comments say more.
 
 import type { Ack, Body, CaucusError, Change, ConversationRow,
+              Attachment, FileLink, UploadedFile, UploadOptions,
               Data, Invite, ListedGroup, MemberRole, Message, Notify, NotifyLevel, Page, Paging,
               Profile, Report, Token, User, UserRole,
               MatchPage, MessageQuery } from "./types.js";
@@ -28,6 +29,7 @@ export interface Unsent {
   body: Body;
   mentions: string[];
   reply_to?: number;
+  files?: Attachment[];
   at: number;
   user?: string;
   refusal?: { code: string; text: string; retry: boolean };
@@ -51,6 +53,7 @@ export interface Conversation {
   readonly conv: string;
   readonly kind: "direct" | "group";
   readonly title: string;
+  readonly avatar: string | null;
   readonly peer: string | null;
   readonly creator: string | null;
   readonly open: boolean;
@@ -121,6 +124,7 @@ export class CaucusClient {
   readonly hello: { role?: UserRole; operator?: true; may_invite?: boolean;
                     keep_messages_s?: number;
                     search?: true;
+                    uploads?: { max_file?: number; quota?: number; off?: string };
                     directory?: "all" | "shared" | "off";
                     password_reset?: { by?: string; ts: number } };
   readonly conversations: Map<string, Conversation>;
@@ -136,7 +140,10 @@ export class CaucusClient {
   setToken(token: string): void;
 
   send(conv: string, body: Body, mentions?: string[],
-       options?: { reply_to?: number }): Promise<Ack>;
+       options?: { reply_to?: number; files?: Attachment[] }): Promise<Ack>;
+  upload(conv: string | null, file: Blob, options?: UploadOptions): Promise<UploadedFile>;
+  cancelUpload(id: string): Promise<object>;
+  fileLinks(ids: string[]): Promise<{ links: FileLink[] }>;
   retry(cid: string): void;
   discard(cid: string): void;
   takeOver(saved: Unsent[]): void;
@@ -169,7 +176,7 @@ export class CaucusClient {
   add(conv: string, members: string[]): Promise<Entered>;
   remove(conv: string, members: string[]): Promise<Entered>;
   setRole(conv: string, members: string[], role: MemberRole): Promise<Entered>;
-  update(conv: string, options: { title?: string; open?: boolean; data?: Data;
+  update(conv: string, options: { title?: string; avatar?: string; open?: boolean; data?: Data;
                                   keep_messages_s?: number }):
     Promise<Entered>;
 
@@ -183,7 +190,7 @@ export class CaucusClient {
   contacts(options?: { after?: string; limit?: number }):
     Promise<{ contacts: Presence[]; next?: string }>;
 
-  setProfile(fields: { name?: string; about?: string }): Promise<Profile>;
+  setProfile(fields: { name?: string; about?: string; avatar?: string }): Promise<Profile>;
   profiles(users: string[]): Promise<{ profiles: Profile[] }>;
   searchUsers(options?: { text?: string; conv?: string; limit?: number }):
     Promise<{ profiles: Profile[]; more: boolean }>;

@@ -30,7 +30,8 @@
 //                 the client has stopped
 //   token         {user, token, expires_ms}: replaces a token that expires soon
 
-import { checkedFields, checkedOptions } from "./client/checks.js";
+import { baseOf } from "./client/account.js";
+import { bearer, checkedFields, checkedOptions } from "./client/checks.js";
 import { CaucusError } from "./client/errors.js";
 import { Greeting } from "./client/greeting.js";
 import { Inbox } from "./client/inbox.js";
@@ -43,6 +44,7 @@ import { Sender } from "./client/sender.js";
 import { Status } from "./client/status.js";
 import { randomId, realTimers } from "./client/timers.js";
 import { TokenKeeper } from "./client/token_keeper.js";
+import { Upload } from "./client/upload.js";
 
 export * from "./client/account.js";
 export * from "./client/sign_on.js";
@@ -233,17 +235,51 @@ export class CaucusClient extends PeopleCommands {
   /** Sends a message. Resolves with {conv, seq, id, ts} once it is on disk,
    * however often the connection is lost. Rejects if the node refuses the
    * message or fails at it again and again. The option `reply_to` is the seq of
-   * the message that it answers. */
+   * the message that it answers. `files` has up to 10 results of `upload`, to
+   * which you may add `width`, `height` and `preview`. */
   async send(conv, body, mentions = [], options = {}) {
-    const reply_to = checkedOptions(options, "reply_to").reply_to ?? undefined;
+    const reply_to = checkedOptions(options, "reply_to", "files").reply_to ?? undefined;
+    const files = [...options.files ?? []];
     checkedFields({ conv });
     const cid = randomId();
     // Copies what the node will store, so that later changes to `body` do no
     // harm.
-    const entry = JSON.parse(toJson({ conv, cid, body, mentions, reply_to }));
+    const entry = JSON.parse(toJson({ conv, cid, body, mentions, reply_to,
+                                      ...(files.length > 0 && { files }) }));
     const { promise } = this.outbox.add({ ...entry, at: this.#timers.now() });
     this.emit("outbox", { conv, cid });
     return promise;
+  }
+
+  /** Uploads a Blob or a File for one message, or the picture, of `conv`; with
+   * null, for the user's own picture. Resolves with {id, name, type, size} once
+   * it is durable. Continues after lost connections, and rejects after 10 minutes
+   * without progress. Options: `name`, `onProgress(sent, size)` in bytes, and
+   * `signal`, which cancels it. */
+  async upload(conv, file, options = {}) {
+    const findTarget = () => {
+      if (this.state === "stopped")
+        throw new CaucusError("disconnected", "The client is closed.");
+      if (this.hello.uploads?.off)
+        throw new CaucusError("forbidden", `Uploads are off: ${this.hello.uploads.off}`);
+      return { base: baseOf(this.url),
+               headers: { Authorization: bearer(this.#keeper.token) } };
+    };
+    return new Upload(conv, file, {
+      ...checkedOptions(options, "name", "onProgress", "signal"), findTarget, fetch,
+      timers: this.#timers, random: this.#options.random }).run();
+  }
+
+  /** Deletes an upload that no message names. */
+  cancelUpload(id) {
+    return this.request("file.cancel", { id });
+  }
+
+  /** Returns {links: [{id, url, path, expires}]} for up to 100 files, without
+   * those that the user may not read. A `url` needs no token. */
+  async fileLinks(ids) {
+    const { links } = await this.request("file.link", { ids });
+    return { links: links.map(link => ({ ...link, url: baseOf(this.url) + link.path })) };
   }
 
   /** Sends messages that another client of the user has saved and left behind.

@@ -2,7 +2,7 @@
 
 import type { Ack, Body, Change, ConversationRow, Data, Invite, ListedGroup,
               Message, NotifyLevel, Page, Profile, Report, Token, User,
-              UserRole,
+              UserRole, Attachment, FileLink, UploadedFile, UploadOptions,
               MatchPage, MessageQuery } from "./types.js";
 
 export * from "./types.js";
@@ -54,7 +54,9 @@ export class CaucusServer {
 
   send(conv: string, body: Body,
        options?: { cid?: string; mentions?: string[]; from?: string;
-                   reply_to?: number }): Promise<Ack>;
+                   reply_to?: number; files?: Attachment[] }): Promise<Ack>;
+  upload(conv: string | null, file: Blob, options?: UploadOptions): Promise<UploadedFile>;
+  fileLinks(ids: string[]): Promise<{ links: FileLink[] }>;
   messages(conv: string, options?: { before?: number; after?: number;
                                      limit?: number; entries?: boolean;
                                      thread?: number }):
@@ -62,10 +64,10 @@ export class CaucusServer {
   importMessages(conv: string, messages: {
     from: string; ts: number; cid: string; body: Body; mentions?: string[];
     reply_to?: number; reactions?: { reaction: string; users: string[] }[];
-    pinned?: boolean }[]):
+    pinned?: boolean; files?: Attachment[] }[]):
     Promise<number>;
 
-  setProfile(options?: { name?: string; about?: string }): Promise<Profile>;
+  setProfile(options?: { name?: string; about?: string; avatar?: string }): Promise<Profile>;
   profiles(users: string[]): Promise<{ profiles: Profile[] }>;
   searchUsers(options?: { text?: string; conv?: string; limit?: number }):
     Promise<{ profiles: Profile[]; more: boolean }>;

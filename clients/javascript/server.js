@@ -20,6 +20,7 @@ import { CaucusError } from "./client/errors.js";
 import { fetchJson } from "./client/http.js";
 import { toJson } from "./client/json.js";
 import { randomId, realTimers } from "./client/timers.js";
+import { attachmentsOf, Upload } from "./client/upload.js";
 
 export { CaucusError };
 export { signWebhook, verifyWebhook } from "./webhook.js";
@@ -140,14 +141,28 @@ export class CaucusServer {
   /** Sends a message. Returns {conv, seq, id, ts} once it is on disk. If your
    * program may repeat the call after a crash, choose the `cid`: Caucus stores
    * only one message for each. `from` writes in the name of a user, who need
-   * not be a member. */
+   * not be a member. `files`: results of `upload`. */
   async send(conv, body, options = {}) {
-    const { cid = randomId(), mentions, from, reply_to }
-      = checkedOptions(options, "cid", "mentions", "from", "reply_to");
+    const { cid = randomId(), mentions, from, reply_to, files }
+      = checkedOptions(options, "cid", "mentions", "from", "reply_to", "files");
     if ("from" in options) // a missing user must not mean the service
       checkedId(from, "from");
     return this.#ask("POST", `conversations/${part(conv)}/messages`,
-                     { cid, body, mentions, from, reply_to });
+                     { cid, body, mentions, from, reply_to, files: attachmentsOf(files) });
+  }
+
+  /** Uploads a Blob or a File, like `CaucusClient.upload`. */
+  async upload(conv, file, options = {}) {
+    const { url: base, fetch, timers, random, patienceMs } = this.#options;
+    return new Upload(conv, file, {
+      ...checkedOptions(options, "name", "onProgress", "signal"), fetch, timers, random,
+      patienceMs, findTarget: () => ({ base, headers: this.#headers }) }).run();
+  }
+
+  /** Returns {links: [{id, url, path, expires}]} for up to 100 files. */
+  async fileLinks(ids) {
+    const { links } = await this.#persist("file.link", { ids });
+    return { links: links.map(link => ({ ...link, url: this.#options.url + link.path })) };
   }
 
   /** Returns a page of `msg.history`. Options: before, after, limit, entries,
@@ -177,7 +192,7 @@ export class CaucusServer {
   // -- people: most of these need `asUser` ------------------------------------
 
   async setProfile(options = {}) {
-    checkedOptions(options, "name", "about");
+    checkedOptions(options, "name", "about", "avatar");
     return this.#persist("profile.set", options);
   }
 

@@ -8,6 +8,36 @@ export type Data = Record<string, unknown>;
 export type MemberRole = "owner" | "admin" | "member";
 export type UserRole = "member" | "admin" | "service";
 
+/** A file to send. `preview` is a ThumbHash in base64. */
+export interface Attachment {
+  id: string;
+  width?: number;
+  height?: number;
+  preview?: string;
+}
+
+export interface UploadedFile {
+  id: string;
+  name: string;
+  type: string;
+  /** In bytes. */
+  size: number;
+}
+
+export interface UploadOptions {
+  /** By default that of the File. */
+  name?: string;
+  onProgress?(sent: number, size: number): void;
+  signal?: AbortSignal;
+}
+
+export interface FileLink {
+  id: string;
+  url: string;
+  path: string;
+  expires: number;
+}
+
 export interface Message {
   ev?: "message";
   conv: string;
@@ -18,6 +48,7 @@ export interface Message {
   cid: string;
   /** Absent if the message was deleted. */
   body?: Body;
+  files?: (Attachment & UploadedFile & { sha256: string })[];
   mentions?: string[];
   edited?: number;
   deleted?: number;
@@ -53,7 +84,7 @@ export type Change =
   | Entry<"conv.member_removed"> & { members: string[] }
   | Entry<"conv.updated"> & { title?: string; open?: boolean; data?: Data;
                               keep_messages_s?: number;
-                              members?: string[]; role?: MemberRole };
+                              avatar?: string; members?: string[]; role?: MemberRole };
 
 /** The answer to a message that is on disk. */
 export interface Ack {
@@ -91,6 +122,7 @@ export interface ConversationRow {
   kind: "direct" | "group";
   title: string;
   peer?: string;
+  avatar?: string;
   open?: boolean;
   keep_messages_s?: number;
   public?: true;
@@ -151,6 +183,7 @@ export interface Profile {
   user: string;
   name: string;
   about: string;
+  avatar?: string;
   removed?: true;
 }
 

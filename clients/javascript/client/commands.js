@@ -94,10 +94,11 @@ export class Commands extends Emitter {
 
   // -- the group --------------------------------------------------------------
 
-  /** Changes the title, whether everyone may join, or your own `data`. */
-  update(conv, { title, open, data, keep_messages_s }) {
+  /** Changes the title, whether everyone may join, your own `data`, or the
+   * `avatar`: the id of an upload, or "" for none. */
+  update(conv, { title, open, data, avatar, keep_messages_s }) {
     return this.enter("conv.update",
-                      { conv, ...given({ title, open, data, keep_messages_s }) });
+                      { conv, ...given({ title, open, data, avatar, keep_messages_s }) });
   }
 
   /** Creates a conversation and returns it. `kind`: "direct" or "group". A

@@ -23,6 +23,8 @@ export class Conversation {
   created = 0;
   /** The product's own object; null if there is none. */
   data = null;
+  /** The id of the group's picture, or null. */
+  avatar = null;
   /** How far the user has read and received. These marks only rise. */
   read = 0;
   delivered = 0;
@@ -121,6 +123,7 @@ export class Conversation {
         if (row[field] !== undefined)
           this[field] = row[field];
       this.keepMessagesS = row.keep_messages_s ?? 0;
+      this.avatar = row.avatar || null;
       this.#asOf = row.head;
     }
     if (row.last && row.last.seq >= (this.#listed?.seq ?? 0))
@@ -191,6 +194,7 @@ export class Conversation {
         this.members -= entry.members.length;
         break;
       case "conv.updated":
+        this.avatar = (entry.avatar ?? this.avatar) || null;
         if (entry.role === undefined)
           Object.assign(this, { title: entry.title, open: entry.open,
                                 keepMessagesS: entry.keep_messages_s ?? 0,

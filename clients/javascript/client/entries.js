@@ -69,7 +69,7 @@ export function changed(message, change) {
         return message;
       return { ...message, body: change.body, edited: change.ts };
     case "message.deleted": {
-      const { body, mentions, reactions, edited, pinned, ...rest } = message;
+      const { body, files, mentions, reactions, edited, pinned, ...rest } = message;
       return { ...rest, deleted: change.ts };
     }
     case "message.reaction":

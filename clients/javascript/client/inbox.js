@@ -267,12 +267,12 @@ export class Inbox {
   }
 
   /** Adds a sent message at the seq of its ack. Its event may never come. */
-  takeAck({ conv, cid, body, mentions, reply_to }, ack) {
+  takeAck({ conv, cid, body, mentions, reply_to, files }, ack) {
     const one = this.ensure(conv, ack.seq - 1);
     const message = { ...ack, conv, from: this.me, cid, body, mentions };
-    if (reply_to === undefined)
+    if (reply_to === undefined && !files)
       this.deliver(one, [message]);
-    else // only the node knows its thread and its number
+    else // only the node knows its thread, its number, and the files' hashes
       this.noteSeq(message);
     if (ack.seq <= one.log.seen)
       this.#settle([message]);

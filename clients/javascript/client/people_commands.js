@@ -12,9 +12,10 @@ function fieldsOf(options = {}, ...known) {
 export class PeopleCommands extends Commands {
   // -- profiles and the directory ---------------------------------------------
 
-  /** Changes the user's `name` or `about`. Returns {user, name, about}. */
+  /** Changes the user's `name`, `about` or `avatar`: the id of an upload, or ""
+   * for none. Returns {user, name, about, avatar?}. */
   async setProfile(fields) {
-    return this.persist("profile.set", fieldsOf(fields, "name", "about"));
+    return this.persist("profile.set", fieldsOf(fields, "name", "about", "avatar"));
   }
 
   /** Returns {profiles} for up to 100 users. Leaves out unknown ones. */

@@ -4,6 +4,7 @@
 
 import { retryWaitMs } from "./backoff.js";
 import { CaucusError, needsLogin } from "./errors.js";
+import { attachmentsOf } from "./upload.js";
 
 /** Errors that this one message may have caused in the node. */
 const FAULTS = ["internal", "no_answer"];
@@ -77,13 +78,14 @@ export class Sender {
     this.pump(conv);
   }
 
-  async #send({ conv, cid, body, mentions, reply_to, at }) {
+  async #send({ conv, cid, body, mentions, reply_to, files, at }) {
     if (this.#timers.now() - at > AGE_MAX_MS)
       throw new CaucusError("expired", "It has waited for days. Check whether "
                             + "an earlier attempt has arrived.");
     return this.#socket.request(
       "msg.send",
       { conv, cid, body, ...(mentions?.length ? { mentions } : {}),
+        ...(files && { files: attachmentsOf(files) }),
         ...(reply_to !== undefined && { reply_to }) });
   }
 

@@ -1,0 +1,147 @@
+// Uploads one file with tus 1.0.0. It goes in pieces, because `fetch` does not
+// report the progress of a request.
+
+import { retryWaitMs } from "./backoff.js";
+import { checkedId } from "./checks.js";
+import { CaucusError } from "./errors.js";
+
+const PROGRESS_STEPS = 20;
+const PIECE_BYTES_MIN = 128 * 1024;
+/** The largest body that nginx accepts by default. */
+const PIECE_BYTES_MAX = 1024 * 1024;
+/** Then the client asks how much has arrived, and continues there. */
+const REQUEST_TIMEOUT_MS = 60_000;
+const PATIENCE_MS = 10 * 60_000;
+/** Another attempt may help: the token has just ended, the upload is gone, the
+ * offset is wrong, or the node is busy. */
+const RESUMABLE = [401, 404, 409, 423];
+
+function encodeMetadata(fields) {
+  return Object.entries(fields).filter(([, text]) => text).map(([key, text]) =>
+    `${key} ${btoa(String.fromCharCode(...new TextEncoder().encode(text)))}`).join();
+}
+
+export class Upload {
+  #blob;
+  #options;
+  #id = null;
+  #offset = null; // null: only the node knows it
+  #furthest = 0;
+  #stall = null; // {since, tries}
+
+  /** `conv`: null for the user's own picture. `findTarget()` returns {base,
+   * headers} for the next request: the node and the token may change.
+   * `patienceMs`: an upload that gets no further for this long is given up.
+   * `options` also has `fetch`, `timers` and `random`, and those of
+   * `CaucusClient.upload`. */
+  constructor(conv, blob, options) {
+    if (typeof blob?.arrayBuffer !== "function" || !Number.isInteger(blob.size))
+      throw new TypeError("a file must be a Blob or a File");
+    this.#blob = blob;
+    this.#options = { ...options, name: options.name ?? blob.name ?? "",
+                      conv: conv === null ? "" : checkedId(conv, "conv") };
+  }
+
+  /** Resolves with {id, name, type, size} once the file is durable. */
+  async run() {
+    const { size, type } = this.#blob;
+    try {
+      while (this.#offset !== size)
+        await this.#advance().catch(error => this.#waitToRetry(error));
+    } catch (error) {
+      // Frees the quota. If this fails, the node does it after a day.
+      if (this.#id)
+        this.#request("DELETE", { signal: null }).catch(() => {});
+      throw error;
+    }
+    return { id: this.#id, name: this.#options.name, type, size };
+  }
+
+  async #advance() {
+    const { headers } = await (!this.#id ? this.#create()
+      : this.#offset === null ? this.#request("HEAD") : this.#sendPiece());
+    this.#id ??= headers.get("Location")?.split("/").at(-1);
+    this.#offset = parseInt(headers.get("Upload-Offset"));
+    if (!this.#id || Number.isNaN(this.#offset))
+      throw new CaucusError("cannot_connect", "The answer lacks the headers of tus.");
+    if (this.#offset > this.#furthest) {
+      this.#furthest = this.#offset;
+      this.#stall = null;
+    }
+    this.#options.onProgress?.(this.#offset, this.#blob.size);
+  }
+
+  #create() {
+    const { conv, name } = this.#options;
+    const metadata = encodeMetadata({ conv, filename: name, filetype: this.#blob.type });
+    return this.#request("POST", { headers: {
+      "Upload-Length": this.#blob.size, ...(metadata && { "Upload-Metadata": metadata }) } });
+  }
+
+  async #sendPiece() {
+    const length = Math.min(PIECE_BYTES_MAX, Math.max(
+      PIECE_BYTES_MIN, Math.ceil(this.#blob.size / PROGRESS_STEPS)));
+    // Read here, so that a deleted file does not look like a lost connection.
+    const body = await this.#blob.slice(this.#offset, this.#offset + length).arrayBuffer();
+    return this.#request("PATCH", { body, headers: {
+      "Upload-Offset": this.#offset, "Content-Type": "application/offset+octet-stream" } });
+  }
+
+  async #request(method, { headers, body, signal = this.#options.signal } = {}) {
+    const { fetch, findTarget } = this.#options;
+    signal?.throwIfAborted();
+    const target = findTarget();
+    const url = `${target.base}/api/v1/uploads${this.#id ? `/${this.#id}` : ""}`;
+    const request = new AbortController();
+    const stopTimer = this.#startTimer(REQUEST_TIMEOUT_MS, signal, () => request.abort());
+    try {
+      const response = await fetch(url, {
+        method, body, signal: request.signal, redirect: "manual",
+        headers: { ...target.headers, "Tus-Resumable": "1.0.0", ...headers },
+      }).catch(error => { throw CaucusError.fromNetwork(error); });
+      if (response.ok)
+        return response;
+      throw await this.#readRefusal(response);
+    } finally {
+      stopTimer();
+    }
+  }
+
+  async #readRefusal(response) {
+    const error = await CaucusError.fromResponse(response);
+    error.retry ||= Boolean(this.#id) && RESUMABLE.includes(response.status);
+    if (response.status === 404)
+      this.#id = null;
+    return error;
+  }
+
+  async #waitToRetry(error) {
+    const { signal, timers, random, patienceMs = PATIENCE_MS } = this.#options;
+    signal?.throwIfAborted();
+    this.#offset = null;
+    this.#stall ??= { since: timers.now(), tries: 0 };
+    const waitMs = retryWaitMs(error, this.#stall.tries++, random);
+    if (!error.retry || timers.now() + waitMs - this.#stall.since > patienceMs)
+      throw error;
+    let stopTimer;
+    await new Promise(resolve => { stopTimer = this.#startTimer(waitMs, signal, resolve); });
+    stopTimer();
+  }
+
+  /** Calls `onEnd` after `delayMs`, or when `signal` aborts. Returns a function
+   * that prevents both. */
+  #startTimer(delayMs, signal, onEnd) {
+    const { timers } = this.#options;
+    const timer = timers.set(onEnd, delayMs);
+    signal?.addEventListener("abort", onEnd);
+    return () => {
+      timers.clear(timer);
+      signal?.removeEventListener("abort", onEnd);
+    };
+  }
+}
+
+/** The `files` of `msg.send`. The node knows their names, types and sizes. */
+export function attachmentsOf(files) {
+  return files?.map(({ id, width, height, preview }) => ({ id, width, height, preview }));
+}
