@@ -1,5 +1,6 @@
 // The tab with the messages that people have reported.
 
+import { fileCard } from "../files/message_files.js";
 import { ask } from "../ui/ask.js";
 import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -26,7 +27,8 @@ async function deleteMessage(report, client, list) {
   dropReports(report, list);
 }
 
-function rowOf(report, { client, profiles }, list) {
+function rowOf(report, store, list) {
+  const { client, profiles } = store;
   const { conv, message, reporter, reason, ts } = report;
   const isDirect = conv.startsWith("d:");
   const place = isDirect ? "a direct conversation" : `“${nameOf(report)}”`;
@@ -37,7 +39,8 @@ function rowOf(report, { client, profiles }, list) {
     // As it was typed: formatting could hide where a link leads.
     h("blockquote", { class: "reported", dir: "auto" },
       h("strong", {}, `${profiles.bareNameOf(message.from)} (@${message.from})`),
-      pieces(textOf(message))),
+      pieces(textOf(message)), message.files && h("div", { class: "files" },
+        message.files.map(file => fileCard(file, store)))),
     h("span", { class: "record-actions" },
       textButton("Close report", run(closeReport)),
       textButton("Delete message", run(deleteMessage), "quiet danger")));

@@ -95,9 +95,8 @@ function collectLicences() {
     .map(([folder, { version }]) => {
       const file = readdirSync(join(WEB, folder))
         .find(name => /^licen[cs]e/i.test(name));
-      if (!file)
-        throw new Error(`web/${folder} has no licence file`);
-      return `${basename(folder)} ${version}\n\n${read(join(folder, file))}`;
+      const path = file ? join(folder, file) : `bundler/licenses/${basename(folder)}.txt`;
+      return `${basename(folder)} ${version}\n\n${read(path)}`;
     });
   return [`Caucus\n\n${read("../LICENSE")}`, ...texts].join("\n----\n\n");
 }

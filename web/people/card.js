@@ -1,5 +1,6 @@
 // A person's card, and the dialog in which users edit their own.
 
+import { avatarField } from "../files/avatar_field.js";
 import { personAvatar } from "../ui/avatar.js";
 import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton }
   from "../ui/dialog.js";
@@ -30,7 +31,10 @@ export async function editProfile(store) {
       profiles.takeChange(await client.setProfile(Object.fromEntries(changes)));
     dialog.close();
   }
-  const dialog = showDialog("Your profile", actionForm(
+  const picture = me && avatarField(store, {
+    conv: null, face: personAvatar(me, store), findId: () => profiles.get(me).avatar,
+    save: async avatar => profiles.takeChange(await client.setProfile({ avatar })) });
+  const dialog = showDialog("Your profile", picture, actionForm(
     { button: "Save", action: save },
     field("Your name", inputs.name, me && `Your username stays @${me}.`),
     field("About you", inputs.about, "One line that everyone here can read.")));

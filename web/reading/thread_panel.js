@@ -30,6 +30,7 @@ export class ThreadPanel {
       class: "thread", "aria-label": "Thread", hidden: true,
       onKeydown: event => this.#onKey(event),
     });
+    this.composer.acceptFilesIn(this.element);
     this.head = h("header", { class: "chat-head" },
       h("div", { class: "chat-names" }, h("h2", {}, "Thread"), this.#count),
       iconButton("close", "Close the thread", () => this.#close()));

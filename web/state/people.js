@@ -4,6 +4,7 @@
 import { Emitter } from "../client/emitter.js";
 import { isMessage } from "../client/entries.js";
 import { realTimers } from "../client/timers.js";
+import { FileLinks } from "../files/links.js";
 import { nameOf } from "../ui/format.js";
 import { summaryOf } from "../ui/markdown.js";
 import { Blocks } from "./blocks.js";
@@ -23,6 +24,7 @@ export class People extends Emitter {
   contacts;
   profiles;
   blocks;
+  links;
   groupWatch;
   #client;
   /** conv -> {rows: Map user -> {role, delivered, read}, next?} */
@@ -37,6 +39,7 @@ export class People extends Emitter {
     this.#client = client;
     this.profiles = new Profiles(client, () => this.changed());
     this.blocks = new Blocks(client, () => this.changed());
+    this.links = new FileLinks(client, () => this.changed());
     const onRow = row => this.#onPresence(row);
     this.contacts = new Contacts(
       client, { onRow, onChange: () => this.changed() });

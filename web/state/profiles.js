@@ -55,7 +55,7 @@ export class Profiles {
     this.#onChange();
   }
 
-  /** Returns {name, about}, each "" if it is not set or not loaded yet. */
+  /** Returns {name, about, avatar?}. A text is "" if it is not set or not loaded yet. */
   get(user) {
     this.#want(user);
     return this.#profiles.get(user) ?? { name: "", about: "" };
@@ -95,10 +95,10 @@ export class Profiles {
   /** Takes profiles from an answer of the node. */
   take(profiles) {
     this.#trim();
-    for (const { user, name, about, removed } of profiles) {
+    for (const { user, name, about, avatar, removed } of profiles) {
       const folded = foldName(name || user);
       this.#forget(user);
-      this.#profiles.set(user, { name, about, folded, removed });
+      this.#profiles.set(user, { name, about, avatar, folded, removed });
       this.#askedAt.set(user, this.#timers.now());
       for (const key of [folded, foldName(user)])
         this.#holders.set(key, (this.#holders.get(key) ?? new Set()).add(user));

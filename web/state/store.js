@@ -141,13 +141,13 @@ export class Store extends People {
   }
 
   /** `reply_to`: the seq of the message that it answers, if any. */
-  send(text, reply_to) {
-    const conv = this.openConv;
+  send(text, reply_to, { conv = this.openConv, files } = {}) {
     this.#dividers.set(conv, null);
-    this.current?.clearUnreadMark(); // the node does the same
+    this.client.conversations.get(conv)?.clearUnreadMark(); // the node does the same
     const mentions = mentionsIn(text, name => this.canName(conv, name));
     // The list shows an error at the message itself.
-    this.client.send(conv, { text }, mentions, { reply_to }).catch(() => {});
+    this.client.send(conv, text ? { text } : {}, mentions, { reply_to, files })
+      .catch(() => {});
   }
 
   /** Loads the unread messages, but at most one page, and some before them. */

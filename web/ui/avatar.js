@@ -1,5 +1,6 @@
 // The avatar of a person (round) or a group (square).
 
+import { keepDrawn, linkedImage } from "../files/linked.js";
 import { h } from "./dom.js";
 import { hueOf, initialsOf, nameOf } from "./format.js";
 
@@ -13,15 +14,32 @@ export function avatar(name, { shape = "person", size = "", status,
      status && h("span", { class: `dot ${status}` }));
 }
 
+/** Covers the initials with the file `findId()`, whenever there is one. */
+function withPicture(face, store, findId) {
+  let drawnId = null;
+  return keepDrawn(face, store, () => {
+    const id = findId() || null;
+    if (id === drawnId)
+      return;
+    drawnId = id;
+    face.querySelector("img")?.remove();
+    if (id)
+      face.firstChild.after(linkedImage(id, store));
+  });
+}
+
 /** A person keeps their colour when their name changes. */
 export function personAvatar(user, store, options = {}) {
-  return avatar(store.profiles.bareNameOf(user), { ...options, id: user });
+  const { profiles, blocks } = store;
+  return withPicture(avatar(profiles.bareNameOf(user), { ...options, id: user }), store,
+                     () => !blocks.has(user) && profiles.get(user).avatar);
 }
 
 export function avatarOf(conversation, store, size = "") {
   const name = nameOf(conversation);
   if (!conversation.peer)
-    return avatar(name, { shape: "group", size });
+    return withPicture(avatar(name, { shape: "group", size }), store,
+                       () => store.client.conversations.get(conversation.conv)?.avatar);
   const status = store.presenceOf(conversation.peer)?.status;
   return personAvatar(conversation.peer, store, { size, status });
 }

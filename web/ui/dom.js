@@ -33,6 +33,8 @@ const PATHS = {
           "M18 7a7 7 0 0 1 0 10"],
   unread: ["M12 5H6a2 2 0 0 0-2 2v13l4.5-3.5H18a2 2 0 0 0 2-2V12",
            "M18.5 3.5a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5z"],
+  attach: ["M19.5 11.5l-7.3 7.3a4.8 4.8 0 0 1-6.8-6.8l7.4-7.4a3.2 3.2 0 0 1 4.5 4.5"
+    + "l-7.3 7.4a1.6 1.6 0 0 1-2.3-2.3l6.8-6.8"],
   back: ["M15 5l-7 7 7 7"],
   block: ["M12 3.5a8.5 8.5 0 1 0 0 17 8.5 8.5 0 0 0 0-17z", "M6 6l12 12"],
   check: ["M5 12.5l4.5 4.5L19 7.5"],
@@ -52,10 +54,14 @@ const PATHS = {
             + "0 0 1-1-1v-6a1 1 0 0 1 1-1z"],
   expand: ["M6 9l6 6 6-6"],
   down: ["M12 5v14", "M6 13l6 6 6-6"],
+  download: ["M12 4v11", "M7.5 10.5L12 15l4.5-4.5", "M5 19.5h14"],
   edit: ["M5 19l1-4.2L15.8 5a1.6 1.6 0 0 1 2.3 0l.9.9a1.6 1.6 0 0 1 0 2.3L9.2 "
     + "18z", "M13.8 7l3.2 3.2"],
   eye: ["M2.5 12S6 5.5 12 5.5 21.5 12 21.5 12 18 18.5 12 18.5 2.5 12 2.5 12z",
         "M12 9a3 3 0 1 0 0 6 3 3 0 0 0 0-6z"],
+  file: ["M13.5 3.5h-7a1 1 0 0 0-1 1v15a1 1 0 0 0 1 1h11a1 1 0 0 0 1-1v-11z",
+         "M13.5 3.5v5h5"],
+  forward: ["M9 5l7 7-7 7"],
   key: ["M8 11.5a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9z", "M11.2 12.8L20 4",
         "M16.5 7.5l3 3"],
   keyboard: ["M3 6.5h18v11H3z", "M7 10.3h.1M12 10.3h.1M17 10.3h.1M8 14h8"],
@@ -109,7 +115,7 @@ export function iconButton(name, label, onClick, extra = {}) {
 /**
  * Makes the children of `parent` match `rows`, in order: [{key, version,
  * build}]. If key and version are the same as before, the node stays, and so do
- * its focus, selection and animations.
+ * its focus, selection and animations. `build` gets the node that it replaces.
  */
 export function reconcile(parent, rows) {
   const known = parent.knownRows ?? new Map();
@@ -118,7 +124,7 @@ export function reconcile(parent, rows) {
   for (const { key, version, build } of rows) {
     let row = known.get(key);
     if (row?.version !== version) {
-      const node = build(row !== undefined);
+      const node = build(row?.node);
       if (row) {
         if (cursor === row.node)
           cursor = node;

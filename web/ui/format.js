@@ -91,10 +91,12 @@ export function nameOf(conversation) {
 }
 
 /** The text of a message. Messages of other clients may have none. */
-export function textOf({ body, deleted }) {
+export function textOf({ body, files, deleted }) {
   if (deleted !== undefined)
     return "Message deleted";
-  return typeof body?.text === "string" ? body.text : "Unsupported message";
+  if (typeof body?.text === "string")
+    return body.text;
+  return files?.length ? "" : "Unsupported message";
 }
 
 /** Shortens a text for a single line, without cutting a character in half. */

@@ -6,6 +6,7 @@
 
 import MarkdownIt from "markdown-it";
 
+import { filesText } from "../files/kinds.js";
 import { beginningOf, textOf } from "./format.js";
 import { linkParts } from "./links.js";
 import { mentionParts, MENTIONS_MAX } from "./mentions.js";
@@ -206,5 +207,7 @@ export function plainText(text, mentions = [], nameOf = id => id) {
 /** The beginning of a message in plain text, for lists, quotes and the like. */
 export function summaryOf(message, length, nameOf) {
   const source = beginningOf(textOf(message), SUMMARY_SOURCE_MAX);
+  if (!source && message.files?.length)
+    return beginningOf(filesText(message.files), length);
   return beginningOf(plainText(source, message.mentions, nameOf), length);
 }

@@ -43,6 +43,8 @@ export function noticeText(entry, me, earlier, nameOf = id => id) {
   const who = entry.from === me ? "You" : nameOf(entry.from);
   if (entry.ev !== "conv.updated")
     return peopleText(entry, who, me, nameOf);
+  if (entry.avatar !== undefined)
+    return `${who} ${entry.avatar ? "changed" : "removed"} the group's picture`;
   if (entry.role === undefined)
     return groupText(entry, who, earlier);
   const { role, members } = entry;

@@ -22,7 +22,8 @@ export function rowsOf({ lines, pending, me, readUpTo, base, nameOf,
     ...lines,
     ...pending.map(entry => (
       { from: me, ts: nodeTime(entry.at), body: entry.body, cid: entry.cid,
-        mentions: entry.mentions, reply_to: entry.reply_to, entry })),
+        mentions: entry.mentions, reply_to: entry.reply_to,
+        ...(entry.files && { files: entry.files }), entry })),
   ];
   const rows = [];
   let divided = readUpTo === null || readUpTo < base;

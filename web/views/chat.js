@@ -63,6 +63,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
       face, h("div", { class: "chat-names", onClick }, title, subtitle), bell, contact,
       people),
     alone.element, pins.element, list.element, composer.element, blocked.element);
+  composer.acceptFilesIn(chat);
   const empty = emptyView(onNew);
   const missing = missingView(store, onBack);
   const element = h("div", { class: "main" }, empty, missing.element, chat,

@@ -5,6 +5,8 @@
 import { isMessage } from "../client/entries.js";
 import { emojiSource } from "../emoji/emoji_source.js";
 import { EmojiPicker } from "../emoji/picker.js";
+import { acceptFiles, fileInput, whyNoUploads } from "../files/sources.js";
+import { Tray } from "../files/tray.js";
 import { mentionSource } from "../people/mention_source.js";
 import { quoteOf } from "../reading/quote.js";
 import { h, icon, iconButton } from "../ui/dom.js";
@@ -33,6 +35,7 @@ export class Composer {
   #edited = null; // the message that is being edited
   #below = ""; // the draft that comes back after an edit
   #suggestions;
+  #tray;
 
   /** `written`: stores the drafts. `onSent()`: a new message was sent.
    * `onLeave()`: the user has pressed Escape, with nothing to cancel. */
@@ -42,6 +45,7 @@ export class Composer {
     this.#onSent = onSent;
     this.#onLeave = onLeave;
     this.#buildReplyBar();
+    this.#buildFiles();
     this.#build(names);
   }
 
@@ -51,6 +55,16 @@ export class Composer {
     this.replyBar = h("div", { class: "edit-bar reply-bar", hidden: true },
       icon("reply"), this.replyName, this.replyText,
       iconButton("close", "Cancel the reply", () => this.reply(null)));
+  }
+
+  #buildFiles() {
+    this.#tray = new Tray(this.#store, {
+      onChange: () => this.#drawSendButton(), onBlur: () => this.input.focus(),
+      onReturn: (draftKey, text) => this.#returnToDraft(draftKey, text) });
+    this.fileInput = fileInput({ multiple: true }, files => this.#addFiles(files));
+    this.attachButton = iconButton(
+      "attach", "Add files", () => this.#checkUploads() && this.fileInput.click(),
+      { class: "icon-button attach" });
   }
 
   #build({ id = "composer", label = "Message",
@@ -76,10 +90,10 @@ export class Composer {
         event.preventDefault();
         this.#send();
       },
-    }, this.problem, this.editBar, this.replyBar,
+    }, this.problem, this.#tray.element, this.editBar, this.replyBar,
        h("div", { class: "composer-box" }, this.#suggestions.element,
          this.#suggestions.count, this.#buildEmojiPicker(), this.input,
-         this.sendButton));
+         this.fileInput, this.attachButton, this.sendButton));
   }
 
   #buildSuggestions() {
@@ -102,15 +116,46 @@ export class Composer {
     return [button, picker.element];
   }
 
+  /** Adds the files that the user pastes or drops in this element. */
+  acceptFilesIn(zone) {
+    acceptFiles(zone, files => this.#addFiles(files));
+  }
+
+  /** Returns whether the user can add files, or shows why not. */
+  #checkUploads() {
+    const problem = this.#edited ? "An edit cannot add files."
+      : whyNoUploads(this.#store.client);
+    this.problem.textContent = problem ?? "";
+    return !problem;
+  }
+
+  #addFiles(files) {
+    const isHidden = this.element.offsetParent === null; // by a block
+    if (isHidden || !this.#checkUploads())
+      return;
+    this.#store.attempt(() => this.#tray.add(files));
+    this.input.focus();
+  }
+
+  #returnToDraft(draftKey, text) {
+    const draft = this.#written.draft(draftKey);
+    this.#written.keepDraft(
+      draftKey, { ...draft, text: [text, draft.text].filter(Boolean).join("\n") });
+    if (draftKey === this.#draftKey)
+      this.#load();
+  }
+
   /** Opens a conversation, or a thread of it. Each has a draft of its own. */
   open(conv, thread) {
     const draftKey = thread ? `${conv}/${thread}` : conv;
+    this.attachButton.hidden = !this.#store.client.hello.uploads;
     if (draftKey === this.#draftKey)
       return this.#drawReply();
     this.#stopTyping();
     this.#conv = conv;
     this.#thread = thread;
     this.#draftKey = draftKey;
+    this.#tray.open(conv, draftKey);
     this.#load();
     // In a frame, this would take the focus from the page around it.
     if (matchMedia("(hover: hover)").matches && parent === window)
@@ -176,8 +221,8 @@ export class Composer {
   }
 
   /** Starts to edit a message. The draft of a new one comes back afterwards. */
-  edit({ conv, seq, body }) {
-    const message = { conv, seq, body };
+  edit({ conv, seq, body, files }) {
+    const message = { conv, seq, body, files };
     this.#show(this.#edited ? this.#below : this.input.value,
                { message, text: textOf(message) });
     this.#keep();
@@ -195,6 +240,8 @@ export class Composer {
     const begun = this.#edited ? this.#below : this.input.value;
     this.#replyTo = entry.reply_to ?? this.#replyTo;
     this.#show([textOf(entry), begun].filter(Boolean).join("\n"));
+    if (entry.files)
+      this.#addFiles(entry.files);
     this.#keep();
     this.input.focus();
   }
@@ -261,7 +308,7 @@ export class Composer {
 
   #send() {
     const text = this.input.value.trim();
-    if (!text || this.sendButton.disabled)
+    if (this.sendButton.disabled)
       return;
     if (this.#edited)
       return this.#saveEdit(text);
@@ -273,7 +320,8 @@ export class Composer {
     this.#stopTyping();
     this.#suggestions.close();
     // Send before the draft is deleted, so that the text is never lost.
-    this.#store.send(text, this.#replyTo ?? this.#thread);
+    const sender = this.#tray.hasFiles ? this.#tray : this.#store;
+    sender.send(text, this.#replyTo ?? this.#thread);
     this.#replyTo = undefined;
     this.#show("");
     this.#keep();
@@ -304,11 +352,20 @@ export class Composer {
     const { input } = this;
     input.style.height = "auto";
     input.style.height = `${input.scrollHeight}px`;
-    const bytes = new TextEncoder().encode(JSON.stringify(input.value)).length;
-    const tooLong = bytes > TEXT_BYTES_MAX;
-    this.problem.textContent = tooLong
-      ? `Too long by ${bytes - TEXT_BYTES_MAX} bytes.` : "";
+    const excess = this.#excessBytes;
+    this.problem.textContent = excess > 0 ? `Too long by ${excess} bytes.` : "";
+    this.#drawSendButton();
+  }
+
+  get #excessBytes() {
+    return new TextEncoder().encode(JSON.stringify(this.input.value)).length
+      - TEXT_BYTES_MAX;
+  }
+
+  #drawSendButton() {
+    const hasFiles = this.#edited ? this.#edited.files : this.#tray.hasFiles;
     this.sendButton.ariaLabel = this.#edited ? "Save" : "Send";
-    this.sendButton.disabled = tooLong || !input.value.trim();
+    this.sendButton.disabled = this.#excessBytes > 0
+      || !(hasFiles || this.input.value.trim());
   }
 }

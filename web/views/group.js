@@ -1,10 +1,12 @@
 // The dialog of a group: its title, who may join, its members, and the
 // button to leave.
 
+import { avatarField } from "../files/avatar_field.js";
 import { isJoinable, mayInviteTo, showInvites } from "../invites/invites.js";
 import { openText } from "../people/open_groups.js";
 import { PeoplePicker } from "../people/picker.js";
 import { ask } from "../ui/ask.js";
+import { avatarOf } from "../ui/avatar.js";
 import { showDialog } from "../ui/dialog.js";
 import { h, icon } from "../ui/dom.js";
 import { membersText, nameOf } from "../ui/format.js";
@@ -70,7 +72,8 @@ export class GroupDialog {
       showInvites(this.#store, this.#store.current),
     }, icon("link"), "Invite with a link");
     this.retention = groupRetention(this.#store.client, what => this.#change(what));
-    this.facts = h("div", { class: "facts" }, this.titleForm,
+    this.picture = h("div");
+    this.facts = h("div", { class: "facts" }, this.picture, this.titleForm,
                    this.openRow, this.retention.element, this.link);
   }
 
@@ -79,6 +82,9 @@ export class GroupDialog {
     this.#conv = one.conv;
     this.#choice = null;
     this.title.value = one.title;
+    this.picture.replaceChildren(avatarField(this.#store, {
+      conv: one.conv, face: avatarOf(one, this.#store), findId: () => one.avatar,
+      save: avatar => this.#store.client.update(one.conv, { avatar }) }));
     this.people.clear();
     this.problem.textContent = "";
     this.heading.textContent = nameOf(one);
@@ -99,6 +105,7 @@ export class GroupDialog {
       return this.#dialog.close();
     const governs = one.role !== "member";
     this.heading.textContent = nameOf(one);
+    this.picture.hidden = !governs;
     this.titleForm.hidden = !governs;
     if (document.activeElement !== this.title && !this.titleForm.matches(
       ":focus-within"))

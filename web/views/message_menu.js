@@ -26,7 +26,8 @@ export function menuItemsOf(message, store, button) {
                                    run: () => showReaders(button, seq, store) },
     { icon: "unread", label: "Mark as unread",
       run: () => store.attempt(() => store.client.markUnread(conv, seq)) },
-    { icon: "copy", label: "Copy text",
+    textOf(message) !== "" && {
+      icon: "copy", label: "Copy text",
       run: () => copy(store, textOf(message)) },
     // The users of a frame cannot log in at the node's own page.
     parent === window && { icon: "link", label: "Copy link",

@@ -1,6 +1,7 @@
 // Builds a row of a conversation: a day, the line above new messages,
 // a notice about the group, or a bubble.
 
+import { filesOf } from "../files/message_files.js";
 import { quoteButton, repliesButton } from "../reading/quote.js";
 import { personAvatar } from "../ui/avatar.js";
 import { h, icon } from "../ui/dom.js";
@@ -114,7 +115,7 @@ function quoteVersionOf(message, { store, thread }) {
                              peopleVersionOf(original, store)]);
 }
 
-function bubble(row, { store, kind, ticks, me, thread, actions }) {
+function bubble(row, { store, kind, ticks, me, thread, actions, oldRow }) {
   const { message, own, first, last, entry } = row;
   const failed = entry?.state === "failed";
   const inGroup = kind === "group" && !own;
@@ -137,6 +138,7 @@ function bubble(row, { store, kind, ticks, me, thread, actions }) {
         own ? "You: " : `${name}: `),
       hasQuote(message, thread) && !store.blocks.folds(message)
         && quoteButton(message.reply_to, store, actions.goTo),
+      filesOf(message, store, oldRow),
       wordsOf(message, store), meta(row, ticks, actions),
       message.replies > 0 && !thread
         && repliesButton(message, actions.openThread)),
@@ -173,10 +175,10 @@ export function keyedRow(row, context) {
   const ticks = !own ? "" : message.seq ? context.tickOf(message.seq)
     : entry.state === "acked" ? "sent" : "waiting";
   const key = own ? `cid ${message.cid}` : `seq ${message.seq}`;
-  const build = rebuilt => {
-    const node = bubble(row, { ...context, ticks });
+  const build = oldRow => {
+    const node = bubble(row, { ...context, ticks, oldRow });
     node.dataset.key = key;
-    node.classList.toggle("arrives", !rebuilt && context.animate(row));
+    node.classList.toggle("arrives", !oldRow && context.animate(row));
     return node;
   };
   return { key, build, version: versionOf(row, ticks)

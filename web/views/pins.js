@@ -1,6 +1,7 @@
 // The bar above a conversation with the newest pinned message. A click
 // opens the list of all pinned messages.
 
+import { filesOf } from "../files/message_files.js";
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, reconcile } from "../ui/dom.js";
 import { fullTimeOf, hueOf } from "../ui/format.js";
@@ -16,7 +17,8 @@ function rowOf(message, store, onGoTo) {
       h("div", { class: "pin-words" },
         h("span", { class: `author hue-text-${hueOf(from)}` },
           store.profiles.nameOf(from)),
-        h("time", {}, fullTimeOf(ts)), wordsOf(message, store)),
+        h("time", {}, fullTimeOf(ts)), filesOf(message, store),
+        wordsOf(message, store)),
       h("div", { class: "pin-actions" },
         h("button", { type: "button", onClick: () => onGoTo(seq) },
           "Go to message"),

@@ -15,6 +15,7 @@ import WebSocket from "ws";
 
 import { CaucusClient } from "../../../web/caucus.js";
 import { Caucusd } from "../support/caucusd.mjs";
+import { giveFile, LOADED, makePhoto } from "../support/files.mjs";
 import { launchBrowser, Person } from "../support/person.mjs";
 import { Site } from "../support/site.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
@@ -221,7 +222,9 @@ describe("pages of other sites", {
     await frame.locator(".thread").getByText("Hello Ben").waitFor();
     await frame.getByRole("button", { name: "Close the thread" }).click();
     await isRenewed;
+    await giveFile(frame.locator("#composer"), "paste", await makePhoto(ann.page));
     await write("Are you still there?");
+    await frame.locator(LOADED).waitFor();
     await ben.send(conv, { text: "Sure" });
     await shown("Sure");
     await ben.setProfile({ name: "Ben Ott" });

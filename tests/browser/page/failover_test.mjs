@@ -8,6 +8,7 @@ import { Cluster } from "../../process/lib/cluster.mjs";
 import { fetch } from "../../process/lib/contract/contract_http.mjs";
 import { password } from "../../process/lib/node.mjs";
 import { launchBrowser, Person } from "../support/person.mjs";
+import { chooseFiles, LOADED, makePhoto } from "../support/files.mjs";
 import { Proxy } from "../support/proxy.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
@@ -67,6 +68,9 @@ describe("the page in a cluster of three nodes", { timeout: LIMIT_MS }, () => {
     await ben.send(conv, "answer");
     await ben.close();
     await anna.seesExactly(["before", "after", "answer"]);
+    await chooseFiles(anna.page, [await makePhoto(anna.page)]);
+    await anna.write("a picture");
+    await anna.message("a picture").locator(LOADED).waitFor();
 
     const revoked = anna.page.waitForResponse(response =>
       response.url().endsWith("/logout") && response.request().method() === "POST");

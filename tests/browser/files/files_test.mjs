@@ -1,0 +1,152 @@
+// Pictures and files, in Chromium with a real node.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { it } from "node:test";
+
+import { CaucusServer } from "../../../clients/javascript/server.js";
+import { button, withClub } from "../support/club.mjs";
+import { chooseFiles, giveFile, LOADED, makePhoto, makeSound, makeVideo, SECRET }
+  from "../support/files.mjs";
+import { checkScreen } from "../support/screens.mjs";
+
+const pdf = (name, size) =>
+  ({ name, mimeType: "application/pdf", buffer: Buffer.alloc(size, name) });
+
+/** Holds back requests until the function that it returns is called. */
+async function hold(page, url, isHeld = () => true) {
+  let release;
+  const released = new Promise(resolve => { release = resolve; });
+  await page.route(url, async route => {
+    if (isHeld(route.request()))
+      await released;
+    await route.continue();
+  });
+  return release;
+}
+
+withClub("files", ["--max-file", "2MB"], club => {
+  const benOverHttp = () => new CaucusServer({ url: club.base, key: club.sessions.ben.token });
+
+  async function openGroup() {
+    const conv = await club.group("ann", "Hiking", ["ben"]);
+    const ann = await club.visit("ann", `#/c/${encodeURIComponent(conv)}`);
+    await ann.page.locator("#composer").waitFor();
+    return { conv, ann, page: ann.page };
+  }
+
+  /** The first file of the newest message, as Ben gets it. */
+  async function receive(conv) {
+    const { seq, files: [file] } = (await benOverHttp().messages(conv)).messages.at(-1);
+    const { links: [{ url }] } = await benOverHttp().fileLinks([file.id]);
+    return { ...file, seq, bytes: Buffer.from(await (await fetch(url)).arrayBuffer()) };
+  }
+
+  it("a pasted photo has its size at once, and camera data only as an original", async () => {
+    const { conv, ann, page } = await openGroup();
+    const photo = await makePhoto(page, "tower.jpg", { orientation: 6 });
+    const release = await hold(page, "**/api/v1/files/*");
+    await giveFile(page.locator("#composer"), "paste", photo);
+    await ann.write("");
+    await page.locator(".tick.sent").waitFor();
+    const picture = page.locator(".stored .picture");
+    const look = () => picture.evaluate(node => [
+      node.offsetWidth, node.offsetHeight, getComputedStyle(node).backgroundImage.slice(0, 9)]);
+    assert.deepEqual(await look(), [213, 320, 'url("data']);
+    release();
+    await picture.locator(LOADED).waitFor();
+    assert.deepEqual(await look(), [213, 320, 'url("data']);
+    await ann.row("You: Picture").waitFor();
+    const { width, height, bytes } = await receive(conv);
+    assert.deepEqual([width, height, bytes.includes(SECRET)], [600, 900, false]);
+
+    await giveFile(page.locator(".scroller"), "drop", photo);
+    await chooseFiles(page, [{ ...pdf("phone.heic", 99), mimeType: "image/heic" }]);
+    await page.getByText("camera data cannot be removed").waitFor();
+    await page.getByLabel("Original").check();
+    await ann.write("as it is");
+    await ann.seesTick("as it is", "sent");
+    assert.deepEqual((await receive(conv)).bytes, photo.buffer);
+  });
+
+  it("an upload shows its progress, can be cancelled, and holds up no message", async () => {
+    const { ann, page } = await openGroup();
+    const release = await hold(page, "**/api/v1/uploads/*",
+                               request => request.headers()["upload-offset"] > 0);
+    await chooseFiles(page, [pdf("wrong.pdf", 300_000)]);
+    await ann.write("the map");
+    await page.waitForFunction(() => document.querySelector("progress")?.value > 0.4);
+    const cancelled = page.waitForResponse(answer => answer.request().method() === "DELETE");
+    await button(page, "Remove wrong.pdf").click();
+    assert.equal((await cancelled).status(), 204);
+    assert.equal(await page.locator("#composer").inputValue(), "the map");
+
+    const map = pdf("Zürich.pdf", 300_000);
+    await chooseFiles(page, [await makePhoto(page), map, pdf("huge.pdf", 2_200_000)]);
+    await page.getByText("Too large. The limit is 2 MB.").waitFor();
+    await ann.write("the map");
+    await ann.write("meanwhile");
+    await ann.seesExactly(["meanwhile"]);
+    await checkScreen(page, "files-tray");
+    await button(page, "Remove huge.pdf").click();
+    release();
+    await ann.seesExactly(["meanwhile", "the map"]);
+    const [saved] = await Promise.all([page.waitForEvent("download"),
+      page.getByRole("link", { name: "Zürich.pdf PDF · 293 KB" }).click()]);
+    assert.deepEqual(await readFile(await saved.path()), map.buffer);
+  });
+
+  it("pictures open large until they are deleted, and a reaction stops no player", async () => {
+    const { conv, page } = await openGroup();
+    const ben = benOverHttp();
+    const upload = async hue => ({ preview: "AAAA", ...await ben.upload(
+      conv, new Blob([(await makePhoto(page, "", { hue })).buffer], { type: "image/jpeg" }),
+      { name: `${hue}.jpg` }) });
+    await ben.send(conv, { text: "From the top" },
+                   { files: await Promise.all([200, 20, 280].map(upload)) });
+    const { seq } = await ben.send(conv, {}, { files: [await upload(330)] });
+    await page.locator(LOADED).nth(3).waitFor();
+    await button(page, "Picture: 20.jpg").click();
+    await button(page, "Next picture").click();
+    await page.keyboard.press("ArrowRight");
+    const viewer = page.getByRole("dialog", { name: "330.jpg" });
+    await viewer.getByText("4 of 4").waitFor();
+    await viewer.locator(LOADED).waitFor();
+    await checkScreen(page, "files-viewer");
+    await club.ask("ben", "msg.delete", { conv, seq });
+    await viewer.waitFor({ state: "detached" });
+    assert.equal(await page.locator(".picture").count(), 3);
+
+    await chooseFiles(page, [await makeVideo(page), makeSound()]);
+    await button(page, "Send").click();
+    await page.locator("video[src]").evaluate(video => video.play());
+    const sound = page.locator("audio[src]");
+    await sound.evaluate(audio => Object.assign(audio, { currentTime: 20 }).play());
+    await club.ask("ben", "msg.react",
+                   { conv, seq: (await receive(conv)).seq, reaction: "👍", on: true });
+    await page.locator(".reaction").waitFor();
+    assert.ok(await sound.evaluate(audio => audio.currentTime >= 20 && !audio.paused));
+    await checkScreen(page, "files-messages");
+  });
+
+  it("people and groups get a picture, which others see", async () => {
+    const { conv, ann, page } = await openGroup();
+    await club.say("ann", conv, "hello");
+    const ben = await club.visit("ben", `#/c/${encodeURIComponent(conv)}`);
+    const faces = [".chat-face", ".side"].map(place => ben.page.locator(`${place} ${LOADED}`));
+    await ann.openGroup();
+    await chooseFiles(page, [await makePhoto(page)], "Choose a picture");
+    await ben.seesNotice("Ann Lee changed the group's picture");
+    assert.equal(await faces[0].evaluate(image => image.naturalWidth), 256);
+    await checkScreen(page, "files-avatar");
+    await ann.closeGroup();
+    await ann.choose("Your profile");
+    await chooseFiles(page, [await makePhoto(page)], "Choose a picture");
+    await faces[1].waitFor();
+    await ben.page.reload();
+    await Promise.all(faces.map(face => face.waitFor()));
+    await button(page, "Remove picture").click();
+    await club.ask("ann", "conv.update", { conv, avatar: "" });
+    await Promise.all(faces.map(face => face.waitFor({ state: "detached" })));
+  });
+});

@@ -1,0 +1,69 @@
+// A file that the user has added to a message, on its way to the node.
+
+import { randomId } from "../client/timers.js";
+import { sizeText } from "./kinds.js";
+import { prepareFile } from "./prepare.js";
+
+/** Files are prepared one at a time: a decoded photo can take 200 MB. */
+let lastPreparation = Promise.resolve();
+
+export class Attachment {
+  key = randomId();
+  /** The File. Of a message that was taken back: its entry of `files`. */
+  source;
+  /** From 0 to 1. */
+  progress = 0;
+  thumbnail = null;
+  error = null;
+  /** The entry for `files`, once the node has the file. */
+  uploaded = null;
+  #options;
+  #attempt = null;
+
+  /** `options`: {client, conv, onChange}. */
+  constructor(source, options) {
+    this.source = source;
+    this.uploaded = source.id ? source : null;
+    this.#options = options;
+  }
+
+  /** Begins the upload, and drops an earlier one. */
+  async start(isOriginal) {
+    this.cancel();
+    const { signal } = this.#attempt = new AbortController();
+    try {
+      this.uploaded = await this.#upload(isOriginal, signal);
+    } catch (error) {
+      if (!signal.aborted)
+        this.error = error;
+    }
+    this.#options.onChange();
+  }
+
+  cancel() {
+    this.#attempt?.abort();
+    if (this.uploaded) // otherwise the node deletes it after a day
+      this.#options.client.cancelUpload(this.uploaded.id).catch(() => {});
+    Object.assign(this, { uploaded: null, error: null, progress: 0 });
+  }
+
+  async #upload(isOriginal, signal) {
+    const { client, conv, onChange } = this.#options;
+    const preparation = lastPreparation.then(() => {
+      signal.throwIfAborted();
+      return prepareFile(this.source, { isOriginal });
+    });
+    lastPreparation = preparation.then(() => {}, () => {});
+    const { file, thumbnail = null, ...measured } = await preparation;
+    this.thumbnail = thumbnail;
+    onChange();
+    const { max_file } = client.hello.uploads;
+    if (file.size > max_file)
+      throw new Error(`Too large. The limit is ${sizeText(max_file)}.`);
+    return { ...measured, ...await client.upload(conv, file, {
+      signal, onProgress: (sent, size) => {
+        this.progress = sent / (size || 1);
+        onChange();
+      } }) };
+  }
+}

@@ -1,0 +1,28 @@
+// The part of a dialog that changes the picture of a person or a group.
+
+import { problemLine, textButton } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+import { keepDrawn } from "./linked.js";
+import { prepareAvatar } from "./prepare.js";
+import { fileInput, whyNoUploads } from "./sources.js";
+
+/** `conv`: null for the user's own picture. `face`: the avatar. `findId()`: the
+ * current picture, if any. `save(id)`: sets it; "" removes it. */
+export function avatarField(store, { conv, face, findId, save }) {
+  const problem = problemLine();
+  const input = fileInput({ accept: "image/*" }, async ([file]) => {
+    Object.assign(choose, { disabled: true, textContent: "Uploading…" });
+    await problem.attempt(async () => save(
+      (await store.client.upload(conv, await prepareAvatar(file))).id));
+    Object.assign(choose, { disabled: false, textContent: "Choose a picture" });
+  });
+  const choose = textButton("Choose a picture", () => input.click());
+  const remove = textButton("Remove picture", () => problem.attempt(() => save("")));
+  const element = h("div", { class: "avatar-field" },
+                    face, choose, remove, input, problem.element);
+  return keepDrawn(element, store, () => {
+    choose.hidden = Boolean(whyNoUploads(store.client));
+    remove.hidden = !findId();
+    element.hidden = choose.hidden && remove.hidden;
+  });
+}

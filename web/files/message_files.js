@@ -1,0 +1,59 @@
+// The files in a message: pictures, players, and cards.
+
+import { h, icon } from "../ui/dom.js";
+import { boxOf, factsOf, fileNameOf, kindOf } from "./kinds.js";
+import { downloadLink, linkedImage, linkedPlayer } from "./linked.js";
+import { previewImageOf } from "./preview.js";
+import { showViewer } from "./viewer.js";
+
+function reserveBox(element, file) {
+  const { width, height } = boxOf(file);
+  element.style.setProperty("--width", `${width}px`);
+  element.style.setProperty("--ratio", width / height);
+  element.style.setProperty("--preview", previewImageOf(file));
+  return element;
+}
+
+function picture(file, message, store) {
+  const name = fileNameOf(file);
+  return reserveBox(h("button", {
+    type: "button", class: "picture", "aria-label": `Picture: ${name}`,
+    disabled: !message.seq, onClick: () => showViewer(store, message, file.id),
+  }, message.seq && linkedImage(file.id, store), icon("warning")), file);
+}
+
+function cardParts(file) {
+  return [icon("file"), h("span", { class: "file-text" },
+    h("strong", {}, fileNameOf(file)), h("span", {}, factsOf(file)))];
+}
+
+export function fileCard(file, store) {
+  return downloadLink(file.id, store, { class: "file-card", title: fileNameOf(file) },
+                      cardParts(file), icon("download"));
+}
+
+/** A player has a card too, because the browser may lack the codec. */
+function playerAndCard(file, message, store) {
+  const kind = kindOf(file);
+  if (!message.seq)
+    return [kind !== "file" && reserveBox(h(kind, { controls: true }), file),
+            h("span", { class: "file-card" }, cardParts(file))];
+  return [kind !== "file"
+            && reserveBox(linkedPlayer(kind, file.id, store, fileNameOf(file)), file),
+          fileCard(file, store)];
+}
+
+/** `oldRow`: the row that showed the message so far, if any. Its files move over,
+ * so that a reaction does not stop a video. */
+export function filesOf(message, store, oldRow) {
+  if (!message.files?.length || store.blocks.folds(message))
+    return null;
+  const isPicture = file => kindOf(file) === "picture";
+  const pictures = message.files.filter(isPicture);
+  return oldRow?.querySelector(".files.stored")
+    ?? h("div", { class: message.seq ? "files stored" : "files" },
+      pictures.length > 0 && h("div", { class: pictures.length > 1 && "gallery" },
+        pictures.map(file => picture(file, message, store))),
+      message.files.filter(file => !isPicture(file))
+        .flatMap(file => playerAndCard(file, message, store)));
+}

@@ -1,0 +1,111 @@
+// Shows a picture large. Buttons, arrow keys and swipes lead to the other
+// pictures of the messages that are loaded.
+
+import { drawWhileOpen, showDialog } from "../ui/dialog.js";
+import { h, icon, iconButton } from "../ui/dom.js";
+import { shortTimeOf } from "../ui/format.js";
+import { fileNameOf, kindOf } from "./kinds.js";
+import { downloadLink, linkedImage } from "./linked.js";
+
+const SWIPE_PIXELS = 50;
+const KEY_STEPS = { ArrowLeft: -1, ArrowRight: 1 };
+
+/** Returns [{message, file}] of the list that has the message `seq`. */
+function picturesAround({ conv, seq }, { current, reading, pins, blocks }) {
+  if (current?.conv !== conv)
+    return [];
+  const lists = [(reading.excerpt ?? current.log).lines, reading.replies?.lines,
+                 pins.messages];
+  const lines = lists.find(list => list?.some(line => line.seq === seq))
+    ?? [reading.messageAt(seq)];
+  return lines.filter(line => line?.files && !blocks.folds(line)).flatMap(message =>
+    message.files.filter(file => kindOf(file) === "picture")
+      .map(file => ({ message, file })));
+}
+
+class Viewer {
+  #store;
+  #message;
+  #id;
+  #drawnId;
+  #pictures = [];
+  #dialog;
+  #title = h("span");
+  #caption = h("p", { role: "status" });
+  #download = h("span");
+  #stage = h("div", { class: "viewer-stage" });
+  #previous = iconButton("back", "Previous picture", () => this.#walk(-1));
+  #next = iconButton("forward", "Next picture", () => this.#walk(1));
+
+  constructor(store, message, id) {
+    this.#store = store;
+    this.#message = message;
+    this.#id = id;
+  }
+
+  open() {
+    this.#dialog = showDialog(this.#title, this.#stage,
+      h("div", { class: "viewer-bar" }, this.#previous, this.#caption, this.#next));
+    this.#dialog.classList.add("viewer");
+    this.#title.parentElement.after(this.#download);
+    this.#dialog.addEventListener("keydown", ({ key }) => this.#walk(KEY_STEPS[key]));
+    this.#followSwipes();
+    drawWhileOpen(this.#dialog, this.#store, () => this.#draw());
+  }
+
+  #followSwipes() {
+    let startX;
+    this.#stage.addEventListener("pointerdown", ({ clientX }) => { startX = clientX; });
+    this.#stage.addEventListener("pointerup", ({ clientX }) => {
+      if (Math.abs(startX - clientX) > SWIPE_PIXELS)
+        this.#walk(Math.sign(startX - clientX));
+    });
+  }
+
+  get #index() {
+    return this.#pictures.findIndex(({ file }) => file.id === this.#id);
+  }
+
+  #walk(step) {
+    const next = this.#pictures[this.#index + step];
+    if (!next)
+      return;
+    this.#message = next.message;
+    this.#id = next.file.id;
+    this.#draw();
+  }
+
+  #draw() {
+    const store = this.#store;
+    this.#pictures = picturesAround(this.#message, store);
+    const index = this.#index;
+    if (index < 0) // its message was deleted
+      return this.#dialog.close();
+    const { message, file } = this.#pictures[index];
+    const caption = [store.profiles.nameOf(message.from), shortTimeOf(message.ts),
+                     `${index + 1} of ${this.#pictures.length}`].join(" · ");
+    if (this.#caption.textContent !== caption)
+      this.#caption.textContent = caption;
+    // `disabled` would take the focus away, and with it the arrow keys.
+    this.#previous.ariaDisabled = String(index === 0);
+    this.#next.ariaDisabled = String(index === this.#pictures.length - 1);
+    if (this.#drawnId !== file.id)
+      this.#drawFile(file);
+  }
+
+  #drawFile(file) {
+    const hadFocus = this.#download.contains(document.activeElement);
+    this.#drawnId = file.id;
+    this.#title.textContent = fileNameOf(file);
+    this.#stage.replaceChildren(linkedImage(file.id, this.#store, fileNameOf(file)),
+                                h("p", {}, "This picture cannot be loaded."));
+    this.#download.replaceChildren(downloadLink(
+      file.id, this.#store, { class: "icon-button", title: "Download" }, icon("download")));
+    if (hadFocus)
+      this.#download.firstChild.focus();
+  }
+}
+
+export function showViewer(store, message, id) {
+  new Viewer(store, message, id).open();
+}
