@@ -224,11 +224,15 @@ struct imported_message {
   message_seq reply_to{}; // 0: none
   std::vector<reaction_row> reactions{};
   bool pinned = false;
+  unix_ms edited_ms = 0;  // 0: never
+  unix_ms deleted_ms = 0; // not 0: it arrives as a tombstone
 
   static constexpr std::tuple added_fields{
     added_field{&imported_message::reply_to, 2},
     added_field{&imported_message::reactions, 2},
-    added_field{&imported_message::pinned, 2}};
+    added_field{&imported_message::pinned, 2},
+    added_field{&imported_message::edited_ms, 2},
+    added_field{&imported_message::deleted_ms, 2}};
 };
 
 } // namespace caucus

@@ -180,14 +180,17 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
         .kind = conv_kind::direct, .members = std::move(people), .title = {}});
   frame::conv_update update{request.conv, request.title, request.open,
                             request.data};
-  if (!is_named(request.conv)) // only a back end's own ids can be new
+  const bool may_be_new
+    = is_named(request.conv) || (request.restore && is_secret(request.conv));
+  if (!may_be_new)
     return change_group(parts, ref, by, std::move(request), std::move(update));
   frame::conv_create create{.kind = conv_kind::group,
                             .members = request.members,
                             .title = request.title.value_or(""),
                             .open = request.open.value_or(false),
                             .data = request.data.value_or(""),
-                            .is_public = request.is_public};
+                            .is_public = request.is_public,
+                            .restore = request.restore};
   const auto conv = request.conv;
   auto then = [parts, ref, by, request = std::move(request),
                update = std::move(update)](const frame::reply* reply,

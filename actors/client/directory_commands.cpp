@@ -50,8 +50,9 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
   if (!is_public && !use_directory_privilege(parts, by, request))
     return parts.commands.fail(
       ref, {errc::forbidden, "only services and admins may list these groups"});
-  parts.calls.call_list(ref, {groups_query{request.text, request.all},
-                              request.after, request.limit});
+  parts.calls.call_list(
+    ref, {groups_query{request.text, request.all, request.with_direct},
+          request.after, request.limit});
 }
 
 void run_in_connection(command_parts parts, command_ref ref, const person& by,

@@ -764,7 +764,7 @@ private:
 
   void on(const conv_call& call, const frame::conv_create& request,
           reply_promise promise) {
-    const bool named = is_named(conv_);
+    const bool named = is_named(conv_) || request.restore;
     if (named && !call.privileged)
       return refuse(promise, errc::forbidden);
     start_deadline(promise);

@@ -58,6 +58,7 @@ struct groups_query {
 
   std::string text{};
   bool with_closed = false;
+  bool with_direct = false; // every conversation, by id
 };
 
 /// Invite links, by code. Each of the first three fields narrows the list.

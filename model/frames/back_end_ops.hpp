@@ -141,14 +141,20 @@ struct conv_put {
   std::optional<bool> open{};
   std::optional<std::string> data{};
   bool is_public = false; // only for a new group; see conversation_row
+  bool restore = false;   // also creates a group whose id another server made
 
-  static constexpr std::tuple added_fields{
-    added_field{&conv_put::data, 2}, added_field{&conv_put::is_public, 2}};
+  static constexpr std::tuple added_fields{added_field{&conv_put::data, 2},
+                                           added_field{&conv_put::is_public, 2},
+                                           added_field{&conv_put::restore, 2}};
 
   static constexpr declaration declared{
     "conv.put",     runs_at::conversation, user_role::admin, needs::nothing,
     effect::stores, answers::once,         overlaps::never,  audited::always};
   static constexpr bool is_compound = true;
+
+  [[nodiscard]] std::string_view field_for_services() const {
+    return restore ? "`restore`" : "";
+  }
 
   [[nodiscard]] quota_cost cost() const {
     return {2 + members.size(), entry_bytes(conv) + (title ? title->size() : 0)

@@ -64,6 +64,11 @@ struct group_list {
   bool all = false; // also groups that nobody can join; not for members
   std::string after{};
   std::uint32_t limit = 0;
+  bool with_direct = false; // every conversation, by id; ignores `text`
+
+  [[nodiscard]] std::string_view field_for_services() const {
+    return with_direct ? "`with_direct`" : "";
+  }
 
   static constexpr declaration declared{
     "group.list",         runs_at::all_shards,    user_role::member,

@@ -293,9 +293,11 @@ struct conv_create {
   std::string cid{};
   std::string data{};     // a JSON object of the product's own; empty: none
   bool is_public = false; // INTERNAL: `conv.put` sets it
+  bool restore = false;   // as in conv_put
 
   static constexpr std::tuple added_fields{
-    added_field{&conv_create::is_public, 2}};
+    added_field{&conv_create::is_public, 2},
+    added_field{&conv_create::restore, 2}};
 
   static constexpr declaration declared{
     "conv.create",  runs_at::conversation, user_role::member, needs::nothing,

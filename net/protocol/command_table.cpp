@@ -175,6 +175,7 @@ frame::op read_group(field_reader& in) {
                         errc::too_many_members),
     .data = in.data("data"),
     .is_public = in.flag("public", false),
+    .restore = in.flag("restore", false),
   };
   if (in.has("title"))
     result.title = in.label("title", limits::title_bytes_max, optional);
@@ -195,22 +196,40 @@ std::vector<reaction_row> read_imported_reactions(field_reader& in) {
   return result;
 }
 
+unix_ms read_past_time(field_reader& in, const char* field) {
+  const auto time = in.number(field, required).value_or(0);
+  if (time == 0 || time > limits::import_time_max)
+    in.fail(errc::bad_request,
+            "`" + std::string{field} + "` must be a time in ms since 1970");
+  return static_cast<unix_ms>(time);
+}
+
+/// Content of a deleted message would stay in the log, with no purge to follow.
+unix_ms read_deletion(field_reader& in) {
+  if (!in.has("deleted"))
+    return 0;
+  if (in.object("body", limits::body_bytes_max) != "{}" || in.has("files")
+      || in.has("reactions") || in.has("mentions") || in.has("pinned"))
+    in.fail(errc::bad_request, "a deleted message has only the body {}");
+  return read_past_time(in, "deleted");
+}
+
 frame::op read_import(field_reader& in) {
   frame::msg_import result{in.conv("conv")};
   in.objects(
     "messages", limits::import_messages_max, [&](field_reader& message) {
-      const auto ts = message.number("ts", required).value_or(0);
-      if (ts == 0 || ts > limits::import_time_max)
-        message.fail(errc::bad_request, "`ts` must be a time in ms since 1970");
       result.messages.push_back({
         .from = message.user("from"),
         .cid = message.text("cid", limits::cid_bytes_max),
         .body = message.object("body", limits::body_bytes_max),
         .mentions = message.users("mentions", limits::mentions_max, optional),
-        .ts = static_cast<unix_ms>(ts),
+        .ts = read_past_time(message, "ts"),
         .reply_to = read_reply_to(message),
         .reactions = read_imported_reactions(message),
         .pinned = message.flag("pinned", false),
+        .edited_ms
+        = message.has("edited") ? read_past_time(message, "edited") : 0,
+        .deleted_ms = read_deletion(message),
       });
     });
   return result;
@@ -493,6 +512,7 @@ constexpr command_entry commands[] = {
        .all = in.flag("all", false),
        .after = in.text("after", limits::list_cursor_bytes_max, optional),
        .limit = in.page("limit", limits::list_page_max),
+       .with_direct = in.flag("with_direct", false),
      };
    }},
   {"user.put", read_user},

@@ -86,6 +86,8 @@ message_entry content_of(const imported_message& message) {
                         .body = message.body,
                         .mentions = message.mentions,
                         .imported = true};
+  if (message.edited_ms != 0)
+    content.edited_ms = message.edited_ms;
   for (const auto& reaction : message.reactions)
     for (const auto& user : reaction.users)
       put_on(content, {.from = user, .text = reaction.text});
@@ -211,6 +213,9 @@ struct message_commands : state_machine {
       entry.as<message_entry>()->pinned = true;
       conv.row.pins.push_back(next_seq(conv.row.head));
     }
+    if (message.deleted_ms != 0)
+      entry.content = tombstone_entry{message.cid, true, message.deleted_ms,
+                                      thread_of(entry)};
     append_entry(conv, entry);
     return entry;
   }

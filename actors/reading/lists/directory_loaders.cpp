@@ -151,6 +151,8 @@ std::optional<frame::profile> load_row(list_source source,
 // -- group.list ---------------------------------------------------------------
 
 list_ranges ranges_of(const groups_query& query) {
+  if (query.with_direct)
+    return {{storage::data_table::conversation}};
   list_ranges ranges{
     matching_terms(directory_section::open_groups, query.text)};
   if (query.with_closed)
@@ -162,10 +164,15 @@ list_ranges ranges_of(const groups_query& query) {
 std::optional<frame::group_brief> load_row(list_source source,
                                            const groups_query& query,
                                            const std::string& position) {
-  const auto group
-    = source.store.conversation(conv_id{storage::id_at(position)});
-  if (!group || !(group->open || query.with_closed)
-      || !is_shown_at(position, storage::listing_of(*group), query.text))
+  const auto group = source.store.conversation(
+    query.with_direct ? conv_id{position} : conv_id{storage::id_at(position)});
+  if (!group)
+    return std::nullopt;
+  const bool is_shown
+    = query.with_direct
+      || ((group->open || query.with_closed)
+          && is_shown_at(position, storage::listing_of(*group), query.text));
+  if (!is_shown)
     return std::nullopt;
   return frame::group_brief{group->conv, group->title, group->member_count,
                             group->open, group->created_ms};

@@ -405,6 +405,8 @@ struct meaning {
     put(result, "limit", request.limit);
     if (request.all)
       result["all"] = true;
+    if (request.with_direct)
+      result["with_direct"] = true;
     return result;
   }
 
