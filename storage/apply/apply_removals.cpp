@@ -49,6 +49,7 @@ struct removal_commands : state_machine {
     user_row row{.status = before.status,
                  .contacts = before.contacts,
                  .conversations = before.conversations};
+    row.created_ms = before.created_ms != 0 ? before.created_ms : earlier.at_ms;
     row.disabled = true;
     row.removal = user_removal{earlier.at_ms, mode};
     view_.put(keys_.user(user), row);
