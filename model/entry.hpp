@@ -45,9 +45,11 @@ struct message_entry {
   std::vector<reaction_row> reactions{};
   bool pinned = false; // its seq is in conversation_row::pins
   std::optional<thread_place> thread{};
+  std::vector<attachment> files{};
 
   static constexpr std::tuple added_fields{
-    added_field{&message_entry::thread, 2}};
+    added_field{&message_entry::thread, 2},
+    added_field{&message_entry::files, 2}};
 
   bool operator==(const message_entry&) const = default;
 };
@@ -144,9 +146,11 @@ struct settings_entry {
   bool open = false;
   std::string data{}; // as in conversation_row
   std::uint32_t keep_messages_s = 0;
+  std::optional<file_id> avatar{}; // only if it has changed
 
   static constexpr std::tuple added_fields{
-    added_field{&settings_entry::keep_messages_s, 2}};
+    added_field{&settings_entry::keep_messages_s, 2},
+    added_field{&settings_entry::avatar, 2}};
 
   bool operator==(const settings_entry&) const = default;
 };
@@ -226,13 +230,15 @@ struct imported_message {
   bool pinned = false;
   unix_ms edited_ms = 0;  // 0: never
   unix_ms deleted_ms = 0; // not 0: it arrives as a tombstone
+  std::vector<file_ref> files{};
 
   static constexpr std::tuple added_fields{
     added_field{&imported_message::reply_to, 2},
     added_field{&imported_message::reactions, 2},
     added_field{&imported_message::pinned, 2},
     added_field{&imported_message::edited_ms, 2},
-    added_field{&imported_message::deleted_ms, 2}};
+    added_field{&imported_message::deleted_ms, 2},
+    added_field{&imported_message::files, 2}};
 };
 
 } // namespace caucus

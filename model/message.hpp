@@ -3,6 +3,7 @@
 // given another meaning (support/codec.hpp).
 #pragma once
 
+#include "model/files/file.hpp"
 #include "model/ids.hpp"
 #include "model/key_grant.hpp"
 #include "model/password_reset.hpp"
@@ -167,12 +168,14 @@ struct conversation_row {
   bool listed = false;
   /// Older messages are removed. 0: only `--keep-messages` counts.
   std::uint32_t keep_messages_s = 0;
+  file_id avatar{}; // empty: none
 
   static constexpr std::tuple added_fields{
     added_field{&conversation_row::blocked, 2},
     added_field{&conversation_row::is_public, 2},
     added_field{&conversation_row::listed, 2},
-    added_field{&conversation_row::keep_messages_s, 2}};
+    added_field{&conversation_row::keep_messages_s, 2},
+    added_field{&conversation_row::avatar, 2}};
 
   bool operator==(const conversation_row&) const = default;
 };
@@ -245,11 +248,12 @@ struct user_row {
   std::string about{};
   /// Present: the row only keeps the id from being given out again.
   std::optional<user_removal> removal{};
+  file_id avatar{}; // empty: none
 
   static constexpr std::tuple added_fields{
     added_field{&user_row::is_operator, 2},
     added_field{&user_row::last_reset, 2}, added_field{&user_row::about, 2},
-    added_field{&user_row::removal, 2}};
+    added_field{&user_row::removal, 2}, added_field{&user_row::avatar, 2}};
 
   bool operator==(const user_row&) const = default;
 };

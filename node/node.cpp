@@ -27,6 +27,7 @@
 #include "actors/replica/disk_writers.hpp"
 #include "actors/replica/replica.hpp"
 #include "actors/replica/snapshot_transfer.hpp"
+#include "actors/retention/collector.hpp"
 #include "actors/retention/retention.hpp"
 #include "actors/routing/router.hpp"
 #include "actors/search/indexer.hpp"
@@ -234,6 +235,8 @@ std::string node::start(const std::function<bool()>& stopped) {
   caf::anon_send(services_->job_runner, caf::tick_atom_v);
   caf::anon_send(keep(spawn_retention(*system_, services_, &db_->state())),
                  caf::tick_atom_v);
+  caf::anon_send(keep(spawn_collector(*system_, services_, &db_->state())),
+                 caf::tick_atom_v);
   caf::anon_send(services_->purger, caf::tick_atom_v);
   auto error = open_cluster();
   server_->start(acceptors_); // also to stop: pinned actors need its threads
@@ -264,6 +267,8 @@ void node::start_all(found_on_disk found) {
   services_->node = identity_.node.value();
   services_->now = now_ms;
   services_->file_store = file_store_;
+  services_->max_file = settings_.max_file;
+  services_->file_quota = settings_.file_quota;
   services_->invites
     = {settings_.access.mode(), settings_.access.members_invite};
   services_->push_private = settings_.push.private_addresses;

@@ -1,6 +1,7 @@
 // Begins, renews and ends the session of one client.
 #include "actors/client/client_session.hpp"
 
+#include "actors/client/files/file_commands.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
@@ -197,7 +198,8 @@ void client_session::begin_session() {
       client_.role, client_.is_operator, hello->last_reset,
       client_.node().directory, client_.node().invites.may_invite(client_.role),
       client_.node().has_search(),
-      static_cast<std::uint32_t>(client_.node().keep_messages.count())});
+      static_cast<std::uint32_t>(client_.node().keep_messages.count()),
+      find_upload_terms(client_.node(), client_.role)});
   if (hello->since)
     resume(*hello->since);
   released_ = std::move(hello->behind);

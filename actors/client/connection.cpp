@@ -6,6 +6,7 @@
 #include "actors/client/client_session.hpp"
 #include "actors/client/daily_bytes.hpp"
 #include "actors/client/directory_commands.hpp"
+#include "actors/client/files/file_commands.hpp"
 #include "actors/client/heard_presence.hpp"
 #include "actors/client/invites/invite_commands.hpp"
 #include "actors/client/reports/report_commands.hpp"

@@ -13,7 +13,8 @@ command make_command(const conv_call& call, const frame::msg_send& request) {
                         .mentions = request.mentions,
                         .privileged = call.privileged,
                         .follows = call.follows,
-                        .reply_to = request.reply_to};
+                        .reply_to = request.reply_to,
+                        .files = request.files};
 }
 
 command make_command(const conv_call& call, const frame::msg_edit& request) {
@@ -95,7 +96,8 @@ command make_command(const conv_call& call, const frame::conv_update& request) {
                              .open = request.open,
                              .privileged = call.privileged,
                              .data = request.data,
-                             .keep_messages_s = request.keep_messages_s};
+                             .keep_messages_s = request.keep_messages_s,
+                             .avatar = request.avatar};
 }
 
 command make_command(const conv_call& call, const frame::msg_import& request) {

@@ -20,10 +20,7 @@ public:
     : self_(self), deps_(std::move(deps)) {}
 
   job_runner_actor::behavior_type make_behavior() {
-    return {[this](const read_jobs&) {
-              publish();
-              return deps_.services->jobs.get();
-            },
+    return {[this](const read_jobs&) { return report(); },
             [this](caf::tick_atom) { tick(); }};
   }
 
@@ -90,6 +87,16 @@ private:
         },
         // Mostly another node leads. The next poll tries again.
         [this, shard](const caf::error&) { proposing_.erase(shard); });
+  }
+
+  /// Reads the files last, so that they include those of all applied entries.
+  node_jobs report() {
+    publish();
+    auto found = deps_.services->jobs.get();
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+      for (const auto& file : deps_.state->released_files(shard_id{i}, 1))
+        found.released_files.emplace_back(shard_id{i}, file.released_by);
+    return found;
   }
 
   void publish() {

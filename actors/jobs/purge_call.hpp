@@ -12,8 +12,8 @@
 namespace caucus {
 
 /// First each shard commits a `start_purge`. A node is done when its replicas
-/// have applied these entries, and none of them has a purge pending. Plain
-/// class: time is an argument.
+/// have applied these entries, and none of them has a purge pending or a file
+/// that was released before. Plain class: time is an argument.
 class purge_call {
 public:
   purge_call(const std::vector<node_id>& nodes, mono_ms now) : since_(now) {
@@ -41,18 +41,26 @@ public:
   }
 
   void heard(node_id node, const node_jobs& answer) {
-    const bool is_done
+    const bool is_text_gone
       = std::ranges::none_of(answer.purges, [this](const auto& replica) {
           const auto entry = entries_.find(replica.shard);
           return entry != entries_.end()
                  && (replica.pending || replica.applied < entry->second);
         });
-    if (is_done)
+    const bool has_files
+      = std::ranges::any_of(answer.released_files, [this](const auto& oldest) {
+          const auto entry = entries_.find(oldest.first);
+          return entry != entries_.end() && oldest.second <= entry->second;
+        });
+    if (has_files && !answer.file_problem.empty())
+      file_problem_ = answer.file_problem;
+    const auto& problem = is_text_gone ? file_problem_ : answer.problem;
+    if (is_text_gone && !has_files)
       nodes_[node] = {node, purge_outcome::done};
-    else if (answer.problem.empty())
+    else if (problem.empty())
       nodes_[node] = {node, purge_outcome::working};
     else
-      nodes_[node] = {node, purge_outcome::failed, answer.problem};
+      nodes_[node] = {node, purge_outcome::failed, problem};
   }
 
   void unreachable(node_id node) { nodes_[node] = {node, purge_outcome::away}; }
@@ -79,6 +87,7 @@ private:
   }
 
   mono_ms since_;
+  std::string file_problem_; // only a leader knows why its followers wait
   std::map<shard_id, log_index> entries_;
   std::map<node_id, node_purge> nodes_;
 };

@@ -292,6 +292,14 @@ struct node_jobs {
   std::vector<storage::purge_state> purges{};
   /// Why the node's last purge failed, for people. Empty: it did not.
   std::string problem{};
+  /// For each shard whose files wait for the collector: the entry that released
+  /// the oldest one.
+  std::vector<std::pair<shard_id, log_index>> released_files{};
+  std::string file_problem{}; // why this node's collector cannot delete them
+
+  static constexpr std::tuple added_fields{
+    added_field{&node_jobs::released_files, 2},
+    added_field{&node_jobs::file_problem, 2}};
 
   /// How many shards the node has yet to purge.
   [[nodiscard]] std::uint16_t purging() const {

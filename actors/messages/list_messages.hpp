@@ -96,9 +96,20 @@ struct messages_query {
   std::vector<conv_id> convs{}; // those without `viewer` are skipped
 };
 
-using list_query = std::variant<all_users_query, matching_users_query,
-                                people_query, profiles_query, groups_query,
-                                invites_query, reports_query, messages_query>;
+/// These files by id, without unknown and released ones.
+struct files_query {
+  static constexpr unsigned wire_id = 8;
+  static constexpr version_number added_in = 2;
+  using page = frame::file_page;
+
+  std::vector<file_id> ids{}; // valid, and without duplicates
+  user_id viewer{};           // only for `readable_as`
+};
+
+using list_query
+  = std::variant<all_users_query, matching_users_query, people_query,
+                 profiles_query, groups_query, invites_query, reports_query,
+                 files_query, messages_query>;
 
 // -- reading a page -----------------------------------------------------------
 

@@ -32,6 +32,11 @@ public:
     seen_.problem = std::move(problem);
   }
 
+  void set_file_problem(std::string problem) {
+    std::lock_guard lock{mutex_};
+    seen_.file_problem = std::move(problem);
+  }
+
   /// Purges of this node's files that have ended, and that have failed.
   std::atomic<std::uint64_t> purges_done{0};
   std::atomic<std::uint64_t> purges_failed{0};

@@ -156,6 +156,8 @@ struct node_services : node_actors {
   unix_ms feed_ms = in_ms(std::chrono::days{limits::feed_days_default});
   /// The bytes of uploaded files. Null in most tests.
   std::shared_ptr<files::file_store> file_store;
+  std::uint64_t max_file = 0;   // bytes; 0: uploads are off
+  std::uint64_t file_quota = 0; // bytes for each user; 0: no limit
   /// The peers that can be reached now. Changes while messages flow.
   link_table links;
   /// The newest map, from the controller. Changes while messages flow.

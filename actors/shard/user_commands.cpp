@@ -286,7 +286,8 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
       to.deliver(caf::make_error(errc::timeout));
   };
   commit(call.user,
-         set_profile{call.user, request.name, request.about, services_->now()},
+         set_profile{call.user, request.name, request.about, services_->now(),
+                     request.avatar},
          to, [this, user = call.user, finish](const apply_result&) {
            announce_profile_(user, finish);
          });

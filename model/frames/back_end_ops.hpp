@@ -213,7 +213,7 @@ struct msg_import {
     std::size_t bytes = 0;
     for (const auto& one : messages) {
       bytes += row_bytes + one.cid.size() + one.body.size()
-               + name_bytes(one.mentions);
+               + name_bytes(one.mentions) + one.files.size() * row_bytes;
       for (const auto& reaction : one.reactions)
         bytes += reaction.text.size() + name_bytes(reaction.users);
     }

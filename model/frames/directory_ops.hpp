@@ -14,6 +14,7 @@ struct profile_set {
 
   std::optional<std::string> name{};
   std::optional<std::string> about{};
+  std::optional<file_id> avatar{}; // an empty id removes it
 
   static constexpr declaration declared{
     "profile.set",  runs_at::own_user, user_role::member, needs::nothing,
@@ -89,10 +90,11 @@ struct profile {
   std::string name{};
   std::string about{};
   bool removed = false;
+  file_id avatar{};
 };
 
 [[nodiscard]] inline profile profile_of(const user_row& row) {
-  return {row.user, row.name, row.about, row.removal.has_value()};
+  return {row.user, row.name, row.about, row.removal.has_value(), row.avatar};
 }
 
 /// The answer to `profile.get`.

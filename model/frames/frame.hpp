@@ -36,6 +36,7 @@ struct hello_ok {
   bool may_invite = false;                   // may make links to the server
   bool has_search = false;
   std::uint32_t keep_messages_s = 0; // 0: for ever
+  std::optional<upload_terms> uploads{};
 
   static constexpr std::tuple added_fields{
     added_field{&hello_ok::role, 2},
@@ -44,7 +45,8 @@ struct hello_ok {
     added_field{&hello_ok::directory, 2},
     added_field{&hello_ok::may_invite, 2},
     added_field{&hello_ok::has_search, 2},
-    added_field{&hello_ok::keep_messages_s, 2}};
+    added_field{&hello_ok::keep_messages_s, 2},
+    added_field{&hello_ok::uploads, 2}};
 };
 
 /// The answer to `token.renew`.
@@ -258,7 +260,7 @@ using reply_content = large_variant<std::variant<
   contact_page, token_renewed, user_reply, user_page, token_made, event_page,
   import_done, reset_made, block_page, profile, profile_page, search_page,
   match_page, group_page, invite_info, invite_page, invite_accepted,
-  report_page>>;
+  file_status, file_page, file_links, report_page>>;
 
 struct reply : reply_content {
   using reply_content::reply_content;

@@ -10,6 +10,7 @@
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 #include "model/frames/directory_ops.hpp"
+#include "model/frames/file_ops.hpp"
 #include "model/frames/invite_ops.hpp"
 #include "model/frames/preference_ops.hpp"
 #include "model/frames/removal_ops.hpp"
@@ -78,8 +79,10 @@ struct msg_send {
   /// A service writes in this user's name, member or not. Empty: the sender's.
   user_id from{};
   message_seq reply_to{}; // 0: none
+  std::vector<file_ref> files{};
 
-  static constexpr std::tuple added_fields{added_field{&msg_send::reply_to, 2}};
+  static constexpr std::tuple added_fields{added_field{&msg_send::reply_to, 2},
+                                           added_field{&msg_send::files, 2}};
 
   static constexpr declaration declared{
     "msg.send",           runs_at::conversation,  user_role::member,
@@ -87,7 +90,8 @@ struct msg_send {
     overlaps::with_sends, audited::unless_service};
 
   [[nodiscard]] quota_cost cost() const {
-    return {1 + body.size() / bytes_per_unit + mentions.size() / rows_per_unit,
+    return {1 + body.size() / bytes_per_unit + mentions.size() / rows_per_unit
+              + files.size(),
             entry_bytes(conv) + cid.size() + body.size() + name_bytes(mentions)
               + (reply_to == message_seq{} ? 0 : row_bytes)};
   }
@@ -377,10 +381,12 @@ struct conv_update {
   std::optional<bool> open;
   std::optional<std::string> data{};
   std::optional<std::uint32_t> keep_messages_s{};
+  std::optional<file_id> avatar{}; // an empty id removes it
 
   static constexpr std::tuple added_fields{
     added_field{&conv_update::data, 2},
-    added_field{&conv_update::keep_messages_s, 2}};
+    added_field{&conv_update::keep_messages_s, 2},
+    added_field{&conv_update::avatar, 2}};
 
   static constexpr declaration declared{
     "conv.update",  runs_at::conversation, user_role::member, needs::admin,
@@ -389,7 +395,7 @@ struct conv_update {
   /// The entry repeats the group's title and data, even if the command does
   /// not. Closing a group was paid for when it was opened.
   [[nodiscard]] quota_cost cost() const {
-    if (!title && !data && !keep_messages_s && open == false)
+    if (!title && !data && !keep_messages_s && !avatar && open == false)
       return {};
     return {1, entry_bytes(conv)
                  + (title ? title->size() : limits::title_bytes_max)
@@ -601,7 +607,7 @@ using op = large_variant<std::variant<
   block_add, block_remove, block_list, conv_notify, mark_unread, profile_set,
   profile_get, user_search, group_list, msg_search, invite_create, invite_list,
   invite_revoke, invite_accept, msg_report, report_list, report_close,
-  user_remove, account_remove>>;
+  user_remove, account_remove, file_begin, file_info, file_cancel, file_link>>;
 
 [[nodiscard]] const declaration& declaration_of(const op& command);
 [[nodiscard]] quota_cost cost_of(const op& command);

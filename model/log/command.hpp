@@ -12,6 +12,7 @@
 #include "model/feed.hpp"
 #include "model/ids.hpp"
 #include "model/log/apply_result.hpp"
+#include "model/log/file_commands.hpp"
 #include "model/log/invite_commands.hpp"
 #include "model/log/preference_commands.hpp"
 #include "model/log/removal_commands.hpp"
@@ -148,9 +149,11 @@ struct append_message {
   std::optional<message_key> follows{};
   /// 0: none. `message_not_found` unless it is a message, even a deleted one.
   message_seq reply_to{};
+  std::vector<file_ref> files{};
 
   static constexpr std::tuple added_fields{
-    added_field{&append_message::reply_to, 2}};
+    added_field{&append_message::reply_to, 2},
+    added_field{&append_message::files, 2}};
 };
 
 /// Moves a member's marks, as `advance_marks` says. Result: `written_rows` with
@@ -306,10 +309,12 @@ struct update_conversation {
   bool privileged = false;
   std::optional<std::string> data{};
   std::optional<std::uint32_t> keep_messages_s{};
+  std::optional<file_id> avatar{}; // an empty id removes it
 
   static constexpr std::tuple added_fields{
     added_field{&update_conversation::data, 2},
-    added_field{&update_conversation::keep_messages_s, 2}};
+    added_field{&update_conversation::keep_messages_s, 2},
+    added_field{&update_conversation::avatar, 2}};
 };
 
 /// Removes a conversation's entries before `first_seq`. The proposer has found
@@ -716,6 +721,7 @@ struct set_profile {
   std::optional<std::string> name{};
   std::optional<std::string> about{};
   unix_ms now_ms = 0;
+  std::optional<file_id> avatar{}; // an empty id removes it
 };
 
 /// Starts a `directory_job`, unless the shard has its index already.
@@ -738,7 +744,8 @@ using command = large_variant<std::variant<
   note_block, set_notify, set_unread, set_profile, start_directory,
   create_invite, revoke_invite, reserve_invite, settle_invite, report_message,
   close_reports, remove_user, start_sweep, blank_reaction, note_sweep,
-  finish_sweep, expire_entries>>;
+  finish_sweep, expire_entries, begin_file, start_storing, finish_storing,
+  cancel_file, expire_files, forget_file, charge_file, refund_file>>;
 
 /// Whether a replica takes the command although its disk is nearly full. These
 /// take access or data away, or replace a small row.

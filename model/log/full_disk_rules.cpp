@@ -16,8 +16,8 @@ struct full_disk_rules {
   bool operator()(
     const one_of<create_conversation, create_invite, reserve_invite,
                  report_message, append_message, import_messages, edit_message,
-                 add_people, add_contact, register_device, queue_push> auto&)
-    const {
+                 add_people, add_contact, register_device, queue_push,
+                 begin_file, charge_file> auto&) const {
     return false;
   }
 
@@ -30,6 +30,13 @@ struct full_disk_rules {
                  finish_push, finish_unpushed, trim_feed, stop_feed,
                  grant_tokens, fence_key, revoke_grants, advance_job,
                  start_purge, expire_entries> auto&) const {
+    return true;
+  }
+
+  // These replace or delete the row of a file.
+  bool
+  operator()(const one_of<start_storing, finish_storing, cancel_file,
+                          expire_files, forget_file, refund_file> auto&) const {
     return true;
   }
 

@@ -53,8 +53,23 @@ struct directory_job {
   bool operator==(const directory_job&) const = default;
 };
 
+/// Releases the files of a deleted conversation, or the avatar and the unsent
+/// uploads of a removed person. The job's `total` grows while it finds more.
+struct release_files_job {
+  static constexpr unsigned wire_id = 7;
+  static constexpr version_number added_in = 2;
+  static constexpr std::string_view name = "files.release";
+
+  std::string holder{}; // the id of the conversation or the person
+  message_seq end{};    // files from here on belong to a new conversation
+  log_index cause{};    // a purge after this entry waits for the files
+
+  bool operator==(const release_files_job&) const = default;
+};
+
 struct job_row {
-  std::variant<delete_entries_job, purge_job, directory_job> work{};
+  std::variant<delete_entries_job, purge_job, directory_job, release_files_job>
+    work{};
   unix_ms started_ms = 0;
   /// The job ends when `done` reaches `total`. Its kind chooses the unit.
   std::uint64_t total = 1;

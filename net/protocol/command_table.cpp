@@ -12,6 +12,7 @@
 #include "net/encoding/cbor.hpp"
 #include "net/encoding/utf8.hpp"
 #include "net/protocol/field_reader.hpp"
+#include "net/protocol/file_fields.hpp"
 #include "net/protocol/frame_codec.hpp"
 
 #include <algorithm>
@@ -95,7 +96,8 @@ std::optional<std::uint32_t> read_retention(field_reader& in) {
 frame::op read_update(field_reader& in) {
   auto data = in.data("data");
   const auto keep_s = read_retention(in);
-  const bool about_group = in.has("title") || in.has("open") || data || keep_s;
+  const bool about_group
+    = in.has("title") || in.has("open") || data || keep_s || in.has("avatar");
   if (about_group && in.has("role"))
     in.fail(errc::bad_request, "`role` excludes `title`, `open` and `data`");
   if (!about_group && !in.has("role"))
@@ -114,6 +116,7 @@ frame::op read_update(field_reader& in) {
   if (in.has("open"))
     result.open = in.flag("open");
   result.keep_messages_s = keep_s;
+  result.avatar = read_avatar(in);
   return result;
 }
 
@@ -140,6 +143,7 @@ frame::op read_profile(field_reader& in) {
     in.fail(errc::bad_request, "`name` is empty");
   if (in.has("about"))
     result.about = in.line("about", limits::about_characters_max);
+  result.avatar = read_avatar(in);
   return result;
 }
 
@@ -208,8 +212,9 @@ unix_ms read_past_time(field_reader& in, const char* field) {
 unix_ms read_deletion(field_reader& in) {
   if (!in.has("deleted"))
     return 0;
-  if (in.object("body", limits::body_bytes_max) != "{}" || in.has("files")
-      || in.has("reactions") || in.has("mentions") || in.has("pinned"))
+  if (in.has("files") || in.object("body", limits::body_bytes_max) != "{}"
+      || in.has("files") || in.has("reactions") || in.has("mentions")
+      || in.has("pinned"))
     in.fail(errc::bad_request, "a deleted message has only the body {}");
   return read_past_time(in, "deleted");
 }
@@ -230,6 +235,7 @@ frame::op read_import(field_reader& in) {
         .edited_ms
         = message.has("edited") ? read_past_time(message, "edited") : 0,
         .deleted_ms = read_deletion(message),
+        .files = read_file_refs(message),
       });
     });
   return result;
@@ -261,6 +267,7 @@ constexpr command_entry commands[] = {
        .mentions = in.users("mentions", limits::mentions_max, optional),
        .from = in.has("from") ? in.user("from") : user_id{},
        .reply_to = read_reply_to(in),
+       .files = read_file_refs(in),
      };
    }},
   {"mark.delivered",
@@ -479,6 +486,16 @@ constexpr command_entry commands[] = {
    [](field_reader& in) -> frame::op {
      return frame::push_unregister{in.text("device", limits::device_bytes_max)};
    }},
+  {"file.begin", read_file_begin},
+  {"file.info",
+   [](field_reader& in) -> frame::op {
+     return frame::file_info{read_file_id(in)};
+   }},
+  {"file.cancel",
+   [](field_reader& in) -> frame::op {
+     return frame::file_cancel{read_file_id(in)};
+   }},
+  {"file.link", read_file_link},
   {"profile.set", read_profile},
   {"profile.get",
    [](field_reader& in) -> frame::op {

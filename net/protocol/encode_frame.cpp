@@ -68,11 +68,32 @@ void write(json_fields& put, const thread_place& place) {
   put("reply_number", place.reply_number);
 }
 
+void write_attachment(json_fields& put, const attachment& file) {
+  put("id", file.id.value());
+  put("name", file.name);
+  put("type", file.type);
+  put("size", file.size);
+  put("sha256", file.sha256);
+  if (file.width != 0)
+    put("width", file.width);
+  if (file.height != 0)
+    put("height", file.height);
+  if (!file.preview.empty())
+    put("preview", file.preview);
+}
+
+void write_avatar(json_fields& put, const file_id& avatar) {
+  if (!avatar.value().empty())
+    put("avatar", avatar.value());
+}
+
 void write(json_fields& put, const message_entry& message) {
   put("cid", message.cid);
   put("body", raw_json{message.body});
   if (!message.mentions.empty())
     put("mentions", message.mentions);
+  if (!message.files.empty())
+    put.list("files", message.files, write_attachment);
   if (message.imported)
     put("imported", true);
   if (message.edited_ms)
@@ -140,6 +161,8 @@ void write(json_fields& put, const settings_entry& settings) {
   put("title", settings.title);
   put("open", settings.open);
   write_retention(put, settings.keep_messages_s);
+  if (settings.avatar)
+    put("avatar", settings.avatar->value());
   write_data(put, settings.data);
 }
 
@@ -248,6 +271,7 @@ void write(json_fields& put, const frame::conv_summary& row) {
   put("members", row.conv.member_count);
   put("created", row.conv.created_ms);
   write_retention(put, row.conv.keep_messages_s);
+  write_avatar(put, row.conv.avatar);
   write_data(put, row.conv.data);
 }
 
@@ -292,6 +316,13 @@ void write_limits(json_fields& put, const client_limits& own) {
   put("user_connections", own.connections_per_user);
 }
 
+void write(json_fields& put, const frame::upload_terms& terms) {
+  if (!terms.off.empty())
+    return put("off", terms.off);
+  put("max_file", terms.max_file);
+  put("quota", terms.quota);
+}
+
 void write(json_fields& put, const frame::hello_ok& reply) {
   put("user", reply.user);
   put("session", reply.session);
@@ -306,6 +337,8 @@ void write(json_fields& put, const frame::hello_ok& reply) {
   put("role", to_string(reply.role));
   put("may_invite", reply.may_invite);
   write_retention(put, reply.keep_messages_s);
+  if (reply.uploads)
+    put.object("uploads", [&] { write(put, *reply.uploads); });
   if (reply.has_search)
     put("search", true);
   if (reply.is_operator)
@@ -413,12 +446,41 @@ void write(json_fields& put, const frame::match_page& reply) {
     put("incomplete", true);
 }
 
+// -- files --------------------------------------------------------------------
+
+void write(json_fields& put, const frame::file_status& reply) {
+  const auto& file = reply.file;
+  put("id", file.id.value());
+  put("user", file.owner);
+  put("size", file.size);
+  put("stored", file.state != file_state::begun);
+  if (file.state != file_state::attached)
+    put("expires", file.expires_ms);
+}
+
+/// Only to measure the page: no client gets it.
+void write(json_fields& put, const frame::file_page& reply) {
+  put.list(
+    "files", reply.files,
+    [](json_fields& put, const frame::file_status& row) { write(put, row); });
+}
+
+void write(json_fields& put, const frame::file_links& reply) {
+  put.list("links", reply.links,
+           [](json_fields& put, const frame::signed_link& link) {
+             put("id", link.id.value());
+             put("path", link.path);
+             put("expires", link.expires_ms);
+           });
+}
+
 // -- profiles and the directory -----------------------------------------------
 
 void write_profile(json_fields& put, const frame::profile& profile) {
   put("user", profile.user);
   put("name", profile.name);
   put("about", profile.about);
+  write_avatar(put, profile.avatar);
   if (profile.removed)
     put("removed", true);
 }
@@ -460,6 +522,7 @@ void write_user(json_fields& put, const user_row& row) {
   put("name", row.name);
   if (!row.about.empty())
     put("about", row.about);
+  write_avatar(put, row.avatar);
   put("role", to_string(row.role));
   if (row.is_operator)
     put("operator", true);
@@ -628,6 +691,7 @@ void write(json_fields& put, const frame::conv_added_event& event) {
     put("public", true);
   if (!event.members.empty())
     put("members", event.members);
+  write_avatar(put, event.conv.avatar);
   write_data(put, event.conv.data);
 }
 

@@ -364,9 +364,10 @@ std::vector<std::string> field_reader::event_types(std::string_view name) {
 }
 
 void field_reader::objects(std::string_view name, std::size_t max,
-                           const std::function<void(field_reader&)>& read) {
+                           const std::function<void(field_reader&)>& read,
+                           need how) {
   constexpr auto why = "must be a list of objects";
-  auto walk = elements(name, need::required, json_kind::array, why);
+  auto walk = elements(name, how, json_kind::array, why);
   std::size_t count = 0;
   for (; ok() && walk.next(); ++count) {
     if (walk.value().kind != json_kind::object)
@@ -379,7 +380,7 @@ void field_reader::objects(std::string_view name, std::size_t max,
     if (!object.ok())
       fail(object.code(), std::move(object.why()));
   }
-  if (count == 0)
+  if (count == 0 && how == need::required)
     wrong(name, "is empty");
 }
 

@@ -111,9 +111,11 @@ public:
   /// A list of names of events of the feed. An absent list is empty.
   std::vector<std::string> event_types(std::string_view name);
 
-  /// Calls `read` with the fields of each object in a list that is not empty.
+  /// Calls `read` with the fields of each object in a list, which may be empty
+  /// only if it is optional.
   void objects(std::string_view name, std::size_t max,
-               const std::function<void(field_reader&)>& read);
+               const std::function<void(field_reader&)>& read,
+               need how = need::required);
 
   /// A web address.
   std::string url(std::string_view name, std::size_t bytes_max);

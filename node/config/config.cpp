@@ -131,6 +131,25 @@ std::chrono::seconds parse_duration(const std::string& text) {
   return count && unit != units.end() ? *count * unit->second : seconds{0};
 }
 
+void describe_uploads(CLI::App& app, config& c) {
+  const auto add_size
+    = [&app](const char* name, std::uint64_t& bytes, const char* help) {
+        const auto read = [name, &bytes](const std::string& text) {
+          const auto size = size_of(text);
+          if (!size)
+            refuse_option(name, text + " is no size such as 500M or 2G");
+          bytes = size.value_or(bytes);
+        };
+        return add_read<std::string>(app, name, read, help);
+      };
+  add_size("max-file", c.max_file,
+           "the largest file that people may upload; 0 turns uploads off")
+    ->default_str("100M");
+  add_size("file-quota", c.file_quota,
+           "space for the files of one user; 0: no limit")
+    ->default_str("10G");
+}
+
 void describe_retention(CLI::App& app, config& c) {
   const auto read = [&c](const std::string& text) {
     c.keep_messages = parse_duration(text);
@@ -207,6 +226,7 @@ void describe_options(CLI::App& app, config& c) {
     ->type_name("on|off")
     ->default_str("on");
   describe_purges(app, c);
+  describe_uploads(app, c);
   describe_retention(app, c);
   app
     .add_flag("--repair", c.repair,

@@ -8,6 +8,7 @@
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/limits/feed.hpp"
+#include "model/limits/files.hpp"
 #include "model/limits/jobs.hpp"
 #include "model/registration.hpp"
 #include "net/admission/client_address.hpp"
@@ -94,7 +95,9 @@ struct config {
   int feed_days = limits::feed_days_default;
   bool search = true;
   std::chrono::seconds purge_interval = limits::purge_interval_default;
-  std::chrono::seconds keep_messages{}; // 0: for ever
+  std::uint64_t max_file = limits::max_file_default;     // 0: no uploads
+  std::uint64_t file_quota = limits::file_quota_default; // 0: no limit
+  std::chrono::seconds keep_messages{};                  // 0: for ever
   bool repair = false;
   std::string log_level = "info";
   access_config access{};

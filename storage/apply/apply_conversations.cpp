@@ -207,6 +207,8 @@ struct conversation_commands : state_machine {
     start_job({.work = delete_entries_job{command.conv, start},
                .started_ms = command.now_ms,
                .total = conv->row.head.value() - start.value()});
+    start_job({.work = release_files_job{command.conv.value(), end, index_},
+               .started_ms = command.now_ms});
     set_retention(conv->row, 0);
     view_.erase(*conv);
     index_group(command.conv);
@@ -446,8 +448,14 @@ struct conversation_commands : state_machine {
     const bool open = command.open.value_or(row.open);
     const auto data = command.data.value_or(row.data);
     const auto keep_s = command.keep_messages_s.value_or(row.keep_messages_s);
-    if (title == row.title && open == row.open && data == row.data
-        && keep_s == row.keep_messages_s)
+    auto avatar = set_avatar(row.avatar, command.avatar,
+                             {command.conv, command.from, command.privileged},
+                             next_seq(row.head),
+                             snowflake::told_time(command.id, command.ts));
+    if (avatar.error != errc::none)
+      return avatar;
+    if (!avatar.fresh && title == row.title && open == row.open
+        && data == row.data && keep_s == row.keep_messages_s)
       return {};
     set_retention(row, keep_s);
     row.title = title;
@@ -456,8 +464,9 @@ struct conversation_commands : state_machine {
     row.open = open;
     row.data = data;
     index_group(command.conv);
-    return put_entry(
-      at, entry_of(command, settings_entry{title, open, data, keep_s}));
+    const settings_entry settings{title, open, data, keep_s,
+                                  avatar.fresh ? command.avatar : std::nullopt};
+    return put_entry(at, entry_of(command, settings));
   }
 
   void set_retention(conversation_row& row, std::uint32_t keep_messages_s) {

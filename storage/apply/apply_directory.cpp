@@ -15,6 +15,10 @@ struct directory_commands : state_machine {
     if (!view_.read(keys_.user(user), row) || row.removal)
       return {.error = errc::user_not_found};
     const auto before = row;
+    if (auto verdict = set_avatar(row.avatar, command.avatar, {conv_id{}, user},
+                                  {}, command.now_ms);
+        verdict.error != errc::none)
+      return verdict;
     row.name = command.name.value_or(row.name);
     row.about = command.about.value_or(row.about);
     if (row == before)

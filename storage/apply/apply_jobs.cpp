@@ -32,6 +32,10 @@ struct job_commands : state_machine {
     index_older_rows(work, job);
   }
 
+  void step(release_files_job& work, job_row& job, bool /*is_first*/) {
+    release_held_files(work, job);
+  }
+
   void step(purge_job&, job_row& job, bool is_first) {
     if (!is_first)
       return;

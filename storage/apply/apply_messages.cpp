@@ -108,7 +108,8 @@ struct message_commands : state_machine {
     if (sender == nullptr && !command.privileged
         && !may_write_first(conv->row, command.from))
       return {.error = errc::conv_not_found};
-    auto hash = message_hash(command.body, command.mentions, command.reply_to);
+    auto hash = message_hash(command.body, command.mentions, command.reply_to,
+                             command.files);
     auto dedupe_key = keys_.dedupe(command.conv, command.from, command.cid);
     const auto at_ms = snowflake::told_time(command.id, command.ts);
     const auto now = log_seconds(at_ms);
@@ -121,6 +122,10 @@ struct message_commands : state_machine {
     auto original = find_original(conv->row, command.reply_to);
     if (command.reply_to != message_seq{} && !original)
       return no_original();
+    if (auto verdict = check_files(
+          command.files, {command.conv, command.from, command.privileged});
+        verdict.error != errc::none)
+      return verdict;
     view_.put(
       std::move(dedupe_key),
       dedupe_row{next_seq(conv->row.head), command.id, hash, now, command.ts});
@@ -141,7 +146,11 @@ struct message_commands : state_machine {
       sender = view_.member(keys_, command.conv, command.from);
     }
     auto entry = entry_of(
-      command, message_entry{command.cid, command.body, command.mentions});
+      command, message_entry{.cid = command.cid,
+                             .body = command.body,
+                             .mentions = command.mentions,
+                             .files = attach_files(command.files,
+                                                   next_seq(conv.row.head))});
     if (original)
       thread_of(entry) = join_thread(conv.row, std::move(*original));
     append_entry(conv, entry);
@@ -171,10 +180,9 @@ struct message_commands : state_machine {
     auto* conv = view_.conversation(keys_, command.conv);
     if (conv == nullptr)
       return {.error = errc::conv_not_found};
-    for (const auto& message : command.messages)
-      if (message.reply_to != message_seq{}
-          && !find_original(conv->row, message.reply_to))
-        return no_original();
+    if (auto verdict = check_import(command, conv->row);
+        verdict.error != errc::none)
+      return verdict;
     import_result done;
     const auto outbox_rows
       = conv->row.unannounced ? announce(*conv, done.changes) : 0;
@@ -203,9 +211,27 @@ struct message_commands : state_machine {
             .content = std::move(done)};
   }
 
+  apply_result check_import(const import_messages& command,
+                            const conversation_row& conv) {
+    const auto now = view_.clock(shard_, keys_).seconds;
+    std::vector<file_ref> files; // of the messages that are new
+    for (const auto& message : command.messages) {
+      if (message.reply_to != message_seq{}
+          && !find_original(conv, message.reply_to))
+        return no_original();
+      if (!message.files.empty()
+          && !first_result(keys_.dedupe(conv.conv, message.from, message.cid),
+                           0, now))
+        files.insert(files.end(), message.files.begin(), message.files.end());
+    }
+    return check_files(files, {conv.conv, user_id{}, true});
+  }
+
   conv_entry append_imported(apply_view::cached_conversation& conv,
                              const imported_message& message) {
-    auto entry = entry_of(message, content_of(message));
+    auto content = content_of(message);
+    content.files = attach_files(message.files, next_seq(conv.row.head));
+    auto entry = entry_of(message, std::move(content));
     // Read again: an earlier reply in this import may have changed its count.
     if (auto original = find_original(conv.row, message.reply_to))
       thread_of(entry) = join_thread(conv.row, std::move(*original));
@@ -418,6 +444,7 @@ struct message_commands : state_machine {
     if (message == nullptr)
       return {};
     note_mentions(command.conv, target, message->mentions, false);
+    release_files(message->files);
     auto entry = entry_of(command, deletion_entry{target.seq});
     target.content
       = tombstone_entry{message->cid, message->imported,

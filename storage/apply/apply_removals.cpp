@@ -82,6 +82,8 @@ struct removal_commands : state_machine {
         view_.read(keys_.identity(command.identity), link) && link.user == user)
       view_.erase(keys_.identity(command.identity));
     erase_invites_of(user);
+    start_job({.work = release_files_job{user.value(), message_seq{1}, index_},
+               .started_ms = command.now_ms});
     if (command.mode == removal_mode::erase)
       erase_reasons(user, command.now_ms);
     return {.fresh = true};

@@ -34,10 +34,12 @@ struct retention_commands : state_machine {
       return view_.erase(keys_.change(conv, seq));
     entry.seq = seq;
     view_.erase(keys_.message(conv, seq));
-    if (const auto* message = entry.as<message_entry>())
+    if (const auto* message = entry.as<message_entry>()) {
       erase_references(conv, entry, *message);
-    else if (const auto* tombstone = entry.as<tombstone_entry>())
+      release_files(message->files);
+    } else if (const auto* tombstone = entry.as<tombstone_entry>()) {
       erase_references(conv, entry, *tombstone);
+    }
   }
 
   void erase_references(const conv_id& conv, const conv_entry& entry,

@@ -37,6 +37,8 @@ apply_result state_machine::apply(const command& command, log_index index,
   if (!result)
     result = apply_to_reports(command);
   if (!result)
+    result = apply_to_files(command);
+  if (!result)
     result = apply_to_jobs(command);
   return result ? std::move(*result) : unknown();
 }

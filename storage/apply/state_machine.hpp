@@ -134,6 +134,27 @@ protected:
   /// Returns whether the message had reports.
   bool erase_reports(const conv_id& conv, message_seq seq);
 
+  /// Who wants to attach files, and where. Empty `conv`: to the own profile.
+  struct file_use {
+    const conv_id& conv;
+    const user_id& from;
+    bool privileged = false; // may use the uploads of others
+  };
+  /// `message_not_found`: a file is unknown, or was uploaded for another use.
+  /// `conflict`: it is unfinished, or in use already.
+  apply_result check_files(const std::vector<file_ref>& files,
+                           const file_use& use);
+  /// Attaches checked files to the entry `seq`.
+  std::vector<attachment> attach_files(const std::vector<file_ref>& files,
+                                       message_seq seq);
+  /// Hands files to the collector. Call `note_removed_text` too.
+  void release_files(const std::vector<attachment>& files);
+  void release_held_files(const release_files_job& work, job_row& job);
+  /// Attaches `wanted` in place of `avatar`. If the result is `fresh`, the
+  /// caller must store `avatar`. `seq` is 0 for a person.
+  apply_result set_avatar(file_id& avatar, const std::optional<file_id>& wanted,
+                          const file_use& use, message_seq seq, unix_ms now_ms);
+
   /// Takes the first step of a job at once. If that does not end it, stores it
   /// behind the shard's other jobs.
   void start_job(job_row job);
@@ -171,6 +192,7 @@ private:
   maybe_result apply_to_directory(const command& command);
   maybe_result apply_to_invites(const command& command);
   maybe_result apply_to_reports(const command& command);
+  maybe_result apply_to_files(const command& command);
   maybe_result apply_to_jobs(const command& command);
 };
 

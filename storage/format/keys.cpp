@@ -128,6 +128,11 @@ std::uint64_t last_number_of(std::string_view key) noexcept {
     key.size() < number_bytes ? key : key.substr(key.size() - number_bytes));
 }
 
+file_id last_file_of(std::string_view key) {
+  return file_id{std::string{
+    key.size() < file_id_size ? key : key.substr(key.size() - file_id_size)}};
+}
+
 std::string_view rest_of(std::string_view key,
                          std::string_view begin) noexcept {
   return key.size() < begin.size() ? std::string_view{}

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "model/feed.hpp"
+#include "model/files/file.hpp"
 #include "model/ids.hpp"
 
 #include <array>
@@ -97,6 +98,12 @@ enum class data_table : std::uint8_t {
   invite_index = 36,
   report = 37,
   reporter = 38,
+  // In every shard: files, their three indexes, and the users' quotas.
+  file = 48,
+  held_file = 49,
+  expiring_file = 50,
+  released_file = 51,
+  file_usage = 52,
 };
 
 /// The parts of the table `term`. A search never steps over rows that it may
@@ -290,6 +297,27 @@ public:
     return key(data_table::reporter, {user.value()});
   }
 
+  std::string file(const file_id& id) const {
+    return key(data_table::file, {id.value()});
+  }
+  /// `holder`: the conversation whose entry `seq` has attached the file. Or the
+  /// file's owner, with `seq` 0.
+  std::string held_file(std::string_view holder, message_seq seq,
+                        const file_id& id) const {
+    return key(data_table::held_file, {holder, {}}, seq.value()) + id.value();
+  }
+  std::string expiring_file(unix_ms at_ms, const file_id& id) const {
+    return key(data_table::expiring_file, {}, static_cast<std::uint64_t>(at_ms))
+           + id.value();
+  }
+  std::string released_file(log_index cause, const file_id& id) const {
+    return key(data_table::released_file, {}, cause.value()) + id.value();
+  }
+  /// An empty `id` has the sum of the user's files.
+  std::string file_usage(const user_id& user, const file_id& id) const {
+    return key(data_table::file_usage, {user.value(), id.value()});
+  }
+
   std::string control() const { return begin_of(data_table::control); }
   std::string node(node_id node) const {
     return key(data_table::node, {}, node.value());
@@ -348,6 +376,9 @@ generation_of(std::string_view key) noexcept;
 
 /// The eight bytes at the end of a key (a message's seq, an outbox row).
 [[nodiscard]] std::uint64_t last_number_of(std::string_view key) noexcept;
+
+/// The id at the end of a key in an index of files.
+[[nodiscard]] file_id last_file_of(std::string_view key);
 
 /// What follows `begin` in a key that starts with it, for example the user.
 [[nodiscard]] std::string_view rest_of(std::string_view key,

@@ -85,7 +85,8 @@ bool decode_fact(std::string_view value, std::string& bytes) {
 
 std::uint64_t message_hash(std::string_view body,
                            const std::vector<user_id>& mentions,
-                           message_seq reply_to) {
+                           message_seq reply_to,
+                           const std::vector<file_ref>& files) {
   auto hash = stable_hash(body);
   for (const auto& user : mentions) {
     std::string both;
@@ -93,6 +94,8 @@ std::uint64_t message_hash(std::string_view body,
     both.append(user.value());
     hash = stable_hash(both);
   }
+  for (const auto& file : files)
+    hash = stable_hash(std::to_string(hash) + file.id.value());
   return hash + reply_to.value();
 }
 
@@ -138,6 +141,9 @@ CAUCUS_ROW(invite_row)
 CAUCUS_ROW(invite_index_row)
 CAUCUS_ROW(report_row)
 CAUCUS_ROW(reporter_row)
+CAUCUS_ROW(file_row)
+CAUCUS_ROW(file_index_row)
+CAUCUS_ROW(file_usage_row)
 CAUCUS_ROW(adder_row)
 CAUCUS_ROW(written_row)
 CAUCUS_ROW(former_row)

@@ -222,9 +222,10 @@ struct reply_row {};
 struct expiring_row {};
 
 /// Hashes the content, to tell apart two messages with the same `cid`.
-[[nodiscard]] std::uint64_t message_hash(std::string_view body,
-                                         const std::vector<user_id>& mentions,
-                                         message_seq reply_to = {});
+[[nodiscard]] std::uint64_t
+message_hash(std::string_view body, const std::vector<user_id>& mentions,
+             message_seq reply_to = {},
+             const std::vector<file_ref>& files = {});
 
 // -- the directory ------------------------------------------------------------
 
@@ -267,6 +268,20 @@ struct reporter_row {
   static constexpr version_number added_in = 2;
 
   std::vector<std::pair<conv_id, message_seq>> messages{};
+};
+
+// -- files --------------------------------------------------------------------
+
+/// Empty, because the key says it all.
+struct file_index_row {
+  static constexpr version_number added_in = 2;
+};
+
+/// What one file, or all files, take of a user's quota.
+struct file_usage_row {
+  static constexpr version_number added_in = 2;
+
+  std::uint64_t bytes = 0;
 };
 
 // -- push notifications -------------------------------------------------------

@@ -629,6 +629,35 @@ std::optional<report_row> state_store::report(shard_id shard,
   });
 }
 
+// -- files --------------------------------------------------------------------
+
+std::optional<file_row> state_store::file(const file_id& id) {
+  return table_.stable(shard_of(id), [&](const data_keys& keys) {
+    return find_row<file_row>(handles_, keys.file(id));
+  });
+}
+
+std::vector<file_row> state_store::released_files(shard_id shard,
+                                                  std::size_t limit) {
+  std::vector<file_row> files;
+  for (const auto& position :
+       positions(shard, {data_table::released_file}, {}, limit)) {
+    const auto id = last_file_of(position);
+    // After a repair the row may be missing, and the key must still go.
+    files.push_back(file(id).value_or(file_row{id}));
+    files.back().released_by
+      = log_index{last_number_of(position.substr(0, sizeof(log_index)))};
+  }
+  return files;
+}
+
+bool state_store::has_expired_files(shard_id shard, unix_ms now_ms) {
+  const auto first = positions(shard, {data_table::expiring_file}, {}, 1);
+  return !first.empty()
+         && last_number_of(first.front().substr(0, sizeof(unix_ms)))
+              < static_cast<std::uint64_t>(now_ms);
+}
+
 // -- push notifications -------------------------------------------------------
 
 std::vector<push_device> state_store::devices_of(const user_id& user) {

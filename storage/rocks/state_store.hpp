@@ -170,6 +170,14 @@ public:
   /// `position` comes from `positions`.
   std::optional<report_row> report(shard_id shard, const std::string& position);
 
+  // -- files ------------------------------------------------------------------
+
+  std::optional<file_row> file(const file_id& id);
+  /// The files that wait for the collector, by `released_by`.
+  std::vector<file_row> released_files(shard_id shard, std::size_t limit);
+  /// Whether `expire_files` would release one.
+  bool has_expired_files(shard_id shard, unix_ms now_ms);
+
   // -- push notifications -----------------------------------------------------
 
   std::vector<push_device> devices_of(const user_id& user);

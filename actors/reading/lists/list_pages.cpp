@@ -224,6 +224,8 @@ std::vector<shard_id> shards_to_ask(const read_list& request) {
     return shards_of_ids(*people->among);
   if (const auto* messages = std::get_if<messages_query>(&request.query))
     return shards_of_ids(messages->convs);
+  if (const auto* wanted = std::get_if<files_query>(&request.query))
+    return shards_of_ids(wanted->ids);
   std::vector<shard_id> all;
   for (std::uint16_t i = 0; i < limits::shard_count; ++i)
     all.emplace_back(i);

@@ -64,6 +64,14 @@ std::optional<frame::invite_info> load_row(list_source source,
                                            const invites_query& query,
                                            const std::string& position);
 
+// -- files: file_loaders.cpp --------------------------------------------------
+
+std::vector<std::string> find_positions(list_source source,
+                                        const files_query& query);
+std::optional<frame::file_status> load_row(list_source source,
+                                           const files_query& query,
+                                           const std::string& position);
+
 // -- reports: report_loaders.cpp ----------------------------------------------
 
 list_ranges ranges_of(const reports_query& query);

@@ -1,0 +1,135 @@
+// Runs the commands about files.
+#include "actors/client/files/file_commands.hpp"
+
+#include "actors/client/command_chain.hpp"
+#include "auth/file_address.hpp"
+#include "auth/key_registry.hpp"
+#include "model/limits/files.hpp"
+#include "support/encoding.hpp"
+
+#include <set>
+
+namespace caucus {
+
+namespace {
+
+static_assert(limits::file_links_max <= limits::list_page_max,
+              "`file.link` reads one page");
+
+/// The row comes first, so that the collector refunds every charge. The client
+/// learns the id last, so that it can use no file without a charge.
+void charge_upload(const command_chain& chain, const file_row& file,
+                   std::uint64_t quota) {
+  const auto on_charge
+    = [chain, file](const frame::reply* reply, const caf::error& why) {
+        if (reply != nullptr)
+          return chain.answer(frame::file_status{file});
+        // The charge may still arrive, so the row stays until it expires.
+        if (to_errc(why) != errc::quota_exceeded)
+          return chain.parts.commands.pass_error(chain.ref, why);
+        chain.parts.calls.call_log(
+          chain.ref, shard_of(file.id),
+          cancel_file{file.id, file.owner, chain.now()},
+          [chain, why](const frame::reply*, const caf::error&) {
+            chain.parts.commands.pass_error(chain.ref, why);
+          });
+      };
+  chain.parts.calls.call_log(chain.ref, shard_of(file.owner),
+                             charge_file{file.owner, file.id, file.size, quota},
+                             on_charge);
+}
+
+void answer_with_links(const command_chain& chain,
+                       const frame::file_page& page) {
+  frame::file_links reply;
+  std::set<conv_id> audited_convs;
+  for (const auto& [file, role] : page.files) {
+    if (!role || chain.by.role < *role)
+      continue;
+    if (chain.by.role == user_role::admin && *role == user_role::admin
+        && audited_convs.insert(file.conv).second)
+      chain.audit(frame::file_link{.conv = file.conv});
+    auto address = auth::sign_file_address(
+      *chain.parts.client.services->tokens,
+      {object_name(file.id, file.sha256), file.size, file.name, file.type},
+      chain.now());
+    reply.links.push_back(
+      {file.id, std::move(address.path), address.expires_ms});
+  }
+  chain.answer(reply);
+}
+
+} // namespace
+
+frame::upload_terms find_upload_terms(const node_services& node,
+                                      user_role role) {
+  return {node.max_file, role == user_role::service ? 0 : node.file_quota,
+          node.file_store && node.max_file != 0
+            ? node.file_store->why_uploads_are_off()
+            : "This server takes no files."};
+}
+
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::file_begin request) {
+  const command_chain chain{parts, ref, by};
+  const auto terms = find_upload_terms(parts.client.node(), by.role);
+  if (!terms.off.empty())
+    return chain.forbid(terms.off);
+  if (request.size > terms.max_file)
+    return parts.commands.fail(
+      ref, {errc::too_large, "the limit is " + std::to_string(terms.max_file)
+                               + " bytes for a file"});
+  const auto shard
+    = request.conv.value().empty() ? shard_of(by.user) : shard_of(request.conv);
+  const auto random = from_base64url(auth::random_text(file_id_size)).value();
+  const auto id = make_file_id(shard, parts.client.node().node, random);
+  const file_row file{.id = id,
+                      .owner = by.user,
+                      .conv = request.conv,
+                      .size = request.size,
+                      .name = request.name,
+                      .type = request.type,
+                      .expires_ms
+                      = chain.now() + in_ms(limits::upload_lifetime)};
+  chain.commit(
+    shard, request.conv, request,
+    [file](bool privileged) {
+      return begin_file{file, privileged};
+    },
+    [chain, file, quota = terms.quota](const frame::reply&) {
+      charge_upload(chain, file, quota);
+    });
+}
+
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::file_info request) {
+  const command_chain chain{parts, ref, by};
+  const auto on_page = [chain](const frame::reply& reply) {
+    const auto& found = std::get<frame::file_page>(reply).files;
+    if (found.empty() || found.front().file.owner != chain.by.user)
+      return chain.parts.commands.fail(
+        chain.ref, {errc::message_not_found, unknown_file_text});
+    chain.answer(found.front());
+  };
+  parts.calls.call_list(ref, {files_query{{request.id}, by.user}},
+                        chain.on_success(on_page));
+}
+
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::file_cancel request) {
+  parts.calls.call_log(
+    ref, shard_of(request.id),
+    cancel_file{request.id, by.user, parts.client.node().now()});
+}
+
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::file_link request) {
+  const command_chain chain{parts, ref, by};
+  parts.calls.call_list(ref, {files_query{std::move(request.ids), by.user}},
+                        chain.on_success([chain](const frame::reply& reply) {
+                          answer_with_links(chain,
+                                            std::get<frame::file_page>(reply));
+                        }));
+}
+
+} // namespace caucus

@@ -1,0 +1,53 @@
+// Reads the rows of files, and decides who may download them.
+#include "actors/reading/lists/loaders.hpp"
+
+namespace caucus {
+
+namespace {
+
+std::optional<user_role> find_role_to_download(list_source source,
+                                               const file_row& file,
+                                               const user_id& viewer) {
+  if (file.state == file_state::begun)
+    return std::nullopt;
+  if (file.state == file_state::stored)
+    return file.owner == viewer ? user_role::member : user_role::service;
+  if (file.conv.value().empty()) // everybody may read a profile
+    return user_role::member;
+  source.work.rows += 3;
+  // A job may still be releasing the files of a deleted conversation.
+  const auto conv = source.store.conversation(file.conv);
+  if (!conv || file.seq <= conv->start)
+    return std::nullopt;
+  if (source.store.member(file.conv, viewer))
+    return user_role::member;
+  if (!is_direct(file.conv))
+    return user_role::admin;
+  const auto reports = ranges_of(reports_query{file.conv, file.seq}).front();
+  return source.store.positions(source.shard, reports, {}, 1).empty()
+           ? user_role::service
+           : user_role::admin;
+}
+
+} // namespace
+
+std::vector<std::string> find_positions(list_source source,
+                                        const files_query& query) {
+  std::vector<std::string> positions;
+  for (const auto& id : query.ids)
+    if (shard_of(id) == source.shard)
+      positions.push_back(id.value());
+  return positions;
+}
+
+std::optional<frame::file_status> load_row(list_source source,
+                                           const files_query& query,
+                                           const std::string& position) {
+  const auto file = source.store.file(file_id{position});
+  if (!file || file->is_released())
+    return std::nullopt;
+  return frame::file_status{*file,
+                            find_role_to_download(source, *file, query.viewer)};
+}
+
+} // namespace caucus

@@ -1,0 +1,90 @@
+// The log's commands about files. The rules at the top of command.hpp hold here
+// too. Each may be repeated.
+#pragma once
+
+#include "model/files/file.hpp"
+
+namespace caucus {
+
+// -- in the file's shard. `message_not_found`: it is unknown or released.
+
+/// Stores a new row. `conv_not_found`, `forbidden`: its owner may not write in
+/// the conversation.
+struct begin_file {
+  static constexpr unsigned wire_id = 70;
+  static constexpr version_number added_in = 2;
+
+  file_row file{};
+  bool privileged = false;
+};
+
+/// Must be committed before each put, so that no object lacks its row.
+/// `conflict`: an earlier put had another hash.
+struct start_storing {
+  static constexpr unsigned wire_id = 71;
+  static constexpr version_number added_in = 2;
+
+  file_id id{};
+  std::string sha256{}; // 64 hex digits
+  unix_ms now_ms = 0;
+};
+
+/// The object is durable.
+struct finish_storing {
+  static constexpr unsigned wire_id = 72;
+  static constexpr version_number added_in = 2;
+
+  file_id id{};
+  unix_ms now_ms = 0;
+};
+
+/// Releases a file of `from`. `conflict`: it is attached.
+struct cancel_file {
+  static constexpr unsigned wire_id = 73;
+  static constexpr version_number added_in = 2;
+
+  file_id id{};
+  user_id from{};
+  unix_ms now_ms = 0;
+};
+
+/// Releases up to limits::file_step_max files that expired before `now_ms`.
+struct expire_files {
+  static constexpr unsigned wire_id = 74;
+  static constexpr version_number added_in = 2;
+
+  unix_ms now_ms = 0;
+};
+
+/// The collector has removed the object, and refunded the owner. Does nothing
+/// if the file was released again in the meantime.
+struct forget_file {
+  static constexpr unsigned wire_id = 75;
+  static constexpr version_number added_in = 2;
+
+  file_id id{};
+  log_index released_by{};
+};
+
+// -- in the owner's shard
+
+/// `quota_exceeded`: the user's files would have more than `quota` bytes.
+struct charge_file {
+  static constexpr unsigned wire_id = 76;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  file_id id{};
+  std::uint64_t size = 0;
+  std::uint64_t quota = 0; // 0: no limit
+};
+
+struct refund_file {
+  static constexpr unsigned wire_id = 77;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  file_id id{};
+};
+
+} // namespace caucus

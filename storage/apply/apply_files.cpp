@@ -1,0 +1,298 @@
+// Applies the life of a file, from the start of its upload until the collector
+// has removed it, and keeps the users' quotas.
+#include "model/conv_rules.hpp"
+#include "model/limits/files.hpp"
+#include "storage/apply/state_machine.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace caucus::storage {
+
+namespace {
+
+apply_result no_such_file() {
+  return refused(errc::message_not_found, unknown_file_text);
+}
+
+bool is_avatar_type(std::string_view type) {
+  return type == "image/png" || type == "image/jpeg" || type == "image/webp"
+         || type == "image/gif";
+}
+
+struct file_commands : state_machine {
+  // -- the row and its indexes -----------------------------------------------
+
+  std::optional<file_row> find_file(const file_id& id) {
+    if (file_row file; view_.read(keys_.file(id), file))
+      return file;
+    return std::nullopt;
+  }
+
+  [[nodiscard]] std::vector<std::string>
+  index_keys(const file_row& file) const {
+    if (file.state == file_state::released)
+      return {keys_.released_file(file.released_by, file.id)};
+    std::vector<std::string> keys;
+    if (file.state != file_state::attached)
+      keys.push_back(keys_.expiring_file(file.expires_ms, file.id));
+    const auto& holder
+      = file.seq == message_seq{} ? file.owner.value() : file.conv.value();
+    if (!file.is_released())
+      keys.push_back(keys_.held_file(holder, file.seq, file.id));
+    return keys;
+  }
+
+  void erase_file(const file_id& id) {
+    if (const auto file = find_file(id))
+      for (auto& key : index_keys(*file))
+        view_.erase(std::move(key));
+    view_.erase(keys_.file(id));
+  }
+
+  apply_result put_file(const file_row& file) {
+    erase_file(file.id);
+    view_.put(keys_.file(file.id), file);
+    for (auto& key : index_keys(file))
+      view_.put(std::move(key), file_index_row{});
+    return {.fresh = true};
+  }
+
+  /// The name goes at once, so that a purge of text never waits for the store.
+  apply_result release(file_row file, log_index cause) {
+    file.state = file_state::released;
+    file.released_by = cause;
+    file.name.clear();
+    file.type.clear();
+    return put_file(file);
+  }
+
+  /// Releases the first files of an index. Returns how many there were.
+  std::size_t release_range(const std::string& begin, const std::string& end,
+                            log_index cause, unix_ms now_ms) {
+    const auto keys = view_.keys_in(begin, end, limits::file_step_max);
+    for (const auto& key : keys) {
+      view_.erase(key); // a repair may have removed the row
+      if (auto file = find_file(last_file_of(key))) {
+        if (file->state == file_state::collected)
+          file->put_until_ms = 0;
+        release(std::move(*file), cause);
+      }
+    }
+    if (!keys.empty())
+      note_removed_text(now_ms);
+    return keys.size();
+  }
+
+  /// The caller has checked the file with `check_files`.
+  file_row attach(const file_id& id, message_seq seq) {
+    auto file = find_file(id).value_or(file_row{id});
+    file.state = file_state::attached;
+    file.seq = seq;
+    put_file(file);
+    return file;
+  }
+
+  // -- uploads ---------------------------------------------------------------
+
+  apply_result on(const begin_file& command) {
+    const auto& file = command.file;
+    if (!valid_file_id(file.id.value()))
+      return {.error = errc::bad_request};
+    if (shard_of(file.id) != shard_)
+      return {.error = errc::internal};
+    if (view_.exists(keys_.file(file.id)))
+      return {};
+    if (!file.conv.value().empty()) {
+      const auto at = find_context(file.conv, file.owner, command.privileged);
+      if (at.error != errc::none
+          && (at.conv == nullptr || !may_write_first(at.conv->row, file.owner)))
+        return {.error = at.error};
+      if (at.is_blocked())
+        return refused_by_block();
+    }
+    return put_file(file);
+  }
+
+  apply_result on(const start_storing& command) {
+    auto file = find_file(command.id);
+    if (!file || file->is_released())
+      return no_such_file();
+    if (!file->sha256.empty() && file->sha256 != command.sha256)
+      return refused(errc::conflict, "this upload had other bytes before");
+    file->sha256 = command.sha256;
+    file->put_until_ms = command.now_ms + in_ms(limits::put_time_max);
+    return put_file(*file);
+  }
+
+  apply_result on(const finish_storing& command) {
+    auto file = find_file(command.id);
+    if (!file || file->sha256.empty())
+      return no_such_file();
+    file->put_until_ms = 0;
+    if (file->is_released()) {
+      // The object may have arrived after the collector looked for it.
+      release(*file, index_);
+      return no_such_file();
+    }
+    if (file->state == file_state::begun) {
+      file->state = file_state::stored;
+      file->expires_ms = command.now_ms + in_ms(limits::upload_lifetime);
+    }
+    return put_file(*file);
+  }
+
+  apply_result on(const cancel_file& command) {
+    const auto file = find_file(command.id);
+    if (!file || file->is_released() || file->owner != command.from)
+      return no_such_file();
+    if (file->state == file_state::attached)
+      return refused(errc::conflict,
+                     "this file is in use: delete its message or avatar");
+    note_removed_text(command.now_ms);
+    return release(*file, index_);
+  }
+
+  // -- the collector ---------------------------------------------------------
+
+  apply_result on(const expire_files& command) {
+    const auto count = release_range(keys_.expiring_file(0, {}),
+                                     keys_.expiring_file(command.now_ms, {}),
+                                     index_, command.now_ms);
+    return {.fresh = count > 0};
+  }
+
+  apply_result on(const forget_file& command) {
+    // A repair may have removed the row.
+    view_.erase(keys_.released_file(command.released_by, command.id));
+    auto file = find_file(command.id);
+    if (!file || file->state != file_state::released
+        || file->released_by != command.released_by)
+      return {};
+    if (file->put_until_ms == 0) {
+      erase_file(command.id);
+      return {.fresh = true};
+    }
+    file->state = file_state::collected;
+    file->expires_ms = file->put_until_ms;
+    return put_file(*file);
+  }
+
+  // -- quotas ----------------------------------------------------------------
+
+  std::uint64_t read_usage(const user_id& user) {
+    file_usage_row total;
+    view_.read(keys_.file_usage(user, {}), total); // no row: 0
+    return total.bytes;
+  }
+
+  apply_result put_usage(const user_id& user, std::uint64_t bytes) {
+    if (bytes == 0)
+      view_.erase(keys_.file_usage(user, {}));
+    else
+      view_.put(keys_.file_usage(user, {}), file_usage_row{bytes});
+    return {.fresh = true};
+  }
+
+  apply_result on(const charge_file& command) {
+    const auto key = keys_.file_usage(command.user, command.id);
+    if (view_.exists(key))
+      return {};
+    const auto total = read_usage(command.user) + command.size;
+    if (command.quota != 0 && total > command.quota)
+      return refused(errc::quota_exceeded,
+                     "your space for files is full: delete some of your "
+                     "messages with files first");
+    view_.put(key, file_usage_row{command.size});
+    return put_usage(command.user, total);
+  }
+
+  apply_result on(const refund_file& command) {
+    const auto key = keys_.file_usage(command.user, command.id);
+    file_usage_row charge;
+    if (!view_.read(key, charge))
+      return {};
+    view_.erase(key);
+    const auto total = read_usage(command.user);
+    return put_usage(command.user, total - std::min(total, charge.bytes));
+  }
+};
+
+} // namespace
+
+apply_result state_machine::check_files(const std::vector<file_ref>& files,
+                                        const file_use& use) {
+  std::set<file_id> seen;
+  for (const auto& ref : files) {
+    const auto file = file_commands{*this}.find_file(ref.id);
+    if (!file || file->is_released() || file->conv != use.conv
+        || (file->owner != use.from && !use.privileged))
+      return no_such_file();
+    if (file->state == file_state::begun)
+      return refused(errc::conflict, "the upload of a file is not finished");
+    if (file->state == file_state::attached || !seen.insert(ref.id).second)
+      return refused(errc::conflict, "an upload can be used only once");
+  }
+  return {};
+}
+
+std::vector<attachment>
+state_machine::attach_files(const std::vector<file_ref>& files,
+                            message_seq seq) {
+  std::vector<attachment> attached;
+  for (const auto& ref : files) {
+    const auto file = file_commands{*this}.attach(ref.id, seq);
+    attached.push_back({ref.id, file.name, file.type, file.size, file.sha256,
+                        ref.width, ref.height, ref.preview});
+  }
+  return attached;
+}
+
+void state_machine::release_files(const std::vector<attachment>& files) {
+  file_commands commands{*this};
+  for (const auto& attached : files)
+    if (const auto file = commands.find_file(attached.id))
+      commands.release(*file, index_);
+}
+
+apply_result state_machine::set_avatar(file_id& avatar,
+                                       const std::optional<file_id>& wanted,
+                                       const file_use& use, message_seq seq,
+                                       unix_ms now_ms) {
+  if (!wanted || *wanted == avatar)
+    return {};
+  if (!wanted->value().empty()) {
+    const std::vector files{file_ref{*wanted}};
+    if (auto verdict = check_files(files, use); verdict.error != errc::none)
+      return verdict;
+    const auto file = file_commands{*this}.find_file(*wanted);
+    if (!file || !is_avatar_type(file->type))
+      return refused(errc::bad_request,
+                     "an avatar must be a PNG, JPEG, WebP or GIF picture");
+    if (file->size > limits::avatar_bytes_max)
+      return too_many(limits::avatar_bytes_max, "bytes for an avatar");
+    attach_files(files, seq);
+  }
+  if (!avatar.value().empty()) {
+    release_files({attachment{avatar}});
+    note_removed_text(now_ms);
+  }
+  avatar = *wanted;
+  return {.fresh = true};
+}
+
+void state_machine::release_held_files(const release_files_job& work,
+                                       job_row& job) {
+  const auto count = file_commands{*this}.release_range(
+    keys_.held_file(work.holder, {}, {}),
+    keys_.held_file(work.holder, work.end, {}), work.cause, job.started_ms);
+  job.done += count;
+  job.total = job.done + (count == limits::file_step_max ? 1 : 0);
+}
+
+std::optional<apply_result>
+state_machine::apply_to_files(const command& command) {
+  return apply_with(file_commands{*this}, command);
+}
+
+} // namespace caucus::storage
