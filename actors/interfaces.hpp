@@ -45,6 +45,10 @@
 // PRESENCE knows the status and the sessions of one user.
 #include "actors/presence/interface.hpp"
 
+// TRANSFERS moves the bytes of uploads and downloads. FILE WORKERS block for
+// it.
+#include "actors/transfer/interface.hpp"
+
 // PUSHER notifies users who are away. WEBHOOKS sends events to back ends.
 #include "actors/push/interface.hpp"
 

@@ -448,6 +448,11 @@ errc http_frontend::check_admin(std::string_view token) const {
              : errc::shutting_down;
 }
 
+std::shared_ptr<net::file_service> http_frontend::file_transfers() const {
+  const auto now = parts();
+  return now ? now->transfers : nullptr;
+}
+
 std::string http_frontend::push_key() const {
   const auto now = parts();
   return now ? now->push_key : std::string{};

@@ -33,6 +33,7 @@ struct frontend_parts {
   relying_party_actor relying_party{}; // null without `--oidc`
   std::string sign_on_label{};
   store_keeper_actor store_keeper{};
+  std::shared_ptr<net::file_service> transfers{};
 };
 
 /// Thread safe. Created before the actors and destroyed after them: before
@@ -52,6 +53,8 @@ public:
   [[nodiscard]] bool awaits_setup() const override;
   [[nodiscard]] bool ready() const noexcept override;
   [[nodiscard]] std::string limitation() const override;
+  [[nodiscard]] std::shared_ptr<net::file_service>
+  file_transfers() const override;
   [[nodiscard]] std::string metrics() override;
   [[nodiscard]] std::string push_key() const override;
   [[nodiscard]] std::vector<std::string> client_urls() const override;

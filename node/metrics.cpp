@@ -84,6 +84,19 @@ void append_server_metrics(std::string& out, const net::server_counts& counts) {
       "Ephemeral frames that a slow reader missed.", counts.dropped}});
 }
 
+void append_transfer_metrics(std::string& out, const transfer_counts& counts) {
+  append_numbers(
+    out, {{"caucus_uploaded_bytes_total",
+           "Bytes of uploads that this node has written to its disk.",
+           counts.uploaded_bytes},
+          {"caucus_downloaded_bytes_total",
+           "Bytes that this node has read from the file store for clients.",
+           counts.downloaded_bytes},
+          {"caucus_transfer_failures_total",
+           "Uploads and downloads that the disk or the file store has failed.",
+           counts.failures}});
+}
+
 void append_frame_metrics(std::string& out, const frame_counts& counts) {
   append_numbers(
     out, {{"caucus_link_frames_received_total",

@@ -27,6 +27,7 @@ void append_server_metrics(std::string& out, const net::server_counts& counts);
 void append_token_metrics(std::string& out,
                           const auth::token_refusals& refusals);
 
+void append_transfer_metrics(std::string& out, const transfer_counts& counts);
 void append_frame_metrics(std::string& out, const frame_counts& counts);
 
 void append_push_metrics(std::string& out, const push_stats& stats);

@@ -33,6 +33,7 @@
 #include "actors/search/indexer.hpp"
 #include "actors/services/event_writer.hpp"
 #include "actors/shard/shard.hpp"
+#include "actors/transfer/transfers.hpp"
 #include "auth/group_id.hpp"
 #include "files/backup.hpp"
 #include "files/folder.hpp"
@@ -283,6 +284,8 @@ void node::start_all(found_on_disk found) {
   start_webhooks();
   start_shards(std::move(found.logs));
   start_jobs();
+  services_->transfers
+    = keep(spawn_transfers(*system_, services_, settings_.data / "uploads"));
   start_sockets();
   start_cluster();
   start_store_keeper();
@@ -449,7 +452,8 @@ void node::start_accounts() {
                   push_maker_->public_key(), settings_.access.mode(),
                   services_->controller, services_->backup, services_->router,
                   services_->purge_coordinator, page_url(), relying_party,
-                  oidc ? oidc->label : "", store_keeper_});
+                  oidc ? oidc->label : "", store_keeper_,
+                  make_file_service(services_, tokens_)});
 }
 
 // -- the node's part in the cluster -------------------------------------------
@@ -654,6 +658,7 @@ std::string node::metrics_text() {
     append_search_metrics(out, *index_);
   append_token_metrics(out, *refusals_);
   append_frame_metrics(out, services_->frames);
+  append_transfer_metrics(out, services_->transferred);
   append_push_metrics(out, *push_stats_);
   append_webhook_metrics(out, services_->hooks, services_->now());
   append_job_metrics(out, services_->jobs);

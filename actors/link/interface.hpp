@@ -4,6 +4,7 @@
 #include "actors/messages/client_messages.hpp"
 #include "actors/messages/cluster_messages.hpp"
 #include "actors/messages/disk_messages.hpp"
+#include "model/files/upload_part.hpp"
 #include "model/webhook.hpp"
 
 #include <caf/all.hpp>
@@ -43,6 +44,8 @@ using link_actor = caf::typed_actor<
   // To the peer's relays.
   caf::result<void>(fan_out), caf::result<void>(session_greeting),
   caf::result<void>(resync_clients), caf::result<void>(revoke_sessions),
+  // To the peer's transfers actor.
+  caf::result<part_offset>(part_call),
   // To the peer's broker.
   caf::result<void>(cluster::pubsub_mail),
   // To the peer's router.

@@ -103,6 +103,7 @@ link_target target_of(const node_services& services,
     case caf::type_id_v<link_forward>:
       return to_link(services, as<link_forward>(message));
     case caf::type_id_v<cluster::pubsub_mail>: return to(services.broker);
+    case caf::type_id_v<part_call>: return to(services.transfers);
     case caf::type_id_v<webhook_call>: return to(services.webhooks);
     case caf::type_id_v<node_fitness>: return to(services.rebalancer);
     case caf::type_id_v<leader_change>:

@@ -5,6 +5,7 @@
 #include "actors/link/interface.hpp"
 #include "actors/messages/wire_ids.hpp"
 #include "actors/replica/interface.hpp"
+#include "actors/transfer/interface.hpp"
 
 namespace caucus {
 
@@ -109,6 +110,9 @@ CAF_BEGIN_TYPE_ID_BLOCK(caucus, caucus::wire_ids_end)
   CAF_ADD_TYPE_ID(caucus, (caucus::open_invite_link))
   CAF_ADD_TYPE_ID(caucus, (caucus::identify_operator))
   CAF_ADD_TYPE_ID(caucus, (caucus::push_done))
+  CAF_ADD_TYPE_ID(caucus, (caucus::upload_step))
+  CAF_ADD_TYPE_ID(caucus, (caucus::download_step))
+  CAF_ADD_TYPE_ID(caucus, (caucus::file_work))
   CAF_ADD_TYPE_ID(caucus, (caucus::make_hash))
   CAF_ADD_TYPE_ID(caucus, (caucus::check_hash))
   CAF_ADD_TYPE_ID(caucus, (caucus::list_events))
@@ -127,6 +131,9 @@ CAF_ERROR_CODE_ENUM(caucus::errc)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::account_callback)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::apply_job)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::change_password)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::upload_step)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::download_step)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::file_work)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::link_answer)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::log_job)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::login_account)

@@ -19,6 +19,7 @@
 #include "actors/services/power_histogram.hpp"
 #include "actors/services/read_floor.hpp"
 #include "actors/shard/interface.hpp"
+#include "actors/transfer/interface.hpp"
 #include "files/file_store.hpp"
 #include "model/limits/feed.hpp"
 #include "model/message.hpp"
@@ -105,6 +106,13 @@ struct frame_counts {
   std::atomic<std::uint64_t> sends_refused{0};
 };
 
+/// What this node's disk and the file store did for uploads and downloads.
+struct transfer_counts {
+  std::atomic<std::uint64_t> uploaded_bytes{0};
+  std::atomic<std::uint64_t> downloaded_bytes{0};
+  std::atomic<std::uint64_t> failures{0};
+};
+
 /// The node's long-lived actors, and the store of snapshots.
 struct node_actors {
   router_actor router;
@@ -121,6 +129,7 @@ struct node_actors {
   rebalancer_actor rebalancer;
   backup_actor backup;
   sweeper_actor sweeper;
+  transfers_actor transfers; // null in most tests
   job_runner_actor job_runner;
   purger_actor purger;
   purge_coordinator_actor purge_coordinator;
@@ -179,6 +188,7 @@ struct node_services : node_actors {
   std::atomic<std::uint64_t> units_paid{0}; // see `quota_cost`
   frame_counts frames;
   webhook_counts hooks;
+  transfer_counts transferred;
   job_board jobs;
 
   /// How much room the disk of this node has. The disk guard updates it.

@@ -24,6 +24,7 @@ servers:
 tags:
   - { name: accounts, description: "Users, passwords and tokens." }
   - { name: commands, description: Commands of `asyncapi.yaml` for programs without a WebSocket. }
+  - { name: files, description: "Uploads by tus 1.0.0, and downloads." }
   - { name: back ends, description: "These need a key from `caucus admin key add`. An admin's key may use only some: see rights.md." }
   - { name: webhooks, description: "These need a service key, or an operator's token." }
   - { name: operators, description: "These need an operator's token, from `caucus admin token`. Those about the cluster and its nodes also take an admin's key." }
@@ -388,6 +389,125 @@ paths:
                 required: [key]
                 properties:
                   key: { type: string, pattern: "^[A-Za-z0-9_-]{87}$" }
+  /api/v1/uploads:
+    options:
+      operationId: describeUploads
+      tags: [files]
+      summary: Says what the node knows of tus
+      responses:
+        "204": { description: "See `Tus-Version`, `Tus-Extension` and `Tus-Max-Size`." }
+    post:
+      operationId: createUpload
+      tags: [files]
+      summary: Creates an upload
+      security: [{ session: [] }]
+      parameters:
+        - { $ref: "#/components/parameters/TusResumable" }
+        - { $ref: "#/components/parameters/CaucusUser" }
+        - { name: Upload-Length, in: header, required: true, schema: { type: integer, minimum: 0 } }
+        - name: Upload-Metadata
+          in: header
+          description: "`conv`, `filename` and `filetype` in base64, like `filename YS5wbmc=,conv Zzox`."
+          schema: { type: string }
+      responses:
+        "201": { description: "`Location` is relative, and ends with the file's id." }
+        "400": { $ref: "#/components/responses/Problem" }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "404": { $ref: "#/components/responses/Problem" }
+        "409": { $ref: "#/components/responses/Problem" }
+        "412": { $ref: "#/components/responses/Problem" }
+        "413": { $ref: "#/components/responses/Problem" }
+        "429": { $ref: "#/components/responses/TryAgain" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
+  /api/v1/uploads/{id}:
+    parameters:
+      - { name: id, in: path, required: true, schema: { type: string } }
+      - { $ref: "#/components/parameters/TusResumable" }
+      - { $ref: "#/components/parameters/CaucusUser" }
+    head:
+      operationId: findUploadOffset
+      tags: [files]
+      summary: Says where to continue
+      security: [{ session: [] }]
+      responses:
+        "200":
+          description: The upload exists.
+          headers: { Upload-Offset: { $ref: "#/components/headers/Upload-Offset" } }
+        "401": { description: The token is missing or wrong. }
+        "403": { description: The caller may not act for this user. }
+        "404": { description: Create a new upload. }
+        "412": { description: "`Tus-Resumable` is wrong." }
+        "423": { description: Try again later. }
+    patch:
+      operationId: continueUpload
+      tags: [files]
+      summary: Appends bytes
+      security: [{ session: [] }]
+      parameters:
+        - { name: Upload-Offset, in: header, required: true, schema: { type: integer, minimum: 0 } }
+      requestBody:
+        content: { application/offset+octet-stream: {} }
+      responses:
+        "204":
+          description: The node has the bytes.
+          headers: { Upload-Offset: { $ref: "#/components/headers/Upload-Offset" } }
+        "400": { $ref: "#/components/responses/Problem" }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "404": { $ref: "#/components/responses/Problem" }
+        "409": { $ref: "#/components/responses/Problem" }
+        "412": { $ref: "#/components/responses/Problem" }
+        "413": { $ref: "#/components/responses/Problem" }
+        "415": { $ref: "#/components/responses/Problem" }
+        "429": { $ref: "#/components/responses/TryAgain" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
+    delete:
+      operationId: cancelUpload
+      tags: [files]
+      summary: Cancels an upload
+      security: [{ session: [] }]
+      responses:
+        "204": { description: It is cancelled. }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "404": { $ref: "#/components/responses/Problem" }
+        "409": { $ref: "#/components/responses/Problem" }
+        "412": { $ref: "#/components/responses/Problem" }
+        "429": { $ref: "#/components/responses/TryAgain" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
+  /api/v1/files/{code}:
+    parameters:
+      - { name: code, in: path, required: true, description: "`file.link` gives the whole path.", schema: { type: string } }
+      - { name: download, in: query, description: Makes browsers save the file., schema: { type: string } }
+    get:
+      operationId: downloadFile
+      tags: [files]
+      summary: Reads a file
+      parameters:
+        - { name: Range, in: header, schema: { type: string } }
+      responses:
+        "200": { description: The file., content: { "*/*": {} } }
+        "206": { description: The range., content: { "*/*": {} } }
+        "403": { $ref: "#/components/responses/Problem" }
+        "404": { $ref: "#/components/responses/Problem" }
+        "416": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+    head:
+      operationId: describeFile
+      tags: [files]
+      summary: Gives the headers of a file
+      responses:
+        "200": { description: The file exists. }
+        "403": { description: The address is wrong or has expired. }
+        "404": { description: The file is gone. }
+        "503": { description: Try again later. }
   /api/v1/commands:
     parameters: [{ $ref: "#/components/parameters/CaucusUser" }]
     post:
@@ -1315,6 +1435,11 @@ components:
       description: Percent-encoded.
       required: true
       schema: { $ref: "#/components/schemas/User" }
+    TusResumable:
+      name: Tus-Resumable
+      in: header
+      required: true
+      schema: { const: 1.0.0 }
     CaucusUser:
       name: Caucus-User
       in: header
@@ -1337,6 +1462,10 @@ components:
       description: Seconds.
       required: true
       schema: { type: integer, minimum: 1 }
+    Upload-Offset:
+      description: Bytes so far. It is the file's size only when the file is durable.
+      required: true
+      schema: { type: integer, minimum: 0 }
     WWW-Authenticate:
       required: true
       schema: { const: Bearer }

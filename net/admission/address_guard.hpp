@@ -3,6 +3,7 @@
 
 #include "net/admission/client_address.hpp"
 #include "net/admission/quota_table.hpp"
+#include "net/admission/transfer_slots.hpp"
 
 #include <string_view>
 
@@ -49,6 +50,8 @@ public:
     return who == 0 ? 0 : table_.use(who, now);
   }
 
+  [[nodiscard]] transfer_slots& transfers() noexcept { return transfers_; }
+
 private:
   table::admission enter(address_key who, time now) {
     return who == 0 ? table::admission{} : table_.enter(who, now);
@@ -56,6 +59,7 @@ private:
 
   const address_rules rules_;
   table table_;
+  transfer_slots transfers_;
 };
 
 } // namespace caucus::net

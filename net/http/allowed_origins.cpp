@@ -21,6 +21,33 @@ constexpr std::string_view closed_policy
 /// The end of `closed_policy`, which the allowed origins replace.
 constexpr std::string_view no_frames = "'none'";
 
+/// Gives an uploaded file an origin of its own, without scripts. A tab that
+/// shows a video loads it again as media.
+constexpr std::string_view uploaded_policy
+  = "sandbox; default-src 'none'; media-src 'self'";
+
+/// What the page of an allowed origin may send and read.
+struct cors_rule {
+  std::string_view methods;
+  std::string_view sent_headers;
+  std::string_view read_headers;
+};
+
+cors_rule cors_rule_for(std::string_view target) noexcept {
+  if (is_upload_path(target))
+    return {
+      "POST, HEAD, PATCH, DELETE, OPTIONS",
+      "authorization, content-type, caucus-user, tus-resumable, upload-length, "
+      "upload-metadata, upload-offset, x-http-method-override, x-request-id",
+      "Retry-After, Location, Tus-Resumable, Tus-Version, Tus-Extension, "
+      "Tus-Max-Size, Upload-Expires, Upload-Length, Upload-Offset"};
+  if (is_download_path(target))
+    return {"GET, HEAD", "range, if-range",
+            "Retry-After, Content-Disposition, Content-Range, ETag"};
+  return {"GET, POST, PUT, DELETE", "authorization, content-type, caucus-user",
+          "Retry-After"};
+}
+
 bool is_web(std::string_view origin) noexcept {
   return origin.starts_with("http://") || origin.starts_with("https://");
 }
@@ -100,13 +127,12 @@ std::vector<http_header> allowed_origins::headers(std::string_view origin,
     result.emplace_back("Vary", "Origin");
   if (!may_read(origin, target))
     return result;
+  const auto rule = cors_rule_for(target);
   result.emplace_back("Access-Control-Allow-Origin", origin);
-  result.emplace_back("Access-Control-Expose-Headers", "Retry-After");
+  result.emplace_back("Access-Control-Expose-Headers", rule.read_headers);
   if (is_preflight) {
-    result.emplace_back("Access-Control-Allow-Methods",
-                        "GET, POST, PUT, DELETE");
-    result.emplace_back("Access-Control-Allow-Headers",
-                        "authorization, content-type, caucus-user");
+    result.emplace_back("Access-Control-Allow-Methods", rule.methods);
+    result.emplace_back("Access-Control-Allow-Headers", rule.sent_headers);
     // In seconds. Chromium does not remember an answer for longer.
     result.emplace_back("Access-Control-Max-Age", "7200");
   }
@@ -115,6 +141,8 @@ std::vector<http_header> allowed_origins::headers(std::string_view origin,
 
 std::string_view
 allowed_origins::content_policy(std::string_view target) const noexcept {
+  if (is_download_path(target))
+    return uploaded_policy;
   const bool is_embed = path_of(target) == "/embed.html";
   return is_embed && !embed_policy_.empty() ? embed_policy_ : closed_policy;
 }

@@ -23,7 +23,10 @@ std::string_view without_default_port(std::string_view host,
 }
 
 /// Only files are cached. Browsers must revalidate those that can change.
-std::string_view cache_rule_of(const http_response& answer) noexcept {
+std::string cache_rule_of(const http_response& answer) {
+  if (answer.private_for_s != 0)
+    return "private, immutable, max-age="
+           + std::to_string(answer.private_for_s);
   if (answer.is_immutable)
     return "public, max-age=31536000, immutable";
   return answer.etag.empty() ? "no-store" : "no-cache";
@@ -35,8 +38,9 @@ std::string_view phrase_of(unsigned status) {
   return http::obsolete_reason(http::int_to_status(status));
 }
 
-/// A problem document (RFC 9457).
-http_response problem(unsigned status, errc code, std::string_view text) {
+} // namespace
+
+http_response http_problem(unsigned status, errc code, std::string_view text) {
   http_response result{.status = status,
                        .content_type = "application/problem+json",
                        .retry_after_s
@@ -53,8 +57,6 @@ http_response problem(unsigned status, errc code, std::string_view text) {
   result.body.push_back('}');
   return result;
 }
-
-} // namespace
 
 bool same_origin(std::string_view origin, std::string_view host) noexcept {
   if (origin.empty())
@@ -153,12 +155,26 @@ std::string_view method_name(http_method method) noexcept {
     case http_method::post: return "POST";
     case http_method::put: return "PUT";
     case http_method::del: return "DELETE";
+    case http_method::head: return "HEAD";
+    case http_method::options: return "OPTIONS";
+    case http_method::patch: return "PATCH";
     default: return "";
   }
 }
 
 std::string_view path_of(std::string_view target) noexcept {
   return take_part(target, '?');
+}
+
+bool is_upload_path(std::string_view target) noexcept {
+  const auto path = path_of(target);
+  return path == uploads_path
+         || (path.starts_with(uploads_path)
+             && path[uploads_path.size()] == '/');
+}
+
+bool is_download_path(std::string_view target) noexcept {
+  return target.starts_with(downloads_prefix);
 }
 
 bool fits_path(std::string_view pattern, std::string_view path) noexcept {
@@ -176,13 +192,14 @@ bool fits_path(std::string_view pattern, std::string_view path) noexcept {
 // -- answers ------------------------------------------------------------------
 
 http_response http_bad_method(std::string_view allow) {
-  auto result = problem(405, errc::bad_request, "the method is not allowed");
+  auto result
+    = http_problem(405, errc::bad_request, "the method is not allowed");
   result.allow = allow;
   return result;
 }
 
 http_response http_no_endpoint() {
-  return problem(404, errc::bad_request, "no such endpoint");
+  return http_problem(404, errc::bad_request, "no such endpoint");
 }
 
 http_response http_text(unsigned status, std::string text) {
@@ -196,7 +213,7 @@ http_response http_json(std::string body) {
 }
 
 http_response http_error(errc code, std::string_view text) {
-  return problem(http_status_of(code), code, text);
+  return http_problem(http_status_of(code), code, text);
 }
 
 http_response http_limited(std::uint32_t wait_ms) {
@@ -255,6 +272,8 @@ std::string head_of(const http_response& answer, bool keep_alive,
   put("Server", "caucus");
   for (const auto& [name, value] : others)
     put(name, value);
+  for (const auto& [name, value] : answer.headers)
+    put(name, value);
   put("X-Content-Type-Options", "nosniff");
   put("Referrer-Policy", "no-referrer");
   put("Cache-Control", cache_rule_of(answer));
@@ -265,10 +284,11 @@ std::string head_of(const http_response& answer, bool keep_alive,
     put("Retry-After", std::to_string(answer.retry_after_s));
   put("WWW-Authenticate", answer.status == 401 ? "Bearer" : "");
   put("Upgrade", answer.status == 426 ? "websocket" : "");
-  if (answer.status != 304) {
+  if (answer.status != 204 && answer.status != 304) {
     put("Content-Type", answer.content_type);
     put("Content-Encoding", answer.is_gzipped ? "gzip" : "");
-    put("Content-Length", std::to_string(answer.bytes().size()));
+    put("Content-Length",
+        std::to_string(answer.length.value_or(answer.bytes().size())));
   }
   return head.append("\r\n");
 }

@@ -28,6 +28,7 @@ enum class http_method : std::uint8_t {
   put,
   del,
   options,
+  patch,
   other
 };
 
@@ -59,7 +60,11 @@ struct http_response {
   std::string allow{};        // for 405: the allowed methods
   unsigned retry_after_s = 0; // 0: no header
   bool is_gzipped = false;
-  bool is_immutable = false; // browsers may keep it without asking again
+  bool is_immutable = false;  // browsers may keep it without asking again
+  unsigned private_for_s = 0; // how long a browser, but no proxy, may keep it
+  std::vector<std::pair<std::string_view, std::string>> headers{}; // others
+  /// The size of a body that comes in pieces. Then `body` is the first one.
+  std::optional<std::uint64_t> length{};
 
   [[nodiscard]] std::string_view bytes() const noexcept {
     return file.empty() ? std::string_view{body} : file;
@@ -109,6 +114,13 @@ bearer_token(std::string_view authorization) noexcept;
 /// A request's target without its query.
 [[nodiscard]] std::string_view path_of(std::string_view target) noexcept;
 
+inline constexpr std::string_view uploads_path = "/api/v1/uploads";
+inline constexpr std::string_view downloads_prefix = "/api/v1/files/";
+
+/// `target` may have a query.
+[[nodiscard]] bool is_upload_path(std::string_view target) noexcept;
+[[nodiscard]] bool is_download_path(std::string_view target) noexcept;
+
 /// Whether `path` has the form `pattern`. A part in braces fits any text.
 [[nodiscard]] bool fits_path(std::string_view pattern,
                              std::string_view path) noexcept;
@@ -137,6 +149,10 @@ const Entry* find_resource(const Entry (&table)[Size], http_method method,
 /// A problem document with the member `code`. If `text` is empty, it has the
 /// default text of `code`.
 [[nodiscard]] http_response http_error(errc code, std::string_view text);
+
+/// The same, with another status than that of `code`.
+[[nodiscard]] http_response http_problem(unsigned status, errc code,
+                                         std::string_view text);
 
 /// 429: too many requests from one address. `wait_ms`: when to retry.
 [[nodiscard]] http_response http_limited(std::uint32_t wait_ms);

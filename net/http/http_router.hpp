@@ -42,6 +42,10 @@ public:
   /// need not live longer than the call.
   void route(const http_request& request, on_response done) const;
 
+  [[nodiscard]] std::shared_ptr<file_service> file_transfers() const {
+    return service_.file_transfers();
+  }
+
 private:
   void route_api(std::string_view path, const http_request& request,
                  on_response done) const;

@@ -14,12 +14,15 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace caucus::net {
+
+class file_service;
 
 struct credentials {
   std::string user;
@@ -152,6 +155,11 @@ public:
   /// Where the clients of the cluster's nodes connect, this node first. Thread
   /// safe.
   [[nodiscard]] virtual std::vector<std::string> client_urls() const {
+    return {};
+  }
+
+  /// Null: this server has no files, or is stopping. Thread safe.
+  [[nodiscard]] virtual std::shared_ptr<file_service> file_transfers() const {
     return {};
   }
 

@@ -5,8 +5,10 @@
 #include "model/limits.hpp"
 #include "net/http/http_call.hpp"
 #include "net/http/http_message.hpp"
+#include "net/socket/growing_body.hpp"
 #include "net/socket/http_context.hpp"
 #include "net/socket/ws_session.ipp"
+#include "net/transfer/http_transfer.hpp"
 
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/bind_handler.hpp>
@@ -35,12 +37,14 @@ namespace http = boost::beast::http;
 ///
 /// Lifetime: pending handlers keep it alive. While the service works on an
 /// answer, `self_` does. A request must arrive within
-/// `limits::http_timeout`, and an answer must leave within the same time.
+/// `limits::http_timeout`, and an answer must leave within the same time. A
+/// transfer must only make progress in that time.
 ///
 /// Thread: the I/O thread's. The service's answers are posted to it.
 template <class Stream>
 class http_session final
   : public timer_entry,
+    public http_stream,
     public std::enable_shared_from_this<http_session<Stream>> {
 public:
   using error_code = boost::beast::error_code;
@@ -51,7 +55,7 @@ public:
 
   void on_timer(mono_ms) override {
     // The service always answers, however long that takes, so wait for it.
-    if (self_) {
+    if (self_ && !transfer_) {
       if (call_)
         call_->time_is_up();
       return wake_after(limits::http_timeout);
@@ -70,7 +74,7 @@ public:
   }
 
 private:
-  using parser = http::request_parser<http::string_body>;
+  using parser = http::request_parser<growing_body>;
 
   template <class Method>
   auto bound(Method method) {
@@ -80,7 +84,8 @@ private:
   void read() {
     parser_.emplace();
     parser_->header_limit(limits::http_header_bytes_max);
-    parser_->body_limit(limits::http_body_bytes_max);
+    parser_->body_limit(UINT64_MAX); // until the path is known
+    has_asked_for_body_ = false;
     reading_ = true;
     wake_after(limits::http_timeout);
     if (!watching_) // else `on_watched` calls `parse`
@@ -94,17 +99,25 @@ private:
                             bound(&http_session::on_header));
   }
 
+  void on_header(error_code error, std::size_t) {
+    if (error || over_ || parser_->is_done()
+        || is_upload_path(parser_->get().target()))
+      return on_request(error, 0);
+    if (parser_->content_length().value_or(0) > limits::http_body_bytes_max)
+      return on_request(http::error::body_limit, 0);
+    parser_->body_limit(limits::http_body_bytes_max);
+    ask_for_body(&http_session::read_body);
+  }
+
   /// With `Expect: 100-continue`, a client such as curl waits for permission
   /// before it sends the body (RFC 9110, section 10.1.1).
-  void on_header(error_code error, std::size_t) {
-    if (error || over_ || parser_->is_done())
-      return on_request(error, 0);
-    if (parser_->get().version() < 11
+  void ask_for_body(void (http_session::*then)(error_code, std::size_t)) {
+    if (std::exchange(has_asked_for_body_, true)
+        || parser_->get().version() < 11
         || !boost::beast::iequals(header(http::field::expect), "100-continue"))
-      return read_body({}, 0);
+      return (this->*then)({}, 0);
     static constexpr std::string_view go_on = "HTTP/1.1 100 Continue\r\n\r\n";
-    asio::async_write(stream_, asio::buffer(go_on),
-                      bound(&http_session::read_body));
+    asio::async_write(stream_, asio::buffer(go_on), bound(then));
   }
 
   void read_body(error_code error, std::size_t) {
@@ -181,7 +194,7 @@ private:
                                        header(http::field::host));
   }
 
-  void route() {
+  http_request make_request() const {
     const auto& message = parser_->get();
     http_request request;
     switch (message.method()) {
@@ -191,6 +204,7 @@ private:
       case http::verb::options: request.method = http_method::options; break;
       case http::verb::put: request.method = http_method::put; break;
       case http::verb::delete_: request.method = http_method::del; break;
+      case http::verb::patch: request.method = http_method::patch; break;
       default: break;
     }
     request.target = message.target();
@@ -206,6 +220,13 @@ private:
                      ? "?"
                      : as->value();
     request.body = message.body();
+    return request;
+  }
+
+  void route() {
+    auto request = make_request();
+    if (is_upload_path(request.target) || is_download_path(request.target))
+      return start_transfer(std::move(request));
     // Another thread may build the answer, but must never hold the last
     // reference to the session. So the session refers to itself until the
     // answer is back.
@@ -250,19 +271,21 @@ private:
   }
 
   void command(http_command command, http_call::on_response done) {
-    call_ = std::make_shared<http_call>(
-      std::move(command), std::move(done),
-      [executor = stream_.get_executor()](std::function<void()> work) {
-        asio::post(executor, std::move(work));
-      });
+    call_ = std::make_shared<http_call>(std::move(command), std::move(done),
+                                        make_defer());
     if (call_->wait().count() > 0)
       wake_after(call_->wait());
     call_->start(accept());
     watch();
   }
 
-  /// The owner of a new session. Null if the node is full or stopping.
-  std::shared_ptr<session_events> accept() {
+  http_call::defer make_defer() {
+    return [executor = stream_.get_executor()](std::function<void()> work) {
+      asio::post(executor, std::move(work));
+    };
+  }
+
+  std::shared_ptr<session_events> accept() override {
     return context_.io.draining() ? nullptr : context_.acceptor.accept();
   }
 
@@ -312,7 +335,57 @@ private:
     const auto asked = header(http::field::sec_websocket_protocol);
     std::make_shared<ws_session<Stream>>(std::move(stream_), context_.io,
                                          std::move(slot_), std::move(owner))
-      ->start(parser_->get(), choose_subprotocol(asked).value_or(""));
+      ->start(http::request<http::string_body>{parser_->get().base()},
+              choose_subprotocol(asked).value_or(""));
+  }
+
+  // -- uploads and downloads --------------------------------------------------
+
+  void start_transfer(http_request request) {
+    auto files = context_.router.file_transfers();
+    if (!files)
+      return respond(context_.io.draining()
+                       ? http_error(errc::shutting_down, {})
+                       : http_no_endpoint());
+    request.from = {context_.guard.origin(stream_.address(), forwarded_for()),
+                    cancel_token::of_client()};
+    const auto make
+      = is_upload_path(request.target) ? make_upload : make_download;
+    const auto transfer = make({*this, std::move(request), std::move(files),
+                                context_.guard.transfers(), make_defer()});
+    transfer_ = transfer;
+    self_ = this->shared_from_this();
+    wake_after(limits::transfer_wait_max);
+    transfer->start();
+  }
+
+  std::string_view field(std::string_view name) const override {
+    return parser_->get()[name];
+  }
+
+  void read_piece(on_piece then) override {
+    on_piece_ = std::move(then);
+    piece_due_ = now() + limits::upload_piece_time;
+    parser_->eager(true);
+    buffer_.reserve(buffer_.max_size()); // or Beast reads 512 bytes at a time
+    ask_for_body(&http_session::fill_piece);
+  }
+
+  void fill_piece(error_code error, std::size_t) {
+    if (error || over_)
+      return cut();
+    auto& bytes = parser_->get().body();
+    const bool is_due = !bytes.empty() && now() >= piece_due_;
+    if (!parser_->is_done() && !is_due
+        && bytes.size() < limits::upload_piece_bytes) {
+      wake_after(limits::http_timeout);
+      return http::async_read_some(stream_, buffer_, *parser_,
+                                   bound(&http_session::fill_piece));
+    }
+    wake_after(limits::transfer_wait_max);
+    const auto keep_alive = transfer_;
+    std::exchange(on_piece_, nullptr)(std::exchange(bytes, {}),
+                                      parser_->is_done());
   }
 
   // -- answers ----------------------------------------------------------------
@@ -322,11 +395,25 @@ private:
     respond(std::move(response));
   }
 
-  void respond(http_response response) {
+  void respond(http_response response) override {
+    write_piece(std::move(response), nullptr);
+  }
+
+  void write_piece(http_response piece, std::function<void()> then) override {
     if (over_)
       return;
-    answer_ = std::move(response);
-    keep_alive_ = keep_alive_ && !context_.io.draining();
+    answer_ = std::move(piece);
+    head_ = head_ ? std::string{} : make_head();
+    on_piece_written_ = std::move(then);
+    const auto body = is_head_ ? std::string_view{} : answer_.bytes();
+    unsent_ = {asio::buffer(*head_), asio::buffer(body)};
+    wake_after(limits::http_timeout);
+    stream_.async_write_some(unsent_, bound(&http_session::on_written));
+  }
+
+  std::string make_head() {
+    // The unread rest of a body must not pass for the next request.
+    keep_alive_ = keep_alive_ && parser_->is_done() && !context_.io.draining();
     const auto& request = parser_->get();
     const auto target = request.target();
     auto headers = origins().headers(header(http::field::origin), target,
@@ -334,21 +421,31 @@ private:
     const auto policy
       = context_.router.content_policy(target, header(http::field::host));
     headers.emplace_back("Content-Security-Policy", policy);
-    head_ = head_of(answer_, keep_alive_, headers);
-    const auto body = is_head_ ? std::string_view{} : answer_.bytes();
-    wake_after(limits::http_timeout);
-    const std::array<asio::const_buffer, 2> all{asio::buffer(*head_),
-                                                asio::buffer(body)};
-    asio::async_write(stream_, all, bound(&http_session::on_written));
+    return head_of(answer_, keep_alive_, headers);
   }
 
-  void on_written(error_code error, std::size_t) {
-    if (over_)
-      return;
-    head_.reset();
-    answer_ = {};
-    if (error)
+  void on_written(error_code error, std::size_t size) {
+    if (error || over_)
       return cut();
+    unsent_[1] += size - std::min(size, unsent_[0].size());
+    unsent_[0] += size;
+    if (asio::buffer_size(unsent_) != 0) {
+      if (transfer_)
+        wake_after(limits::http_timeout);
+      return stream_.async_write_some(unsent_,
+                                      bound(&http_session::on_written));
+    }
+    std::exchange(answer_, {}); // an assignment would keep the body's memory
+    if (!on_piece_written_)
+      return end_answer();
+    wake_after(limits::transfer_wait_max);
+    std::exchange(on_piece_written_, nullptr)();
+  }
+
+  void end_answer() {
+    head_.reset();
+    transfer_ = nullptr;
+    self_ = nullptr;
     if (!keep_alive_)
       return linger();
     read();
@@ -370,8 +467,9 @@ private:
     if (error)
       return cut();
     buffer_.clear();
-    stream_.async_read_some(buffer_.prepare(2048),
-                            bound(&http_session::on_lingering));
+    stream_.async_read_some(
+      buffer_.prepare(std::max<std::size_t>(buffer_.capacity(), 2048)),
+      bound(&http_session::on_lingering));
   }
 
   std::chrono::milliseconds now() const {
@@ -382,7 +480,7 @@ private:
     context_.io.wheel().schedule(*this, context_.io.now() + time.count());
   }
 
-  void cut() {
+  void cut() override {
     if (over_)
       return;
     over_ = true;
@@ -390,6 +488,8 @@ private:
     // The service will not answer any more, so `self_` must be released here.
     std::shared_ptr<http_session> self;
     if (auto call = std::exchange(call_, nullptr); call && call->abandon())
+      self = std::exchange(self_, nullptr);
+    if (std::exchange(transfer_, nullptr))
       self = std::exchange(self_, nullptr);
     context_.io.wheel().cancel(*this);
     stream_.cut();
@@ -406,6 +506,12 @@ private:
   std::shared_ptr<http_session> self_; // set while the service works
   std::shared_ptr<http_call> call_;    // set while a client's command runs
   cancel_token client_;                // set while the accounts work
+  std::array<asio::const_buffer, 2> unsent_; // of `head_` and `answer_`
+  std::shared_ptr<http_transfer> transfer_;
+  on_piece on_piece_;
+  std::chrono::milliseconds piece_due_{0};
+  std::function<void()> on_piece_written_;
+  bool has_asked_for_body_ = false;
   bool reading_ = false;
   bool watching_ = false; // a read is pending that only detects a disconnect
   bool lingering_ = false;

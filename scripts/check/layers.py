@@ -41,7 +41,9 @@ SUBFOLDERS = {
         "protocol": {"encoding"},
         "session": {"protocol"},
         "http": {"admission", "session", "protocol", "encoding"},
-        "socket": {"http", "admission", "session", "protocol", "encoding"},
+        "transfer": {"http", "admission", "protocol", "encoding"},
+        "socket": {"transfer", "http", "admission", "session", "protocol",
+                   "encoding"},
     },
     "storage": {
         "format": set(),

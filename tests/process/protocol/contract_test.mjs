@@ -157,7 +157,7 @@ describe("docs/reference/asyncapi.yaml", () => {
 describe("docs/reference/openapi.yaml", () => {
   test("has the routes of the node", () => {
     const files = ["net/http/http_router.cpp", "net/http/http_router.hpp",
-      "net/http/invite_preview.hpp",
+      "net/http/invite_preview.hpp", "net/http/http_message.hpp",
       "net/http/sign_on_request.hpp", "net/http/http_call.cpp"];
     const texts = found(/"(\/(?:api\/v1\/[a-z/{}]+|healthz|readyz|metrics))"/g,
       ...files);
@@ -165,7 +165,8 @@ describe("docs/reference/openapi.yaml", () => {
     const paths = Object.keys(openapi.doc.paths);
     for (const text of without(texts, ...prefixes)) assert(paths.includes(text), text);
     for (const path of paths)
-      assert(texts.includes(path) || prefixes.some((x) => path.startsWith(x)), path);
+      assert(texts.includes(path.replace("uploads/{id}", "uploads"))
+        || prefixes.some((x) => path.startsWith(x)), path);
     const operations = [...part("net/http/http_router.cpp", "operations[] = {", "};")
       .matchAll(/http_method::(\w+), "([^"]+)"/g)]
       .map(([, method, path]) => `${method.replace("del", "delete")} ${path}`)

@@ -33,6 +33,7 @@ function headerFault(headers, told) {
 }
 
 function contentFault(content, where, told, text) {
+  if (content ? content["*/*"] : text === "") return null;
   const type = (told.get("content-type") ?? "").split(";")[0];
   if (!content?.[type]) return `a body of type '${type}'`;
   if (!type.endsWith("json")) return null;

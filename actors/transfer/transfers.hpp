@@ -1,0 +1,21 @@
+// Starts the actor that moves the bytes of files.
+#pragma once
+
+#include "actors/services/services.hpp"
+#include "auth/token.hpp"
+
+#include <filesystem>
+
+namespace caucus {
+
+/// `parts`: the folder for unfinished uploads. Deletes what it has now.
+transfers_actor spawn_transfers(caf::actor_system& system,
+                                services_ptr services,
+                                std::filesystem::path parts);
+
+/// Passes the requests of HTTP connections to `services->transfers`.
+[[nodiscard]] std::shared_ptr<net::file_service>
+make_file_service(services_ptr services,
+                  std::shared_ptr<const auth::token_authority> tokens);
+
+} // namespace caucus

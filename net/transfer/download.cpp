@@ -1,0 +1,114 @@
+// Sends the file behind a signed address, piece by piece.
+#include "net/transfer/file_headers.hpp"
+#include "net/transfer/http_transfer.hpp"
+
+#include <algorithm>
+
+namespace caucus::net {
+
+namespace {
+
+class file_download final : public http_transfer {
+public:
+  using http_transfer::http_transfer;
+
+  void start() override {
+    const auto& request = context_.request;
+    auto& stream = context_.stream;
+    if (request.method == http_method::options)
+      return stream.respond({.status = 204});
+    if (request.method != http_method::get && !is_head())
+      return stream.respond(http_bad_method("GET, HEAD"));
+    auto file = context_.files->open_address(
+      path_of(request.target).substr(downloads_prefix.size()));
+    if (!file)
+      return stream.respond(
+        http_error(errc::forbidden, "this address is wrong, or has expired"));
+    file_ = std::move(*file);
+    if (const auto known = stream.field("If-Range");
+        !is_head() && (known.empty() || known == etag()))
+      range_ = read_range(stream.field("Range"), file_.size);
+    left_ = range_.value_or(byte_range{0, file_.size});
+    if (left_.begin == left_.end)
+      return stream.respond(range_ ? refuse_range() : make_head());
+    if (!acquire_slot())
+      return stream.respond(no_slot());
+    read_next();
+  }
+
+private:
+  [[nodiscard]] bool is_head() const {
+    return context_.request.method == http_method::head;
+  }
+
+  /// Browsers continue a broken download only if it has one.
+  [[nodiscard]] std::string etag() const { return '"' + file_.object + '"'; }
+
+  /// The headers wait for the first piece, because the store may fail. For the
+  /// same reason HEAD reads one byte.
+  void read_next() {
+    const auto length = std::min<std::uint64_t>(
+      left_.end - left_.begin, is_head() ? 1 : limits::download_piece_bytes);
+    context_.files->read_piece(
+      {file_.object, left_.begin, length, context_.request.from},
+      resume_with<file_answer>(
+        [this](file_answer answer) { send_piece(std::move(answer)); }));
+  }
+
+  void send_piece(file_answer answer) {
+    auto& stream = context_.stream;
+    const bool is_first = !std::exchange(has_begun_, true);
+    if (answer.error != errc::none)
+      return is_first ? stream.respond(http_error(answer.error, answer.text))
+                      : stream.cut();
+    auto piece = is_first ? make_head() : http_response{};
+    left_.begin += answer.bytes.size();
+    piece.body = std::move(answer.bytes);
+    if (is_head() || left_.begin == left_.end)
+      return stream.write_piece(std::move(piece), nullptr);
+    stream.write_piece(std::move(piece), [this] { read_next(); });
+  }
+
+  [[nodiscard]] http_response make_head() const {
+    // Never the uploader's own type: the page's policy trusts every script and
+    // style sheet of this origin.
+    const auto type = inline_type_of(file_.type);
+    const bool is_inline
+      = !type.empty() && !query_has(context_.request.target, "download");
+    http_response head{.status = range_ ? 206U : 200U};
+    head.content_type = type.empty() ? "application/octet-stream" : type;
+    head.length = left_.end - left_.begin;
+    head.private_for_s = static_cast<unsigned>(file_.valid_for.count());
+    head.headers
+      = {{"Accept-Ranges", "bytes"},
+         {"ETag", etag()},
+         {"Content-Disposition", content_disposition(is_inline, file_.name)}};
+    if (range_)
+      head.headers.emplace_back("Content-Range",
+                                "bytes " + std::to_string(range_->begin) + '-'
+                                  + std::to_string(range_->end - 1) + '/'
+                                  + std::to_string(file_.size));
+    return head;
+  }
+
+  [[nodiscard]] http_response refuse_range() const {
+    auto result
+      = http_problem(416, errc::bad_request, "the file has no such bytes");
+    result.headers
+      = {{"Content-Range", "bytes */" + std::to_string(file_.size)}};
+    return result;
+  }
+
+  signed_file file_;
+  std::optional<byte_range> range_; // empty: the whole file
+  byte_range left_;
+  bool has_begun_ = false;
+};
+
+} // namespace
+
+std::shared_ptr<http_transfer> make_download(transfer_context context) {
+  return std::make_shared<file_download>(std::move(context));
+}
+
+} // namespace caucus::net
