@@ -11,7 +11,7 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 const limit = { timeout: LIMIT_MS };
 
 async function confirmRemoval({ page }, way, user) {
-  await page.getByLabel(way).check();
+  await page.getByRole("radio", { name: way }).check();
   await page.getByLabel("to confirm").fill(user);
   await page.keyboard.press("Enter");
 }

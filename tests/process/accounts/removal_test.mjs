@@ -13,11 +13,12 @@ import { wordsIn } from "../lib/files.mjs";
 import { Node, password, tempDir } from "../lib/node.mjs";
 import { removalEnds } from "../lib/removals.mjs";
 import { adminToken } from "../lib/token.mjs";
+import { upload } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
 
 const place = tempDir();
 const backup = join(place, "backup");
-const [erased, expired, kept] = [[], [], []];
+const [erased, expired, kept, inFiles] = [[], [], [], []];
 let cluster, node, key, shop, ann, bob, cat, accounts, group;
 
 /// Adds a new word to the list. Its first letters say where it was used.
@@ -71,6 +72,23 @@ async function fillOtherConversations() {
     Array.from({ length: 64 }, (_, i) => ({ from: "ann", ts: 1, cid: `${i}`, body })) });
 }
 
+/// The word is the file's name, and its content.
+function uploadWord({ token }, text, conv) {
+  inFiles.push(text);
+  return upload(node, token, Buffer.from(text),
+    { filename: text, filetype: "image/png", ...conv && { conv } });
+}
+
+async function addFiles() {
+  for (const [i, [client, conv, list]] of
+    [[ann, group, erased], [bob, "a:brief", expired], [cat, group, kept]].entries()) {
+    const id = await uploadWord(accounts[i], word(list, "file"), conv);
+    await client.send(conv, "a file", { files: [{ id }] });
+  }
+  await uploadWord(accounts[0], word(erased, "unsent"), group);
+  await cat.ask("profile.set", { avatar: await uploadWord(accounts[2], word(erased, "avatar")) });
+}
+
 before(async () => {
   cluster = await Cluster.start(3, { args: ["--push-private"] });
   [node] = cluster.nodes;
@@ -82,6 +100,8 @@ before(async () => {
   await fillOtherConversations();
   await fillGroup(group);
   await fillAccount();
+  await addFiles();
+  assert.deepEqual(await wordsIn(cluster.filesDir, inFiles), inFiles);
   await until("the index", async () =>
     (await bob.ask("msg.search", { text: erased[0] })).messages.length > 0);
   await admin(node, "backup", "--dir", backup);
@@ -118,7 +138,7 @@ test("an erasure survives the loss of a node, and members hear of it", async () 
   const { members } = await bob.ask("conv.members", { conv: group });
   assert.deepEqual(members.map(({ user, role }) => [user, role]), [["bob", "owner"]]);
   const { messages } = await bob.ask("msg.history", { conv: group, entries: true });
-  assert.deepEqual(messages.filter(({ body }) => body).map(({ from }) => from), ["cat"]);
+  assert.deepEqual(messages.filter(({ body }) => body).map(({ from }) => from), ["cat", "cat"]);
   assert.deepEqual((await shop.ask("invite.list")).invites, []);
   assert.deepEqual((await shop.ask("report.list")).reports.map(({ seq }) => seq), [2]);
   assert.deepEqual(await bob.ask("contact.remove", { user: "ann" }), {});
@@ -126,11 +146,12 @@ test("an erasure survives the loss of a node, and members hear of it", async () 
 
 test("after a purge, no file has erased or expired text", async () => {
   await until("the message to expire", async () =>
-    (await bob.ask("conv.info", { conv: "a:brief" })).first_seq > 1, { pause: 500 });
+    (await bob.ask("conv.info", { conv: "a:brief" })).first_seq > 2, { pause: 500 });
   await cluster.ready();
   await admin(node, "purge");
   for (const { data } of cluster.nodes)
     assert.deepEqual(await wordsIn(data, [...erased, ...expired, ...kept]), kept);
+  assert.deepEqual(await wordsIn(cluster.filesDir, inFiles), [kept.at(-1)]);
 });
 
 test("a restore repeats the erasures of a list", async (t) => {
