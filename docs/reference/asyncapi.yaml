@@ -167,6 +167,14 @@ channels:
       reply.user.search: { $ref: "#/components/messages/reply.user.search" }
       command.msg.search: { $ref: "#/components/messages/command.msg.search" }
       reply.msg.search: { $ref: "#/components/messages/reply.msg.search" }
+      command.file.begin: { $ref: "#/components/messages/command.file.begin" }
+      reply.file.begin: { $ref: "#/components/messages/reply.file.begin" }
+      command.file.info: { $ref: "#/components/messages/command.file.info" }
+      reply.file.info: { $ref: "#/components/messages/reply.file.info" }
+      command.file.cancel: { $ref: "#/components/messages/command.file.cancel" }
+      reply.file.cancel: { $ref: "#/components/messages/reply.file.cancel" }
+      command.file.link: { $ref: "#/components/messages/command.file.link" }
+      reply.file.link: { $ref: "#/components/messages/reply.file.link" }
       command.group.list: { $ref: "#/components/messages/command.group.list" }
       reply.group.list: { $ref: "#/components/messages/reply.group.list" }
       command.user.list: { $ref: "#/components/messages/command.user.list" }
@@ -753,6 +761,50 @@ operations:
       channel: { $ref: "#/channels/client" }
       messages:
         - { $ref: "#/channels/client/messages/reply.msg.search" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  file.begin:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Begins an upload, as the POST of tus does"
+    messages:
+      - { $ref: "#/channels/client/messages/command.file.begin" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.file.begin" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  file.info:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Returns the state of an own upload"
+    messages:
+      - { $ref: "#/channels/client/messages/command.file.info" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.file.info" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  file.cancel:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Deletes an own upload that is not in use"
+    messages:
+      - { $ref: "#/channels/client/messages/command.file.cancel" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.file.cancel" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  file.link:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: "Returns signed addresses of files"
+    messages:
+      - { $ref: "#/channels/client/messages/command.file.link" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.file.link" }
         - { $ref: "#/channels/client/messages/reply.error" }
   group.list:
     action: receive
@@ -1424,6 +1476,46 @@ components:
       title: The answer to msg.search
       correlationId: { $ref: "#/components/correlationIds/re" }
       payload: { $ref: "#/components/schemas/MsgSearchReply" }
+    command.file.begin:
+      name: file.begin
+      title: "Begins an upload, as the POST of tus does"
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/FileBeginCommand" }
+    reply.file.begin:
+      name: ok of file.begin
+      title: The answer to file.begin
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/FileBeginReply" }
+    command.file.info:
+      name: file.info
+      title: "Returns the state of an own upload"
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/FileInfoCommand" }
+    reply.file.info:
+      name: ok of file.info
+      title: The answer to file.info
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/FileInfoReply" }
+    command.file.cancel:
+      name: file.cancel
+      title: "Deletes an own upload that is not in use"
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/FileCancelCommand" }
+    reply.file.cancel:
+      name: ok of file.cancel
+      title: The answer to file.cancel
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/FileCancelReply" }
+    command.file.link:
+      name: file.link
+      title: "Returns signed addresses of files"
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/FileLinkCommand" }
+    reply.file.link:
+      name: ok of file.link
+      title: The answer to file.link
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/FileLinkReply" }
     command.group.list:
       name: group.list
       title: "Returns a page of the open groups"
@@ -1929,6 +2021,7 @@ components:
         cid: { $ref: "#/components/schemas/Cid" }
         body: { $ref: "#/components/schemas/Body" }
         mentions: { $ref: "#/components/schemas/SomeUsers" }
+        files: { $ref: "#/components/schemas/Files" }
         imported: { $ref: "#/components/schemas/Imported" }
         reply_to: { $ref: "#/components/schemas/Seq" }
         thread: { $ref: "#/components/schemas/Seq" }
@@ -1992,6 +2085,7 @@ components:
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean, description: "Everyone who knows the group's id may join." }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        avatar: { $ref: "#/components/schemas/Avatar" }
         public: { const: true, description: "As in `conv.put`." }
         role: { $ref: "#/components/schemas/Role" }
         first_seq: { $ref: "#/components/schemas/FirstSeq" }
@@ -2018,6 +2112,7 @@ components:
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        avatar: { $ref: "#/components/schemas/Avatar" }
         public: { const: true }
         role: { $ref: "#/components/schemas/Role" }
         first_seq: { $ref: "#/components/schemas/FirstSeq" }
@@ -2048,6 +2143,7 @@ components:
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        avatar: { $ref: "#/components/schemas/Avatar" }
         public: { const: true }
         role: { $ref: "#/components/schemas/Role" }
         first_seq: { $ref: "#/components/schemas/FirstSeq" }
@@ -2099,6 +2195,7 @@ components:
         user: { $ref: "#/components/schemas/User" }
         name: { $ref: "#/components/schemas/Name" }
         about: { $ref: "#/components/schemas/About" }
+        avatar: { $ref: "#/components/schemas/Avatar" }
         removed: { const: true, description: Show this person as a former member. }
     GroupRow:
       description: "A group in the directory."
@@ -2130,6 +2227,7 @@ components:
         user: { $ref: "#/components/schemas/User" }
         name: { $ref: "#/components/schemas/Name" }
         about: { $ref: "#/components/schemas/About" }
+        avatar: { $ref: "#/components/schemas/Avatar" }
         role: { $ref: "#/components/schemas/UserRole" }
         disabled: { type: boolean, description: The user cannot log in. }
         operator: { const: true, description: This admin is also an operator. }
@@ -2233,6 +2331,10 @@ components:
         - $ref: "#/components/schemas/ProfileGetCommand"
         - $ref: "#/components/schemas/UserSearchCommand"
         - $ref: "#/components/schemas/MsgSearchCommand"
+        - $ref: "#/components/schemas/FileBeginCommand"
+        - $ref: "#/components/schemas/FileInfoCommand"
+        - $ref: "#/components/schemas/FileCancelCommand"
+        - $ref: "#/components/schemas/FileLinkCommand"
         - $ref: "#/components/schemas/GroupListCommand"
         - $ref: "#/components/schemas/UserListCommand"
         - $ref: "#/components/schemas/UserResetCommand"
@@ -2281,6 +2383,7 @@ components:
         cid: { $ref: "#/components/schemas/Cid" }
         body: { $ref: "#/components/schemas/Body" }
         mentions: { $ref: "#/components/schemas/Mentions" }
+        files: { $ref: "#/components/schemas/FileRefs" }
         from: { $ref: "#/components/schemas/Author" }
         reply_to: { $ref: "#/components/schemas/Seq" }
     MsgEditCommand:
@@ -2474,12 +2577,13 @@ components:
         title: { $ref: "#/components/schemas/Title" }
         open: { type: boolean }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        avatar: { $ref: "#/components/schemas/Avatar" }
         data: { $ref: "#/components/schemas/NewData" }
         members: { $ref: "#/components/schemas/PeopleChange" }
         role: { $ref: "#/components/schemas/Role" }
       if: { required: [role] }
-      then: { required: [members], not: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }] } }
-      else: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }], not: { required: [members] } }
+      then: { required: [members], not: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }, { required: [avatar] }] } }
+      else: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }, { required: [avatar] }], not: { required: [members] } }
     ConvListCommand:
       description: Reads a page of the caller's conversations
       type: object
@@ -2774,6 +2878,7 @@ components:
         as: { $ref: "#/components/schemas/As" }
         name: { allOf: [{ $ref: "#/components/schemas/Name" }], type: string, minLength: 1 }
         about: { $ref: "#/components/schemas/About" }
+        avatar: { $ref: "#/components/schemas/Avatar" }
     ProfileGetCommand:
       description: "Returns the profiles of some users"
       type: object
@@ -2807,6 +2912,120 @@ components:
         from: { $ref: "#/components/schemas/User" }
         before: { type: string, maxLength: 512, description: "The `next` of the page before." }
         limit: { $ref: "#/components/schemas/Limit" }
+    FileId:
+      description: The last segment of an upload's address.
+      type: string
+      pattern: "^[0-9a-f]{32}$"
+    FileSize:
+      description: Bytes.
+      type: integer
+      minimum: 0
+    Avatar:
+      description: The id of a picture. In a command or in `conv.updated`, an empty one removes the picture.
+      type: string
+      pattern: "^([0-9a-f]{32})?$"
+    FileRefs:
+      description: Finished uploads for this conversation.
+      type: array
+      maxItems: 10
+      items: { $ref: "#/components/schemas/FileRef" }
+    Files:
+      description: The files of a message.
+      type: array
+      maxItems: 10
+      items: { $ref: "#/components/schemas/File" }
+    FileRef:
+      description: "What the sender says about a file."
+      type: object
+      required: [id]
+      properties:
+        id: { $ref: "#/components/schemas/FileId" }
+        width: { type: integer, minimum: 1, maximum: 1000000 }
+        height: { type: integer, minimum: 1, maximum: 1000000 }
+        preview: { type: string, maxLength: 64, description: A ThumbHash in base64. }
+    File:
+      description: "A file of a message."
+      type: object
+      required: [id, name, type, size, sha256]
+      properties:
+        id: { $ref: "#/components/schemas/FileId" }
+        name: { type: string, maxLength: 255 }
+        type: { type: string, maxLength: 127 }
+        size: { $ref: "#/components/schemas/FileSize" }
+        sha256: { type: string, pattern: "^[0-9a-f]{64}$" }
+        width: { type: integer, minimum: 1, maximum: 1000000 }
+        height: { type: integer, minimum: 1, maximum: 1000000 }
+        preview: { type: string, maxLength: 64, description: A ThumbHash in base64. }
+    UploadTerms:
+      description: "Either `off`, or the limits. A `quota` of 0 is no limit."
+      type: object
+      properties:
+        max_file: { $ref: "#/components/schemas/FileSize" }
+        quota: { $ref: "#/components/schemas/FileSize" }
+        "off": { type: string, description: Why there are no uploads. }
+    Upload:
+      description: "The answer to `file.begin` and `file.info`."
+      type: object
+      required: [id, user, size, stored]
+      properties:
+        id: { $ref: "#/components/schemas/FileId" }
+        user: { $ref: "#/components/schemas/User" }
+        size: { $ref: "#/components/schemas/FileSize" }
+        stored: { type: boolean }
+        expires: { $ref: "#/components/schemas/Time" }
+    FileLink:
+      description: "An address that needs no token."
+      type: object
+      required: [id, path, expires]
+      properties:
+        id: { $ref: "#/components/schemas/FileId" }
+        path: { type: string }
+        expires: { $ref: "#/components/schemas/Time" }
+    FileBeginCommand:
+      description: "Begins an upload, as the POST of tus does"
+      type: object
+      required: [op, size]
+      properties:
+        op: { const: file.begin }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        size: { $ref: "#/components/schemas/FileSize" }
+        name: { type: string, maxLength: 4096 }
+        type: { type: string, maxLength: 4096 }
+    FileInfoCommand:
+      description: "Returns the state of an own upload"
+      type: object
+      required: [op, id]
+      properties:
+        op: { const: file.info }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        id: { $ref: "#/components/schemas/FileId" }
+    FileCancelCommand:
+      description: "Deletes an own upload that is not in use"
+      type: object
+      required: [op, id]
+      properties:
+        op: { const: file.cancel }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        id: { $ref: "#/components/schemas/FileId" }
+    FileLinkCommand:
+      description: "Returns signed addresses of files"
+      type: object
+      required: [op, ids]
+      properties:
+        op: { const: file.link }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        ids: { type: array, minItems: 1, maxItems: 100, items: { $ref: "#/components/schemas/FileId" } }
+    FileLinkResult:
+      description: "The answer to `file.link`."
+      type: object
+      required: [links]
+      properties:
+        links: { type: array, maxItems: 100, items: { $ref: "#/components/schemas/FileLink" } }
     GroupListCommand:
       description: "Returns a page of the open groups"
       type: object
@@ -2932,6 +3151,7 @@ components:
         cid: { $ref: "#/components/schemas/Cid" }
         body: { $ref: "#/components/schemas/Body" }
         mentions: { $ref: "#/components/schemas/Mentions" }
+        files: { $ref: "#/components/schemas/FileRefs" }
         reply_to: { $ref: "#/components/schemas/Seq" }
         pinned: { type: boolean }
         reactions:
@@ -2966,6 +3186,7 @@ components:
         search: { const: true, description: "`msg.search` works." }
         may_invite: { type: boolean, description: The user may invite people to the server. }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        uploads: { $ref: "#/components/schemas/UploadTerms" }
         password_reset:
           description: A reset link has replaced the password in the last 30 days. Show it to the user.
           type: object
@@ -3485,6 +3706,7 @@ components:
         user: { $ref: "#/components/schemas/User" }
         name: { $ref: "#/components/schemas/Name" }
         about: { $ref: "#/components/schemas/About" }
+        avatar: { $ref: "#/components/schemas/Avatar" }
     ProfileSetReply:
       description: A frame with the answer to `profile.set`.
       type: object
@@ -3549,6 +3771,34 @@ components:
       properties:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/MsgSearchResult" }
+    FileBeginReply:
+      description: A frame with the answer to `file.begin`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Upload" }
+    FileInfoReply:
+      description: A frame with the answer to `file.info`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Upload" }
+    FileCancelReply:
+      description: A frame with the answer to `file.cancel`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Nothing" }
+    FileLinkReply:
+      description: A frame with the answer to `file.link`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/FileLinkResult" }
     GroupListResult:
       description: "The answer to `group.list`."
       type: object
@@ -3728,6 +3978,7 @@ components:
         cid: { $ref: "#/components/schemas/Cid" }
         body: { $ref: "#/components/schemas/Body" }
         mentions: { $ref: "#/components/schemas/SomeUsers" }
+        files: { $ref: "#/components/schemas/Files" }
         imported: { $ref: "#/components/schemas/Imported" }
         reply_to: { $ref: "#/components/schemas/Seq" }
         thread: { $ref: "#/components/schemas/Seq" }
@@ -3836,11 +4087,12 @@ components:
         title: { $ref: "#/components/schemas/Title" }
         open: { type: boolean }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        avatar: { $ref: "#/components/schemas/Avatar" }
         data: { $ref: "#/components/schemas/Data" }
         members: { $ref: "#/components/schemas/SomeUsers" }
         role: { $ref: "#/components/schemas/Role" }
       if: { required: [role] }
-      then: { required: [members], not: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }] } }
+      then: { required: [members], not: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }, { required: [avatar] }] } }
       else: { required: [title, open], not: { required: [members] } }
     MarkEvent:
       description: A member's marks have moved
@@ -3906,6 +4158,7 @@ components:
         user: { $ref: "#/components/schemas/User" }
         name: { $ref: "#/components/schemas/Name" }
         about: { $ref: "#/components/schemas/About" }
+        avatar: { $ref: "#/components/schemas/Avatar" }
         removed: { const: true, description: Show this person as a former member. }
     TypingEvent:
       description: "A member is typing, or has stopped"
@@ -3932,6 +4185,7 @@ components:
         data: { $ref: "#/components/schemas/Data" }
         open: { type: boolean }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        avatar: { $ref: "#/components/schemas/Avatar" }
         public: { const: true }
         members: { $ref: "#/components/schemas/SomeUsers" }
       if: { properties: { kind: { const: group } } }
@@ -3963,6 +4217,7 @@ components:
         user: { $ref: "#/components/schemas/User" }
         name: { $ref: "#/components/schemas/Name" }
         about: { $ref: "#/components/schemas/About" }
+        avatar: { $ref: "#/components/schemas/Avatar" }
         role: { $ref: "#/components/schemas/UserRole" }
         disabled: { type: boolean }
         operator: { const: true, description: This admin is also an operator. }

@@ -870,6 +870,7 @@ paths:
                 cid: { $ref: "asyncapi.yaml#/components/schemas/Cid" }
                 body: { $ref: "asyncapi.yaml#/components/schemas/Body" }
                 mentions: { $ref: "asyncapi.yaml#/components/schemas/Mentions" }
+                files: { $ref: "asyncapi.yaml#/components/schemas/FileRefs" }
                 from: { $ref: "asyncapi.yaml#/components/schemas/Author" }
                 reply_to: { $ref: "asyncapi.yaml#/components/schemas/Seq" }
       responses:
@@ -1594,6 +1595,10 @@ components:
         - $ref: "asyncapi.yaml#/components/schemas/ProfileGetCommand"
         - $ref: "asyncapi.yaml#/components/schemas/UserSearchCommand"
         - $ref: "asyncapi.yaml#/components/schemas/MsgSearchCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/FileBeginCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/FileInfoCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/FileCancelCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/FileLinkCommand"
         - $ref: "asyncapi.yaml#/components/schemas/GroupListCommand"
         - $ref: "asyncapi.yaml#/components/schemas/UserListCommand"
         - $ref: "asyncapi.yaml#/components/schemas/UserResetCommand"
@@ -1653,6 +1658,10 @@ components:
           profile.get: "asyncapi.yaml#/components/schemas/ProfileGetCommand"
           user.search: "asyncapi.yaml#/components/schemas/UserSearchCommand"
           msg.search: "asyncapi.yaml#/components/schemas/MsgSearchCommand"
+          file.begin: "asyncapi.yaml#/components/schemas/FileBeginCommand"
+          file.info: "asyncapi.yaml#/components/schemas/FileInfoCommand"
+          file.cancel: "asyncapi.yaml#/components/schemas/FileCancelCommand"
+          file.link: "asyncapi.yaml#/components/schemas/FileLinkCommand"
           group.list: "asyncapi.yaml#/components/schemas/GroupListCommand"
           user.list: "asyncapi.yaml#/components/schemas/UserListCommand"
           user.reset: "asyncapi.yaml#/components/schemas/UserResetCommand"
@@ -1799,7 +1808,7 @@ components:
             required: [shard, kind, done, total, waiting]
             properties:
               shard: { $ref: "#/components/schemas/Number" }
-              kind: { type: string, enum: [conv.delete, purge, directory] }
+              kind: { type: string, enum: [conv.delete, purge, directory, files.release] }
               done: { $ref: "#/components/schemas/Number" }
               total: { $ref: "#/components/schemas/Number" }
               waiting: { $ref: "#/components/schemas/Number", description: Jobs behind it. }

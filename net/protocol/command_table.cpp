@@ -212,9 +212,8 @@ unix_ms read_past_time(field_reader& in, const char* field) {
 unix_ms read_deletion(field_reader& in) {
   if (!in.has("deleted"))
     return 0;
-  if (in.has("files") || in.object("body", limits::body_bytes_max) != "{}"
-      || in.has("files") || in.has("reactions") || in.has("mentions")
-      || in.has("pinned"))
+  if (in.object("body", limits::body_bytes_max) != "{}" || in.has("files")
+      || in.has("reactions") || in.has("mentions") || in.has("pinned"))
     in.fail(errc::bad_request, "a deleted message has only the body {}");
   return read_past_time(in, "deleted");
 }

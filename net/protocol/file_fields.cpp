@@ -92,15 +92,14 @@ std::optional<file_id> read_avatar(field_reader& in) {
 }
 
 frame::op read_file_begin(field_reader& in) {
-  const auto read_label = [&in](std::string_view field) {
-    return in.opaque(field, limits::file_label_bytes_max,
-                     field_reader::need::optional);
-  };
+  constexpr auto bytes_max = limits::file_label_bytes_max;
   return frame::file_begin{
     .conv = in.has("conv") ? in.conv("conv") : conv_id{},
     .size = in.number("size", field_reader::need::required).value_or(0),
-    .name = make_file_name(read_label("name")),
-    .type = make_file_type(read_label("type")),
+    .name = make_file_name(
+      in.opaque("name", bytes_max, field_reader::need::optional)),
+    .type = make_file_type(
+      in.opaque("type", bytes_max, field_reader::need::optional)),
   };
 }
 

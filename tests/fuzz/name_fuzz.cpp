@@ -1,7 +1,9 @@
 // Treats any bytes as a person's name. The display name must keep the rule, and
-// the directory must find it.
+// the directory must find it. Also treats them as a file's name and type.
 #include "model/limits.hpp"
+#include "model/limits/files.hpp"
 #include "net/encoding/utf8.hpp"
+#include "net/protocol/file_fields.hpp"
 #include "storage/format/directory_terms.hpp"
 
 #include <cstdlib>
@@ -14,6 +16,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   const auto name = net::make_display_name(text);
   if (!net::valid_utf8(name) || net::disturbs_line(name)
       || name.size() > limits::name_bytes_max)
+    std::abort();
+  const auto file = net::make_file_name(text);
+  if (file.empty() || !net::valid_utf8(file) || net::disturbs_line(file)
+      || file.size() > limits::file_name_bytes_max
+      || file.find_first_of("/\\") != std::string::npos
+      || net::disturbs_line(net::make_file_type(text)))
     std::abort();
   const auto position = storage::first_match(
     "id", {.name = 'a' + text}, storage::directory_prefix('A' + text));

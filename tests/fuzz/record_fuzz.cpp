@@ -47,6 +47,7 @@ void read_rows(std::string_view value) {
   read_row<outbox_row>(value);
   read_row<user_row>(value);
   read_row<invite_row>(value);
+  read_row<file_row>(value);
   read_row<report_row>(value);
   read_row<reporter_row>(value);
   read_row<listing_row>(value);

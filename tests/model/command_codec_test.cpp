@@ -44,6 +44,14 @@ std::vector<command> commands_about_people(const user_id& ann,
     note_sweep{ann, removal_mode::erase, shard_id{3}, 5},
     finish_sweep{ann, removal_mode::erase},
     expire_entries{conv, message_seq{4}, 5},
+    begin_file{{file_id{"1f"}, ann, conv, 9, "cat.png", "image/png", 5}, true},
+    start_storing{file_id{"1f"}, "9f", 5},
+    finish_storing{file_id{"1f"}, 5},
+    cancel_file{file_id{"1f"}, ann, 5},
+    expire_files{5},
+    forget_file{file_id{"1f"}, log_index{4}},
+    charge_file{ann, file_id{"1f"}, 9, 10},
+    refund_file{ann, file_id{"1f"}},
   };
 }
 

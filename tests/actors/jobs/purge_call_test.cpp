@@ -57,6 +57,21 @@ TEST_CASE_FIXTURE(
   CHECK(report(0)->nodes.at(1).problem == "no room");
 }
 
+TEST_CASE_FIXTURE(started_call, "a purge waits only for older files") {
+  auto answer = replica_at(12, false);
+  answer.released_files = {{shard_id{3}, log_index{9}}};
+  heard(two, answer);
+  CHECK_FALSE(report(0));
+  auto leader = answer;
+  leader.file_problem = "the store is away";
+  heard(one, leader);
+  heard(two, answer);
+  CHECK(second() == purge_outcome::failed);
+  answer.released_files = {{shard_id{3}, log_index{11}}};
+  heard(two, answer);
+  CHECK(second() == purge_outcome::done);
+}
+
 TEST_CASE("a shard without a leader is given up and named") {
   purge_call call{{one}, 0};
   for (const auto shard : call.shards_to_start(0))

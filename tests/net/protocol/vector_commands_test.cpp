@@ -48,6 +48,11 @@ struct meaning {
     if (!request.from.value().empty())
       result["from"] = request.from.value();
     put(result, "reply_to", request.reply_to.value());
+    for (const auto& file : request.files)
+      result["files"].push_back({{"id", file.id.value()},
+                                 {"width", file.width},
+                                 {"height", file.height},
+                                 {"preview", file.preview}});
     return result;
   }
 
@@ -330,6 +335,29 @@ struct meaning {
 
   json operator()(const frame::account_remove& request) const {
     return {{"op", "account.remove"}, {"messages", to_string(request.mode)}};
+  }
+
+  json operator()(const frame::file_begin& request) const {
+    return {{"op", "file.begin"},
+            {"conv", request.conv.value()},
+            {"size", request.size},
+            {"name", request.name},
+            {"type", request.type}};
+  }
+
+  json operator()(const frame::file_info& request) const {
+    return {{"op", "file.info"}, {"id", request.id.value()}};
+  }
+
+  json operator()(const frame::file_cancel& request) const {
+    return {{"op", "file.cancel"}, {"id", request.id.value()}};
+  }
+
+  json operator()(const frame::file_link& request) const {
+    json result{{"op", "file.link"}};
+    for (const auto& id : request.ids)
+      result["ids"].push_back(id.value());
+    return result;
   }
 
   json operator()(const frame::report_close& request) const {

@@ -54,6 +54,11 @@ entry_content message_content(const json& from) {
                      from.value("reply_number", 0U), from.value("replies", 0U)};
   if (from.contains("mentions"))
     result.mentions = users(from["mentions"]);
+  for (const auto& file : from.value("files", json::array()))
+    result.files.push_back({file_id{text(file, "id")}, text(file, "name"),
+                            text(file, "type"), number(file, "size"),
+                            text(file, "sha256"), file.value("width", 0U),
+                            file.value("height", 0U), text(file, "preview")});
   if (from.contains("edited"))
     result.edited_ms = from["edited"].get<unix_ms>();
   const auto reactions = from.value("reactions", json::object());
@@ -359,6 +364,25 @@ frame::match_page match_page(const json& from) {
   return page;
 }
 
+std::optional<frame::reply> file_reply(const std::string& op,
+                                       const json& from) {
+  if (op == "file.begin" || op == "file.info")
+    return frame::file_status{{.id = file_id{text(from, "id")},
+                               .owner = user(from, "user"),
+                               .size = number(from, "size"),
+                               .expires_ms = from.at("expires"),
+                               .state = from.at("stored") == true
+                                          ? file_state::stored
+                                          : file_state::begun}};
+  if (op != "file.link")
+    return std::nullopt;
+  frame::file_links reply;
+  for (const auto& link : from.at("links"))
+    reply.links.push_back(
+      {file_id{text(link, "id")}, text(link, "path"), link.at("expires")});
+  return reply;
+}
+
 std::optional<frame::reply> directory_reply(const std::string& op,
                                             const json& from) {
   std::vector<frame::profile> profiles;
@@ -373,7 +397,7 @@ std::optional<frame::reply> directory_reply(const std::string& op,
   if (op == "msg.search")
     return match_page(from);
   if (op != "group.list")
-    return std::nullopt;
+    return file_reply(op, from);
   frame::group_page page{{}, text(from, "next")};
   for (const auto& row : from.at("groups"))
     page.groups.push_back({conv(row), text(row, "title"), row.at("members"),

@@ -16,6 +16,7 @@ export const forgetful = { user: "forgetful", password_hash };
 /// - `strangers`: users who are not in it
 /// - `user`: the user whom a back end manages
 /// - `link`: an invite link to the group, if the case `needsLink`
+/// - `file`: the id of an upload of the sender, if the case `needsFile`
 /// - `token`: a valid one of the sender
 /// - `text`, `data`, `crowd`, `since`: optional, to make the command large
 /// - `newCid()`: optional, gives a `cid` to a command that needs none
@@ -86,6 +87,11 @@ const cases = {
   "invite.accept": { fields: ({ link }) => ({ code: link?.code }), needsLink: true,
     undo: "conv.leave" },
   "msg.report": { fields: ({ conv, seq }) => ({ conv, seq, reason: "r".repeat(1024) }) },
+  "file.begin": { fields: ({ conv }) => ({ conv, size: 1, name: "n".repeat(255) }),
+    cannotRepeat: "tus has no idempotency key" },
+  "file.info": { fields: ({ file }) => ({ id: file }), needsFile: true },
+  "file.cancel": { fields: ({ file }) => ({ id: file }), needsFile: true },
+  "file.link": { fields: ({ file }) => ({ ids: [file] }), needsFile: true },
   "report.list": { fields: () => ({}) },
   "report.close": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "msg.report" },
   "push.register": { undo: "push.unregister", fields: () => ({ device: "phone",

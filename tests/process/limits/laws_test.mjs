@@ -61,6 +61,12 @@ async function withLink(scene, list, as = "owner") {
   return { ...scene, link: await shop.ask("invite.create", { conv: scene.conv, as }) };
 }
 
+/// Gives the scene an upload of this sender, if one of the commands needs it.
+async function withFile(scene, list, { by, as }) {
+  if (!list.some(({ needsFile }) => needsFile)) return scene;
+  return { ...scene, file: (await clients[by].ask("file.begin", { size: 1, as })).id };
+}
+
 // -- laws 3 and 7 -------------------------------------------------------------
 
 const senders = [
@@ -125,8 +131,8 @@ for (const command of commands)
   test(`laws 3 and 7: ${command.name} has the rights of the table, and each use `
     + "of a privilege leaves a line", async () => {
     for (const open of command.rank.includes("open") ? [false, true] : [false]) {
-      const scenes = await parallel(senders, 8,
-        async () => withLink(await newScene({ open }), [command]));
+      const scenes = await parallel(senders, 8, async (sender) =>
+        withFile(await withLink(await newScene({ open }), [command]), [command], sender));
       const lines = await audited(() => parallel([...senders.keys()], 4, async (i) => {
         const { by, as } = senders[i];
         const { error } = await outcome(clients[by].ask(command.op,
@@ -219,7 +225,8 @@ async function play(list, { together }) {
   const by = isAboutUser || list.some(({ sender }) => sender !== "everybody")
     ? "shop" : "owner";
   const plain = { ...await newScene({ open: true, author: by }), token: tokens[by] };
-  const scene = await withLink(plain, list,
+  const uploader = { by, as: isAboutUser ? plain.user : undefined };
+  const scene = await withLink(await withFile(plain, list, uploader), list,
     list.some(({ op }) => op === "invite.revoke") ? plain.user : "owner");
   const { conv, user } = scene;
   const steps = list.map(({ op, fields, sender }) => ({ op, rid: 1e6 + ++count,
@@ -301,7 +308,7 @@ test("law 5: sending a command twice stores the same as sending it once", async 
     const once = await play([command], { together: false });
     const twice = await play([command, command], { together: false });
     assert.deepEqual(twice.state, once.state, command.name);
-    if (command.op !== "conv.leave") // which finds no conversation any more
+    if (!["conv.leave", "file.cancel"].includes(command.op)) // which find nothing any more
       assert.equal(typeof twice.answers[1], "object", command.name);
   });
 });
@@ -317,7 +324,7 @@ test("law 6: whatever takes access or data away works on a full disk", async () 
       await clients.owner.ask("conv.leave", { conv: scene.conv });
     if (command.takesAway) // stores what will be taken away
       await sender(command).ask(command.op, command.fields(scene));
-    return { ...scene, token: tokens.owner, cid: undefined };
+    return withFile({ ...scene, token: tokens.owner, cid: undefined }, [command], { by: "owner" });
   });
   await call(node, tokens.shop, "PUT", "webhooks/crm", { url: "http://127.0.0.1:9/" });
   const victim = await shop.ask("user.token", { user: "victim" });

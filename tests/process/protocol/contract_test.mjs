@@ -25,10 +25,10 @@ function part(file, from, to) {
 }
 
 /// The fields of each command in net/protocol/command_table.cpp, those included that a
-/// function above the table reads.
+/// function above the table or in file_fields.cpp reads.
 const fieldsOf = (() => {
-  const [functions, table] =
-    readText("net/protocol/command_table.cpp").split("command_entry commands[]");
+  const [functions, table] = ["file_fields", "command_table"]
+    .map((name) => readText(`net/protocol/${name}.cpp`)).join("").split("command_entry commands[]");
   const bodies = new Map([...functions.matchAll(/ (\w+)\(field_reader& in.*?^\}/gms)]
     .map(([body, name]) => [name, body]));
   const names = (code) => [

@@ -68,12 +68,14 @@ describe("the examples in tests/vectors", () => {
     const optional = new Set(["mentions", "edited", "reactions", "last",
       "next", "gone", "url", "members", "body", "presence", "data", "is_new",
       "cursor", "imported", "origin", "changed", "pinned", "notify", "until", "then",
-      "unread_from", "mentioned", "reply_to", "thread", "reply_number", "replies"]);
+      "unread_from", "mentioned", "reply_to", "thread", "reply_number", "replies", "removal"]);
     const ofInvites = ["code", "conv", "title", "expires", "max_uses"];
     const optionalIn = {
       "hello": ["role", "may_invite", "operator", "password_reset", "by"],
       "invite.create": ofInvites, "invite.list": ofInvites, "invite.accept": ["conv"],
       "msg.search": ["incomplete"],
+      "file.begin": ["expires"], "file.info": ["expires"],
+      "msg.get": ["files", "width", "height", "preview"],
       "report.list": ["title", "reason"] };
     let lacking = 0;
     for (const { name, value, op } of [...events, ...replies])

@@ -84,6 +84,8 @@ std::vector<sample> samples_about_people() {
   return {
     {encode(invite_row{.code = "c0de", .reservations = {{user_id{"bob"}, 3}}}),
      readable<invite_row>},
+    {encode(file_row{.size = 9, .name = "cat.png"}), readable<file_row>},
+    {encode(file_usage_row{9}), readable<file_usage_row>},
     {encode(report_row{.reason = "spam"}), readable<report_row>},
     {encode(reporter_row{{{conv_id{"g:1"}, message_seq{4}}}}),
      readable<reporter_row>},

@@ -1,0 +1,138 @@
+// Files in messages and as avatars: who may read them, and when they leave the store.
+import assert from "node:assert/strict";
+import { createHash, randomUUID } from "node:crypto";
+import { mkdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { addKey, call } from "../lib/back_end.mjs";
+import { Client } from "../lib/client.mjs";
+import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
+import { Node } from "../lib/node.mjs";
+import { adminToken } from "../lib/token.mjs";
+import { upload } from "../lib/uploads.mjs";
+import { until } from "../lib/wait.mjs";
+import { objectsIn } from "./album.mjs";
+
+let node, shop, ann, bob, eve, root;
+const tokens = {};
+const sha256 = createHash("sha256").update("meow").digest("hex");
+
+before(async () => {
+  node = await Node.start({ args: ["--max-file", "2MB", "--file-quota", "3M"] });
+  shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
+  [ann, bob, eve, root] = await Promise.all(["ann", "bob", "eve", "root"].map(async (user) => {
+    await shop.ask("user.put", { user, role: user === "root" ? "admin" : "member" });
+    tokens[user] = (await shop.ask("user.token", { user })).token;
+    return Client.open(node, { user, token: tokens[user] });
+  }));
+});
+after(() => node?.remove());
+
+const create = async (kind) => (await ann.ask("conv.create", { kind, members: ["bob"] })).conv;
+const uploadCat = (metadata, bytes = "meow") =>
+  upload(node, tokens.ann, bytes, { filename: "../cat.png", filetype: "image/png", ...metadata });
+const send = (conv, file) => ann.ask("msg.send", { conv, cid: randomUUID(), body: {}, files: [file] });
+const isStored = (id) => objectsIn(join(node.data, "files")).some((name) => name.endsWith(id));
+const purge = async () => (await call(node, adminToken(node), "POST", "admin/purge", {})).body.nodes[0];
+
+async function readersOf(id) {
+  const readers = [];
+  for (const client of [ann, bob, eve, root, shop])
+    if ((await client.ask("file.link", { ids: [id] })).links.length > 0) readers.push(client.user);
+  return readers.join(" ");
+}
+
+test("a message describes its file, and only those who may read it get a link", async () => {
+  const conv = await create("group");
+  const file = { id: await uploadCat({ conv }), width: 4, height: 3, preview: "AAAA" };
+  assert.equal(await readersOf(file.id), "ann shop");
+  const { seq } = await send(conv, file);
+  const { files } = await bob.event("the message", (e) => e.ev === "message" && e.conv === conv);
+  assert.deepEqual(files, [{ ...file, name: "cat.png", type: "image/png", size: 4, sha256 }]);
+  await ann.ask("msg.edit", { conv, seq, body: { text: "Tom" } });
+  assert.deepEqual((await ann.ask("msg.get", { conv, seqs: [seq] })).messages[0].files, files);
+  assert.equal(await readersOf(file.id), "ann bob root shop");
+  await until("the audit log", () => node.said.includes(`by=root role=admin op=file.link conv=${conv}`));
+  await bob.ask("conv.leave", { conv });
+  assert.equal(await readersOf(file.id), "ann root shop");
+  await shop.ask("conv.delete", { conv });
+  assert.equal(await readersOf(file.id), "");
+  assert.equal((await purge()).state, "done");
+  assert(!isStored(file.id));
+});
+
+test("an admin reads a file of a direct conversation only while it is reported", async () => {
+  const conv = await create("direct");
+  const id = await uploadCat({ conv });
+  const { seq } = await send(conv, { id });
+  await bob.ask("msg.report", { conv, seq });
+  assert.equal(await readersOf(id), "ann bob root shop");
+  await root.ask("report.close", { conv, seq });
+  assert.equal(await readersOf(id), "ann bob shop");
+});
+
+test("the quota comes back when a file goes, and services have none", async () => {
+  const size = 2 << 20;
+  assert.deepEqual(eve.session.uploads, { max_file: size, quota: 3 << 20 });
+  assert.equal(await eve.refusal("file.begin", { size: size + 1 }), "too_large");
+  const { id } = await eve.ask("file.begin", { size });
+  assert.equal(await eve.refusal("file.begin", { size }), "quota_exceeded");
+  await Promise.all([1, 2].map(() => shop.ask("file.begin", { size })));
+  await eve.ask("file.cancel", { id });
+  await until("the refund", () => eve.ask("file.begin", { size }).catch(() => false), { pause: 200 });
+});
+
+test("a purge fails while a file cannot be deleted, and the collector tries again", async () => {
+  const conv = await create("group");
+  const id = await uploadCat({ conv });
+  const { seq } = await send(conv, { id });
+  const object = join(node.data, "files", `${sha256}-${id}`);
+  rmSync(object);
+  mkdirSync(join(object, "obstacle"), { recursive: true }); // permissions would not stop root
+  await ann.ask("msg.delete", { conv, seq });
+  const { problem } = await purge();
+  rmSync(join(object, "obstacle"), { recursive: true });
+  assert.match(problem, /still in the file store/);
+  await until("the collector", () => !isStored(id));
+});
+
+test("a group's avatar is a small picture, and its notice names only a change", async () => {
+  const conv = await create("group");
+  const refusal = async (id) => ann.refusal("conv.update", { conv, avatar: await id });
+  assert.equal(await refusal(uploadCat({ conv, filetype: "image/svg+xml" })), "bad_request");
+  assert.equal(await refusal(uploadCat({ conv }, Buffer.alloc((1 << 20) + 1))), "too_large");
+  const avatar = await uploadCat({ conv });
+  for (const change of [{ avatar }, { avatar }, { title: "Cats" }])
+    await ann.ask("conv.update", { conv, ...change });
+  assert.equal((await bob.ask("conv.info", { conv })).avatar, avatar);
+  assert.equal(await readersOf(avatar), "ann bob root shop");
+  await ann.ask("conv.update", { conv, avatar: "" });
+  const { messages } = await ann.ask("msg.history", { conv });
+  assert.deepEqual(messages.map((notice) => notice.avatar), [avatar, undefined, ""]);
+});
+
+test("everybody reads a person's avatar, until it is replaced or the person removed", async () => {
+  const ids = [await uploadCat(), await uploadCat()];
+  for (const avatar of ids) {
+    await ann.ask("profile.set", { avatar });
+    await ann.event("the profile", (e) => e.ev === "profile" && e.avatar === avatar);
+    assert.equal(await readersOf(avatar), "ann bob eve root shop");
+  }
+  assert.equal(await readersOf(ids[0]), "");
+  await shop.ask("user.remove", { user: "ann", messages: "keep" });
+  await until("the collector", () => !ids.some(isStored));
+});
+
+test("a file that no message names goes after a day", async (t) => {
+  const { conv } = await bob.ask("conv.create", { kind: "group", members: [] });
+  const [sent, unsent] = await Promise.all([1, 2].map(() => upload(node, tokens.bob, "meow", { conv })));
+  await bob.send(conv, "Tom", { files: [{ id: sent }] });
+  const clocks = new WrongClocks();
+  t.after(() => clocks.remove());
+  await node.stop();
+  assert(isStored(unsent));
+  node.wrap = clocks.wrap("tomorrow", 25 * 3600000);
+  await node.up();
+  await until("the collector", () => !isStored(unsent));
+  assert(isStored(sent));
+});
