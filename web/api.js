@@ -111,10 +111,11 @@ export function whySessionEnded({ token }) {
   })).then(() => null, error => needsLogin(error) ? error.message : null);
 }
 
-/** Says who has reset the password since `session` began. Null: nobody. */
-export async function resetNoticeFor(session) {
+/** Says who has reset the password since `session` began, or that the account
+ * was removed. Null: neither has happened. */
+export async function accountNoticeFor(session) {
   const reason = await whySessionEnded(session);
-  return reason?.startsWith("Your password") ? reason : null;
+  return /^Your (password|account) /.test(reason ?? "") ? reason : null;
 }
 
 /** Logs in and remembers the session. Returns {user, token, expires_ms}. */
@@ -125,7 +126,7 @@ export async function login(user, password) {
     // An admin may have ended the session first, and reset the password later.
     const ended = rememberedSession();
     const notice = error.code === "bad_credentials" && ended?.user === user
-      && await resetNoticeFor(ended);
+      && await accountNoticeFor(ended);
     if (notice)
       error.message = `Wrong password. ${notice}`;
     throw error;

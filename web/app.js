@@ -8,8 +8,8 @@ import { followSession, rememberedSession } from "./api.js";
 import { CaucusClient } from "./caucus.js";
 import { baseOf } from "./client/account.js";
 import { followDevice } from "./device.js";
-import { messageCard } from "./entry/card.js";
 import { enter, followEntryLinks } from "./entry/entry.js";
+import { farewellCard } from "./entry/farewell.js";
 import { entryLinkIn } from "./entry/links.js";
 import { showResetNotice } from "./entry/reset_notice.js";
 import { hideUseless } from "./hidden.js";
@@ -95,11 +95,7 @@ function renewDevice(client, notifications) {
 function offerRemoval({ client, me }, session) {
   async function remove(options) {
     await client.removeAccount(options);
-    const text = options.messages === "erase"
-      ? "The server is now erasing your messages."
-      : "Others now see your messages under “Former member”.";
-    session.logOut(
-      messageCard("Your account is deleted", text, () => showEntry({}), "OK"));
+    session.logOut(farewellCard(session, () => showEntry({})));
   }
   showRemoval({ title: "Delete your account?", button: "Delete account", user: me,
                 remove });

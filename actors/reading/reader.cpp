@@ -117,6 +117,17 @@ std::string notice_of_reset(const user_row& user, const token_facts& token) {
          + '.';
 }
 
+/// A removed person has no other way to learn how far the removal is.
+std::string notice_of_removal(const user_removal& removal) {
+  const auto percent = 100 * removal.shards_done() / limits::shard_count;
+  if (percent < 100)
+    return "Your account is being removed: " + std::to_string(percent)
+           + "% done.";
+  return removal.mode == removal_mode::erase
+           ? "Your account was removed, and your messages were erased."
+           : "Your account was removed, and your messages were kept.";
+}
+
 caf::result<frame::reply> judge_token(storage::state_store& store,
                                       const check_token& request) {
   const auto row = store.credentials(request.user);
@@ -127,6 +138,8 @@ caf::result<frame::reply> judge_token(storage::state_store& store,
     const bool may_claim = user.unclaimed && !user.disabled;
     return caf::make_error(may_claim ? errc::user_not_found : errc::forbidden);
   }
+  if (user.removal)
+    return caf::make_error(errc::bad_token, notice_of_removal(*user.removal));
   if (!row->tokens.allows(request.token))
     return caf::make_error(errc::bad_token,
                            notice_of_reset(user, request.token));

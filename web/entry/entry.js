@@ -1,7 +1,7 @@
 // Leads a person from an address to a session: by the login, by single sign-on,
 // or by a setup link, an invite link or a reset link.
 
-import { acceptInvite, followSession, inviteInfo, resetInfo, resetNoticeFor,
+import { acceptInvite, followSession, inviteInfo, resetInfo, accountNoticeFor,
          serverInfo, whySessionEnded } from "../api.js";
 import { BASE } from "../base_url.js";
 import { h } from "../ui/dom.js";
@@ -113,7 +113,7 @@ class Entry {
   async #login() {
     const [server, reason] = await Promise.all([
       serverInfo().catch(() => ({ registration: "open" })),
-      this.#expired && resetNoticeFor(this.#expired)]);
+      this.#expired && accountNoticeFor(this.#expired)]);
     const notice = reason ?? EXPIRED;
     return loginView({
       server, onSession: this.#finish, invitation: invitationOf(location.hash),

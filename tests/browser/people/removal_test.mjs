@@ -32,6 +32,7 @@ withNode("removing a person", scene => {
     await ben.page.getByRole("alert").getByText("Type ben").waitFor();
     await checkScreen(ben.page, "delete_account");
     await confirmRemoval(ben, "Keep the messages", "ben");
+    await ben.page.getByText("your messages were kept").waitFor();
     await ben.page.getByRole("button", { name: "OK", exact: true }).click();
     await ben.page.getByLabel("Password", { exact: true }).waitFor();
     await olga.page.getByText("This account no longer exists.").waitFor();
