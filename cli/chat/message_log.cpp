@@ -30,6 +30,7 @@ void apply_change(entry& message, const entry& change) {
   if (change.kind == entry_kind::deleted) {
     message.removed = std::max<std::int64_t>(change.ts, 1);
     message.text.clear();
+    message.files.clear();
     message.reactions.clear();
     message.pinned = false;
   } else if (change.kind == entry_kind::pinned) {

@@ -31,6 +31,13 @@ private:
   const json::object_t& all_;
 };
 
+void name_if_removed(const fields& copy, std::string& name) {
+  bool is_removed = false;
+  copy("removed", is_removed);
+  if (is_removed)
+    name = "Former member";
+}
+
 entry_kind entry_kind_of(const std::string& ev) {
   static const std::map<std::string, entry_kind> kinds{
     {"", entry_kind::message}, // in a page
@@ -55,6 +62,11 @@ entry_kind entry_kind_of(const std::string& ev) {
 #define CAUCUS_COPY_FIELDS(...)                                                \
   NLOHMANN_JSON_EXPAND(NLOHMANN_JSON_PASTE(CAUCUS_COPY_FIELD, __VA_ARGS__))
 
+static void from_json(const json& in, attached_file& into) {
+  const fields copy{in};
+  CAUCUS_COPY_FIELDS(name, size)
+}
+
 static void from_json(const json& in, entry& into) {
   const fields copy{in};
   std::string ev;
@@ -63,11 +75,13 @@ static void from_json(const json& in, entry& into) {
   copy("deleted", into.removed);
   CAUCUS_COPY_FIELDS(conv, seq, ts, from, cid, edited, imported, reactions,
                      target, reaction, on, members, role, title, open, pinned,
-                     reply_to)
+                     reply_to, files)
   const auto body = in.find("body");
   if (body == in.end() || !body->is_object())
     return;
   into.has_body = true;
+  if (body->empty() && !into.files.empty())
+    return;
   const auto text = body->find("text");
   into.text = text != body->end() && text->is_string()
                 ? text->get<std::string>()
@@ -88,6 +102,7 @@ static void from_json(const json& in, member& into) {
 static void from_json(const json& in, profile& into) {
   const fields copy{in};
   CAUCUS_COPY_FIELDS(user, name)
+  name_if_removed(copy, into.name);
 }
 
 static void from_json(const json& in, failure& into) {
@@ -106,6 +121,7 @@ void read_payload(const json& in, packet& into) {
   copy("members", into.people);
   CAUCUS_COPY_FIELDS(user, status, delivered, read, messages, more, next, gone,
                      heads, within_ms, delay_ms, url, name, profiles, directory)
+  name_if_removed(copy, into.name);
 }
 
 /// Throws json::exception if `in` is neither an event nor an answer.

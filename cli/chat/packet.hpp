@@ -29,6 +29,11 @@ enum class entry_kind : std::uint8_t {
 
 using reaction_table = std::map<std::string, std::vector<std::string>>;
 
+struct attached_file {
+  std::string name{};
+  std::uint64_t size = 0; // bytes
+};
+
 struct entry {
   entry_kind kind = entry_kind::message;
   std::string conv{};
@@ -42,6 +47,7 @@ struct entry {
   std::int64_t edited = 0;  // 0: never
   std::int64_t removed = 0; // time of the deletion; 0: not deleted
   bool imported = false;    // never counts as unread
+  std::vector<attached_file> files{};
   bool pinned = false;
   reaction_table reactions{};
   std::uint64_t reply_to = 0; // 0: this is no reply

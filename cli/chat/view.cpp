@@ -27,10 +27,19 @@ std::string names(const std::vector<std::string>& users,
   return text;
 }
 
+/// `Look [cat.png, 12 kB]`. Not yet safe to print.
+std::string text_with_files(const entry& message) {
+  auto text = message.text;
+  for (const auto& file : message.files)
+    text += (text.empty() ? "[" : " [") + file.name + ", "
+            + std::to_string((file.size + 999) / 1000) + " kB]";
+  return text;
+}
+
 std::string message_text(const entry& one, const name_book& book) {
   if (one.removed != 0)
     return book.label(one.from) + ": (deleted)";
-  auto text = book.label(one.from) + ": " + safe_text(one.text);
+  auto text = book.label(one.from) + ": " + safe_text(text_with_files(one));
   if (one.edited != 0)
     text += " (edited)";
   if (one.pinned)
@@ -69,8 +78,8 @@ std::string event_text(const entry& one, const name_book& book) {
 }
 
 std::string quote_text(const entry& original, const name_book& book) {
-  auto points
-    = code_points(original.removed != 0 ? "(deleted)" : original.text);
+  auto points = code_points(original.removed != 0 ? "(deleted)"
+                                                  : text_with_files(original));
   if (points.size() > quote_characters_max)
     points = points.substr(0, quote_characters_max) + U"...";
   return book.label(original.from) + ": " + safe_text(utf8_of(points));

@@ -56,6 +56,17 @@ TEST_CASE_FIXTURE(fixture, "lines wait for names, which come in batches") {
   CHECK(sent.empty());
 }
 
+TEST_CASE_FIXTURE(fixture, "a line shows a former member, and files") {
+  auto sent_file = message("a", 6, "bob", "");
+  sent_file["body"] = json::object();
+  sent_file["files"] = json::parse(R"([{"name":"cat.png","size":1500}])");
+  hear(sent_file);
+  answer(
+    next("profile.get"),
+    json::parse(R"({"profiles":[{"user":"bob","name":"","removed":true}]})"));
+  CHECK(printed().ends_with(" Former member: [cat.png, 2 kB]\n"));
+}
+
 TEST_CASE_FIXTURE(fixture, "lines appear although their details do not come") {
   hear(message("a", 6, "bob", "hi"));
   hear_reply(7, 2);
