@@ -5,6 +5,7 @@ passwords. tests/process/clients/clients_test.mjs starts the server.
 """
 
 import asyncio
+import io
 import sys
 
 from caucus_chat import CaucusClient, CaucusError, CaucusServer, account
@@ -58,6 +59,25 @@ async def get_in(url: str, ann: CaucusClient, shop: CaucusServer) -> None:
     assert isinstance(error, CaucusError) and error.code == "bad_token"
 
 
+async def share(ann: CaucusClient, shop: CaucusServer) -> None:
+    bob = shop.as_user("bob")
+    conv = await ann.create(["bob"])
+    for sender, reader, content in (ann, bob, bytes(range(256)) * 17000), (bob, ann, b""):
+        upload = await sender.upload(conv, content, name="Menü.txt")
+        await sender.send(conv, {"text": "Café"}, files=[{"id": upload}])
+        await reader.download(upload, copy := io.BytesIO())
+        assert copy.getvalue() == content
+    [found] = (await ann.search_messages("cafe", conv=conv, author="bob"))["messages"]
+    assert [(f["name"], f["type"]) for f in found["files"]] == [("Menü.txt", "text/plain")]
+    avatar = await ann.upload(None, b"picture", name="ann.png")
+    assert (await ann.set_profile(avatar=avatar))["avatar"] == avatar
+    await ann.update_group(conv, keep_messages_s=3600)
+    assert (await shop.conversation(conv))["keep_messages_s"] == 3600
+    await shop.as_user("cyd").remove_account(messages="keep")
+    removed = await shop.remove_user("cyd", messages="erase")
+    assert removed["removal"]["messages"] == "erase"
+
+
 async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
     async with CaucusServer(http_url, key) as shop, CaucusClient(ws_url, token) as ann:
         bob = shop.as_user("bob")
@@ -66,6 +86,7 @@ async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
         await shop.close_report(report["conv"], report["seq"])
         assert [user["user"] async for user in shop.users("lee")] == ["ann"]
         await get_in(http_url, ann, shop)
+        await share(ann, shop)
         await shop.log_out_user("bob")
     print("all worked")
 

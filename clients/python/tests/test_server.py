@@ -37,6 +37,16 @@ class Server(unittest.IsolatedAsyncioTestCase):
         return answer if isinstance(answer, httpx.Response) else (
             httpx.Response(200, json=answer))
 
+    async def test_an_upload_continues_or_begins_again(self) -> None:
+        def tus(name: str, value: str) -> httpx.Response:
+            return httpx.Response(200, headers={name: value})
+        self.answers = [tus("Location", "uploads/a"), LOST, httpx.Response(404),
+                        tus("Location", "uploads/b"), LOST, tus("Upload-Offset", "1"),
+                        tus("Upload-Offset", "3")]
+        self.assertEqual(await self.caucus.upload("a:1", b"tea", name="x"), "b")
+        self.assertEqual([one.content for one in self.asked if one.method == "PATCH"],
+                         [b"tea", b"tea", b"ea"])
+
     async def test_names_the_key_the_user_and_the_ids(self) -> None:
         self.answers = [{"seq": 1}, {"user": "a+b@c.d"}]
         await self.caucus.as_user("ann").send("a:order|1", {"text": "hi"}, cid="c")

@@ -9,13 +9,14 @@ from . import account
 from .client import CaucusClient
 from .errors import CaucusError
 from .server import CaucusServer
-from .types import (Ack, Event, Group, ImportedMessage, Invite, Notify, NotifyLevel,
-                    Page, Profile, Report, Reset, SearchResult, Token, User)
+from .types import (Ack, Attachment, Event, File, FileLink, Group, ImportedMessage,
+                    Invite, MatchPage, Notify, NotifyLevel, Page, Profile, Report,
+                    Reset, SearchResult, Token, User)
 from .webhook import sign_webhook, verify_webhook
 
 __all__ = [
-    "Ack", "CaucusClient", "CaucusError", "CaucusServer", "Event", "Group",
-    "ImportedMessage", "Invite", "Notify", "NotifyLevel", "Page", "Profile", "Report",
-    "Reset", "SearchResult", "Token", "User", "account", "sign_webhook",
-    "verify_webhook",
+    "Ack", "Attachment", "CaucusClient", "CaucusError", "CaucusServer", "Event", "File",
+    "FileLink", "Group", "ImportedMessage", "Invite", "MatchPage", "Notify",
+    "NotifyLevel", "Page", "Profile", "Report", "Reset", "SearchResult", "Token",
+    "User", "account", "sign_webhook", "verify_webhook",
 ]

@@ -17,9 +17,10 @@ from websockets.typing import Subprotocol
 from .checks import checked_fields, checked_id, checked_list, given
 from .connection import Connection
 from .errors import CaucusError, backoff, retry_wait
+from .files import Access, FileCommands
 from .inbox import Inbox
-from .people import PeopleCommands
-from .types import Ack, Event, Page, User
+from .transport import bearer, open_http
+from .types import Ack, Attachment, Event, Page, User
 
 _PATIENCE_S = 30.0
 """Nobody waits longer for a command, and later it may no longer be wanted."""
@@ -40,7 +41,7 @@ def _error_of(error: OSError | WebSocketException) -> CaucusError:
         isinstance(error, InvalidURI) or (status < 500 and status not in (408, 429))))
 
 
-class CaucusClient(PeopleCommands):
+class CaucusClient(FileCommands):
     """A user's connection to Caucus.
 
         async with CaucusClient("ws://127.0.0.1:8080/ws", token) as client:
@@ -76,6 +77,7 @@ class CaucusClient(PeopleCommands):
             raise ValueError("the client needs an address")
         if not (callable(token) or (isinstance(token, str) and token)):
             raise ValueError("the client needs a token, or a function that gets one")
+        self._url = self._urls[0]  # of the newest session
         self._useless: set[str] = set()  # addresses that can never work
         self._refusals = 0  # of tokens, since the last session
         self._problem = CaucusError.disconnected()  # of the last connection
@@ -128,7 +130,8 @@ class CaucusClient(PeopleCommands):
 
     async def send(self, conv: str, body: dict[str, Any], *,
                    mentions: Iterable[str] = (), cid: str | None = None,
-                   reply_to: int | None = None) -> Ack:
+                   reply_to: int | None = None,
+                   files: Iterable[Attachment] = ()) -> Ack:
         """Sends a message, and returns once it is on disk.
 
         Tries again until the server accepts or refuses it. If your program may
@@ -139,7 +142,7 @@ class CaucusClient(PeopleCommands):
             "conv": checked_id(conv, "conv"),
             "cid": uuid.uuid4().hex if cid is None else cid, "body": body,
             "mentions": checked_list(mentions, "mentions"),
-            **given(reply_to=reply_to)}))
+            **given(reply_to=reply_to, files=list(files) or None)}))
 
     async def create(self, members: Iterable[str], *, kind: str = "group",
                      title: str = "", open: bool = False) -> str:
@@ -173,6 +176,16 @@ class CaucusClient(PeopleCommands):
         With `repeat`, sends it again for up to 30 s if its answer is lost.
         """
         return await self._ask(op, checked_fields(fields), repeat, _PATIENCE_S)
+
+    @contextlib.asynccontextmanager
+    async def _access(self) -> AsyncIterator[Access]:
+        try:
+            await asyncio.wait_for(self._connection(), _PATIENCE_S)
+        except TimeoutError:
+            raise self._problem from None
+        url = "http" + self._url.partition("?")[0].removeprefix("ws").removesuffix("/ws")
+        async with open_http(url, bearer(await self._next_token())) as http:
+            yield http, {}
 
     async def _persist(self, op: str, /, **fields: Any) -> Any:
         return await self.command(op, repeat=True, **fields)
@@ -248,6 +261,7 @@ class CaucusClient(PeopleCommands):
             reader = asyncio.create_task(connection.read())
             try:
                 await self._greet(connection)
+                self._url = url
                 assert self._online is not None
                 self._online.set_result(connection)
                 await reader

@@ -7,8 +7,8 @@ from types import EllipsisType
 from typing import Any, cast
 
 from .checks import checked_id, checked_list, given
-from .types import (Event, Group, Invite, NotifyLevel, Profile, Report, Reset,
-                    SearchResult)
+from .types import (Event, Group, Invite, MatchPage, NotifyLevel, Profile, RemovalMode,
+                    Report, Reset, SearchResult, User)
 
 _BATCH = 100
 """Caucus takes so many users or messages in one command."""
@@ -39,10 +39,16 @@ class PeopleCommands(ABC):
     # -- profiles and the directory --------------------------------------------
 
     async def set_profile(self, *, name: str | None = None,
-                          about: str | None = None) -> Profile:
-        """Changes the fields of the user's own profile that are given."""
+                          about: str | None = None,
+                          avatar: str | None = None) -> Profile:
+        """Changes the fields of the user's own profile that are given. `avatar` is
+        the id of an upload, or "" for none."""
         return cast(Profile, await self._persist(
-            "profile.set", **given(name=name, about=about)))
+            "profile.set", **given(name=name, about=about, avatar=avatar)))
+
+    async def remove_account(self, *, messages: RemovalMode) -> User:
+        """Removes the user for good."""
+        return cast(User, await self._persist("account.remove", messages=messages))
 
     async def profiles(self, users: Iterable[str]) -> list[Profile]:
         """Returns the profiles of those users who exist."""
@@ -77,6 +83,18 @@ class PeopleCommands(ABC):
             found += page["messages"]
             rest = rest[rest.index(found[-1]["seq"]) + 1 if page["more"] else _BATCH:]
         return found
+
+    async def search_messages(self, text: str, *, conv: str | EllipsisType = ...,
+                              author: str | None = None, before: str | None = None,
+                              limit: int | None = None) -> MatchPage:
+        """Finds messages in the user's conversations, the newest first."""
+        return cast(MatchPage, await self._persist(
+            "msg.search", text=text, **_scope(conv),
+            **given(before=before, limit=limit, **{"from": author})))
+
+    async def update_group(self, conv: str, **fields: Any) -> None:
+        """Changes a group's title, open, data, avatar or keep_messages_s."""
+        await self._persist("conv.update", conv=conv, **fields)
 
     async def set_notify(self, conv: str, level: NotifyLevel, *,
                          until: int | None = None) -> None:
@@ -139,6 +157,11 @@ class PeopleCommands(ABC):
     async def log_out_user(self, user: str) -> None:
         """Ends all sessions and tokens of a user."""
         await self._persist("user.logout", user=user)
+
+    async def remove_user(self, user: str, *, messages: RemovalMode) -> User:
+        """Removes a person for good. The user's `removal` shows the progress."""
+        return cast(User, await self._persist(
+            "user.remove", user=user, messages=messages))
 
     def reports(self) -> AsyncIterator[Report]:
         """The open reports, each with its message."""

@@ -7,6 +7,7 @@ ValueError or a TypeError, and nothing is sent.
 """
 
 import asyncio
+import contextlib
 import copy
 import inspect
 import itertools
@@ -20,12 +21,12 @@ import httpx
 
 from .checks import checked_fields, checked_id, checked_list, given
 from .errors import CaucusError, retry_wait
-from .people import PeopleCommands
+from .files import Access, FileCommands
 from .transport import WAIT_S, bearer, open_http, path_of, send_request
-from .types import Ack, Event, ImportedMessage, Page, Token, User
+from .types import Ack, Attachment, Event, ImportedMessage, Page, Token, User
 
 
-class CaucusServer(PeopleCommands):
+class CaucusServer(FileCommands):
     """A Caucus server, as the back end of a product uses it.
 
         async with CaucusServer("http://127.0.0.1:8080", key) as caucus:
@@ -128,7 +129,8 @@ class CaucusServer(PeopleCommands):
 
     async def send(self, conv: str, body: dict[str, Any], *,
                    mentions: Iterable[str] = (), cid: str | None = None,
-                   author: str | None = None, reply_to: int | None = None) -> Ack:
+                   author: str | None = None, reply_to: int | None = None,
+                   files: Iterable[Attachment] = ()) -> Ack:
         """Sends a message, and returns once it is on disk.
 
         If your program may repeat the call after a crash, choose the `cid`:
@@ -140,7 +142,7 @@ class CaucusServer(PeopleCommands):
             "POST", path_of("conversations", conv, "messages"),
             {"cid": uuid.uuid4().hex if cid is None else cid, "body": body,
              "mentions": checked_list(mentions, "mentions"), **named,
-             **given(reply_to=reply_to)}))
+             **given(reply_to=reply_to, files=list(files) or None)}))
 
     async def messages(self, conv: str, *, before: int | None = None,
                        after: int | None = None, limit: int | None = None,
@@ -205,6 +207,10 @@ class CaucusServer(PeopleCommands):
 
     # -- requests --------------------------------------------------------------
 
+    @contextlib.asynccontextmanager
+    async def _access(self) -> AsyncIterator[Access]:
+        yield self._http, {"Caucus-User": self._user} if self._user else {}
+
     async def _persist(self, op: str, /, **fields: Any) -> Any:
         command = {"op": op, **checked_fields(fields)}
         return (await self._ask("POST", "commands", command))["ok"]
@@ -229,5 +235,5 @@ class CaucusServer(PeopleCommands):
 
     async def _try(self, method: str, path: str,
                    fields: dict[str, Any]) -> dict[str, Any]:
-        headers = {"Caucus-User": self._user} if self._user else {}
-        return await send_request(self._http, method, path, fields, headers)
+        async with self._access() as (http, headers):
+            return await send_request(http, method, path, fields, headers)

@@ -3,6 +3,8 @@
 import json
 import re
 import ssl
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any, cast
 from urllib.parse import quote
 
@@ -30,7 +32,7 @@ def _checked_url(url: str) -> str:
     return url.rstrip("/")
 
 
-def _error_of(response: httpx.Response) -> CaucusError:
+def error_of(response: httpx.Response) -> CaucusError:
     try:
         problem = response.json()
         code, text = problem["code"], problem.get("detail", "")
@@ -42,6 +44,16 @@ def _error_of(response: httpx.Response) -> CaucusError:
         retry=(response.status_code == 429 or response.status_code >= 500)
         and code != "quota_exceeded",
         retry_after=float(wait) if wait.isdecimal() else 0)
+
+
+@contextmanager
+def network_errors() -> Iterator[None]:
+    """Turns a failure of the connection into a CaucusError."""
+    try:
+        yield
+    except (httpx.TransportError, ssl.SSLError) as error:
+        raise CaucusError.from_network(error, lasting=isinstance(
+            error, httpx.LocalProtocolError)) from error
 
 
 def bearer(token: str) -> dict[str, str]:
@@ -71,13 +83,10 @@ async def send_request(http: httpx.AsyncClient, method: str, path: str,
             method, path, headers=headers | {"Content-Type": "application/json"},
             content=json.dumps(fields, allow_nan=False, ensure_ascii=False,
                                separators=(",", ":")))
-    try:
+    with network_errors():
         response = await http.send(request)
-    except (httpx.TransportError, ssl.SSLError) as error:
-        raise CaucusError.from_network(error, lasting=isinstance(
-            error, httpx.LocalProtocolError)) from error
     if not response.is_success:
-        raise _error_of(response)
+        raise error_of(response)
     try:
         return cast(dict[str, Any], response.json())
     except ValueError:

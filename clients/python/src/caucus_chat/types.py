@@ -3,6 +3,7 @@
 from typing import Any, Literal, NotRequired, TypedDict
 
 NotifyLevel = Literal["all", "mentions", "nothing"]
+RemovalMode = Literal["keep", "erase"]
 
 
 class Notify(TypedDict):
@@ -11,6 +12,40 @@ class Notify(TypedDict):
     level: NotifyLevel
     until: NotRequired[int]
     then: NotRequired[NotifyLevel]
+
+
+class Attachment(TypedDict):
+    """An upload to send. A picture has its size in pixels, and a ThumbHash."""
+
+    id: str
+    width: NotRequired[int]
+    height: NotRequired[int]
+    preview: NotRequired[str]
+
+
+class File(Attachment):
+    """A file of a message. `size` is in bytes. Never use `name` as a path."""
+
+    name: str
+    type: str
+    size: int
+    sha256: str
+
+
+class FileLink(TypedDict):
+    """`path`, behind a node's address, needs no token until `expires` (ms)."""
+
+    id: str
+    path: str
+    expires: int
+
+
+class Match(TypedDict):
+    """UTF-8 bytes of a message's text, or of the name of `files[file]`."""
+
+    start: int
+    end: int
+    file: NotRequired[int]
 
 
 # `from` is a keyword, so this needs the functional form.
@@ -33,6 +68,12 @@ Event = TypedDict("Event", {
     "reactions": dict[str, list[str]],
     "pinned": bool,
     "imported": bool,
+    "files": list[File],
+    "matches": list[Match],
+    "avatar": str,
+    "removed": bool,
+    "first_seq": int,
+    "keep_messages_s": int,
     "target": int,
     "reaction": str,
     "on": bool,
@@ -74,6 +115,9 @@ ImportedMessage = TypedDict("ImportedMessage", {
     "reply_to": NotRequired[int],
     "reactions": NotRequired[list[ImportedReaction]],
     "pinned": NotRequired[bool],
+    "files": NotRequired[list[Attachment]],
+    "edited": NotRequired[int],
+    "deleted": NotRequired[int],
 })
 """A message from another system. `ts`: when it was written, in ms since 1970."""
 
@@ -102,6 +146,23 @@ class Page(TypedDict):
     more: bool
 
 
+class MatchPage(TypedDict):
+    """Pass `next` as `before` for older ones. `incomplete`: some may be missing."""
+
+    messages: list[Event]
+    next: NotRequired[str]
+    incomplete: NotRequired[bool]
+
+
+class Removal(TypedDict):
+    """A person's removal has ended when `done` reaches `total`."""
+
+    ts: int
+    messages: RemovalMode
+    done: int
+    total: int
+
+
 class Token(TypedDict):
     """A token with which a user connects."""
 
@@ -124,6 +185,7 @@ class User(TypedDict):
     last_seen: int
     data: NotRequired[dict[str, Any]]
     is_new: NotRequired[bool]
+    removal: NotRequired[Removal]
 
 
 class Profile(TypedDict):
@@ -132,6 +194,8 @@ class Profile(TypedDict):
     user: str
     name: str
     about: str
+    avatar: NotRequired[str]
+    removed: NotRequired[bool]
 
 
 class SearchResult(TypedDict):

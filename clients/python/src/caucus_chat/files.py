@@ -1,0 +1,121 @@
+"""Uploads with tus, and downloads. Both classes share them."""
+
+import asyncio
+import base64
+import io
+import itertools
+import mimetypes
+from abc import abstractmethod
+from collections.abc import Iterable
+from contextlib import AbstractAsyncContextManager
+from typing import BinaryIO, cast
+
+import httpx
+
+from .checks import checked_id, checked_list, given
+from .errors import CaucusError, retry_wait
+from .people import PeopleCommands
+from .transport import error_of, network_errors
+from .types import FileLink
+
+_CHUNK_BYTES = 4 * 1024 * 1024
+_FAILURES_MAX = 10
+
+Access = tuple[httpx.AsyncClient, dict[str, str]]
+"""A client for the API, and further headers for each request."""
+
+
+class _Upload:
+    def __init__(self, content: BinaryIO, metadata: dict[str, str]) -> None:
+        self._content = content
+        self._size = content.seek(0, io.SEEK_END)
+        self._metadata = ",".join(f"{key} {base64.b64encode(value.encode()).decode()}"
+                                  for key, value in metadata.items())
+        self._id = ""
+
+    async def resume(self, access: Access) -> str:
+        """Sends what the node lacks. Returns the file's id."""
+        if self._id:
+            offset = int((await self._send(access, "HEAD", {}))["Upload-Offset"])
+        else:
+            answer = await self._send(access, "POST", {
+                "Upload-Length": str(self._size), "Upload-Metadata": self._metadata})
+            self._id, offset = answer["Location"].rpartition("/")[2], 0
+        while offset < self._size:
+            self._content.seek(offset)
+            chunk = await asyncio.to_thread(
+                self._content.read, min(_CHUNK_BYTES, self._size - offset))
+            if not chunk:
+                raise ValueError("the file has become shorter during its upload")
+            answer = await self._send(access, "PATCH", {
+                "Upload-Offset": str(offset),
+                "Content-Type": "application/offset+octet-stream"}, chunk)
+            offset = int(answer["Upload-Offset"])
+        return self._id
+
+    async def _send(self, access: Access, method: str, headers: dict[str, str],
+                    chunk: bytes = b"") -> httpx.Headers:
+        http, common = access
+        with network_errors():
+            response = await http.request(
+                method, f"uploads/{self._id}".rstrip("/"), content=chunk,
+                headers={"Tus-Resumable": "1.0.0", **common, **headers})
+        if response.is_success:
+            return response.headers
+        error = error_of(response)
+        if self._id and response.status_code in (404, 409, 423):
+            error.retry = True
+        if response.status_code == 404:  # the node with the first part has died
+            self._id = ""
+        raise error
+
+
+class FileCommands(PeopleCommands):
+    """Files of messages, and avatars."""
+
+    @abstractmethod
+    def _access(self) -> AbstractAsyncContextManager[Access]:
+        """Reaches a node over HTTP, as the user of this object."""
+
+    async def upload(self, conv: str | None, content: bytes | BinaryIO, *, name: str,
+                     type: str | None = None) -> str:
+        """Uploads a file for one message in `conv`, or with None for the user's
+        avatar. Returns its id once it is durable: `send(..., files=[{"id": id}])`.
+
+        An open file must be able to seek. `type` defaults to a guess from `name`.
+        Continues after a lost connection, and gives up at the tenth failure.
+        """
+        upload = _Upload(
+            io.BytesIO(content) if isinstance(content, bytes) else content,
+            given(conv=None if conv is None else checked_id(conv, "conv"),
+                  filename=name, filetype=type or mimetypes.guess_type(name)[0]))
+        for tries in itertools.count(1):
+            try:
+                async with self._access() as access:
+                    return await upload.resume(access)
+            except CaucusError as error:
+                if not error.retry or tries == _FAILURES_MAX:
+                    raise
+                await asyncio.sleep(retry_wait(error, tries))
+        raise AssertionError  # the loop has no end
+
+    async def file_links(self, ids: Iterable[str]) -> list[FileLink]:
+        """Returns signed addresses of up to 100 files. Leaves out those that the
+        user may not read."""
+        answer = await self._persist("file.link", ids=checked_list(ids, "ids"))
+        return cast(list[FileLink], answer["links"])
+
+    async def download(self, file_id: str, into: BinaryIO) -> None:
+        """Writes a file's bytes to `into`. Tries only once: after a CaucusError,
+        `into` may have a part of them."""
+        links = await self.file_links([file_id])
+        if not links:
+            raise CaucusError("message_not_found", "there is no such file")
+        path = links[0]["path"].removeprefix("/api/v1/")
+        with network_errors():
+            async with self._access() as (http, _), http.stream("GET", path) as response:
+                if not response.is_success:
+                    await response.aread()
+                    raise error_of(response)
+                async for chunk in response.aiter_bytes(_CHUNK_BYTES):
+                    await asyncio.to_thread(into.write, chunk)
