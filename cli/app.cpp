@@ -39,11 +39,10 @@ int run_command(int argc, const char* const* argv) {
   CLI::App app{"Caucus: tools for a chat node"};
   app.set_version_flag("--version", "caucus 0.1.0");
   app.require_subcommand(1);
-  const std::map<std::string, runner> commands{{"chat", chat::add_chat(app)},
-                                               {"load", add_load(app)},
-                                               {"probe", add_probe(app)},
-                                               {"admin", add_admin(app)},
-                                               {"import", add_import(app)}};
+  const std::map<std::string, runner> commands{
+    {"chat", chat::add_chat(app)}, {"load", add_load(app)},
+    {"probe", add_probe(app)},     {"admin", add_admin(app)},
+    {"import", add_import(app)},   {"export", add_export(app)}};
   try {
     app.parse(argc, argv);
   } catch (const CLI::Success& done) {

@@ -26,6 +26,8 @@ namespace chat {
 [[nodiscard]] runner add_admin(CLI::App& app);
 /// Exit code 1: the node has refused a part.
 [[nodiscard]] runner add_import(CLI::App& app);
+/// Exit code 1: files are missing.
+[[nodiscard]] runner add_export(CLI::App& app);
 
 /// Adds an option that takes one of the words in `names`. CLI11's own support
 /// for enums would show their numbers in --help.

@@ -102,12 +102,16 @@ struct http_client::impl {
   }
 
   http_reply exchange(std::string_view method, const std::string& path,
-                      const std::string& body) {
+                      const std::string& body,
+                      const std::vector<std::string>& lines) {
     header_list headers{nullptr, curl_slist_free_all};
     // A header without a value removes the one that libcurl would send.
     add_header(headers, "Expect:");
-    add_header(headers, body.empty() ? "Content-Type:"
-                                     : "Content-Type: application/json");
+    for (const auto& line : lines)
+      add_header(headers, line);
+    if (body.empty() || lines.empty())
+      add_header(headers, body.empty() ? "Content-Type:"
+                                       : "Content-Type: application/json");
     if (!token.empty())
       add_header(headers, "Authorization: Bearer " + token);
     set(CURLOPT_HTTPHEADER, headers.get());
@@ -182,8 +186,20 @@ http_client::http_client(const target& where, clock::time_point deadline,
 http_client::~http_client() = default;
 
 http_reply http_client::send(std::string_view method, const std::string& path,
-                             std::string body) {
-  return impl_->exchange(method, path, body);
+                             std::string body,
+                             const std::vector<std::string>& headers) {
+  return impl_->exchange(method, path, body, headers);
+}
+
+std::string http_client::header(const char* name) const {
+  curl_header* found = nullptr;
+  const auto code
+    = curl_easy_header(impl_->handle.get(), name, 0, CURLH_HEADER, -1, &found);
+  return code == CURLHE_OK ? found->value : "";
+}
+
+void http_client::set_deadline(clock::time_point deadline) {
+  impl_->deadline = deadline;
 }
 
 } // namespace caucus::cli

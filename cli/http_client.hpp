@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace caucus::cli {
 
@@ -34,12 +35,19 @@ public:
   http_client(const http_client&) = delete;
   http_client& operator=(const http_client&) = delete;
 
-  /// `method`: such as GET. `body`: JSON, or empty.
+  /// `method`: such as GET. `headers`: whole lines. Without any, `body` is JSON
+  /// or empty.
   [[nodiscard]] http_reply send(std::string_view method,
-                                const std::string& path, std::string body);
+                                const std::string& path, std::string body,
+                                const std::vector<std::string>& headers = {});
   [[nodiscard]] http_reply post(const std::string& path, std::string body) {
     return send("POST", path, std::move(body));
   }
+
+  /// A header of the last answer. Empty if it has none.
+  [[nodiscard]] std::string header(const char* name) const;
+
+  void set_deadline(clock::time_point deadline);
 
 private:
   struct impl;

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "cli/import/people_directory.hpp"
+#include "cli/import/source_files.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -46,6 +47,15 @@ struct old_reaction {
   std::string person{}; // a key
 };
 
+/// The post's text has a line `[name]`, which goes if the file arrives.
+struct old_file {
+  std::string path{}; // for `chat_export::open_file`
+  std::string name{};
+  std::string type{};      // empty: the name tells it
+  std::uint64_t width = 0; // pixels; 0: unknown
+  std::uint64_t height = 0;
+};
+
 struct old_post {
   std::string author{};  // a person's key,
   std::string program{}; // or else the name of a program
@@ -58,6 +68,7 @@ struct old_post {
   std::string parent_cid{}; // the first message of its thread; empty: no reply
   // -- only if the message has more than a text
   std::string body{}; // a JSON object
+  std::vector<old_file> files{};
 };
 
 /// A message that Caucus does not take. The summary shows the reason.
@@ -76,6 +87,9 @@ inline constexpr const char* notice = "notices, such as who joined";
 inline constexpr const char* too_large = "messages of more than 1 MiB";
 inline constexpr const char* files = "files (messages have their names)";
 inline constexpr const char* topics = "topics and purposes of channels";
+inline constexpr const char* bodies
+  = "bodies that do not fit (their texts arrive)";
+inline constexpr const char* refused = "refused by the node";
 } // namespace reasons
 
 /// Lines for the summary. Keeps `limits::summary_lines_max`, and counts all.
@@ -106,6 +120,7 @@ public:
 
   people_directory people{};
   std::vector<old_room> rooms{};
+  file_opener open_file = [](const std::string&) { return nullptr; };
   /// Entries of the source's list of people that are not in `people`.
   reason_counts people_left_out{};
   /// What Caucus does not take, apart from people, rooms and messages.

@@ -1,96 +1,32 @@
 // `caucus import`: brings people, conversations and messages from another chat
 // system to a running node.
-#include "cli/commands.hpp"
-#include "cli/http_client.hpp"
+#include "cli/back_end/http_port.hpp"
+#include "cli/export/own_import.hpp"
 #include "cli/import/importer.hpp"
 #include "cli/load/progress.hpp"
 #include "model/ids.hpp"
 #include "net/encoding/json_view.hpp"
 
+#include <filesystem>
 #include <fstream>
 #include <iostream>
 #include <stdexcept>
-#include <thread>
 
 namespace caucus::cli {
 
 namespace {
 
-using std::chrono::seconds;
-using std::chrono::steady_clock;
-
-constexpr seconds answer_patience{30};
-/// How long to try again while no node can carry out the commands.
-constexpr seconds outage_patience{120};
-constexpr seconds pause_between_tries{1};
-
 struct import_options {
-  std::string source{}; // slack, mattermost or redis
+  std::string source{}; // slack, mattermost, redis or caucus
   std::string file{};
   std::string redis_url{};
   redis_layout redis{};
-  std::string url = "http://127.0.0.1:8080";
-  std::string key{};
-  std::string ca_file{};
+  service_options service{};
   id_source ids = id_source::name;
   std::vector<std::string> existing_users{};
   std::string existing_users_file{};
   std::vector<std::string> renames{}; // OLD=NEW
-  bool allow_remote = false;
 };
-
-/// The node has answered, so another try makes no sense.
-struct refused : std::logic_error {
-  using std::logic_error::logic_error;
-};
-
-/// The text of the first error after which a later try may succeed, or nothing.
-std::optional<std::string> passing_error(const std::string& answers) {
-  for (const auto answer : net::json_view::parse(answers))
-    if (answer["err"]["retry"].is_true())
-      return answer["err"]["text"].text();
-  return std::nullopt;
-}
-
-std::string refusal_text(const http_reply& reply) {
-  if (reply.status == 401)
-    return "the node does not know this key. Make one with `caucus admin key "
-           "add NAME`";
-  const auto detail = net::json_view::parse(reply.body)["detail"].text();
-  return detail.empty()
-           ? "the node answers with status " + std::to_string(reply.status)
-           : detail;
-}
-
-/// Retries after an outage. That is safe: all commands are idempotent.
-std::string run_commands(const import_options& options, const target& where,
-                         const std::string& commands) {
-  const auto until = steady_clock::now() + outage_patience;
-  bool is_told = false;
-  for (;; std::this_thread::sleep_for(pause_between_tries)) {
-    const bool gives_up = steady_clock::now() > until;
-    try {
-      http_client node{where, steady_clock::now() + answer_patience,
-                       options.key, options.ca_file};
-      auto reply = node.post("/api/v1/commands", commands);
-      if (reply.status != 200 && reply.status != 429 && reply.status < 500)
-        throw refused{refusal_text(reply)};
-      const auto error
-        = reply.status == 200 ? passing_error(reply.body) : refusal_text(reply);
-      if (!error)
-        return std::move(reply.body);
-      if (gives_up)
-        throw refused{*error + " Run the import again later: it continues"};
-      throw std::runtime_error{*error};
-    } catch (const std::runtime_error& why) { // also a broken connection
-      if (gives_up)
-        throw;
-      if (!std::exchange(is_told, true))
-        std::cerr << "  " << why.what() << "; trying again for "
-                  << outage_patience.count() << " s\n";
-    }
-  }
-}
 
 id_options read_id_options(const import_options& options) {
   id_options ids{.source = options.ids};
@@ -123,34 +59,39 @@ std::unique_ptr<chat_export> open_export(const import_options& options,
   file.open(options.file, std::ios::binary);
   if (!file)
     throw std::runtime_error{"cannot open " + options.file};
-  return open_mattermost(file, ids);
+  auto from = open_mattermost(file, ids);
+  // Only `data/`: the export may lie beside private files.
+  const auto data = std::filesystem::path{options.file}.parent_path() / "data";
+  if (!std::filesystem::is_symlink(data))
+    from->open_file = open_folder(data.string());
+  return from;
 }
 
-int import_chats(const import_options& options) {
-  const auto where = parse_url(options.url);
-  if (!where)
-    throw wrong_options{"--url must be http://HOST:PORT or https://HOST:PORT"};
-  if (options.key.empty())
-    throw wrong_options{
-      "give the key of a service with --key, or set CAUCUS_KEY"};
-  if (!options.allow_remote && is_exposed(*where))
-    throw wrong_options{"the key would be sent over the network unencrypted; "
-                        "use https://, or allow it with --allow-remote"};
-  std::ifstream file;
-  const auto from = open_export(options, file);
-  // An admin's key could create the groups, but not bring their messages.
-  const auto probe
-    = run_commands(options, *where, R"([{"op":"event.list","limit":1}])");
+/// An admin's key could create the groups, but not bring their messages.
+void require_service(const node_port& node) {
+  const auto probe = node.run(R"([{"op":"event.list","limit":1}])");
   for (const auto answer : net::json_view::parse(probe))
     if (answer["err"]["code"].text() == "forbidden")
       throw std::runtime_error{"an import needs a key with the role service"};
+}
+
+import_summary import_source(const import_options& options) {
+  const auto node = open_http_port(options.service);
+  const auto existing_users = read_existing_users(options);
+  if (options.source == "caucus") {
+    require_service(node);
+    return import_own_export(open_folder(options.file), existing_users, node);
+  }
+  std::ifstream file;
+  const auto from = open_export(options, file);
+  require_service(node);
   progress meter{from->unit};
-  const auto summary = import_history(
-    *from, read_existing_users(options),
-    [&](const std::string& commands) {
-      return run_commands(options, *where, commands);
-    },
-    [&] { meter.show(from->done, from->total); });
+  return import_history(*from, existing_users, node,
+                        [&] { meter.show(from->done, from->total); });
+}
+
+int import_chats(const import_options& options) {
+  const auto summary = import_source(options);
   std::cout << summary.to_text();
   return summary.is_complete() ? 0 : 1;
 }
@@ -175,6 +116,9 @@ void add_account_options(CLI::App& source, import_options& into) {
     .add_option("--existing-users", into.existing_users_file,
                 "A file with such a name on each line")
     ->check(CLI::ExistingFile);
+}
+
+void add_rename_option(CLI::App& source, import_options& into) {
   source
     .add_option("--rename-user", into.renames,
                 "Gives a person of the source another id. Repeat it for each")
@@ -214,24 +158,17 @@ runner add_import(CLI::App& app) {
   auto& redis = *command.add_subcommand(
     "redis", "From caucus-redis, or another chat that keeps a sorted set for "
              "each room");
+  auto& own = *command.add_subcommand("caucus", "From `caucus export --all`");
+  own.add_option("folder", into.file, "The export")->required();
   add_file_options(slack, into);
   add_file_options(mattermost, into);
   add_redis_options(redis, into);
-  for (auto* each : {&slack, &mattermost, &redis}) {
+  for (auto* each : {&slack, &mattermost, &redis, &own}) {
     each->callback([&into, each] { into.source = each->get_name(); });
     add_account_options(*each, into);
-    each->add_option("--url", into.url, "http://HOST:PORT or https://HOST:PORT")
-      ->capture_default_str();
-    each
-      ->add_option("--key", into.key,
-                   "Key of a service, from `caucus admin key add`")
-      ->envname("CAUCUS_KEY");
-    each->add_option(
-      "--ca", into.ca_file,
-      "https: file with certificates to trust instead of the system's");
-    each->add_flag("--allow-remote", into.allow_remote,
-                   "Allow http:// to another machine, although it sends the "
-                   "key unencrypted");
+    if (each != &own)
+      add_rename_option(*each, into);
+    add_service_options(*each, into.service);
   }
   return [options] { return import_chats(*options); };
 }

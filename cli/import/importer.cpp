@@ -2,10 +2,12 @@
 // counts what becomes of each.
 #include "cli/import/importer.hpp"
 
+#include "cli/back_end/node_calls.hpp"
 #include "cli/import/message_bodies.hpp"
 #include "cli/import/room_plan.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "model/limits/files.hpp"
 #include "net/encoding/json_view.hpp"
 #include "net/encoding/json_writer.hpp"
 #include "net/encoding/utf8.hpp"
@@ -25,31 +27,19 @@ namespace {
 using net::json_fields;
 using net::json_view;
 
-/// Leaves room for the command around the messages.
-constexpr std::size_t batch_bytes_limit = limits::http_body_bytes_max - 1024;
 /// Members in one `conv.put`: their names must fit into a request.
 constexpr std::size_t members_at_once = 500;
 
 /// The `data` of a group that an import has created.
 constexpr std::string_view imported_data = R"({"imported":true})";
 
-constexpr const char* refused_reason = "refused by the node";
-
-/// The answer to one command.
-struct node_answer {
-  std::string json;
-
-  [[nodiscard]] json_view ok() const { return json_view::parse(json)["ok"]; }
-  [[nodiscard]] std::string error(std::string_view field) const {
-    return json_view::parse(json)["err"][field].text();
-  }
-};
-
 /// Sends commands, and notes those that the node refuses.
 class node_commands {
 public:
-  node_commands(const command_runner& run, line_list& refused)
-    : run_(run), refused_(refused) {}
+  node_commands(const node_port& port, line_list& refused)
+    : port_(port), refused_(refused) {}
+
+  [[nodiscard]] const node_port& port() const { return port_; }
 
   /// Returns one answer for each command.
   std::vector<node_answer> ask_all(std::span<const std::string> commands) {
@@ -60,7 +50,7 @@ public:
         = rest.first(std::min(rest.size(), limits::frame_commands_max));
       std::string request;
       net::append_list(request, some, [&](const auto& one) { request += one; });
-      const auto reply = run_(request);
+      const auto reply = port_.run(request);
       const auto list = json_view::parse(reply);
       if (list.count() != some.size())
         throw std::runtime_error{"the node has sent no answer to a command"};
@@ -85,7 +75,7 @@ public:
   }
 
 private:
-  const command_runner& run_;
+  const node_port& port_;
   line_list& refused_;
 };
 
@@ -196,9 +186,10 @@ private:
 /// Imports the messages of one conversation, and gives each its outcome.
 class message_import {
 public:
-  message_import(node_commands& node, const people_directory& people,
+  message_import(node_commands& node, const chat_export& from,
                  import_summary& summary, std::string conv)
-    : node_(node), people_(people), summary_(summary), conv_(std::move(conv)) {}
+    : node_(node), people_(from.people), open_file_(from.open_file),
+      summary_(summary), conv_(std::move(conv)) {}
 
   /// All messages that are not sent yet are left out, with this reason.
   void give_up(std::string reason) { failure_ = std::move(reason); }
@@ -215,7 +206,7 @@ public:
         put("linearizable", true);
       });
       if (!node_.is_done(answer, "the history of " + conv_))
-        return give_up(refused_reason);
+        return give_up(reasons::refused);
       const auto page = answer.ok();
       for (const auto entry : page["messages"]) {
         const auto key = key_of(entry["from"].text(), entry["cid"].text());
@@ -248,7 +239,7 @@ public:
         put("messages", net::raw_json{list});
       });
       if (!node_.is_done(answer, "messages of " + conv_))
-        give_up(refused_reason);
+        give_up(reasons::refused);
     }
     auto& counts = summary_.messages;
     if (queued_ > 0)
@@ -286,20 +277,69 @@ private:
     if (!keeps_body && post.text.empty())
       return "messages without a text";
     if (!keeps_body && !post.body.empty())
-      ++summary_.extras_left_out["bodies that do not fit (their texts arrive)"];
+      ++summary_.extras_left_out[reasons::bodies];
     const auto from
       = author != nullptr ? author->user : program_id(post.program);
-    const auto bodies = keeps_body ? std::vector{post.body} : make_bodies(post);
+    auto bodies = keeps_body ? std::vector{post.body} : make_bodies(post);
     const auto root_cid
       = stable_hash(post.parent_cid.empty() ? post.cid : post.parent_cid);
     if (!make_cid_unique(from, post))
       return "copies of another message";
+    std::vector<std::string> uploads;
+    if (!known_.contains(key_of(from, post.cid)))
+      uploads = upload_files(post);
+    // A long text keeps the names, so that each run splits it in the same way.
+    if (!uploads.empty() && bodies.size() == 1)
+      bodies = make_bodies(post);
     bool is_new = false;
     for (std::size_t part = 0; part < bodies.size(); ++part)
-      is_new |= queue_part(from, post, part, bodies[part]);
+      is_new |= queue_part(from, post, part, bodies[part], uploads);
     parents_.emplace(root_cid, key_of(from, post.cid));
     ++(is_new ? queued_ : summary_.messages.known);
     return {};
+  }
+
+  /// Returns the message's `files`, and takes their names out of its text.
+  std::vector<std::string> upload_files(old_post& post) {
+    std::vector<std::string> uploads;
+    for (const auto& file : post.files) {
+      const auto id
+        = uploads.size() < limits::message_files_max ? upload(file) : "";
+      if (id.empty()) {
+        ++summary_.extras_left_out[reasons::files];
+        continue;
+      }
+      auto fields = json_object{}.set("id", id);
+      if (std::min(file.width, file.height) > 0
+          && std::max(file.width, file.height) <= limits::picture_side_max)
+        fields.set("width", file.width).set("height", file.height);
+      uploads.push_back(fields.text());
+      const auto line = "\n[" + file.name + ']';
+      if (const auto start = ('\n' + post.text).rfind(line); start != line.npos)
+        post.text.erase(start == 0 ? 0 : start - 1, line.size());
+    }
+    return uploads;
+  }
+
+  /// Returns the file's id, or an empty text if the message must go without it.
+  std::string upload(const old_file& file) {
+    std::unique_ptr<std::istream> content;
+    try {
+      content = open_file_(file.path);
+    } catch (const std::runtime_error& reason) {
+      summary_.unreadable.add(file.name + ": " + reason.what());
+    }
+    if (!content)
+      return {};
+    try {
+      return node_.port().upload(
+        {make_label(file.name, limits::file_name_bytes_max),
+         file.type.empty() ? guess_file_type(file.name) : file.type, conv_},
+        *content);
+    } catch (const node_refusal& reason) {
+      summary_.refused.add(file.name + " in " + conv_ + ": " + reason.what());
+      return {};
+    }
   }
 
   /// The node would take two messages with the same author and `cid` for one.
@@ -319,7 +359,8 @@ private:
 
   /// Returns false if the conversation has this part already.
   bool queue_part(const std::string& from, const old_post& post,
-                  std::size_t part, const std::string& body) {
+                  std::size_t part, const std::string& body,
+                  const std::vector<std::string>& uploads) {
     const auto cid = part == 0 ? post.cid : derive_cid(post.cid, part);
     if (known_.contains(key_of(from, cid)))
       return false;
@@ -332,9 +373,13 @@ private:
         put("reply_to", *parent);
       if (part == 0)
         write_extras(put, post, key_of(from, cid));
+      if (part == 0 && !uploads.empty())
+        put.list("files", uploads, [](json_fields& field, const auto& file) {
+          field.inner(file);
+        });
     });
     if (batch_.size() == limits::import_messages_max
-        || batch_bytes_ + message.size() >= batch_bytes_limit)
+        || batch_bytes_ + message.size() >= import_batch_bytes_max)
       flush();
     batch_bytes_ += message.size();
     batch_.push_back(std::move(message));
@@ -405,6 +450,7 @@ private:
 
   node_commands& node_;
   const people_directory& people_;
+  const file_opener& open_file_;
   import_summary& summary_;
   std::string conv_;
   std::string failure_;
@@ -433,9 +479,9 @@ bool has_several_teams(const std::vector<old_room>& rooms) {
 
 class import_run {
 public:
-  import_run(chat_export& from, const command_runner& run,
+  import_run(chat_export& from, const node_port& port,
              const std::function<void()>& show)
-    : from_(from), show_(show), node_(run, summary_.refused),
+    : from_(from), show_(show), node_(port, summary_.refused),
       names_teams_(has_several_teams(from.rooms)) {}
 
   import_summary work(const std::set<std::string>& existing_users) {
@@ -491,13 +537,13 @@ private:
   void import_room(std::size_t position) {
     const auto& room = from_.rooms[position];
     const auto plan = plan_room(room, from_.people, names_teams_);
-    message_import messages{node_, from_.people, summary_, plan.conv};
+    message_import messages{node_, from_, summary_, plan.conv};
     const bool exists
       = room.kind != room_kind::unlisted && create_conversation(plan, messages);
     if (!exists) {
       const auto* reason = room.kind == room_kind::unlisted
                              ? "the source does not say who may read them"
-                             : refused_reason;
+                             : reasons::refused;
       ++summary_.rooms.left_out[reason];
       messages.give_up(reason);
     }
@@ -579,9 +625,9 @@ private:
 
 import_summary import_history(chat_export& from,
                               const std::set<std::string>& existing_users,
-                              const command_runner& run,
+                              const node_port& port,
                               const std::function<void()>& show) {
-  return import_run{from, run, show}.work(existing_users);
+  return import_run{from, port, show}.work(existing_users);
 }
 
 } // namespace caucus::cli

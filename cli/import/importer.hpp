@@ -1,14 +1,11 @@
 // Brings an export into Caucus, with the commands of back ends.
 #pragma once
 
+#include "cli/back_end/node_port.hpp"
 #include "cli/import/chat_export.hpp"
 #include "cli/import/import_summary.hpp"
 
 namespace caucus::cli {
-
-/// Runs a JSON array of commands. Returns the array of their answers, in the
-/// same order. Throws std::runtime_error with a text for the user.
-using command_runner = std::function<std::string(const std::string& commands)>;
 
 /// Each step changes nothing the second time. So an import that was interrupted
 /// can simply run again. Calls `show` after each step, to report progress.
@@ -18,6 +15,6 @@ using command_runner = std::function<std::string(const std::string& commands)>;
 /// `existing_users` names such accounts that may be used. They stay unchanged.
 [[nodiscard]] import_summary
 import_history(chat_export& from, const std::set<std::string>& existing_users,
-               const command_runner& run, const std::function<void()>& show);
+               const node_port& node, const std::function<void()>& show);
 
 } // namespace caucus::cli

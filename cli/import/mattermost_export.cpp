@@ -15,20 +15,6 @@ namespace {
 
 using net::json_view;
 
-/// Returns false at the end of the file. Of a line that is too long, it keeps
-/// only enough to tell so.
-bool read_bounded_line(std::istream& file, std::string& line) {
-  line.clear();
-  for (auto next = file.rdbuf()->sbumpc(); next != '\n';
-       next = file.rdbuf()->sbumpc()) {
-    if (next == std::istream::traits_type::eof())
-      return !line.empty();
-    if (line.size() <= limits::export_file_bytes_max)
-      line += static_cast<char>(next);
-  }
-  return true;
-}
-
 /// Older exports list names, newer ones objects.
 std::set<std::string> names_in(json_view members) {
   std::set<std::string> names;
@@ -268,10 +254,13 @@ private:
     };
     add_line(net::read_mattermost_attachments(attachments).text);
     for (const auto file : entry["attachments"]) {
-      ++extras_left_out[reasons::files];
       const auto path = file["path"].text();
       const auto name = path.substr(path.rfind('/') + 1);
       add_line('[' + (name.empty() ? "a file" : name) + ']');
+      post.files.push_back({.path = path.starts_with("data/")
+                                      ? path.substr(path.find('/') + 1)
+                                      : path,
+                            .name = name});
     }
     for (const auto reaction : entry["reactions"])
       post.reactions.push_back(

@@ -2,8 +2,14 @@
 #pragma once
 
 #include "cli/import/chat_export.hpp"
+#include "model/limits.hpp"
 
 namespace caucus::cli {
+
+/// Of the messages in one `msg.import`. Leaves room for the command around
+/// them.
+inline constexpr std::size_t import_batch_bytes_max
+  = limits::http_body_bytes_max - 1024;
 
 /// Whether a node accepts this JSON object as a body in `msg.import`.
 [[nodiscard]] bool fits_as_body(std::string_view body);

@@ -9,6 +9,7 @@
 #include "support/text.hpp"
 
 #include <algorithm>
+#include <sstream>
 #include <stdexcept>
 
 namespace caucus::cli {
@@ -81,7 +82,7 @@ public:
     unit = "days of conversations";
     std::vector<std::size_t> others;
     for (std::size_t file = 0; file < files_.names.size(); ++file)
-      if (!add_list(file))
+      if (!add_upload(file) && !add_list(file))
         others.push_back(file);
     if (!has_users_)
       throw std::runtime_error{
@@ -93,6 +94,9 @@ public:
       add_day(file);
     add_outsiders();
     assign_ids(ids);
+    open_file = [this](const std::string& id) {
+      return std::make_unique<std::istringstream>(files_.read(uploads_.at(id)));
+    };
   }
 
   void read(std::size_t room, const sink& take) override {
@@ -131,6 +135,37 @@ private:
         make_label(files_.names[file], limits::title_bytes_max)
         + " cannot be read: " + reason.what()};
     }
+  }
+
+  /// Takes a file such as `__uploads/F012/cat.png`.
+  bool add_upload(std::size_t file) {
+    constexpr std::string_view folder = "/__uploads/";
+    const auto path = '/' + files_.names[file];
+    const auto start = path.find(folder);
+    if (start == path.npos)
+      return false;
+    auto rest = std::string_view{path}.substr(start + folder.size());
+    const auto id = take_part(rest, '/');
+    if (!rest.empty() && !rest.starts_with("._") && rest != ".DS_Store")
+      uploads_.emplace(id, file);
+    return true;
+  }
+
+  /// Only those that the archive contains.
+  std::vector<old_file> find_files(json_view message) const {
+    std::vector<old_file> found;
+    const auto add = [&](json_view file) {
+      if (uploads_.contains(file["id"].text()))
+        found.push_back(
+          {file["id"].text(), net::first_text({file["name"], file["title"]}),
+           file["mimetype"].text(), file["original_w"].number().value_or(0),
+           file["original_h"].number().value_or(0)});
+    };
+    for (const auto file : message["files"])
+      add(file);
+    if (message["files"].count() == 0 && !message["file"].is_null())
+      add(message["file"]); // before 2018
+    return found;
   }
 
   // -- lists ------------------------------------------------------------------
@@ -290,7 +325,8 @@ private:
     post.cid = slack_prefix + ts;
     post.text = std::move(content.text);
     post.mentions = std::move(content.mentions);
-    extras_left_out[reasons::files] += content.files;
+    post.files = find_files(message);
+    extras_left_out[reasons::files] += content.files - post.files.size();
     for (const auto reaction : message["reactions"])
       for (const auto user : reaction["users"])
         post.reactions.push_back({reaction["name"].text(), user.text()});
@@ -305,6 +341,7 @@ private:
   file_source files_;
   id_source id_source_;
   bool has_users_ = false;
+  std::map<std::string, std::size_t> uploads_;           // in `files_`, by id
   std::map<std::string, std::size_t> positions_;         // in `rooms`, by name
   std::map<std::string, std::set<std::size_t>> folders_; // who claims each
   std::vector<std::vector<std::size_t>> days_;           // files of each room

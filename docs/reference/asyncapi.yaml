@@ -3036,6 +3036,7 @@ components:
         as: { $ref: "#/components/schemas/As" }
         text: { $ref: "#/components/schemas/SearchText" }
         all: { type: boolean, description: All groups. For services and admins. }
+        with_direct: { type: boolean, description: "Every conversation, by id. Only for services." }
         after: { $ref: "#/components/schemas/ListAfter" }
         limit: { $ref: "#/components/schemas/Limit" }
     UserListCommand:
@@ -3110,6 +3111,7 @@ components:
         open: { type: boolean }
         public: { type: boolean, description: "Only for a new group: everybody can find and join it while it is open." }
         data: { $ref: "#/components/schemas/NewData" }
+        restore: { type: boolean, description: "Also creates a group with an id `g:...` from an export. Only for services." }
     ConvDeleteCommand:
       description: "Deletes a conversation with all its messages"
       type: object
@@ -3148,6 +3150,8 @@ components:
       properties:
         from: { $ref: "#/components/schemas/User" }
         ts: { type: integer, minimum: 1, maximum: 4398046511104, description: "When it was written, in ms since 1970." }
+        edited: { type: integer, minimum: 1, maximum: 4398046511104 }
+        deleted: { type: integer, minimum: 1, maximum: 4398046511104, description: "The body must then be `{}`." }
         cid: { $ref: "#/components/schemas/Cid" }
         body: { $ref: "#/components/schemas/Body" }
         mentions: { $ref: "#/components/schemas/Mentions" }

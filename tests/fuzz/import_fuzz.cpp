@@ -1,6 +1,7 @@
 // Imports any bytes as an export of Mattermost, as the files of an export of
 // Slack with a form feed between them, and as a Redis whose keys all have its
 // lines. The node must accept each command, and the numbers must add up.
+#include "cli/export/own_import.hpp"
 #include "tests/fixtures/cli/fake_import_node.hpp"
 
 #include <cstddef>
@@ -60,6 +61,31 @@ redis_answer answer_as_redis(const std::string& text,
   return answer;
 }
 
+/// As an export of Caucus. Only the node checks its fields, so here a command
+/// must merely be JSON.
+void import_as_own(const std::string& text) {
+  std::map<std::string, std::string> files{
+    {"export.json", R"({"format":"caucus","version":1})"}};
+  std::istringstream in{text};
+  for (const auto* name : {"users.jsonl", "conversations.jsonl", "m"})
+    std::getline(in, files[name], '\f');
+  const node_port node{
+    [](const std::string& commands) {
+      if (!caucus::net::json_fault(commands, 100).empty())
+        std::abort();
+      return "[{}]";
+    },
+    [](const upload_details&, std::istream&) { return "1"; }};
+  const auto open = [&](const std::string& path) {
+    return std::make_unique<std::istringstream>(files[path]);
+  };
+  try {
+    if (!import_own_export(open, {}, node).is_complete())
+      std::abort();
+  } catch (const std::runtime_error&) { // no export: the user gets an error
+  }
+}
+
 } // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
@@ -78,5 +104,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
       [&](const auto& command) { return answer_as_redis(text, command); }, {},
       {});
   });
+  import_as_own(text);
   return 0;
 }

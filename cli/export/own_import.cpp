@@ -1,0 +1,414 @@
+// Sends the lines of an export to a node, which checks their fields.
+#include "cli/export/own_import.hpp"
+
+#include "cli/back_end/node_calls.hpp"
+#include "cli/export/exporter.hpp"
+#include "cli/import/message_bodies.hpp"
+#include "cli/load/progress.hpp"
+#include "model/limits.hpp"
+
+#include <istream>
+#include <span>
+#include <unordered_map>
+
+namespace caucus::cli {
+
+namespace {
+
+using net::json_view;
+
+/// What all steps of the import work with.
+struct own_import_context {
+  const file_opener& open;
+  const node_port& node;
+  import_summary summary{};
+
+  [[nodiscard]] std::unique_ptr<std::istream>
+  require_file(const std::string& path) const {
+    auto file = open(path);
+    if (!file)
+      throw std::runtime_error{"the export has no "
+                               + make_label(path, limits::title_bytes_max)};
+    return file;
+  }
+
+  void read_lines(const std::string& path, const row_sink& take) const {
+    const auto file = require_file(path);
+    std::string line;
+    for (std::uint64_t number = 1; read_bounded_line(*file, line); ++number) {
+      const auto row = json_view::parse(line);
+      if (!row.is(net::json_kind::object))
+        throw std::runtime_error{"line " + std::to_string(number) + " of "
+                                 + make_label(path, limits::title_bytes_max)
+                                 + " is not a JSON object"};
+      take(row);
+    }
+  }
+
+  /// Returns the file's id.
+  [[nodiscard]] std::string upload(json_view file,
+                                   upload_details details) const {
+    details.name = file["name"].is_null() ? "avatar" : file["name"].text();
+    details.type = file["type"].text();
+    return node.upload(details, *require_file(file["path"].text()));
+  }
+};
+
+// -- users --------------------------------------------------------------------
+
+class own_user_import {
+public:
+  explicit own_user_import(own_import_context& context) : context_(context) {}
+
+  void create_all(const std::set<std::string>& existing_users) {
+    line_list foreign;
+    context_.read_lines("users.jsonl", [&](json_view row) {
+      if (!check_account(row) && !existing_users.contains(row["user"].text()))
+        foreign.add(row["user"].text());
+    });
+    if (foreign.count > 0)
+      throw std::runtime_error{
+        write_lines("nothing was imported, because these accounts exist and "
+                    "this import has not created them:",
+                    foreign)
+        + "If it is the same person, add --existing-user NAME."};
+    for_each_unused([this](json_view row) {
+      call_node(context_.node, make_op("user.put")
+                                 .set("origin", origin_of(row))
+                                 .copy(row, {"user", "name", "role", "data"}));
+      fill_profile(row);
+      if (row["disabled"].is_true() || row["removed"].is_true())
+        call_node(
+          context_.node,
+          make_op("user.put").copy(row, {"user"}).set("disabled", true));
+    });
+    for_each_unused([this](json_view row) {
+      add_relations("contact.add", row, row["contacts"]);
+      add_relations("block.add", row, row["blocks"]);
+    });
+  }
+
+  /// Call it last: a removed person can get no direct conversation.
+  void remove_former_members() {
+    for_each_unused([this](json_view row) {
+      if (row["removed"].is_true())
+        call_node(
+          context_.node,
+          make_op("user.remove").copy(row, {"user"}).set("messages", "keep"));
+    });
+  }
+
+private:
+  static std::string origin_of(json_view row) {
+    return row["origin"].is_null() ? make_origin("caucus", row["user"].text())
+                                   : row["origin"].text();
+  }
+
+  /// Returns false if the id may belong to somebody else.
+  bool check_account(json_view row) {
+    const auto answer
+      = call_node(context_.node, make_op("user.info").copy(row, {"user"}),
+                  "user_not_found");
+    const auto account = answer.ok();
+    auto& counts = context_.summary.users;
+    ++counts.found;
+    ++(account.is_null() ? counts.added : counts.known);
+    if (!account["removal"].is_null())
+      return row["removed"].is_true();
+    const bool is_own
+      = account.is_null() || account["origin"].text() == origin_of(row);
+    if (is_own && !account["claimed"].is_true()
+        && !account["disabled"].is_true())
+      unused_.insert(row["user"].text());
+    return is_own
+           || (account["role"].text() == "service"
+               && row["role"].text() == "service");
+  }
+
+  void for_each_unused(const row_sink& take) {
+    context_.read_lines("users.jsonl", [&](json_view row) {
+      const auto user = row["user"].text();
+      try {
+        if (unused_.contains(user))
+          take(row);
+      } catch (const node_refusal& reason) {
+        throw std::runtime_error{"the node has refused the user " + user + ": "
+                                 + reason.what()};
+      }
+    });
+  }
+
+  void fill_profile(json_view row) {
+    if (row["about"].is_null() && row["avatar"].is_null())
+      return;
+    const auto user = row["user"].text();
+    auto command = make_op("profile.set").set("as", user).copy(row, {"about"});
+    if (!row["avatar"].is_null())
+      command.set("avatar", context_.upload(row["avatar"], {.user = user}));
+    call_node(context_.node, command);
+  }
+
+  /// An export lacks most services, but somebody may have blocked one.
+  void add_relations(std::string_view op, json_view row, json_view others) {
+    for (const auto other : others) {
+      const auto command
+        = make_op(op).set("as", row["user"].text()).set("user", other.text());
+      if (call_node(context_.node, command, "user_not_found").ok().is_null())
+        ++context_.summary
+            .extras_left_out["contacts and blocks of unknown users"];
+    }
+  }
+
+  own_import_context& context_;
+  /// Accounts of this import that nobody has claimed or disabled. It changes no
+  /// others.
+  std::set<std::string> unused_;
+};
+
+// -- conversations ------------------------------------------------------------
+
+/// `{"x": [users]}` as `msg.import` wants it.
+std::vector<std::string> list_reactions(json_view reactions) {
+  std::vector<std::string> rows;
+  if (reactions.is(net::json_kind::object))
+    for (net::json_walk walk{{net::json_kind::object, reactions.raw()}};
+         walk.next();)
+      rows.push_back(
+        json_object{}
+          .set("reaction", net::raw_json{'"' + std::string{walk.key()} + '"'})
+          .set("users", net::raw_json{walk.value().raw})
+          .text());
+  return rows;
+}
+
+class own_conversation_import {
+public:
+  own_conversation_import(own_import_context& context, json_view row)
+    : context_(context), row_(row), conv_(row["conv"].text()) {}
+
+  /// Returns whether the conversation is new. Throws `node_refusal`.
+  bool run() {
+    const auto info
+      = call_node(context_.node, command("conv.info"), "conv_not_found");
+    const bool is_new = info.ok().is_null();
+    const bool is_group = !is_direct(conv_id{conv_});
+    if (!is_new)
+      read_stored();
+    if (!is_new && is_named(conv_id{conv_}))
+      refuse_foreign_group();
+    if (is_new)
+      create();
+    context_.read_lines(row_["messages"].text(),
+                        [this](json_view message) { add(message); });
+    flush();
+    if (is_group)
+      finish_group(info.ok());
+    return is_new;
+  }
+
+private:
+  [[nodiscard]] json_object command(std::string_view op) const {
+    return make_op(op).set("conv", conv_);
+  }
+
+  /// `role`: empty for all.
+  [[nodiscard]] std::vector<std::string> members(std::string_view role) const {
+    std::vector<std::string> users;
+    for (const auto member : row_["members"])
+      if (role.empty() || member["role"].text() == role)
+        users.push_back(member["user"].text());
+    return users;
+  }
+
+  static std::span<const std::string>
+  first_members(std::span<const std::string> users) {
+    return users.first(std::min(users.size(), limits::people_change_max));
+  }
+
+  /// A back end may have chosen the same id for another group. The members of
+  /// each would then read the other.
+  void refuse_foreign_group() {
+    const auto expected = members({});
+    bool has_strangers = false;
+    read_all_rows(
+      context_.node, command("conv.members"), "members", [&](json_view member) {
+        has_strangers
+          |= std::ranges::count(expected, member["user"].text()) == 0;
+      });
+    if (has_strangers || has_own_messages_)
+      throw node_refusal{"a group with this id is in use"};
+  }
+
+  void create() {
+    auto put = command("conv.put");
+    if (!is_direct(conv_id{conv_}))
+      put.set("restore", true)
+        .set("members", first_members(members({})))
+        .copy(row_, {"title", "open", "public", "data"});
+    call_node(context_.node, put);
+  }
+
+  /// Retention comes last, so that no message expires before its replies
+  /// arrive.
+  void finish_group(json_view before) {
+    change_members(command("conv.add"), members({}));
+    for (const std::string_view role : {"owner", "admin"})
+      change_members(command("conv.update").set("role", role), members(role));
+    if (!row_["avatar"].is_null() && before["avatar"].is_null())
+      call_node(
+        context_.node,
+        command("conv.update")
+          .set("avatar", context_.upload(row_["avatar"], {.conv = conv_})));
+    if (!row_["keep_messages_s"].is_null())
+      call_node(context_.node,
+                command("conv.update").copy(row_, {"keep_messages_s"}));
+  }
+
+  void change_members(const json_object& change,
+                      std::span<const std::string> users) {
+    for (; !users.empty(); users = users.subspan(first_members(users).size()))
+      call_node(context_.node,
+                json_object{change}.set("members", first_members(users)));
+  }
+
+  static std::uint64_t key_of(json_view message) {
+    return stable_hash(message["from"].text() + ' ' + message["cid"].text());
+  }
+
+  /// Learns the seqs of the messages that have come since the last call.
+  void read_stored() {
+    read_through_ = read_all_messages(
+      context_.node, conv_, read_through_, [this](json_view message) {
+        seqs_.emplace(key_of(message), message["seq"].number().value_or(0));
+        has_own_messages_ |= !message["imported"].is_true();
+      });
+  }
+
+  void add(json_view message) {
+    if (seqs_.contains(key_of(message))) {
+      ++context_.summary.messages.known;
+    } else {
+      auto text = write_message(message);
+      if (batch_.size() == limits::import_messages_max
+          || batch_bytes_ + text.size() >= import_batch_bytes_max)
+        flush();
+      batch_bytes_ += text.size();
+      batch_.push_back(std::move(text));
+    }
+    keys_[message["number"].number().value_or(0)] = key_of(message);
+  }
+
+  std::string write_message(json_view message) {
+    auto fields = json_object{}.copy(message, {"from", "ts", "cid", "mentions",
+                                               "edited", "deleted", "pinned"});
+    fields.set("body", net::raw_json{choose_body(message["body"])});
+    fields.set_list("reactions", list_reactions(message["reactions"]));
+    if (const auto number = message["reply_to"].number())
+      if (const auto seq = find_seq(*number))
+        fields.set("reply_to", *seq);
+    std::vector<std::string> uploads;
+    for (const auto file : message["files"])
+      uploads.push_back(json_object{}
+                          .set("id", context_.upload(file, {.conv = conv_}))
+                          .copy(file, {"width", "height", "preview"})
+                          .text());
+    return fields.set_list("files", uploads).text();
+  }
+
+  /// `msg.import` nests a body deeper than `msg.send` does.
+  std::string choose_body(json_view body) {
+    if (body.is_null())
+      return "{}";
+    if (fits_as_body(body.raw()))
+      return std::string{body.raw()};
+    ++context_.summary.extras_left_out[reasons::bodies];
+    return make_bodies({.text = body["text"].text()}).front();
+  }
+
+  /// Only the node knows the seq, so that message must arrive first.
+  std::optional<std::uint64_t> find_seq(std::uint64_t number) {
+    const auto key = keys_.find(number);
+    if (key == keys_.end())
+      return std::nullopt;
+    if (!seqs_.contains(key->second)) {
+      flush();
+      read_stored();
+    }
+    const auto seq = seqs_.find(key->second);
+    return seq == seqs_.end() ? std::nullopt : std::optional{seq->second};
+  }
+
+  void flush() {
+    if (batch_.empty())
+      return;
+    call_node(context_.node,
+              command("msg.import").set_list("messages", batch_));
+    context_.summary.messages.added += batch_.size();
+    batch_.clear();
+    batch_bytes_ = 0;
+  }
+
+  own_import_context& context_;
+  json_view row_;
+  std::string conv_;
+  std::unordered_map<std::uint64_t, std::uint64_t> keys_; // by `number`
+  std::unordered_map<std::uint64_t, std::uint64_t> seqs_; // by `key_of`
+  std::uint64_t read_through_ = 0;
+  bool has_own_messages_ = false;  // which no import has brought
+  std::vector<std::string> batch_; // not sent yet
+  std::size_t batch_bytes_ = 0;
+};
+
+/// Reads all lines a first time, so that a broken export changes nothing.
+void count_own_export(own_import_context& context) {
+  std::string text;
+  read_bounded_line(*context.require_file("export.json"), text);
+  const auto head = json_view::parse(text);
+  if (head["format"].text() != "caucus"
+      || head["version"].number() != export_format_version)
+    throw std::runtime_error{
+      "this program does not know the format that export.json names"};
+  if (!head["user"].is_null())
+    throw std::runtime_error{
+      "this is one person's data. An import needs `caucus export --all`"};
+  context.read_lines("conversations.jsonl", [&](json_view row) {
+    ++context.summary.rooms.found;
+    context.read_lines(row["messages"].text(), [&](json_view message) {
+      ++context.summary.messages.found;
+      for (const auto file : message["files"])
+        (void)context.require_file(file["path"].text());
+    });
+  });
+}
+
+} // namespace
+
+import_summary import_own_export(const file_opener& open,
+                                 const std::set<std::string>& existing_users,
+                                 const node_port& node) {
+  own_import_context context{open, node};
+  count_own_export(context);
+  own_user_import users{context};
+  users.create_all(existing_users);
+  auto& summary = context.summary;
+  progress meter{"conversations"};
+  std::uint64_t done = 0;
+  context.read_lines("conversations.jsonl", [&](json_view row) {
+    try {
+      const bool is_new = own_conversation_import{context, row}.run();
+      ++(is_new ? summary.rooms.added : summary.rooms.known);
+    } catch (const node_refusal& reason) {
+      ++summary.rooms.left_out[reasons::refused];
+      summary.refused.add(row["conv"].text() + ": " + reason.what());
+    }
+    meter.show(++done, summary.rooms.found);
+  });
+  if (auto& messages = summary.messages; summary.refused.count > 0)
+    messages.left_out[reasons::refused]
+      = messages.found - messages.added - messages.known;
+  else
+    users.remove_former_members();
+  return summary;
+}
+
+} // namespace caucus::cli

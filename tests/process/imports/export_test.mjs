@@ -1,0 +1,157 @@
+// `caucus export`, its import into another server, and the files of other imports.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { after, before, test } from "node:test";
+import { addKey } from "../lib/back_end.mjs";
+import { caucus } from "../lib/caucus.mjs";
+import { Importer } from "../lib/importer.mjs";
+import { tempDir } from "../lib/node.mjs";
+import { download, upload } from "../lib/uploads.mjs";
+import { until } from "../lib/wait.mjs";
+
+const dir = tempDir();
+const film = randomBytes(4 * 2 ** 20 + 1); // two chunks
+let old, fresh, tea;
+
+const exportOf = ({ node, key }, name, ...args) =>
+  caucus("export", join(dir, name), ...args, "--url", node.http, "--key", key);
+const linesOf = (...path) =>
+  readFileSync(join(dir, ...path), "utf8").split("\n").filter(Boolean).map((line) => JSON.parse(line));
+const messagesAt = async ({ service }, conv) =>
+  (await service.ask("msg.history", { conv })).messages.filter(({ ev }) => !ev);
+
+async function expectRun(running, code, pattern) {
+  const result = await running;
+  assert.equal(result.code, code, result.text);
+  assert.match(result.text, pattern);
+}
+
+/// The names of uploads are their hashes, so their content adds nothing.
+const contentOf = (name) => readdirSync(join(dir, name), { recursive: true }).sort()
+  .map((path) => [path, /\.jsonl?$/.test(path) && readFileSync(join(dir, name, path), "utf8")]);
+
+function writeFiles(files) {
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(dir, path)), { recursive: true });
+    writeFileSync(join(dir, path), typeof content === "string" ? content : JSON.stringify(content));
+  }
+}
+
+const ask = (as, op, fields) => old.service.ask(op, { as, ...fields });
+const send = (as, conv, text, more) => ask(as, "msg.send", { conv, cid: text, body: { text }, ...more });
+const uploadOfAnn = (bytes, metadata) => upload(old.node, old.key, bytes,
+  { filetype: "image/png", ...metadata }, { headers: { "caucus-user": "ann" } });
+
+async function fillGroup() {
+  const { conv } = await ask("ann", "conv.create",
+    { kind: "group", title: "Tea", open: true, data: { a: 1 }, members: ["bob", "cyd", "dan", "bot"] });
+  await ask("ann", "conv.update", { conv, members: ["bob"], role: "admin" });
+  await ask("ann", "conv.update", { conv, keep_messages_s: 86400, avatar: await uploadOfAnn("pot", { conv }) });
+  const root = await send("dan", conv, "regret");
+  const { seq } = await send("ann", conv, "look", { reply_to: root.seq, mentions: ["bob"], files: [
+    { id: await uploadOfAnn(film, { conv, filename: "Füße.png" }), width: 4, height: 3, preview: "AAAA" },
+    { id: await uploadOfAnn("", { conv, filename: "empty" }) }] });
+  await ask("dan", "msg.delete", { conv, seq: root.seq });
+  await ask("ann", "msg.edit", { conv, seq, body: { text: "look!" } });
+  await ask("ann", "msg.pin", { conv, seq });
+  for (const reaction of ["👍", "\"x\""]) await ask("bob", "msg.react", { conv, seq, reaction });
+  await send("bob", conv, "nice", { reply_to: seq });
+  await fetch(`${old.node.http}/api/v1/conversations/${conv}/messages`, { method: "POST",
+    headers: { authorization: `Bearer ${old.key}` }, body: `{"cid":"c","body":{\n"n":12345678901234567890}}` });
+  return conv;
+}
+
+before(async () => {
+  [old, fresh] = await Promise.all([Importer.start(), Importer.start()]);
+  await addKey(old.node, "bot");
+  for (const user of ["ann", "bob", "cyd", "dan"])
+    await old.service.ask("user.put", { user, name: user.toUpperCase(), data: { user } });
+  await ask("ann", "profile.set", { about: "tea", avatar: await uploadOfAnn("face") });
+  tea = await fillGroup();
+  for (const conv of ["d:ann:bob", "d:ann:cyd", "d:cyd:dan"]) await old.service.ask("conv.put", { conv });
+  await send("ann", "d:ann:bob", "psst");
+  await send("cyd", "d:cyd:dan", "bye");
+  await old.service.ask("conv.put", { conv: "a:left", title: "Secret", members: ["ann", "bob"] });
+  await Promise.all(Array.from({ length: 110 }, (_, i) => send(i ? "bob" : "ann", "a:left", `m${i}`)));
+  await ask("ann", "conv.leave", { conv: "a:left" });
+  await ask("ann", "contact.add", { user: "cyd" });
+  await ask("ann", "block.add", { user: "bob" });
+  await old.service.ask("user.put", { user: "bob", role: "admin" });
+  await old.service.ask("user.put", { user: "cyd", disabled: true });
+  await old.service.ask("user.remove", { user: "dan", messages: "keep" });
+  await until("Dan to leave", async () => (await old.service.ask("conv.info", { conv: tea })).members === 4);
+  await expectRun(exportOf(old, "first", "--all"), 0, /5 users, 116 messages and 4 files, in 4 conv/);
+});
+after(async () => {
+  await Promise.all([old?.remove(), fresh?.remove()]);
+  rmSync(dir, { recursive: true, force: true });
+});
+
+test("export, import and export again give the same bytes", async () => {
+  await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 5 users and 116 messages/);
+  await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 0 messages/);
+  await expectRun(exportOf(fresh, "second", "--all"), 0, /116 messages/);
+  assert.deepEqual(contentOf("second"), contentOf("first"));
+  const seenAt = async (server) => (await messagesAt(server, tea)).map(
+    ({ seq, id, imported, reply_to, thread, files, ...rest }) => [rest, files?.map(({ id, ...file }) => file)]);
+  assert.deepEqual(await seenAt(fresh), await seenAt(old));
+  assert.equal(statSync(join(dir, "first")).mode & 0o777, 0o700);
+  await addKey(fresh.node, "bot");
+});
+
+test("a person gets all their own messages and files, and nothing of others", async () => {
+  await expectRun(exportOf(old, "ann", "--user", "ann"), 0, /1 users, 3 messages and 3 files/);
+  const rows = linesOf("ann/conversations.jsonl");
+  assert.deepEqual(rows.map(({ title }) => title), [undefined, undefined, "Tea"]);
+  const messages = rows.flatMap((row) => linesOf("ann", row.messages));
+  assert.deepEqual(messages.map(({ body }) => body.text), ["m0", "psst", "look!"]);
+  assert(film.equals(readFileSync(join(dir, "ann", messages[2].files[0].path))));
+  const [{ about, contacts, blocks }] = linesOf("ann/users.jsonl");
+  assert.deepEqual([about, contacts, blocks], ["tea", ["cyd"], ["bob"]]);
+  await expectRun(exportOf(old, "ann", "--user", "bob"), 1, /File exists/);
+  await expectRun(exportOf(old, "nobody", "--user", ""), 2, /--user/);
+  await expectRun(fresh.run("caucus", join(dir, "ann")), 1, /one person's data/);
+});
+
+test("an import gives nothing to accounts and groups that it has not created", async () => {
+  await expectRun(old.run("caucus", join(dir, "first")), 1, /accounts exist.*\n  ann\n  bob\n  cyd\n/);
+  const existing = ["ann", "bob", "cyd"].flatMap((user) => ["--existing-user", user]);
+  await expectRun(old.run("caucus", join(dir, "first"), ...existing), 1, /a:left: .* is in use/);
+});
+
+test("only services list and restore everything, and a deleted message brings no text", async () => {
+  const admin = await old.enter("bob");
+  assert.equal(await admin.refusal("group.list", { with_direct: true }), "forbidden");
+  assert.equal(await admin.refusal("conv.put", { conv: "g:1", restore: true }), "forbidden");
+  assert.equal(await old.service.refusal("msg.import", { conv: tea,
+    messages: [{ from: "ann", ts: 1, cid: "x", deleted: 2, body: { text: "x" } }] }), "bad_request");
+});
+
+async function expectCat(conv, text) {
+  const [{ body, files }] = await messagesAt(fresh, conv);
+  assert.deepEqual([body.text, files.map(({ name, type }) => [name, type])], [text, [["cat.PNG", "image/png"]]]);
+  assert.equal(String(await download(fresh.node, fresh.key, files[0].id)), "meow");
+}
+
+test("Slack's files arrive if the archive has them", async () => {
+  writeFiles({ "slack/users.json": [{ id: "U1", name: "sue" }], "slack/__uploads/F1/cat.PNG": "meow",
+    "slack/channels.json": [{ id: "C1", name: "pets", members: ["U1"] }],
+    "slack/pets/2020-01-01.json": [{ user: "U1", ts: "1577836800.000100", text: "",
+      files: [{ id: "F1", name: "cat.PNG", mimetype: "image/png" }, { id: "F2", name: "dog.png" }] }] });
+  execFileSync("python3", ["-m", "zipfile", "-c", "slack.zip", "slack"], { cwd: dir });
+  await expectRun(fresh.run("slack", join(dir, "slack.zip")), 0, / 1 {2}files/);
+  await expectCat("a:slack-C1", "[dog.png]");
+});
+
+test("Mattermost's files arrive, but none from outside its folder", async () => {
+  const attachments = ["2020/cat.PNG", "../secret", join(dir, "mm/secret"), "link"].map((path) => ({ path }));
+  writeFiles({ "mm/data/2020/cat.PNG": "meow", "mm/secret": "key", "mm/import.jsonl": [{ type: "version" },
+    { type: "post", post: { team: "t", channel: "pets", user: "max", message: "see", create_at: 1e12, attachments } },
+  ].map((line) => JSON.stringify(line)).join("\n") });
+  symlinkSync("../secret", join(dir, "mm/data/link"));
+  await expectRun(fresh.run("mattermost", join(dir, "mm/import.jsonl")), 0, / 3 {2}files/);
+  await expectCat("a:mm-t:pets", "see\n[secret]\n[secret]\n[link]");
+});
