@@ -7,6 +7,7 @@ import { showInvites } from "../invites/invites.js";
 import { showKeys } from "../keyboard/shortcuts.js";
 import { showBlocked } from "../people/blocking.js";
 import { editProfile } from "../people/card.js";
+import { showExport } from "../people/export.js";
 import { foundPeople } from "../people/found_people.js";
 import { searchResults } from "../search/results.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
@@ -110,6 +111,7 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   }, h("span", { class: `dot still ${status}` }), label, icon("check")));
   const admin = item("people", "Administration", () => location.assign(ADMIN_URL));
   const invite = item("link", "Invite people", () => showInvites(store));
+  const download = item("download", "Download my data", () => showExport(store));
   const remove = item("trash", "Delete account", onRemove);
   const switches = alertSwitches(alerts);
   const menu = arrowKeys(h("div", {
@@ -125,7 +127,7 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   !isTouchScreen() && item("keyboard", "Keyboard shortcuts", showKeys),
   onPassword && item("key", "Change password", onPassword),
   item("logout", "Log out", onLogout),
-  item("devices", "Log out everywhere", onLogoutEverywhere), remove));
+  item("devices", "Log out everywhere", onLogoutEverywhere), download, remove));
   const face = h("span");
   const statusText = h("span", { class: "me-status" });
   const name = h("span", { class: "me-name" });
@@ -137,6 +139,7 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   let drawn = "";
   function draw() {
     const { status } = store.client;
+    download.hidden = !store.client.knows("file.link");
     remove.hidden = !store.client.knows("account.remove");
     admin.hidden = store.client.hello.role !== "admin";
     invite.hidden = !store.client.hello.may_invite;

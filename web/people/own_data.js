@@ -1,0 +1,122 @@
+// Packs the user's own data as a zip file: docs/reference/export_format.md.
+// The page loads this module only when somebody asks for that.
+
+import { downloadZip } from "client-zip";
+
+import { baseOf } from "../client/account.js";
+
+const PAGE_MAX = 100;
+
+const linesFile = (name, rows) =>
+  ({ name, input: new Blob(rows.map(row => `${JSON.stringify(row)}\n`)) });
+
+/** ".png" of "cat.png" or "image/png". Nothing else of a name reaches a path. */
+const extensionOf = name => /[./][a-z0-9]{1,8}$/i.exec(name)?.[0].replace("/", ".") ?? "";
+
+class OwnData {
+  #client;
+  #options;
+  #paths = new Set();
+  missing = 0;
+
+  constructor(client, options) {
+    this.#client = client;
+    this.#options = options;
+  }
+
+  async *entries() {
+    const { user, onProgress } = this.#options;
+    const all = await this.#rows("conv.list", "conversations");
+    const rows = [];
+    for (const { conv, title, role } of all) {
+      onProgress(rows.length, all.length);
+      const messages = `messages/${rows.length + 1}.jsonl`;
+      yield linesFile(messages, yield* this.#messages(conv));
+      rows.push({ conv, title: title || undefined, members: role && [{ user, role }], messages });
+    }
+    yield linesFile("conversations.jsonl", rows);
+    yield linesFile("users.jsonl", [yield* this.#account()]);
+    yield linesFile("export.json", [{ format: "caucus", version: 1, user }]);
+  }
+
+  #ask(op, fields) {
+    this.#options.signal.throwIfAborted();
+    return this.#client.persist(op, fields);
+  }
+
+  async #rows(op, list) {
+    const rows = [];
+    let after;
+    do {
+      const page = await this.#ask(op, after ? { after } : {});
+      rows.push(...page[list]);
+      after = page.next;
+    } while (after);
+    return rows;
+  }
+
+  // The next three yield the files that they meet, and return their JSON.
+
+  async *#account() {
+    const { user } = this.#options;
+    const { profiles: [{ name, about, avatar }] } =
+      await this.#ask("profile.get", { users: [user] });
+    return { user, name, about: about || undefined, role: this.#client.hello.role,
+             avatar: avatar && (yield* this.#file({ id: avatar })),
+             contacts: (await this.#rows("contact.list", "contacts")).map(row => row.user),
+             blocks: await this.#rows("block.list", "users") };
+  }
+
+  async *#messages(conv) {
+    const numbers = new Map(); // by seq
+    const rows = [];
+    for (let page = { more: true, to_seq: 0 }; page.more;) {
+      page = await this.#ask("msg.history", { conv, after: page.to_seq, limit: PAGE_MAX });
+      for (const message of page.messages.filter(({ ev }) => !ev)) {
+        const { seq, cid, from, ts, body, mentions, edited, deleted } = message;
+        numbers.set(seq, numbers.size + 1);
+        if (from !== this.#options.user)
+          continue;
+        const files = [];
+        for (const file of message.files ?? [])
+          files.push(yield* this.#file(file));
+        rows.push({ number: numbers.size, cid, from, ts, body, mentions, edited, deleted,
+                    reply_to: numbers.get(message.reply_to),
+                    files: message.files && files.filter(Boolean) });
+      }
+    }
+    return rows;
+  }
+
+  /** Returns nothing if the server no longer has the file. */
+  async *#file({ id, sha256 = id, name, type, width, height, preview }) {
+    const { links: [link] } = await this.#ask("file.link", { ids: [id] });
+    const response = link && await fetch(baseOf(this.#client.url) + link.path,
+                                         { signal: this.#options.signal, cache: "no-store" });
+    if (!response || response.status === 404) {
+      this.missing += 1;
+      return undefined;
+    }
+    if (!response.ok)
+      throw new Error("The server cannot read your files now. Try again later.");
+    type ??= response.headers.get("content-type");
+    const path = `files/${sha256}${extensionOf(name ?? type)}`;
+    if (this.#paths.has(path))
+      await response.body.cancel();
+    else
+      yield { name: path, input: await response.blob() };
+    this.#paths.add(path);
+    return { path, type, name, width, height, preview };
+  }
+}
+
+/** `options`: {user, signal, onProgress(done, total)}, which counts conversations.
+ * Returns {zip: Blob, missing: how many files it lacks}. */
+export async function packOwnData(client, options) {
+  const data = new OwnData(client, options);
+  // First all entries, because a Response would hide the text of an error.
+  const entries = [];
+  for await (const entry of data.entries())
+    entries.push(entry);
+  return { zip: await downloadZip(entries).blob(), missing: data.missing };
+}
