@@ -17,6 +17,8 @@ std::vector<std::string> searchable_texts(const conv_entry& entry) {
   if (message == nullptr)
     return {};
   std::vector texts{net::json_view::parse(message->body)["text"].text()};
+  for (const auto& file : message->files)
+    texts.push_back(file.name);
   return texts;
 }
 

@@ -55,4 +55,12 @@ TEST_CASE("no character and no word is an operator") {
   CHECK(marked("* \xff 😀", "* 😀") == "");
 }
 
+TEST_CASE("the names of files count too") {
+  message_entry message{.body = "{}"};
+  message.files.resize(2);
+  message.files[1].name = "tax_Report.pdf";
+  CHECK(search::pattern{"report", {}}.match({.content = message})
+        == std::vector<frame::match_place>{{4, 10, 1}});
+}
+
 } // namespace pattern_test

@@ -64,7 +64,8 @@ export function searchResults(store) {
     if (text !== search.text)
       search.find(text);
     const shown = search.messages.filter(message =>
-      client.conversations.has(message.conv) && !store.blocks.folds(message));
+      client.conversations.get(message.conv)?.log.firstSeq <= message.seq
+      && !store.blocks.folds(message));
     reconcile(list, shown.map(message => resultOf(message, store)));
     const statusText = text && statusOf(search, shown.length);
     if (status.textContent !== statusText) // screen readers would repeat it
