@@ -1828,7 +1828,7 @@ components:
         replicas: { $ref: "#/components/schemas/Number", description: Replicas that the node has. }
         placed: { $ref: "#/components/schemas/Number", description: Replicas that the node should have. }
         lag: { $ref: "#/components/schemas/Number", description: "Committed entries that the node's replicas lack or have not applied, without the newest ones." }
-        files_problem: { type: string, description: What the node finds wrong with the store of files. }
+        files_problem: { type: string, description: What the node finds wrong with the file store. }
         purging: { $ref: "#/components/schemas/Number", description: Shards that the node has yet to purge. }
         versions:
           description: The cluster versions that the node's program knows. Missing while the node is down.
