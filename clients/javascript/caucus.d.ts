@@ -1,7 +1,7 @@
 // Types of caucus.js, whose comments say more.
 
 import type { Ack, Body, CaucusError, Change, ConversationRow,
-              Attachment, FileLink, UploadedFile, UploadOptions,
+              FileRef, FileLink, UploadedFile, UploadOptions,
               Data, Invite, ListedGroup, MemberRole, Message, Notify, NotifyLevel, Page, Paging,
               Profile, Report, Token, User, UserRole,
               MatchPage, MessageQuery } from "./types.js";
@@ -29,7 +29,7 @@ export interface Unsent {
   body: Body;
   mentions: string[];
   reply_to?: number;
-  files?: Attachment[];
+  files?: FileRef[];
   at: number;
   user?: string;
   refusal?: { code: string; text: string; retry: boolean };
@@ -140,7 +140,7 @@ export class CaucusClient {
   setToken(token: string): void;
 
   send(conv: string, body: Body, mentions?: string[],
-       options?: { reply_to?: number; files?: Attachment[] }): Promise<Ack>;
+       options?: { reply_to?: number; files?: FileRef[] }): Promise<Ack>;
   upload(conv: string | null, file: Blob, options?: UploadOptions): Promise<UploadedFile>;
   cancelUpload(id: string): Promise<object>;
   fileLinks(ids: string[]): Promise<{ links: FileLink[] }>;

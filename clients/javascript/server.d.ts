@@ -2,7 +2,7 @@
 
 import type { Ack, Body, Change, ConversationRow, Data, Invite, ListedGroup,
               Message, NotifyLevel, Page, Profile, Report, Token, User,
-              UserRole, Attachment, FileLink, UploadedFile, UploadOptions,
+              UserRole, FileRef, FileLink, UploadedFile, UploadOptions,
               MatchPage, MessageQuery } from "./types.js";
 
 export * from "./types.js";
@@ -54,7 +54,7 @@ export class CaucusServer {
 
   send(conv: string, body: Body,
        options?: { cid?: string; mentions?: string[]; from?: string;
-                   reply_to?: number; files?: Attachment[] }): Promise<Ack>;
+                   reply_to?: number; files?: FileRef[] }): Promise<Ack>;
   upload(conv: string | null, file: Blob, options?: UploadOptions): Promise<UploadedFile>;
   fileLinks(ids: string[]): Promise<{ links: FileLink[] }>;
   messages(conv: string, options?: { before?: number; after?: number;
@@ -64,7 +64,7 @@ export class CaucusServer {
   importMessages(conv: string, messages: {
     from: string; ts: number; cid: string; body: Body; mentions?: string[];
     reply_to?: number; reactions?: { reaction: string; users: string[] }[];
-    pinned?: boolean; files?: Attachment[] }[]):
+    pinned?: boolean; files?: FileRef[] }[]):
     Promise<number>;
 
   setProfile(options?: { name?: string; about?: string; avatar?: string }): Promise<Profile>;

@@ -20,7 +20,7 @@ import { CaucusError } from "./client/errors.js";
 import { fetchJson } from "./client/http.js";
 import { toJson } from "./client/json.js";
 import { randomId, realTimers } from "./client/timers.js";
-import { attachmentsOf, Upload } from "./client/upload.js";
+import { fileRefsOf, Upload } from "./client/upload.js";
 
 export { CaucusError };
 export { signWebhook, verifyWebhook } from "./webhook.js";
@@ -148,7 +148,7 @@ export class CaucusServer {
     if ("from" in options) // a missing user must not mean the service
       checkedId(from, "from");
     return this.#ask("POST", `conversations/${part(conv)}/messages`,
-                     { cid, body, mentions, from, reply_to, files: attachmentsOf(files) });
+                     { cid, body, mentions, from, reply_to, files: fileRefsOf(files) });
   }
 
   /** Uploads a Blob or a File, like `CaucusClient.upload`. */

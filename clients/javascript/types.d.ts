@@ -9,7 +9,7 @@ export type MemberRole = "owner" | "admin" | "member";
 export type UserRole = "member" | "admin" | "service";
 
 /** A file to send. `preview` is a ThumbHash in base64. */
-export interface Attachment {
+export interface FileRef {
   id: string;
   width?: number;
   height?: number;
@@ -48,7 +48,7 @@ export interface Message {
   cid: string;
   /** Absent if the message was deleted. */
   body?: Body;
-  files?: (Attachment & UploadedFile & { sha256: string })[];
+  files?: (FileRef & UploadedFile & { sha256: string })[];
   mentions?: string[];
   edited?: number;
   deleted?: number;
@@ -162,7 +162,6 @@ export interface User {
   data?: Data;
 }
 
-/** Until they are set, `name` is the id and `about` is "". */
 export interface MessageQuery {
   text: string;
   conv?: string;
@@ -179,6 +178,7 @@ export interface MatchPage {
   incomplete?: true;
 }
 
+/** Until they are set, `name` is the id and `about` is "". */
 export interface Profile {
   user: string;
   name: string;

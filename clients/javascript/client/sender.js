@@ -4,7 +4,7 @@
 
 import { retryWaitMs } from "./backoff.js";
 import { CaucusError, needsLogin } from "./errors.js";
-import { attachmentsOf } from "./upload.js";
+import { fileRefsOf } from "./upload.js";
 
 /** Errors that this one message may have caused in the node. */
 const FAULTS = ["internal", "no_answer"];
@@ -85,7 +85,7 @@ export class Sender {
     return this.#socket.request(
       "msg.send",
       { conv, cid, body, ...(mentions?.length ? { mentions } : {}),
-        ...(files && { files: attachmentsOf(files) }),
+        ...(files && { files: fileRefsOf(files) }),
         ...(reply_to !== undefined && { reply_to }) });
   }
 

@@ -142,6 +142,6 @@ export class Upload {
 }
 
 /** The `files` of `msg.send`. The node knows their names, types and sizes. */
-export function attachmentsOf(files) {
+export function fileRefsOf(files) {
   return files?.map(({ id, width, height, preview }) => ({ id, width, height, preview }));
 }

@@ -9,14 +9,14 @@ from . import account
 from .client import CaucusClient
 from .errors import CaucusError
 from .server import CaucusServer
-from .types import (Ack, Attachment, Event, File, FileLink, Group, ImportedMessage,
+from .types import (Ack, Attachment, Event, FileLink, FileRef, Group, ImportedMessage,
                     Invite, MatchPage, Notify, NotifyLevel, Page, Profile, Report,
                     Reset, SearchResult, Token, User)
 from .webhook import sign_webhook, verify_webhook
 
 __all__ = [
-    "Ack", "Attachment", "CaucusClient", "CaucusError", "CaucusServer", "Event", "File",
-    "FileLink", "Group", "ImportedMessage", "Invite", "MatchPage", "Notify",
+    "Ack", "Attachment", "CaucusClient", "CaucusError", "CaucusServer", "Event",
+    "FileLink", "FileRef", "Group", "ImportedMessage", "Invite", "MatchPage", "Notify",
     "NotifyLevel", "Page", "Profile", "Report", "Reset", "SearchResult", "Token",
     "User", "account", "sign_webhook", "verify_webhook",
 ]

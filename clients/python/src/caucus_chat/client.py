@@ -20,7 +20,7 @@ from .errors import CaucusError, backoff, retry_wait
 from .files import Access, FileCommands
 from .inbox import Inbox
 from .transport import bearer, open_http
-from .types import Ack, Attachment, Event, Page, User
+from .types import Ack, Event, FileRef, Page, User
 
 _PATIENCE_S = 30.0
 """Nobody waits longer for a command, and later it may no longer be wanted."""
@@ -131,7 +131,7 @@ class CaucusClient(FileCommands):
     async def send(self, conv: str, body: dict[str, Any], *,
                    mentions: Iterable[str] = (), cid: str | None = None,
                    reply_to: int | None = None,
-                   files: Iterable[Attachment] = ()) -> Ack:
+                   files: Iterable[FileRef] = ()) -> Ack:
         """Sends a message, and returns once it is on disk.
 
         Tries again until the server accepts or refuses it. If your program may

@@ -23,7 +23,7 @@ from .checks import checked_fields, checked_id, checked_list, given
 from .errors import CaucusError, retry_wait
 from .files import Access, FileCommands
 from .transport import WAIT_S, bearer, open_http, path_of, send_request
-from .types import Ack, Attachment, Event, ImportedMessage, Page, Token, User
+from .types import Ack, Event, FileRef, ImportedMessage, Page, Token, User
 
 
 class CaucusServer(FileCommands):
@@ -130,7 +130,7 @@ class CaucusServer(FileCommands):
     async def send(self, conv: str, body: dict[str, Any], *,
                    mentions: Iterable[str] = (), cid: str | None = None,
                    author: str | None = None, reply_to: int | None = None,
-                   files: Iterable[Attachment] = ()) -> Ack:
+                   files: Iterable[FileRef] = ()) -> Ack:
         """Sends a message, and returns once it is on disk.
 
         If your program may repeat the call after a crash, choose the `cid`:

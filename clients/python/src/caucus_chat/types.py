@@ -14,7 +14,7 @@ class Notify(TypedDict):
     then: NotRequired[NotifyLevel]
 
 
-class Attachment(TypedDict):
+class FileRef(TypedDict):
     """An upload to send. A picture has its size in pixels, and a ThumbHash."""
 
     id: str
@@ -23,7 +23,7 @@ class Attachment(TypedDict):
     preview: NotRequired[str]
 
 
-class File(Attachment):
+class Attachment(FileRef):
     """A file of a message. `size` is in bytes. Never use `name` as a path."""
 
     name: str
@@ -68,7 +68,7 @@ Event = TypedDict("Event", {
     "reactions": dict[str, list[str]],
     "pinned": bool,
     "imported": bool,
-    "files": list[File],
+    "files": list[Attachment],
     "matches": list[Match],
     "avatar": str,
     "removed": bool,
@@ -115,7 +115,7 @@ ImportedMessage = TypedDict("ImportedMessage", {
     "reply_to": NotRequired[int],
     "reactions": NotRequired[list[ImportedReaction]],
     "pinned": NotRequired[bool],
-    "files": NotRequired[list[Attachment]],
+    "files": NotRequired[list[FileRef]],
     "edited": NotRequired[int],
     "deleted": NotRequired[int],
 })
