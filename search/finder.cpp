@@ -125,7 +125,8 @@ private:
     ++result_.work.rows;
     if (message == nullptr)
       return true;
-    result_.work.rows += 1 + message->body.size() / compared_bytes_per_row;
+    result_.work.rows += 1 + 2 * message->files.size()
+                         + message->body.size() / compared_bytes_per_row;
     auto places = asked_.wanted.match(*entry);
     return places.empty()
            || sink_({conv.conv, std::move(*entry), std::move(places)},

@@ -153,10 +153,10 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(rig,
                   "a page ends at its budget, and the next one gets further") {
-  const std::string stem(16'000, 'a');
-  const auto wanted = stem.substr(0, 30) + 'b';
+  const std::string stem(limits::search_term_bytes_max, 'a');
+  const auto wanted = stem + 'b';
   say(wanted);
-  say(stem, 150);
+  say(stem + R"(","padding":")" + std::string(16'000, 'x'), 150);
   CHECK(find(wanted) == seqs{1});
   CHECK_FALSE(last.is_complete); // too much to index on the way
   run_round();
