@@ -22,7 +22,8 @@ constexpr seconds chunk_patience{600};
 /// How long to try again while no node can carry out the request.
 constexpr seconds outage_patience{120};
 constexpr seconds pause_between_tries{1};
-constexpr std::size_t file_chunk_bytes = 4 << 20;
+/// By default, nginx takes no larger body.
+constexpr std::size_t file_chunk_bytes = 1 << 20;
 
 template <class Attempt>
 auto retry_through_outage(Attempt attempt) {
@@ -94,8 +95,12 @@ public:
         = send_tus("PATCH", '/' + id, details, std::move(chunk),
                    {"Content-Type: application/offset+octet-stream",
                     "Upload-Offset: " + std::to_string(offset)});
-      if (reply.status != 204)
+      if (reply.status == 204)
+        continue;
+      send_tus("DELETE", '/' + id, details, {}, {}); // frees the node's disk
+      if (reply.status == 404 || reply.status == 409 || reply.status == 423)
         throw std::runtime_error{reply.problem()};
+      require_success(reply);
     }
     return id;
   }

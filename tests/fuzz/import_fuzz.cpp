@@ -71,7 +71,8 @@ void import_as_own(const std::string& text) {
     std::getline(in, files[name], '\f');
   const node_port node{
     [](const std::string& commands) {
-      if (!caucus::net::json_fault(commands, 100).empty())
+      caucus::net::json_flaws flaws;
+      if (!caucus::net::json_fault(commands, 100, flaws).empty())
         std::abort();
       return "[{}]";
     },

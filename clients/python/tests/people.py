@@ -62,7 +62,7 @@ async def get_in(url: str, ann: CaucusClient, shop: CaucusServer) -> None:
 async def share(ann: CaucusClient, shop: CaucusServer) -> None:
     bob = shop.as_user("bob")
     conv = await ann.create(["bob"])
-    for sender, reader, content in (ann, bob, bytes(range(256)) * 17000), (bob, ann, b""):
+    for sender, reader, content in (ann, bob, bytes(range(256)) * 5000), (bob, ann, b""):
         upload = await sender.upload(conv, content, name="Menü.txt")
         await sender.send(conv, {"text": "Café"}, files=[{"id": upload}])
         await reader.download(upload, copy := io.BytesIO())

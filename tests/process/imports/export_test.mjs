@@ -2,7 +2,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { createServer, request } from "node:http";
 import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
@@ -13,7 +15,7 @@ import { download, upload } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
 
 const dir = tempDir();
-const film = randomBytes(4 * 2 ** 20 + 1); // two chunks
+const film = randomBytes(2 ** 20 + 1); // two chunks
 let old, fresh, tea;
 
 const exportOf = ({ node, key }, name, ...args) =>
@@ -90,8 +92,24 @@ after(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-test("export, import and export again give the same bytes", async () => {
-  await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 5 users and 116 messages/);
+/// Imports through a proxy that loses the film's first upload, and refuses the second.
+async function importWithoutFilm(t) {
+  const statuses = [404, 413];
+  const proxy = createServer((asked, answer) => {
+    const { url, method, headers } = asked;
+    if (headers["upload-offset"] > 0) return answer.writeHead(statuses.shift()).end();
+    asked.pipe(request(fresh.node.http + url, { method, headers },
+      (reply) => reply.pipe(answer.writeHead(reply.statusCode, reply.headers))));
+  }).listen(0, "127.0.0.1");
+  t.after(() => proxy.close());
+  await once(proxy, "listening");
+  return caucus("import", "caucus", join(dir, "first"), "--key", fresh.key,
+    "--url", `http://127.0.0.1:${proxy.address().port}`);
+}
+
+test("export, import and export again give the same bytes, also after a failed import", async (t) => {
+  await expectRun(importWithoutFilm(t), 1, /new: 5 users and 113 messages.*status 413/s);
+  await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 3 messages/);
   await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 0 messages/);
   await expectRun(exportOf(fresh, "second", "--all"), 0, /116 messages/);
   assert.deepEqual(contentOf("second"), contentOf("first"));

@@ -18,7 +18,8 @@ from .people import PeopleCommands
 from .transport import error_of, network_errors
 from .types import FileLink
 
-_CHUNK_BYTES = 4 * 1024 * 1024
+_CHUNK_BYTES = 1024 * 1024
+"""By default, nginx takes no larger body."""
 _FAILURES_MAX = 10
 
 Access = tuple[httpx.AsyncClient, dict[str, str]]
