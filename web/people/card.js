@@ -80,7 +80,7 @@ export function showCard(store, user, onTalk) {
     facts.replaceChildren(personAvatar(user, store),
       h("span", { class: "person-text" }, h("strong", {}, `@${user}`),
         h("span", {}, status)));
-    talk.hidden = blocks.has(user) || profiles.get(user).removed === true;
+    talk.hidden = blocks.has(user) || profiles.isRemoved(user);
     block.textContent = blocks.has(user) ? "Unblock" : "Block";
   });
 }

@@ -87,7 +87,8 @@ export class People extends Emitter {
   }
 
   presenceOf(user) {
-    return this.blocks.has(user) ? undefined : this.presence.get(user);
+    return this.blocks.has(user) || this.profiles.isRemoved(user) ? undefined
+      : this.presence.get(user);
   }
 
   /** Map user -> {role, delivered, read}; undefined until it is loaded. */

@@ -80,6 +80,11 @@ export class Profiles {
     return removed ? FORMER_MEMBER : name || user;
   }
 
+  /** False if the profile is not here. It does not load one. */
+  isRemoved(user) {
+    return this.#profiles.get(user)?.removed === true;
+  }
+
   /** Waits for names, for a text that cannot be redrawn. Never fails. */
   async load(users) {
     users.forEach(user => this.#want(user));

@@ -73,6 +73,7 @@ describe("the examples in tests/vectors", () => {
     const optionalIn = {
       "hello": ["role", "may_invite", "operator", "password_reset", "by"],
       "invite.create": ofInvites, "invite.list": ofInvites, "invite.accept": ["conv"],
+      "user.remove": ["removal"], "account.remove": ["removal"],
       "msg.search": ["incomplete"],
       "file.begin": ["expires"], "file.info": ["expires"],
       "msg.get": ["files", "width", "height", "preview"],
