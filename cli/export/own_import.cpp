@@ -117,8 +117,9 @@ private:
       return row["removed"].is_true();
     const bool is_own
       = account.is_null() || account["origin"].text() == origin_of(row);
+    // A former member whom an earlier run has disabled must still be removed.
     if (is_own && !account["claimed"].is_true()
-        && !account["disabled"].is_true())
+        && (!account["disabled"].is_true() || row["removed"].is_true()))
       unused_.insert(row["user"].text());
     return is_own
            || (account["role"].text() == "service"
