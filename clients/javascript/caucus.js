@@ -260,8 +260,6 @@ export class CaucusClient extends PeopleCommands {
     const findTarget = () => {
       if (this.state === "stopped")
         throw new CaucusError("disconnected", "The client is closed.");
-      if (this.hello.uploads?.off)
-        throw new CaucusError("forbidden", `Uploads are off: ${this.hello.uploads.off}`);
       return { base: baseOf(this.url),
                headers: { Authorization: bearer(this.#keeper.token) } };
     };

@@ -1,10 +1,10 @@
 // The part of a dialog that changes the picture of a person or a group.
 
 import { problemLine, textButton } from "../ui/dialog.js";
-import { h } from "../ui/dom.js";
+import { h, iconButton } from "../ui/dom.js";
 import { keepDrawn } from "./linked.js";
 import { prepareAvatar } from "./prepare.js";
-import { fileInput, whyNoUploads } from "./sources.js";
+import { fileInput, knowsUploads } from "./sources.js";
 
 /** `conv`: null for the user's own picture. `face`: the avatar. `findId()`: the
  * current picture, if any. `save(id)`: sets it; "" removes it. */
@@ -17,11 +17,12 @@ export function avatarField(store, { conv, face, findId, save }) {
     Object.assign(choose, { disabled: false, textContent: "Choose a picture" });
   });
   const choose = textButton("Choose a picture", () => input.click());
-  const remove = textButton("Remove picture", () => problem.attempt(() => save("")));
+  const remove = iconButton("trash", "Remove picture",
+                            () => problem.attempt(() => save("")));
   const element = h("div", { class: "avatar-field" },
                     face, choose, remove, input, problem.element);
   return keepDrawn(element, store, () => {
-    choose.hidden = Boolean(whyNoUploads(store.client));
+    choose.hidden = !knowsUploads(store.client);
     remove.hidden = !findId();
     element.hidden = choose.hidden && remove.hidden;
   });

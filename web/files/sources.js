@@ -2,11 +2,10 @@
 
 import { h } from "../ui/dom.js";
 
-/** Why the user cannot upload, or undefined. */
-export function whyNoUploads({ hello: { uploads } }) {
-  if (!uploads)
-    return "This server takes no files.";
-  return uploads.off && `Uploads are off: ${uploads.off}`;
+/** Ignores `uploads.off`, which may be out of date. If uploads are still off, the
+ * node refuses the file and says why. */
+export function knowsUploads({ hello }) {
+  return hello.uploads !== undefined;
 }
 
 /** A hidden input. Its `click()` opens the browser's dialog. */

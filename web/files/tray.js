@@ -138,7 +138,7 @@ export class Tray {
         error ? h("span", { class: "problem", role: "alert" }, error.message)
           : uploaded ? h("span", {}, factsOf(uploaded))
           : h("progress", { "aria-label": `Upload of ${name}` })),
-      error?.retry && textButton("Try again", () => this.#restart(batch, [attachment])),
+      error?.code && textButton("Try again", () => this.#restart(batch, [attachment])),
       iconButton("close", `Remove ${name}`, remove));
     return { key, build, version: [!thumbnail, !uploaded, error?.message].join() };
   }
@@ -156,8 +156,10 @@ export class Tray {
       hasChoice && h("label", { class: "check-row" },
         h("input", { type: "checkbox", ".checked": batch.isOriginal, onChange }),
         "Original, with place and camera data"),
-      message && h("p", { role: "status" }, h("strong", {}, state), " ",
-                   h("bdi", {}, message.text)));
+      message && h("div", { class: "tray-message" },
+        h("p", { role: "status" }, h("strong", {}, state), message.text && ": ",
+          h("bdi", {}, message.text)),
+        textButton("Cancel", () => this.#drop(other => other === batch))));
     return { key, build, version: [hasChoice, state].join() };
   }
 }

@@ -5,7 +5,7 @@
 import { isMessage } from "../client/entries.js";
 import { emojiSource } from "../emoji/emoji_source.js";
 import { EmojiPicker } from "../emoji/picker.js";
-import { acceptFiles, fileInput, whyNoUploads } from "../files/sources.js";
+import { acceptFiles, fileInput, knowsUploads } from "../files/sources.js";
 import { Tray } from "../files/tray.js";
 import { mentionSource } from "../people/mention_source.js";
 import { quoteOf } from "../reading/quote.js";
@@ -124,8 +124,8 @@ export class Composer {
   /** Returns whether the user can add files, or shows why not. */
   #checkUploads() {
     const problem = this.#edited ? "An edit cannot add files."
-      : whyNoUploads(this.#store.client);
-    this.problem.textContent = problem ?? "";
+      : knowsUploads(this.#store.client) ? "" : "This server takes no files.";
+    this.problem.textContent = problem;
     return !problem;
   }
 
@@ -148,7 +148,7 @@ export class Composer {
   /** Opens a conversation, or a thread of it. Each has a draft of its own. */
   open(conv, thread) {
     const draftKey = thread ? `${conv}/${thread}` : conv;
-    this.attachButton.hidden = !this.#store.client.hello.uploads;
+    this.attachButton.hidden = !knowsUploads(this.#store.client);
     if (draftKey === this.#draftKey)
       return this.#drawReply();
     this.#stopTyping();

@@ -77,7 +77,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     await ann.write("the map");
     await page.waitForFunction(() => document.querySelector("progress")?.value > 0.4);
     const cancelled = page.waitForResponse(answer => answer.request().method() === "DELETE");
-    await button(page, "Remove wrong.pdf").click();
+    await button(page, "Cancel").click();
     assert.equal((await cancelled).status(), 204);
     assert.equal(await page.locator("#composer").inputValue(), "the map");
 
@@ -121,11 +121,11 @@ withClub("files", ["--max-file", "2MB"], club => {
     await button(page, "Send").click();
     await page.locator("video[src]").evaluate(video => video.play());
     const sound = page.locator("audio[src]");
-    await sound.evaluate(audio => Object.assign(audio, { currentTime: 20 }).play());
+    await sound.evaluate(audio => Object.assign(audio, { currentTime: 2 }).play());
     await club.ask("ben", "msg.react",
                    { conv, seq: (await receive(conv)).seq, reaction: "👍", on: true });
     await page.locator(".reaction").waitFor();
-    assert.ok(await sound.evaluate(audio => audio.currentTime >= 20 && !audio.paused));
+    assert.ok(await sound.evaluate(audio => audio.currentTime >= 2 && !audio.paused));
     await checkScreen(page, "files-messages");
   });
 
