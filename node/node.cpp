@@ -16,7 +16,6 @@
 #include "actors/jobs/job_runner.hpp"
 #include "actors/jobs/purge_coordinator.hpp"
 #include "actors/jobs/purger.hpp"
-#include "actors/jobs/sweeper.hpp"
 #include "actors/link/link_keeper.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/outbox/outbox_worker.hpp"
@@ -24,6 +23,7 @@
 #include "actors/push/pusher.hpp"
 #include "actors/push/webhooks.hpp"
 #include "actors/reading/reader.hpp"
+#include "actors/removal/sweeper.hpp"
 #include "actors/replica/disk_writers.hpp"
 #include "actors/replica/replica.hpp"
 #include "actors/replica/snapshot_transfer.hpp"
@@ -84,7 +84,8 @@ caf::actor_system_config& configure(caf::actor_system_config& cfg,
           std::vector<std::string>{
             "router", "shard", "conversation", "presence", "sequencer",
             "replica", "log_writer", "applier", "reader", "relay", "broker",
-            "link", "accounts", "outbox_worker", "pusher", "webhooks"});
+            "link", "accounts", "outbox_worker", "pusher", "webhooks",
+            "relying_party", "transfers"});
   if (settings.cluster.listen)
     problem = configure_remoting(cfg, remoting);
   return cfg;
@@ -231,7 +232,8 @@ std::string node::start(const std::function<bool()>& stopped) {
   for (const auto& replica : services_->replicas)
     caf::anon_send(replica, caf::tick_atom_v); // `services` is complete
   caf::anon_send(services_->controller, caf::tick_atom_v);
-  caf::anon_send(services_->sweeper, caf::tick_atom_v);
+  caf::anon_send(keep(spawn_sweeper(*system_, services_, &db_->state())),
+                 caf::tick_atom_v);
   caf::anon_send(store_keeper_, caf::tick_atom_v);
   caf::anon_send(services_->job_runner, caf::tick_atom_v);
   caf::anon_send(keep(spawn_retention(*system_, services_, &db_->state())),
@@ -393,7 +395,6 @@ void node::start_shards(std::vector<shard_log> logs) {
 }
 
 void node::start_jobs() {
-  services_->sweeper = keep(spawn_sweeper(*system_, services_, &db_->state()));
   services_->job_runner
     = keep(spawn_job_runner(*system_, {services_, &db_->state(), &db_->purges(),
                                        settings_.purge_interval}));

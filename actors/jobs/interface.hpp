@@ -15,12 +15,6 @@ using job_runner_actor = caf::typed_actor<
   // INTERNAL: every limits::job_poll, and when the next step is due.
   caf::result<void>(caf::tick_atom)>;
 
-/// SWEEPER: one per node: sends the commands that `shard_sweep` finds. The
-/// shards take turns, at the pace of model/limits/removals.hpp.
-using sweeper_actor = caf::typed_actor<
-  // INTERNAL: every limits::job_poll, and when the next step is due.
-  caf::result<void>(caf::tick_atom)>;
-
 /// PURGER: one per node: takes removed text out of the node's files, when the
 /// tables of a shard say so.
 using purger_actor = caf::typed_actor<

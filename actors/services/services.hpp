@@ -128,7 +128,6 @@ struct node_actors {
   controller_actor controller;
   rebalancer_actor rebalancer;
   backup_actor backup;
-  sweeper_actor sweeper;
   transfers_actor transfers; // null in most tests
   job_runner_actor job_runner;
   purger_actor purger;

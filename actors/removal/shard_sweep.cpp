@@ -1,7 +1,7 @@
 // Finds what removed people have left in a shard. It looks into every
 // conversation, because imports and services write for people who are no
 // members.
-#include "actors/jobs/shard_sweep.hpp"
+#include "actors/removal/shard_sweep.hpp"
 
 #include "model/limits/removals.hpp"
 

@@ -1,7 +1,7 @@
 // Takes removed people out of the shards that this node leads.
-#include "actors/jobs/sweeper.hpp"
+#include "actors/removal/sweeper.hpp"
 
-#include "actors/jobs/shard_sweep.hpp"
+#include "actors/removal/shard_sweep.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/messaging.hpp"

@@ -1,6 +1,6 @@
 // Tests the removal of a person with the real tables, and without actors.
 #include "actors/conversation/entries.hpp"
-#include "actors/jobs/shard_sweep.hpp"
+#include "actors/removal/shard_sweep.hpp"
 #include "model/limits/removals.hpp"
 #include "tests/fixtures/shard_names.hpp"
 #include "tests/fixtures/state_filler.hpp"
