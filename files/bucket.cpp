@@ -3,8 +3,8 @@
 // Version 7.88 needs care. It cannot hash a streamed body, so we set
 // x-amz-content-sha256, which also makes the server verify the bytes. And it
 // signs a header that is switched off, such as `Expect:`.
-#include "files/backend.hpp"
 #include "files/digest.hpp"
+#include "files/object_store.hpp"
 #include "files/s3_answer.hpp"
 #include "files/store_url.hpp"
 #include "model/limits/file_store.hpp"
@@ -56,10 +56,10 @@ long in_seconds(std::chrono::seconds time) {
   return time.count();
 }
 
-class bucket_backend final : public backend {
+class bucket_store final : public object_store {
 public:
-  bucket_backend(const store_access& access, const std::atomic<bool>& stopping)
-    : backend(access.url), parts_(parse_bucket_url(access.url)),
+  bucket_store(const store_access& access, const std::atomic<bool>& stopping)
+    : object_store(access.url), parts_(parse_bucket_url(access.url)),
       key_(access.key_id.empty() ? access_from_environment(access.url)
                                  : access),
       stopping_(stopping) {}
@@ -196,9 +196,9 @@ private:
 
 } // namespace
 
-backend_ptr open_bucket(const store_access& access,
-                        const std::atomic<bool>& stopping) {
-  return std::make_shared<bucket_backend>(access, stopping);
+object_store_ptr open_bucket(const store_access& access,
+                             const std::atomic<bool>& stopping) {
+  return std::make_shared<bucket_store>(access, stopping);
 }
 
 } // namespace caucus::files

@@ -2,8 +2,8 @@
 // the subfolder `unfinished`, and then renamed.
 #include "files/folder.hpp"
 
-#include "files/backend.hpp"
 #include "files/digest.hpp"
+#include "files/object_store.hpp"
 #include "support/file.hpp"
 
 #include <fcntl.h>
@@ -52,9 +52,9 @@ bool is_object_name(std::string_view name) {
          && name.find_first_not_of("0123456789abcdef") >= sha256_digits;
 }
 
-class folder_backend final : public backend {
+class folder_store final : public object_store {
 public:
-  using backend::backend;
+  using object_store::object_store;
 
   result put(const std::string& name, const local_file& source) override {
     return install(
@@ -127,8 +127,8 @@ private:
 
 } // namespace
 
-backend_ptr open_folder(std::string path) {
-  return std::make_shared<folder_backend>(std::move(path));
+object_store_ptr open_folder(std::string path) {
+  return std::make_shared<folder_store>(std::move(path));
 }
 
 result list_objects(const std::string& folder, std::size_t limit,

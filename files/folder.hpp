@@ -9,7 +9,7 @@ namespace caucus::files {
 
 /// The name of the local store in a data folder, and of the files in a backup.
 inline constexpr const char* local_folder = "files";
-/// The subfolder of a store for files that are still being written.
+/// The subfolder of a store, for files that are still being written.
 inline constexpr const char* drafts_folder = "unfinished";
 
 /// Adds up to `limit` names, in any order. Skips files that are no objects.

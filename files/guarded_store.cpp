@@ -10,7 +10,7 @@ namespace {
 result not_ready(const store_view& view) {
   if (!view.report.problem.empty())
     return failure(view.report.problem);
-  return failure(view.why_off.empty() ? "the store of files is not ready here"
+  return failure(view.why_off.empty() ? "the file store is not ready here"
                                       : view.why_off);
 }
 
@@ -42,7 +42,7 @@ result guarded_store::put(const std::string& name, const local_file& source) {
   if (!now->is_confirmed || !now->why_off.empty())
     return not_ready(*now);
   return change_if_owned(
-    *now, [&](backend& objects) { return objects.put(name, source); });
+    *now, [&](object_store& objects) { return objects.put(name, source); });
 }
 
 result guarded_store::read(const std::string& name, std::uint64_t offset,
@@ -73,7 +73,7 @@ result guarded_store::remove(const std::string& name) {
   if (!is_local && (!now->is_confirmed || !now->why_off.empty()))
     return not_ready(*now);
   return change_if_owned(
-    *now, [&](backend& objects) { return objects.remove(name); });
+    *now, [&](object_store& objects) { return objects.remove(name); });
 }
 
 std::string guarded_store::why_uploads_are_off() const {

@@ -13,7 +13,7 @@ namespace caucus::files {
 /// A store of the layout, as this node has found it.
 struct found_store {
   store_row row;
-  backend_ptr objects{}; // null: this node has not found it
+  object_store_ptr objects{}; // null: this node has not found it
 };
 
 /// The result of the node's last check.

@@ -5,7 +5,7 @@
 
 namespace caucus::files {
 
-result read_marker(backend& store, marker& found) {
+result read_marker(object_store& store, marker& found) {
   constexpr std::size_t marker_bytes_max = 128;
   auto read = store.read(marker_name, 0, marker_bytes_max);
   found = {};
@@ -13,7 +13,7 @@ result read_marker(backend& store, marker& found) {
   return read;
 }
 
-result write_marker(backend& store, const marker& wanted) {
+result write_marker(object_store& store, const marker& wanted) {
   return store.write(marker_name, wanted.id + ' ' + wanted.owner + '\n');
 }
 

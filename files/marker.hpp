@@ -2,7 +2,7 @@
 // may change it. Its text is `ID OWNER`.
 #pragma once
 
-#include "files/backend.hpp"
+#include "files/object_store.hpp"
 
 namespace caucus::files {
 
@@ -17,7 +17,7 @@ struct marker {
   bool operator==(const marker&) const = default;
 };
 
-result read_marker(backend& store, marker& found);
-result write_marker(backend& store, const marker& wanted);
+result read_marker(object_store& store, marker& found);
+result write_marker(object_store& store, const marker& wanted);
 
 } // namespace caucus::files

@@ -15,12 +15,12 @@ namespace caucus::files {
 namespace {
 
 constexpr const char* off_without_store
-  = "this cluster has no store for files: its operator must give it a bucket "
+  = "this cluster has no file store: its operator must give it a bucket "
     "or a shared folder (--files)";
 constexpr const char* off_while_different
-  = "the nodes of this cluster do not see the same store for files";
+  = "the nodes of this cluster do not see the same file store";
 constexpr const char* off_while_foreign
-  = "the store for files belongs to another cluster";
+  = "the file store belongs to another cluster";
 
 std::string foreign_problem(const std::string& url) {
   return url
@@ -89,17 +89,18 @@ store_layout store_manager::step(const cluster_facts& facts) {
 
 // -- finding the stores -------------------------------------------------------
 
-backend_ptr store_manager::open(const store_access& access) const {
+object_store_ptr store_manager::open(const store_access& access) const {
   return is_bucket(access.url) ? open_bucket(access, stopping_)
                                : open_folder(access.url);
 }
 
 /// `--files` comes first: this node may reach the store under another address.
-std::vector<backend_ptr> store_manager::candidates(const store_row& row) const {
+std::vector<object_store_ptr>
+store_manager::candidates(const store_row& row) const {
   if (row.is_local())
     return row.node == options_.self
              ? std::vector{open_folder(options_.local_path)}
-             : std::vector<backend_ptr>{};
+             : std::vector<object_store_ptr>{};
   const auto& url = options_.option_url;
   if (url.empty() || url == row.access.url)
     return {open(row.access)};
@@ -264,8 +265,7 @@ void store_manager::choose_store(const cluster_facts& facts,
   else if (layout.empty() && facts.others.empty())
     layout.push_back({random_hex(), {}, options_.self});
   if (layout.empty() && !view_.report.problem.empty())
-    view_.why_off
-      = "the store for files cannot be used: the server's log says why";
+    view_.why_off = "the file store cannot be used: the server's log says why";
 }
 
 result store_manager::prepare_move(const move_files& request,

@@ -44,8 +44,9 @@ public:
   [[nodiscard]] bool is_settled() const noexcept { return is_settled_; }
 
 private:
-  [[nodiscard]] backend_ptr open(const store_access& access) const;
-  [[nodiscard]] std::vector<backend_ptr> candidates(const store_row& row) const;
+  [[nodiscard]] object_store_ptr open(const store_access& access) const;
+  [[nodiscard]] std::vector<object_store_ptr>
+  candidates(const store_row& row) const;
   result find(found_store& store, marker& found) const;
 
   void follow(const cluster_facts& facts);

@@ -642,7 +642,7 @@ std::string node::metrics_text() {
       "free.",
       services_->room != disk_room::enough},
      {"caucus_file_store_failing",
-      "Whether the last check of the store of files found a problem.",
+      "Whether the last check of the file store found a problem.",
       !file_store_->view()->report.problem.empty()},
      {"caucus_histories_read_here_total",
       "Histories that this node's own tables answered.",

@@ -62,7 +62,7 @@ public:
 private:
   void discard() const {
     file().remove();
-    slot_.index.plan_sweep();
+    slot_.index.plan_rescan();
   }
 
   node_index& owner_;
@@ -138,9 +138,9 @@ bool node_index::purge(shard_id shard, const std::atomic<bool>& stop) {
   shard_index successor{store_, shard, path_of(successor_name)};
   if (!successor.file().remove())
     return false;
-  // The second sweep adds what people have written during the first.
-  for (int sweep = 0; sweep < 2; ++sweep) {
-    successor.plan_sweep();
+  // The second rescan adds what people have written during the first.
+  for (int rescan = 0; rescan < 2; ++rescan) {
+    successor.plan_rescan();
     // Nobody waits for these transactions, and large ones are cheaper.
     while (successor.has_work() && successor.file().error().empty()
            && options_.has_room() && !stop)
@@ -154,7 +154,7 @@ bool node_index::purge(shard_id shard, const std::atomic<bool>& stop) {
   if (locked->replacements != replacements)
     successor.file().remove();
   locked.file().replace_with(successor.file());
-  locked->index.plan_sweep(); // for what was written in the meantime
+  locked->index.plan_rescan(); // for what was written in the meantime
   return successor.file().remove() && locked.file().error().empty();
 }
 

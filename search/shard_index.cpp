@@ -86,14 +86,14 @@ struct batch_reader {
 void shard_index::note_changes(storage::shard_changes changes) {
   if (changes.has_overflowed
       || pending_.size() > limits::changed_conversations_max)
-    plan_sweep();
+    plan_rescan();
   else
     pending_.merge(changes.conversations);
 }
 
 void shard_index::step(std::size_t budget) {
-  if (is_sweeping() && pending_.size() < conversations_per_read)
-    advance_sweep();
+  if (is_rescanning() && pending_.size() < conversations_per_read)
+    advance_rescan();
   batch_reader reader{store_, file_, budget};
   while (!pending_.empty() && budget > 0
          && reader.read_conversation(conv_id{*pending_.begin()})) {
@@ -103,17 +103,17 @@ void shard_index::step(std::size_t budget) {
   file_.add(reader.batch);
 }
 
-void shard_index::advance_sweep() {
-  if (!swept_through_)
-    needs_sweep_ = false;
+void shard_index::advance_rescan() {
+  if (!rescanned_through_)
+    needs_rescan_ = false;
   const auto convs
     = store_.positions(shard_, {storage::data_table::conversation},
-                       swept_through_.value_or(""), conversations_per_read);
+                       rescanned_through_.value_or(""), conversations_per_read);
   pending_.insert(convs.begin(), convs.end());
   if (convs.size() == conversations_per_read)
-    swept_through_ = convs.back();
+    rescanned_through_ = convs.back();
   else
-    swept_through_.reset();
+    rescanned_through_.reset();
 }
 
 bool shard_index::catch_up(std::span<const conv_id> convs,
@@ -121,7 +121,7 @@ bool shard_index::catch_up(std::span<const conv_id> convs,
   batch_reader reader{store_, file_, budget};
   bool is_complete = true;
   for (const auto& conv : convs) {
-    if (!is_sweeping() && !pending_.contains(conv.value()))
+    if (!is_rescanning() && !pending_.contains(conv.value()))
       continue;
     if (reader.read_conversation(conv))
       pending_.erase(conv.value());

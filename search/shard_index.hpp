@@ -24,14 +24,14 @@ public:
   [[nodiscard]] index_file& file() noexcept { return file_; }
 
   void note_changes(storage::shard_changes changes);
-  /// Plans a sweep: a comparison of all conversations with their watermarks.
-  void plan_sweep() noexcept { needs_sweep_ = true; }
+  /// Plans a rescan: a comparison of all conversations with their watermarks.
+  void plan_rescan() noexcept { needs_rescan_ = true; }
 
-  [[nodiscard]] bool is_sweeping() const noexcept {
-    return needs_sweep_ || swept_through_;
+  [[nodiscard]] bool is_rescanning() const noexcept {
+    return needs_rescan_ || rescanned_through_;
   }
   [[nodiscard]] bool has_work() const noexcept {
-    return is_sweeping() || !pending_.empty();
+    return is_rescanning() || !pending_.empty();
   }
 
   /// Does the next part of the work, in one transaction.
@@ -41,14 +41,14 @@ public:
   bool catch_up(std::span<const conv_id> convs, std::size_t& budget);
 
 private:
-  void advance_sweep();
+  void advance_rescan();
 
   storage::state_store& store_;
   shard_id shard_;
   index_file file_;
   std::set<std::string> pending_;
-  bool needs_sweep_ = true;
-  std::optional<std::string> swept_through_; // empty: no sweep is under way
+  bool needs_rescan_ = true;
+  std::optional<std::string> rescanned_through_; // empty: none is under way
 };
 
 } // namespace caucus::search

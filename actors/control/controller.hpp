@@ -41,7 +41,7 @@ struct controller_deps {
   /// Gets the service keys of each newer map.
   std::shared_ptr<auth::key_registry> keys
     = std::make_shared<auth::key_registry>();
-  /// What this node sees of the store of files. Thread safe.
+  /// What this node sees of the file store. Thread safe.
   std::function<std::optional<store_report>()> files
     = [] { return std::nullopt; };
 };

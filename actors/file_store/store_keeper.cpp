@@ -1,4 +1,4 @@
-// Keeps this node's store of files in step with the cluster.
+// Keeps this node's file store in step with the cluster.
 #include "actors/file_store/store_keeper.hpp"
 
 #include "actors/messages/type_ids.hpp"

@@ -1,4 +1,4 @@
-// Keeps this node's store of files in step with the cluster.
+// Keeps this node's file store in step with the cluster.
 #pragma once
 
 #include "actors/services/services.hpp"

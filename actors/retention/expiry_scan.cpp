@@ -11,7 +11,7 @@ namespace caucus {
 
 std::vector<expire_entries> expiry_scan::take_step() {
   const auto table = keep_.count() > 0 ? storage::data_table::conversation
-                                       : storage::data_table::expiring;
+                                       : storage::data_table::expiring_group;
   const auto ids = store_.positions(shard_id{shard_}, {table, {}, {}}, after_,
                                     limits::retention_step_conversations);
   std::vector<expire_entries> commands;

@@ -21,7 +21,7 @@ json_object& json_object::copy(net::json_view from,
   return *this;
 }
 
-node_answer call_node(const node_port& node, const json_object& command,
+node_answer call_node(const node_api& node, const json_object& command,
                       std::string_view allowed_error) {
   const auto reply = node.run('[' + command.text() + ']');
   const auto answers = net::json_view::parse(reply);
@@ -34,7 +34,7 @@ node_answer call_node(const node_port& node, const json_object& command,
   return {std::string{answer.raw()}};
 }
 
-void read_all_rows(const node_port& node, const json_object& command,
+void read_all_rows(const node_api& node, const json_object& command,
                    std::string_view list, const row_sink& take) {
   for (auto next = command;;) {
     const auto answer = call_node(node, next);
@@ -47,7 +47,7 @@ void read_all_rows(const node_port& node, const json_object& command,
   }
 }
 
-std::uint64_t read_all_messages(const node_port& node, const std::string& conv,
+std::uint64_t read_all_messages(const node_api& node, const std::string& conv,
                                 std::uint64_t after, const row_sink& take) {
   for (bool more = true; more;) {
     const auto answer

@@ -1,7 +1,7 @@
 // Single commands and lists, for callers that stop when the node refuses.
 #pragma once
 
-#include "cli/back_end/node_port.hpp"
+#include "cli/back_end/node_api.hpp"
 #include "net/encoding/json_view.hpp"
 #include "net/encoding/json_writer.hpp"
 
@@ -49,16 +49,16 @@ private:
 using row_sink = std::function<void(net::json_view)>;
 
 /// Throws `node_refusal` for every error code but `allowed_error`.
-node_answer call_node(const node_port& node, const json_object& command,
+node_answer call_node(const node_api& node, const json_object& command,
                       std::string_view allowed_error = {});
 
 /// Passes on the rows in the field `list` of all pages.
-void read_all_rows(const node_port& node, const json_object& command,
+void read_all_rows(const node_api& node, const json_object& command,
                    std::string_view list, const row_sink& take);
 
 /// Passes on the messages after the seq `after`, without notices. Returns the
 /// last seq that it has covered.
-std::uint64_t read_all_messages(const node_port& node, const std::string& conv,
+std::uint64_t read_all_messages(const node_api& node, const std::string& conv,
                                 std::uint64_t after, const row_sink& take);
 
 } // namespace caucus::cli

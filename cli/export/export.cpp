@@ -1,5 +1,5 @@
 // `caucus export`: writes the data of one person, or of the whole server.
-#include "cli/back_end/http_port.hpp"
+#include "cli/back_end/http_api.hpp"
 #include "cli/export/exporter.hpp"
 #include "cli/import/import_summary.hpp"
 #include "model/ids.hpp"
@@ -21,7 +21,7 @@ int export_data(const export_options& options) {
   // An empty `--user "$NAME"` must never mean everybody.
   if (!options.all && !valid_user_id(options.user))
     throw wrong_options{"give --user with a user's id, or --all"};
-  const auto summary = write_export(open_http_port(options.service),
+  const auto summary = write_export(open_http_api(options.service),
                                     options.folder, options.user);
   std::cout << options.folder << ": " << summary.users << " users, "
             << summary.messages << " messages and " << summary.files

@@ -57,7 +57,7 @@ std::string safe_extension(const std::string& name) {
 
 class export_run {
 public:
-  export_run(const node_port& node, const std::string& folder, std::string user)
+  export_run(const node_api& node, const std::string& folder, std::string user)
     : node_(node), folder_(folder), user_(std::move(user)) {}
 
   export_summary work() {
@@ -291,7 +291,7 @@ private:
     return type;
   }
 
-  const node_port& node_;
+  const node_api& node_;
   std::filesystem::path folder_;
   std::string user_;              // empty: everybody
   std::set<std::string> members_; // of all conversations so far
@@ -300,7 +300,7 @@ private:
 
 } // namespace
 
-export_summary write_export(const node_port& node, const std::string& folder,
+export_summary write_export(const node_api& node, const std::string& folder,
                             const std::string& user) {
   return export_run{node, folder, user}.work();
 }

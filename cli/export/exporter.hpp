@@ -1,7 +1,7 @@
 // Writes a folder in the format of docs/reference/export_format.md.
 #pragma once
 
-#include "cli/back_end/node_port.hpp"
+#include "cli/back_end/node_api.hpp"
 #include "cli/import/chat_export.hpp"
 
 namespace caucus::cli {
@@ -19,7 +19,7 @@ struct export_summary {
 /// Creates `folder`, which only its owner can read, and fills it with the data
 /// of `user`, or of everybody if that is empty. Throws std::runtime_error with
 /// a text for the user. The folder then has no `export.json`.
-[[nodiscard]] export_summary write_export(const node_port& node,
+[[nodiscard]] export_summary write_export(const node_api& node,
                                           const std::string& folder,
                                           const std::string& user);
 

@@ -1,7 +1,7 @@
 // `caucus import`: brings people, conversations and messages from another chat
 // system to a running node.
-#include "cli/back_end/http_port.hpp"
-#include "cli/export/own_import.hpp"
+#include "cli/back_end/http_api.hpp"
+#include "cli/export/caucus_import.hpp"
 #include "cli/import/importer.hpp"
 #include "cli/load/progress.hpp"
 #include "model/ids.hpp"
@@ -68,7 +68,7 @@ std::unique_ptr<chat_export> open_export(const import_options& options,
 }
 
 /// An admin's key could create the groups, but not bring their messages.
-void require_service(const node_port& node) {
+void require_service(const node_api& node) {
   const auto probe = node.run(R"([{"op":"event.list","limit":1}])");
   for (const auto answer : net::json_view::parse(probe))
     if (answer["err"]["code"].text() == "forbidden")
@@ -76,11 +76,12 @@ void require_service(const node_port& node) {
 }
 
 import_summary import_source(const import_options& options) {
-  const auto node = open_http_port(options.service);
+  const auto node = open_http_api(options.service);
   const auto existing_users = read_existing_users(options);
   if (options.source == "caucus") {
     require_service(node);
-    return import_own_export(open_folder(options.file), existing_users, node);
+    return import_caucus_export(open_folder(options.file), existing_users,
+                                node);
   }
   std::ifstream file;
   const auto from = open_export(options, file);

@@ -36,10 +36,10 @@ constexpr std::string_view imported_data = R"({"imported":true})";
 /// Sends commands, and notes those that the node refuses.
 class node_commands {
 public:
-  node_commands(const node_port& port, line_list& refused)
-    : port_(port), refused_(refused) {}
+  node_commands(const node_api& api, line_list& refused)
+    : api_(api), refused_(refused) {}
 
-  [[nodiscard]] const node_port& port() const { return port_; }
+  [[nodiscard]] const node_api& api() const { return api_; }
 
   /// Returns one answer for each command.
   std::vector<node_answer> ask_all(std::span<const std::string> commands) {
@@ -50,7 +50,7 @@ public:
         = rest.first(std::min(rest.size(), limits::frame_commands_max));
       std::string request;
       net::append_list(request, some, [&](const auto& one) { request += one; });
-      const auto reply = port_.run(request);
+      const auto reply = api_.run(request);
       const auto list = json_view::parse(reply);
       if (list.count() != some.size())
         throw std::runtime_error{"the node has sent no answer to a command"};
@@ -75,7 +75,7 @@ public:
   }
 
 private:
-  const node_port& port_;
+  const node_api& api_;
   line_list& refused_;
 };
 
@@ -332,7 +332,7 @@ private:
     if (!content)
       return {};
     try {
-      return node_.port().upload(
+      return node_.api().upload(
         {make_label(file.name, limits::file_name_bytes_max),
          file.type.empty() ? guess_file_type(file.name) : file.type, conv_},
         *content);
@@ -479,9 +479,9 @@ bool has_several_teams(const std::vector<old_room>& rooms) {
 
 class import_run {
 public:
-  import_run(chat_export& from, const node_port& port,
+  import_run(chat_export& from, const node_api& api,
              const std::function<void()>& show)
-    : from_(from), show_(show), node_(port, summary_.refused),
+    : from_(from), show_(show), node_(api, summary_.refused),
       names_teams_(has_several_teams(from.rooms)) {}
 
   import_summary work(const std::set<std::string>& existing_users) {
@@ -625,9 +625,9 @@ private:
 
 import_summary import_history(chat_export& from,
                               const std::set<std::string>& existing_users,
-                              const node_port& port,
+                              const node_api& api,
                               const std::function<void()>& show) {
-  return import_run{from, port, show}.work(existing_users);
+  return import_run{from, api, show}.work(existing_users);
 }
 
 } // namespace caucus::cli

@@ -1,7 +1,7 @@
 // Brings an export into Caucus, with the commands of back ends.
 #pragma once
 
-#include "cli/back_end/node_port.hpp"
+#include "cli/back_end/node_api.hpp"
 #include "cli/import/chat_export.hpp"
 #include "cli/import/import_summary.hpp"
 
@@ -15,6 +15,6 @@ namespace caucus::cli {
 /// `existing_users` names such accounts that may be used. They stay unchanged.
 [[nodiscard]] import_summary
 import_history(chat_export& from, const std::set<std::string>& existing_users,
-               const node_port& node, const std::function<void()>& show);
+               const node_api& node, const std::function<void()>& show);
 
 } // namespace caucus::cli

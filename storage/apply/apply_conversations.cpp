@@ -471,9 +471,9 @@ struct conversation_commands : state_machine {
 
   void set_retention(conversation_row& row, std::uint32_t keep_messages_s) {
     if (keep_messages_s > 0)
-      view_.put(keys_.expiring(row.conv), expiring_row{});
+      view_.put(keys_.expiring_group(row.conv), expiring_group_row{});
     else if (row.keep_messages_s > 0)
-      view_.erase(keys_.expiring(row.conv));
+      view_.erase(keys_.expiring_group(row.conv));
     row.keep_messages_s = keep_messages_s;
   }
 };

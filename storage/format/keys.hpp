@@ -84,7 +84,7 @@ enum class data_table : std::uint8_t {
   // In every shard: removed people whose rows it still has to find.
   sweep = 57,
   // Groups with a retention time of their own.
-  expiring = 55,
+  expiring_group = 55,
   // Blocks:
   block = 42,
   blocker = 43,
@@ -210,8 +210,8 @@ public:
   std::string unpushed(std::string_view conv) const {
     return key(data_table::unpushed, {conv});
   }
-  std::string expiring(const conv_id& conv) const {
-    return key(data_table::expiring, {conv.value()});
+  std::string expiring_group(const conv_id& conv) const {
+    return key(data_table::expiring_group, {conv.value()});
   }
   /// A deleted conversation.
   std::string former(const conv_id& conv) const {

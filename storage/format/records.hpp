@@ -219,7 +219,7 @@ struct deleted_row {
 struct reply_row {};
 
 /// A group has `keep_messages_s`. The key says everything.
-struct expiring_row {};
+struct expiring_group_row {};
 
 /// Hashes the content, to tell apart two messages with the same `cid`.
 [[nodiscard]] std::uint64_t

@@ -1,7 +1,7 @@
 // Imports any bytes as an export of Mattermost, as the files of an export of
 // Slack with a form feed between them, and as a Redis whose keys all have its
 // lines. The node must accept each command, and the numbers must add up.
-#include "cli/export/own_import.hpp"
+#include "cli/export/caucus_import.hpp"
 #include "tests/fixtures/cli/fake_import_node.hpp"
 
 #include <cstddef>
@@ -69,7 +69,7 @@ void import_as_own(const std::string& text) {
   std::istringstream in{text};
   for (const auto* name : {"users.jsonl", "conversations.jsonl", "m"})
     std::getline(in, files[name], '\f');
-  const node_port node{
+  const node_api node{
     [](const std::string& commands) {
       caucus::net::json_flaws flaws;
       if (!caucus::net::json_fault(commands, 100, flaws).empty())
@@ -81,7 +81,7 @@ void import_as_own(const std::string& text) {
     return std::make_unique<std::istringstream>(files[path]);
   };
   try {
-    if (!import_own_export(open, {}, node).is_complete())
+    if (!import_caucus_export(open, {}, node).is_complete())
       std::abort();
   } catch (const std::runtime_error&) { // no export: the user gets an error
   }

@@ -1,6 +1,6 @@
 // Commands, tus uploads and downloads, with retries. Files travel in chunks, so
 // their size does not matter for memory.
-#include "cli/back_end/http_port.hpp"
+#include "cli/back_end/http_api.hpp"
 
 #include "cli/http_client.hpp"
 #include "net/encoding/json_view.hpp"
@@ -57,9 +57,9 @@ http_reply require_success(http_reply reply) {
   throw node_refusal{reply.problem()};
 }
 
-class http_port {
+class http_api {
 public:
-  http_port(const target& where, const service_options& options)
+  http_api(const target& where, const service_options& options)
     : http_(where, {}, options.key, options.ca_file) {}
 
   /// A retry is safe: all our commands are idempotent.
@@ -161,7 +161,7 @@ void add_service_options(CLI::App& command, service_options& into) {
                    "key unencrypted");
 }
 
-node_port open_http_port(const service_options& options) {
+node_api open_http_api(const service_options& options) {
   const auto where = parse_url(options.url);
   if (!where)
     throw wrong_options{"--url must be http://HOST:PORT or https://HOST:PORT"};
@@ -171,16 +171,16 @@ node_port open_http_port(const service_options& options) {
   if (!options.allow_remote && is_exposed(*where))
     throw wrong_options{"the key would be sent over the network unencrypted; "
                         "use https://, or allow it with --allow-remote"};
-  const auto port = std::make_shared<http_port>(*where, options);
-  return {[port](const std::string& commands) {
-            return retry_through_outage([&] { return port->run(commands); });
+  const auto api = std::make_shared<http_api>(*where, options);
+  return {[api](const std::string& commands) {
+            return retry_through_outage([&] { return api->run(commands); });
           },
-          [port](const upload_details& details, std::istream& content) {
+          [api](const upload_details& details, std::istream& content) {
             return retry_through_outage(
-              [&] { return port->upload(details, content); });
+              [&] { return api->upload(details, content); });
           },
-          [port](const std::string& path, std::ostream& into) {
-            return port->download(path, into);
+          [api](const std::string& path, std::ostream& into) {
+            return api->download(path, into);
           }};
 }
 

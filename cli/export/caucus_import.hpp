@@ -2,7 +2,7 @@
 // it translates nothing: ids, roles and bodies stay as they are.
 #pragma once
 
-#include "cli/back_end/node_port.hpp"
+#include "cli/back_end/node_api.hpp"
 #include "cli/import/import_summary.hpp"
 
 namespace caucus::cli {
@@ -12,8 +12,8 @@ namespace caucus::cli {
 /// of one of its users. `existing_users` names accounts that may be used
 /// anyway.
 [[nodiscard]] import_summary
-import_own_export(const file_opener& open,
-                  const std::set<std::string>& existing_users,
-                  const node_port& node);
+import_caucus_export(const file_opener& open,
+                     const std::set<std::string>& existing_users,
+                     const node_api& node);
 
 } // namespace caucus::cli

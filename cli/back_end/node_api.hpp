@@ -22,7 +22,7 @@ struct upload_details {
 
 /// Each function blocks. It throws `node_refusal`, or std::runtime_error if the
 /// node stays away, with a text for the user.
-struct node_port {
+struct node_api {
   /// Runs a JSON array of commands. Returns the array of their answers.
   std::function<std::string(const std::string& commands)> run{};
   /// Returns the file's id. `content` must be able to seek.

@@ -1,7 +1,7 @@
 // Reaches a node over HTTP, with the key of a service.
 #pragma once
 
-#include "cli/back_end/node_port.hpp"
+#include "cli/back_end/node_api.hpp"
 #include "cli/commands.hpp"
 
 namespace caucus::cli {
@@ -17,6 +17,6 @@ void add_service_options(CLI::App& command, service_options& into);
 
 /// Connects with the first call. Calls try again for two minutes while the node
 /// is away. Throws `wrong_options`.
-[[nodiscard]] node_port open_http_port(const service_options& options);
+[[nodiscard]] node_api open_http_api(const service_options& options);
 
 } // namespace caucus::cli

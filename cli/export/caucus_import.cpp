@@ -1,5 +1,5 @@
 // Sends the lines of an export to a node, which checks their fields.
-#include "cli/export/own_import.hpp"
+#include "cli/export/caucus_import.hpp"
 
 #include "cli/back_end/node_calls.hpp"
 #include "cli/export/exporter.hpp"
@@ -18,9 +18,9 @@ namespace {
 using net::json_view;
 
 /// What all steps of the import work with.
-struct own_import_context {
+struct caucus_import_context {
   const file_opener& open;
-  const node_port& node;
+  const node_api& node;
   import_summary summary{};
 
   [[nodiscard]] std::unique_ptr<std::istream>
@@ -56,9 +56,10 @@ struct own_import_context {
 
 // -- users --------------------------------------------------------------------
 
-class own_user_import {
+class caucus_user_import {
 public:
-  explicit own_user_import(own_import_context& context) : context_(context) {}
+  explicit caucus_user_import(caucus_import_context& context)
+    : context_(context) {}
 
   void create_all(const std::set<std::string>& existing_users) {
     line_list foreign;
@@ -160,7 +161,7 @@ private:
     }
   }
 
-  own_import_context& context_;
+  caucus_import_context& context_;
   /// Accounts of this import that nobody has claimed or disabled. It changes no
   /// others.
   std::set<std::string> unused_;
@@ -182,9 +183,9 @@ std::vector<std::string> list_reactions(json_view reactions) {
   return rows;
 }
 
-class own_conversation_import {
+class caucus_conversation_import {
 public:
-  own_conversation_import(own_import_context& context, json_view row)
+  caucus_conversation_import(caucus_import_context& context, json_view row)
     : context_(context), row_(row), conv_(row["conv"].text()) {}
 
   /// Returns whether the conversation is new. Throws `node_refusal`.
@@ -349,7 +350,7 @@ private:
     batch_bytes_ = 0;
   }
 
-  own_import_context& context_;
+  caucus_import_context& context_;
   json_view row_;
   std::string conv_;
   std::unordered_map<std::uint64_t, std::uint64_t> keys_; // by `number`
@@ -361,7 +362,7 @@ private:
 };
 
 /// Reads all lines a first time, so that a broken export changes nothing.
-void count_own_export(own_import_context& context) {
+void count_caucus_export(caucus_import_context& context) {
   std::string text;
   read_bounded_line(*context.require_file("export.json"), text);
   const auto head = json_view::parse(text);
@@ -384,19 +385,19 @@ void count_own_export(own_import_context& context) {
 
 } // namespace
 
-import_summary import_own_export(const file_opener& open,
-                                 const std::set<std::string>& existing_users,
-                                 const node_port& node) {
-  own_import_context context{open, node};
-  count_own_export(context);
-  own_user_import users{context};
+import_summary import_caucus_export(const file_opener& open,
+                                    const std::set<std::string>& existing_users,
+                                    const node_api& node) {
+  caucus_import_context context{open, node};
+  count_caucus_export(context);
+  caucus_user_import users{context};
   users.create_all(existing_users);
   auto& summary = context.summary;
   progress meter{"conversations"};
   std::uint64_t done = 0;
   context.read_lines("conversations.jsonl", [&](json_view row) {
     try {
-      const bool is_new = own_conversation_import{context, row}.run();
+      const bool is_new = caucus_conversation_import{context, row}.run();
       ++(is_new ? summary.rooms.added : summary.rooms.known);
     } catch (const node_refusal& reason) {
       ++summary.rooms.left_out[reasons::refused];

@@ -14,10 +14,10 @@ namespace caucus::files {
 }
 
 /// Thread safe. `put`, `read` and `remove` work as those of `file_store`.
-class backend {
+class object_store {
 public:
-  explicit backend(std::string url) : url_(std::move(url)) {}
-  virtual ~backend() = default;
+  explicit object_store(std::string url) : url_(std::move(url)) {}
+  virtual ~object_store() = default;
 
   [[nodiscard]] const std::string& url() const noexcept { return url_; }
 
@@ -35,12 +35,12 @@ private:
   std::string url_;
 };
 
-using backend_ptr = std::shared_ptr<backend>;
+using object_store_ptr = std::shared_ptr<object_store>;
 
 /// Neither function does any I/O. Calls to a bucket fail once `stopping` is
 /// set, which must outlive them.
-[[nodiscard]] backend_ptr open_folder(std::string path);
-[[nodiscard]] backend_ptr open_bucket(const store_access& access,
-                                      const std::atomic<bool>& stopping);
+[[nodiscard]] object_store_ptr open_folder(std::string path);
+[[nodiscard]] object_store_ptr open_bucket(const store_access& access,
+                                           const std::atomic<bool>& stopping);
 
 } // namespace caucus::files
