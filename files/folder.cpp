@@ -67,9 +67,7 @@ public:
       return made;
     return install(name, [&](const fs::path& draft) {
       const auto file = open_path(draft, O_WRONLY | O_CREAT | O_EXCL);
-      for (std::string_view rest = text; !rest.empty();)
-        rest.remove_prefix(static_cast<std::size_t>(
-          checked(::write(file.raw(), rest.data(), rest.size()), "write")));
+      write_all(file, text);
     });
   }
 

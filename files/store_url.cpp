@@ -2,6 +2,7 @@
 #include "files/store_url.hpp"
 
 #include "model/limits/file_store.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -11,17 +12,10 @@ namespace caucus::files {
 
 namespace {
 
-std::string_view take_until(std::string_view& text, char separator) {
-  const auto part = text.substr(0, text.find(separator));
-  text.remove_prefix(std::min(text.size(), part.size() + 1));
-  return part;
-}
-
 bool is_plain(std::string_view text, std::string_view also = "-_.") {
   return !text.empty() && text.front() != '.'
          && std::ranges::all_of(text, [also](char c) {
-              return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-                     || (c >= '0' && c <= '9') || also.find(c) != also.npos;
+              return is_letter_or_digit(c) || also.find(c) != also.npos;
             });
 }
 
@@ -62,20 +56,20 @@ std::optional<bucket_url> parse_bucket_url(std::string_view url) {
   if (!is_bucket(url))
     return std::nullopt;
   url.remove_prefix(url.find('/') + 2);
-  auto path = take_until(url, '?');
-  bucket_url out{std::string{take_until(path, '/')},
+  auto path = take_part(url, '?');
+  bucket_url out{std::string{take_part(path, '/')},
                  {},
                  first_variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"),
                  first_variable("AWS_REGION", "AWS_DEFAULT_REGION")};
   while (!path.empty()) {
-    const auto segment = take_until(path, '/');
+    const auto segment = take_part(path, '/');
     if (!is_plain(segment))
       return std::nullopt;
     out.prefix.append("/").append(segment);
   }
   while (!url.empty()) {
-    auto value = take_until(url, '&');
-    const auto name = take_until(value, '=');
+    auto value = take_part(url, '&');
+    const auto name = take_part(value, '=');
     if (name != "endpoint" && name != "region")
       return std::nullopt;
     (name == "region" ? out.region : out.endpoint) = value;

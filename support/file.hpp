@@ -5,6 +5,7 @@
 #include <fstream>
 #include <iterator>
 #include <string>
+#include <string_view>
 #include <system_error>
 #include <unistd.h>
 #include <utility>
@@ -37,6 +38,13 @@ inline long checked(long result, const char* call) {
   if (result < 0)
     throw std::system_error{errno, std::generic_category(), call};
   return result;
+}
+
+/// Goes on after a short write. Throws std::system_error.
+inline void write_all(const fd& file, std::string_view bytes) {
+  while (!bytes.empty())
+    bytes.remove_prefix(static_cast<std::size_t>(
+      checked(::write(file.raw(), bytes.data(), bytes.size()), "write")));
 }
 
 /// Empty if the file cannot be opened.

@@ -25,9 +25,7 @@ void part_file::append(std::string_view bytes) {
     static_cast<int>(checked(::open(path_.c_str(), flags, 0600), "open"))};
   const auto begin = static_cast<off_t>(size_);
   checked(::lseek(file.raw(), begin, SEEK_SET), "lseek");
-  for (auto rest = bytes; !rest.empty();)
-    rest.remove_prefix(static_cast<std::size_t>(
-      checked(::write(file.raw(), rest.data(), rest.size()), "write")));
+  write_all(file, bytes);
   // Only a hint. Without it the whole file goes to the disk at once in the end,
   // and the syncs of the log wait behind it.
   ::sync_file_range(file.raw(), begin, 0, SYNC_FILE_RANGE_WRITE);

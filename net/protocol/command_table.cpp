@@ -99,7 +99,7 @@ frame::op read_update(field_reader& in) {
   const bool about_group
     = in.has("title") || in.has("open") || data || keep_s || in.has("avatar");
   if (about_group && in.has("role"))
-    in.fail(errc::bad_request, "`role` excludes `title`, `open` and `data`");
+    in.fail(errc::bad_request, "`role` excludes the group's settings");
   if (!about_group && !in.has("role"))
     in.fail(errc::bad_request, "`title`, `open`, `data` or `role` is missing");
   if (!about_group)

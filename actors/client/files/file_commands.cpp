@@ -66,7 +66,7 @@ frame::upload_terms find_upload_terms(const node_services& node,
   return {node.max_file, role == user_role::service ? 0 : node.file_quota,
           node.file_store && node.max_file != 0
             ? node.file_store->why_uploads_are_off()
-            : "This server takes no files."};
+            : "this server takes no files"};
 }
 
 void run_in_connection(command_parts parts, command_ref ref, const person& by,
