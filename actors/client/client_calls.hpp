@@ -57,7 +57,7 @@ public:
   void call_list(command_ref ref, read_list request, continuation then = {});
 
   /// Commits a command that may be repeated, and that no actor needs to hear
-  /// of. The reply is `frame::done`.
+  /// of. The reply is `frame::done`, or `frame::file_status` for `begin_file`.
   void call_log(command_ref ref, shard_id shard, const command& command,
                 continuation then = {});
 

@@ -154,7 +154,10 @@ private:
       ->request(client_.node().router, limits::command_timeout, proposal)
       .then(
         [this, id](const apply_result& result) {
-          if (result.error == errc::none)
+          if (const auto* begun = result.as<file_result>())
+            on_answer(id, frame::with_units(frame::file_status{begun->file},
+                                            result.units));
+          else if (result.error == errc::none)
             on_answer(id, frame::with_units(frame::done{}, result.units));
           else
             on_failure(id, caf::make_error(result.error, result.reason));

@@ -2993,6 +2993,7 @@ components:
         size: { $ref: "#/components/schemas/FileSize" }
         name: { type: string, maxLength: 4096 }
         type: { type: string, maxLength: 4096 }
+        cid: { $ref: "#/components/schemas/Cid", description: "The same command again returns the same upload." }
     FileInfoCommand:
       description: "Returns the state of an own upload"
       type: object

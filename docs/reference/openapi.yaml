@@ -407,7 +407,7 @@ paths:
         - { name: Upload-Length, in: header, required: true, schema: { type: integer, minimum: 0 } }
         - name: Upload-Metadata
           in: header
-          description: "`conv`, `filename` and `filetype` in base64, like `filename YS5wbmc=,conv Zzox`."
+          description: "`conv`, `cid`, `filename` and `filetype` in base64, like `filename YS5wbmc=,conv Zzox`."
           schema: { type: string }
       responses:
         "201": { description: "`Location` is relative, and ends with the file's id." }

@@ -85,6 +85,7 @@ struct file_row {
   unix_ms put_until_ms = 0; // 0: no put is under way
   message_seq seq{};        // the entry of `conv` that has attached it
   log_index released_by{};
+  std::string cid{}; // of `file.begin`; may be empty
 
   [[nodiscard]] bool is_released() const noexcept {
     return state >= file_state::released;

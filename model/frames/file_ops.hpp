@@ -16,6 +16,7 @@ struct file_begin {
   std::uint64_t size = 0; // bytes
   std::string name{};
   std::string type{};
+  std::string cid{}; // empty: a repeat begins another upload
 
   static constexpr declaration declared{
     "file.begin",    runs_at::conversation,  user_role::member,
@@ -26,7 +27,8 @@ struct file_begin {
   /// Pays for the commands of the file's whole life, and for the copy of its
   /// row in a message. The bytes of the file count for `--file-quota`.
   [[nodiscard]] quota_cost cost() const {
-    return {8, 3 * entry_bytes(conv) + 2 * (name.size() + type.size())};
+    return {8, 3 * entry_bytes(conv)
+                 + 2 * (name.size() + type.size() + cid.size())};
   }
 };
 

@@ -119,10 +119,19 @@ struct identity_result {
   bool operator==(const identity_result&) const = default;
 };
 
-using result_content = large_variant<
-  std::variant<no_result, written_rows, entry_result, duplicate_result,
-               import_result, kept_result, new_user_result, grant_result,
-               purge_result, admission_result, identity_result, block_result>>;
+struct file_result {
+  static constexpr unsigned wire_id = 20;
+  static constexpr version_number added_in = 2;
+
+  file_row file{};
+
+  bool operator==(const file_result&) const = default;
+};
+
+using result_content = large_variant<std::variant<
+  no_result, written_rows, entry_result, duplicate_result, import_result,
+  kept_result, new_user_result, grant_result, purge_result, admission_result,
+  identity_result, block_result, file_result>>;
 
 /// The result of applying one command. It is the same on every replica.
 struct apply_result {

@@ -8,8 +8,10 @@ namespace caucus {
 
 // -- in the file's shard. `message_not_found`: it is unknown or released.
 
-/// Stores a new row. `conv_not_found`, `forbidden`: its owner may not write in
-/// the conversation.
+/// Stores a new row, unless a file that is not released has its owner, `conv`
+/// and `cid`. Returns `file_result`. `conflict`: that file has another size,
+/// name or type. `conv_not_found`, `forbidden`: the owner may not write in
+/// `conv`.
 struct begin_file {
   static constexpr unsigned wire_id = 70;
   static constexpr version_number added_in = 2;
@@ -38,7 +40,8 @@ struct finish_storing {
   unix_ms now_ms = 0;
 };
 
-/// Releases a file of `from`. `conflict`: it is attached.
+/// Releases the file, if `from` has one with this id. `conflict`: it is
+/// attached.
 struct cancel_file {
   static constexpr unsigned wire_id = 73;
   static constexpr version_number added_in = 2;

@@ -1,6 +1,7 @@
 // Reads the fields of commands that name or describe files.
 #include "net/protocol/file_fields.hpp"
 
+#include "model/limits.hpp"
 #include "model/limits/files.hpp"
 #include "net/encoding/utf8.hpp"
 
@@ -100,6 +101,7 @@ frame::op read_file_begin(field_reader& in) {
       in.opaque("name", bytes_max, field_reader::need::optional)),
     .type = make_file_type(
       in.opaque("type", bytes_max, field_reader::need::optional)),
+    .cid = in.text("cid", limits::cid_bytes_max, field_reader::need::optional),
   };
 }
 

@@ -22,6 +22,7 @@ std::optional<upload_metadata> read_upload_metadata(std::string_view header) {
     auto* field = key == "conv"       ? &result.conv
                   : key == "filename" ? &result.filename
                   : key == "filetype" ? &result.filetype
+                  : key == "cid"      ? &result.cid
                                       : nullptr;
     if (field == nullptr || pair.empty())
       continue;

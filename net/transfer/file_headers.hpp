@@ -15,6 +15,7 @@ struct upload_metadata {
   std::string conv{};
   std::string filename{};
   std::string filetype{};
+  std::string cid{};
 };
 
 /// Reads `filename YS5wbmc=,conv Zzox`. Empty if a known key has no base64.

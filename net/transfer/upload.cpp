@@ -45,7 +45,7 @@ public:
     if (method_ == "PATCH")
       return patch();
     if (method_ == "DELETE")
-      return cancel({.status = 204});
+      return run_for_id("file.info", [this] { cancel({.status = 204}); });
     respond(http_bad_method("HEAD, PATCH, DELETE, OPTIONS"));
   }
 
@@ -83,8 +83,10 @@ private:
       put("name", metadata->filename);
     if (!metadata->filetype.empty())
       put("type", metadata->filetype);
+    if (!metadata->cid.empty())
+      put("cid", metadata->cid);
     run("file.begin", std::move(command), [this] {
-      if (size_ == 0) // no PATCH will come
+      if (size_ == 0 && !is_stored_) // no PATCH will come
         return call_part(part_op::append, [this] {
           call_part(part_op::finish, [this] { respond_created(); });
         });
@@ -137,6 +139,7 @@ private:
     });
   }
 
+  /// Only for an upload that a command has shown to be the caller's.
   /// If the part's node does not hear of it, its next check deletes the part.
   void cancel(http_response answer) {
     run_for_id("file.cancel", [this, answer] {
@@ -207,8 +210,11 @@ private:
   void on_part_lost() {
     if (method_ == "HEAD")
       return cancel(unknown_upload());
-    respond(http_error(errc::unavailable,
-                       "the node with this upload cannot be reached"));
+    auto answer = http_error(errc::unavailable,
+                             "the node with this upload cannot be reached");
+    if (method_ == "POST") // or a retry with its `cid` would find it again
+      return cancel(std::move(answer));
+    respond(std::move(answer));
   }
 
   // -- answers ----------------------------------------------------------------

@@ -40,7 +40,18 @@ struct file_commands : state_machine {
       = file.seq == message_seq{} ? file.owner.value() : file.conv.value();
     if (!file.is_released())
       keys.push_back(keys_.held_file(holder, file.seq, file.id));
+    if (!file.cid.empty())
+      keys.push_back(keys_.file_cid(file, file.id));
     return keys;
+  }
+
+  /// The row of an earlier `begin_file` with the same id or `cid`.
+  std::optional<file_row> find_first_attempt(const file_row& file) {
+    if (auto same = find_file(file.id); same || file.cid.empty())
+      return same;
+    const auto prefix = keys_.file_cid(file, {});
+    const auto keys = view_.keys_in(prefix, prefix + '\xff', 1);
+    return keys.empty() ? std::nullopt : find_file(last_file_of(keys.front()));
   }
 
   void erase_file(const file_id& id) {
@@ -64,6 +75,7 @@ struct file_commands : state_machine {
     file.released_by = cause;
     file.name.clear();
     file.type.clear();
+    file.cid.clear();
     return put_file(file);
   }
 
@@ -101,8 +113,12 @@ struct file_commands : state_machine {
       return {.error = errc::bad_request};
     if (shard_of(file.id) != shard_)
       return {.error = errc::internal};
-    if (view_.exists(keys_.file(file.id)))
-      return {};
+    if (const auto first = find_first_attempt(file)) {
+      if (first->size != file.size || first->name != file.name
+          || first->type != file.type)
+        return refused(errc::conflict, "this `cid` belongs to another upload");
+      return {.content = file_result{*first}};
+    }
     if (!file.conv.value().empty()) {
       const auto at = find_context(file.conv, file.owner, command.privileged);
       if (at.error != errc::none
@@ -111,7 +127,8 @@ struct file_commands : state_machine {
       if (at.is_blocked())
         return refused_by_block();
     }
-    return put_file(file);
+    put_file(file);
+    return {.fresh = true, .content = file_result{file}};
   }
 
   apply_result on(const start_storing& command) {
@@ -145,7 +162,7 @@ struct file_commands : state_machine {
   apply_result on(const cancel_file& command) {
     const auto file = find_file(command.id);
     if (!file || file->is_released() || file->owner != command.from)
-      return no_such_file();
+      return {};
     if (file->state == file_state::attached)
       return refused(errc::conflict,
                      "this file is in use: delete its message or avatar");

@@ -98,12 +98,13 @@ enum class data_table : std::uint8_t {
   invite_index = 36,
   report = 37,
   reporter = 38,
-  // In every shard: files, their three indexes, and the users' quotas.
+  // In every shard: files, their indexes, and the users' quotas.
   file = 48,
   held_file = 49,
   expiring_file = 50,
   released_file = 51,
   file_usage = 52,
+  file_cid = 53,
 };
 
 /// The parts of the table `term`. A search never steps over rows that it may
@@ -312,6 +313,10 @@ public:
   }
   std::string released_file(log_index cause, const file_id& id) const {
     return key(data_table::released_file, {}, cause.value()) + id.value();
+  }
+  std::string file_cid(const file_row& row, const file_id& id) const {
+    return key(data_table::file_cid,
+               {row.owner.value(), row.conv.value(), row.cid, id.value()});
   }
   /// An empty `id` has the sum of the user's files.
   std::string file_usage(const user_id& user, const file_id& id) const {

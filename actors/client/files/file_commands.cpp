@@ -90,14 +90,15 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
                       .name = request.name,
                       .type = request.type,
                       .expires_ms
-                      = chain.now() + in_ms(limits::upload_lifetime)};
+                      = chain.now() + in_ms(limits::upload_lifetime),
+                      .cid = request.cid};
   chain.commit(
     shard, request.conv, request,
     [file](bool privileged) {
       return begin_file{file, privileged};
     },
-    [chain, file, quota = terms.quota](const frame::reply&) {
-      charge_upload(chain, file, quota);
+    [chain, quota = terms.quota](const frame::reply& reply) {
+      charge_upload(chain, std::get<frame::file_status>(reply).file, quota);
     });
 }
 

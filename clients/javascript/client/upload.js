@@ -4,6 +4,7 @@
 import { retryWaitMs } from "./backoff.js";
 import { checkedId } from "./checks.js";
 import { CaucusError } from "./errors.js";
+import { randomId } from "./timers.js";
 
 const PROGRESS_STEPS = 20;
 const PIECE_BYTES_MIN = 128 * 1024;
@@ -24,6 +25,7 @@ function encodeMetadata(fields) {
 export class Upload {
   #blob;
   #options;
+  #cid = randomId();
   #id = null;
   #offset = null; // null: only the node knows it
   #furthest = 0;
@@ -73,7 +75,8 @@ export class Upload {
 
   #create() {
     const { conv, name } = this.#options;
-    const metadata = encodeMetadata({ conv, filename: name, filetype: this.#blob.type });
+    const metadata = encodeMetadata(
+      { conv, cid: this.#cid, filename: name, filetype: this.#blob.type });
     return this.#request("POST", { headers: {
       "Upload-Length": this.#blob.size, ...(metadata && { "Upload-Metadata": metadata }) } });
   }

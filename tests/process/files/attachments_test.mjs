@@ -75,7 +75,8 @@ test("the quota comes back when a file goes, and services have none", async () =
   const size = 2 << 20;
   assert.deepEqual(eve.session.uploads, { max_file: size, quota: 3 << 20 });
   assert.equal(await eve.refusal("file.begin", { size: size + 1 }), "too_large");
-  const { id } = await eve.ask("file.begin", { size });
+  const { id } = await eve.ask("file.begin", { size, cid: "c" });
+  assert.equal((await eve.ask("file.begin", { size, cid: "c" })).id, id);
   assert.equal(await eve.refusal("file.begin", { size }), "quota_exceeded");
   await Promise.all([1, 2].map(() => shop.ask("file.begin", { size })));
   await eve.ask("file.cancel", { id });

@@ -140,6 +140,13 @@ test("the part of a cancelled upload leaves the disk", async () => {
   }
 });
 
+test("an upload that is repeated with its cid makes no second file", async () => {
+  for (const bytes of ["", "abc"]) {
+    const send = () => upload(node, ann.token, bytes, { conv, cid: `c${bytes}` });
+    assert.equal(await send(), await send());
+  }
+});
+
 test("a service uploads for a user", async () => {
   const key = await addKey(node, "shop");
   assert(await share(await upload(node, key, "abc", { conv }, { headers: { "caucus-user": "ann" } })));

@@ -219,7 +219,8 @@ const comparable = (value, { conv, user }) => JSON.parse(JSON.stringify(value,
   .replaceAll(conv, "CONV").replaceAll(user, "USER").replace(/g:\w{20,}/g, "NEW"));
 
 /// Runs the commands in a new scene, in one frame or one after the other.
-/// Returns their answers and all that is stored afterwards.
+/// Returns their answers, how many different `id`s those have, and all that is
+/// stored afterwards.
 async function play(list, { together }) {
   const isAboutUser = list[0].site.endsWith("user") || list[0].op === "conv.create";
   const by = isAboutUser || list.some(({ sender }) => sender !== "everybody")
@@ -246,7 +247,8 @@ async function play(list, { together }) {
       ? [{ op: "user.info", user }, { op: "contact.list", as: user }, { op: "conv.list", as: user }]
       : ["conv.info", "conv.members", "msg.history", "conv.pins"].map((op) => ({ op, conv }))),
   })).json();
-  return comparable({ answers, state }, scene);
+  const idCount = new Set(answers.flatMap(({ id }) => id ?? [])).size;
+  return comparable({ answers, idCount, state }, scene);
 }
 
 const forgetEvents = () => Object.values(clients).forEach((one) => { one.events = []; });
@@ -308,7 +310,8 @@ test("law 5: sending a command twice stores the same as sending it once", async 
     const once = await play([command], { together: false });
     const twice = await play([command, command], { together: false });
     assert.deepEqual(twice.state, once.state, command.name);
-    if (!["conv.leave", "file.cancel"].includes(command.op)) // which find nothing any more
+    assert.equal(twice.idCount, once.idCount, command.name);
+    if (command.op !== "conv.leave") // which finds nothing any more
       assert.equal(typeof twice.answers[1], "object", command.name);
   });
 });

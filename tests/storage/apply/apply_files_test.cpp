@@ -31,8 +31,9 @@ struct album : test::machine_fixture {
   file_id start_put(const conv_id& conv = group) {
     auto id = make_file_id(shard, node_id{1},
                            std::to_string(index) + std::string(13, 'x'));
-    REQUIRE(
-      run(begin_file{{id, ann, conv, 9, "a", "image/png", one_day}}).fresh);
+    file_row begun{id, ann, conv, 9, "a", "image/png", one_day};
+    begun.cid = std::to_string(index);
+    REQUIRE(run(begin_file{begun}).fresh);
     REQUIRE(run(start_storing{id, "9f", 0}).fresh);
     return id;
   }
@@ -58,7 +59,7 @@ struct album : test::machine_fixture {
   bool has_file_rows() {
     return !view
               .keys_in(keys.begin_of(data_table::file),
-                       keys.end_of_table(data_table::file_usage))
+                       keys.end_of_table(data_table::file_cid))
               .empty();
   }
 };
@@ -83,6 +84,22 @@ TEST_CASE_FIXTURE(album, "a finished file is sent once, by its uploader") {
   CHECK(file(id).state == file_state::attached);
 }
 
+TEST_CASE_FIXTURE(album, "a cid finds its upload until that is released") {
+  const auto first = file(upload());
+  auto retry = first;
+  retry.id = make_file_id(shard, node_id{2}, std::string(13, 'y'));
+  CHECK(run(begin_file{retry}) == apply_result{.content = file_result{first}});
+  ++retry.size;
+  CHECK(run(begin_file{retry}).error == errc::conflict);
+  SUBCASE("of another user") {
+    retry.owner = bob;
+  }
+  SUBCASE("released") {
+    run(cancel_file{first.id, ann});
+  }
+  CHECK(run(begin_file{retry}).fresh);
+}
+
 TEST_CASE_FIXTURE(album, "an import with files can be repeated") {
   const imported_message message{.id = next_id(),
                                  .from = bob,
@@ -102,8 +119,8 @@ TEST_CASE_FIXTURE(album, "a file leaves no row, however it ends") {
     run(expire_files{one_day + 6});
   }
   SUBCASE("cancelled") {
-    CHECK(run(cancel_file{id, bob}).error == errc::message_not_found);
-    run(cancel_file{id, ann});
+    CHECK(run(cancel_file{id, bob}) == apply_result{});
+    CHECK(run(cancel_file{id, ann}).fresh);
   }
   SUBCASE("its uploader is removed") {
     run(start_sweep{ann, removal_mode::keep});
@@ -123,6 +140,7 @@ TEST_CASE_FIXTURE(album, "a file leaves no row, however it ends") {
   }
   CHECK(file(id).name.empty());
   CHECK(row<job_queue>(keys.job_queue()).value().removed == log_index{index});
+  CHECK(run(cancel_file{id, ann}) == apply_result{});
   CHECK(send({id}, "late").error == errc::message_not_found);
   collect(id);
   CHECK_FALSE(has_file_rows());

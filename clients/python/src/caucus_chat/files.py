@@ -5,6 +5,7 @@ import base64
 import io
 import itertools
 import mimetypes
+import uuid
 from abc import abstractmethod
 from collections.abc import Iterable
 from contextlib import AbstractAsyncContextManager
@@ -89,6 +90,7 @@ class FileCommands(PeopleCommands):
         upload = _Upload(
             io.BytesIO(content) if isinstance(content, bytes) else content,
             given(conv=None if conv is None else checked_id(conv, "conv"),
+                  cid=uuid.uuid4().hex,
                   filename=name, filetype=type or mimetypes.guess_type(name)[0]))
         for tries in itertools.count(1):
             try:
