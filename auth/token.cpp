@@ -89,6 +89,7 @@ struct token_authority::grants {
   unix_ms expires_ms = 0;
   std::uint64_t epoch = 0;
   unix_ms issued_ms = 0;
+  unix_ms login_ms = 0;
 };
 
 token_authority::token_authority(std::string secret_bytes,
@@ -99,7 +100,12 @@ token_authority::token_authority(std::string secret_bytes,
     refusals_(std::move(refusals)), keys_(std::move(keys)) {}
 
 std::string token_authority::issue(const claims& who, unix_ms now) const {
-  return sign({who.user.value(), {}, who.expires_ms, who.token.epoch}, now);
+  return sign({.user = who.user.value(),
+               .role = {},
+               .expires_ms = who.expires_ms,
+               .epoch = who.token.epoch,
+               .login_ms = who.login_ms},
+              now);
 }
 
 std::string token_authority::issue_admin(unix_ms expires_ms,
@@ -130,6 +136,7 @@ errc token_authority::verify(std::string_view token, unix_ms now,
   out = claims{user_id{found.user},
                found.expires_ms,
                {hash_of(token), found.epoch, found.issued_ms, 0}};
+  out.login_ms = found.login_ms;
   return errc::none;
 }
 
@@ -263,6 +270,9 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
   }
   if (!grants.role.empty())
     jwt_add_grant(raw, "role", grants.role.c_str());
+  if (grants.login_ms != 0)
+    jwt_add_grant_int(raw, "auth_time",
+                      static_cast<long>(grants.login_ms / 1000));
   // Seconds cannot tell whether it was made before a reset or after it.
   if (grants.role == invitation_role)
     jwt_add_grant_int(raw, "iat_ms", static_cast<long>(now % 1000));
@@ -294,10 +304,12 @@ errc token_authority::open(std::string_view token, unix_ms now,
     return std::clamp(jwt_get_grant_int(found.get(), name), 0L,
                       1'000'000'000'000L);
   };
-  out = {text_in(found, "sub"), text_in(found, "role"),
+  out = {text_in(found, "sub"),
+         text_in(found, "role"),
          unix_ms{number("exp")} * 1000,
          static_cast<std::uint64_t>(number("epoch")),
-         unix_ms{number("iat")} * 1000 + number("iat_ms")};
+         unix_ms{number("iat")} * 1000 + number("iat_ms"),
+         unix_ms{number("auth_time")} * 1000};
   return out.expires_ms <= now ? errc::token_expired : errc::none;
 }
 

@@ -49,6 +49,9 @@ struct claims {
   user_role role = user_role::member;
   /// A service key, and the keys that made it. Empty for all other tokens.
   key_list keys{};
+  /// When the person gave a password, or used single sign-on. A refresh keeps
+  /// it. 0: the token comes from a back end or another issuer.
+  unix_ms login_ms = 0;
 };
 
 /// Signs and checks tokens, and checks service keys. Thread safe. A call takes

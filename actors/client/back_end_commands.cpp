@@ -4,6 +4,7 @@
 #include "auth/access_codes.hpp"
 #include "auth/password.hpp"
 #include "model/limits.hpp"
+#include "model/limits/removals.hpp"
 
 #include <algorithm>
 
@@ -110,6 +111,26 @@ void run_in_connection(command_parts parts, command_ref ref, const person&,
                        frame::user_logout request) {
   request.by_operator = parts.client.is_operator;
   parts.calls.call_user(ref, request.user, request);
+}
+
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::user_remove request) {
+  if (request.user == by.user)
+    return run_in_connection(parts, ref, by,
+                             frame::account_remove{request.mode});
+  parts.calls.call_user(ref, request.user, request);
+}
+
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::account_remove request) {
+  // Nobody can undo this, so a stolen token must not be enough.
+  const auto login_age = parts.client.node().now() - parts.client.login_ms;
+  if (by.user == parts.client.user
+      && login_age > in_ms(limits::removal_login_age_max))
+    return parts.commands.fail(
+      ref, {errc::forbidden, "you can delete your account only right after a "
+                             "login: log in again, or ask an admin"});
+  parts.calls.call_user(ref, by.user, request);
 }
 
 void run_in_connection(command_parts parts, command_ref ref, const person&,

@@ -35,6 +35,12 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
 void run_in_connection(command_parts parts, command_ref ref, const person& by,
                        frame::user_logout request);
 
+/// These two remove a person. To remove oneself needs a recent login.
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::user_remove request);
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::account_remove request);
+
 /// Reads a page of the event feed, or waits for the next event.
 void run_in_connection(command_parts parts, command_ref ref, const person& by,
                        frame::event_list request);

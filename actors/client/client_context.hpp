@@ -50,6 +50,7 @@ struct client_context {
   user_id user{};                       // empty before hello
   session_id session{};
   token_facts token{};
+  unix_ms login_ms = 0; // as in auth::claims
   /// The keys behind the rights of a service or an admin. Empty for members.
   key_list makers{};
   rate_bucket bucket{};      // commands of this connection

@@ -57,6 +57,7 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
     return turn_away(ref, code);
   set_expiry(claims.expires_ms); // ends limits::hello_timeout
   client_.token = claims.token;
+  client_.login_ms = claims.login_ms;
   client_.role = claims.role;
   client_.makers = std::move(claims.keys);
   client_.is_operator = false; // a failed `hello` may have set it
@@ -309,8 +310,9 @@ void client_session::on_renew(command_ref ref,
       ref, frame::token_renewed{set_expiry(claims.expires_ms)});
   }
   renewal_ = std::make_unique<token_facts>(claims.token);
-  auto then = [this, ref, expires_ms = claims.expires_ms](
-                const frame::reply* reply, const caf::error& why) {
+  auto then = [this, ref, expires_ms = claims.expires_ms,
+               login_ms = claims.login_ms](const frame::reply* reply,
+                                           const caf::error& why) {
     const auto token = std::exchange(renewal_, nullptr);
     if (reply == nullptr)
       return commands_.fail(
@@ -318,6 +320,7 @@ void client_session::on_renew(command_ref ref,
     if (client_.closing)
       return;
     client_.token = *token;
+    client_.login_ms = login_ms;
     // Another key may have made the new token.
     if (const auto* own = std::get_if<frame::user_reply>(reply);
         own != nullptr && client_.role != user_role::member)

@@ -6,6 +6,8 @@
 
 namespace caucus::limits {
 
+/// How long after a login people may remove themselves. Beyond: `forbidden`.
+inline constexpr std::chrono::minutes removal_login_age_max{2};
 /// How long sessions outlive `account.remove`, so that its answer arrives. A
 /// sweep waits as long before it begins.
 inline constexpr std::chrono::milliseconds removal_grace{500};

@@ -290,14 +290,24 @@ private:
       refuse_with(done));
   }
 
+  /// For somebody who has just proved who they are.
   net::account_answer issue(const storage::credentials_row& row) {
+    return issue(row, services_->now());
+  }
+
+  net::account_answer issue(const storage::credentials_row& row,
+                            unix_ms login_ms) {
     const auto now = services_->now();
     auto ok = account_success(row.user);
     ok.expires_ms = now + in_ms(limits::token_lifetime);
     ok.expires_ms -= ok.expires_ms % 1000; // a token stores whole seconds
     token_facts facts;
     facts.epoch = row.tokens.epoch;
-    ok.token = tokens_->issue({row.user, ok.expires_ms, facts}, now);
+    ok.token = tokens_->issue({.user = row.user,
+                               .expires_ms = ok.expires_ms,
+                               .token = facts,
+                               .login_ms = login_ms},
+                              now);
     return ok.token.empty() ? account_refusal(errc::internal) : ok;
   }
 
@@ -392,7 +402,7 @@ private:
         // Only a password gives a right to further tokens. Otherwise the back
         // end or the external issuer decides how long its users stay logged in.
         if (who.token.issuer == 0 && !row.password_hash.empty())
-          done(issue(row));
+          done(issue(row, who.login_ms));
         else
           done(account_refusal(errc::forbidden,
                                "ask whoever made this token for the next one"));
