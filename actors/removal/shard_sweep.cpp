@@ -76,8 +76,8 @@ void shard_sweep::sweep_account(sweep_work& work) {
       const bool has_link = shard == shard_of_identity(row.identity);
       if (shard != shard_)
         work.commits.emplace_back(
-          shard,
-          start_sweep{user, row.mode, has_link ? row.identity : "", now_});
+          shard, start_sweep{user, row.mode, has_link ? row.identity : "", now_,
+                             row.by_self});
     }
   }
   position_ = user.value();
@@ -185,7 +185,8 @@ void shard_sweep::sweep_report(sweep_work& work) {
     return begin_phase(phase::noting);
   position_ = found.front();
   if (const auto report = store_->report(shard_, position_);
-      report && erases(report->message.from))
+      report && erases(report->message.from)
+      && !people_.at(report->message.from).by_self)
     work.commits.emplace_back(shard_,
                               close_reports{report->conv, report->seq, now_});
 }

@@ -328,38 +328,38 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
 
 caf::result<frame::reply> user_commands::on(const user_call& call,
                                             const frame::user_remove& request) {
-  return remove_person(call.user, request.mode, {});
+  return remove_person({call.user, request.mode});
 }
 
 caf::result<frame::reply>
 user_commands::on(const user_call& call, const frame::account_remove& request) {
-  return remove_person(call.user, request.mode, limits::removal_grace);
+  return remove_person(
+    {.user = call.user, .mode = request.mode, .by_self = true});
 }
 
-/// Ends the user's sessions after `grace`. If this node dies before that, they
+/// Ends the user's sessions. If this node dies before that, they
 /// check their tokens with the next leader. The sweeper does the rest.
-caf::result<frame::reply>
-user_commands::remove_person(const user_id& user, removal_mode mode,
-                             std::chrono::milliseconds grace) {
+caf::result<frame::reply> user_commands::remove_person(remove_user removal) {
+  const auto user = removal.user;
+  removal.now_ms = services_->now();
   auto to = self_->make_response_promise<frame::reply>();
   const auto end_all = [this, user] {
     end_sessions(
       self_, *services_,
       {.user = user, .tokens = {.epoch = UINT64_MAX, .disabled = true}});
   };
-  commit(user, remove_user{user, mode, services_->now()}, to,
-         [=, this](const apply_result& result) {
-           if (grace.count() == 0)
-             end_all();
-           else
-             self_->run_delayed(grace, end_all);
-           announce_profile_(user, [=, this](const frame::reply* profile) {
-             answer_row(user,
-                        {.units = result.units
-                                  + (profile != nullptr ? profile->units : 0)},
-                        to);
-           });
-         });
+  commit(user, removal, to, [=, this](const apply_result& result) {
+    if (removal.by_self)
+      self_->run_delayed(limits::removal_grace, end_all);
+    else
+      end_all();
+    announce_profile_(user, [=, this](const frame::reply* profile) {
+      answer_row(
+        user,
+        {.units = result.units + (profile != nullptr ? profile->units : 0)},
+        to);
+    });
+  });
   return to;
 }
 

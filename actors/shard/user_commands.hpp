@@ -51,8 +51,7 @@ private:
   outcome on(const user_call& call, const frame::user_remove& request);
   outcome on(const user_call& call, const frame::account_remove& request);
 
-  outcome remove_person(const user_id& user, removal_mode mode,
-                        std::chrono::milliseconds grace);
+  outcome remove_person(remove_user removal);
   outcome change_block(const set_block& change);
   void finish_block(const set_block& change, const apply_result& result,
                     answer to);

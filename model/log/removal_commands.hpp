@@ -19,6 +19,9 @@ struct remove_user {
   unix_ms now_ms = 0;
   /// From `restore --erasures`: never refused, and all shards sweep again.
   bool is_replay = false;
+  /// The person has asked. Reports about them stay open, or anybody could
+  /// destroy the evidence against themselves.
+  bool by_self = false;
 };
 
 /// Asks a shard for a sweep, and deletes the person's invite links there.
@@ -30,6 +33,7 @@ struct start_sweep {
   removal_mode mode = removal_mode::keep;
   std::string identity{}; // of single sign-on, which becomes free. Empty: none
   unix_ms now_ms = 0;
+  bool by_self = false; // as in `remove_user`
 };
 
 /// Not empty, because clients may rely on that.

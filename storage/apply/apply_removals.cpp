@@ -61,7 +61,8 @@ struct removal_commands : state_machine {
     const bool had_devices = view_.exists(keys_.devices(user));
     view_.erase(keys_.devices(user));
     view_.erase(keys_.written(user));
-    on(start_sweep{user, mode, login.identity, command.now_ms});
+    on(
+      start_sweep{user, mode, login.identity, command.now_ms, command.by_self});
     note_removed_text(command.now_ms);
     put_user_event(user, command.now_ms);
     return {.fresh = true,
@@ -75,7 +76,10 @@ struct removal_commands : state_machine {
     sweep_row row{.identity = command.identity};
     view_.read(keys_.sweep(user),
                row); // there is one if `erase` follows `keep`
-    row.mode = std::max(row.mode, command.mode);
+    if (command.mode >= row.mode) {
+      row.mode = command.mode;
+      row.by_self = command.by_self;
+    }
     view_.put(keys_.sweep(user), row);
     // If this is a retry, the person may have signed on to a new account.
     if (identity_row link;

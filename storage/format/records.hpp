@@ -62,6 +62,7 @@ struct sweep_row {
 
   removal_mode mode = removal_mode::keep;
   std::string identity{};
+  bool by_self = false; // as in `remove_user`
 };
 
 /// The result of the first command with a `cid`, for retries.
