@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdint>
 #include <cstdlib>
@@ -231,6 +232,49 @@ token_authority::unseal(std::string_view purpose, std::string_view code) const {
   const auto expected = seal(purpose, *bytes);
   if (expected.size() != code.size()
       || sodium_memcmp(expected.data(), code.data(), code.size()) != 0)
+    return std::nullopt;
+  return bytes;
+}
+
+namespace {
+
+constexpr std::size_t box_nonce_bytes = crypto_secretbox_NONCEBYTES;
+constexpr std::size_t box_overhead
+  = box_nonce_bytes + crypto_secretbox_MACBYTES;
+
+/// The label has no zero byte, so no code of `seal` reveals this key.
+auto derive_box_key(std::string_view secret_bytes) {
+  constexpr unsigned char label[] = {'b', 'o', 'x'};
+  std::array<unsigned char, crypto_secretbox_KEYBYTES> key{};
+  crypto_generichash(
+    key.data(), key.size(), label, sizeof label,
+    reinterpret_cast<const unsigned char*>(secret_bytes.data()),
+    secret_bytes.size());
+  return key;
+}
+
+} // namespace
+
+std::string token_authority::encrypt(std::string_view bytes) const {
+  std::string box(box_overhead + bytes.size(), '\0');
+  auto* nonce = reinterpret_cast<unsigned char*>(box.data());
+  randombytes_buf(nonce, box_nonce_bytes);
+  crypto_secretbox_easy(nonce + box_nonce_bytes,
+                        reinterpret_cast<const unsigned char*>(bytes.data()),
+                        bytes.size(), nonce, derive_box_key(secret_).data());
+  return box;
+}
+
+std::optional<std::string>
+token_authority::decrypt(std::string_view box) const {
+  if (box.size() < box_overhead)
+    return std::nullopt;
+  std::string bytes(box.size() - box_overhead, '\0');
+  const auto* nonce = reinterpret_cast<const unsigned char*>(box.data());
+  if (crypto_secretbox_open_easy(
+        reinterpret_cast<unsigned char*>(bytes.data()), nonce + box_nonce_bytes,
+        box.size() - box_nonce_bytes, nonce, derive_box_key(secret_).data())
+      != 0)
     return std::nullopt;
   return bytes;
 }

@@ -115,6 +115,12 @@ public:
   [[nodiscard]] std::optional<std::string> unseal(std::string_view purpose,
                                                   std::string_view code) const;
 
+  /// Hides `bytes` from all who lack the secret, such as readers of a backup.
+  [[nodiscard]] std::string encrypt(std::string_view bytes) const;
+
+  /// Empty unless `encrypt` has made `box` with the same secret.
+  [[nodiscard]] std::optional<std::string> decrypt(std::string_view box) const;
+
 private:
   struct grants;
   [[nodiscard]] std::string sign(const grants& grants, unix_ms now) const;

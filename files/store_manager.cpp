@@ -90,8 +90,14 @@ store_layout store_manager::step(const cluster_facts& facts) {
 // -- finding the stores -------------------------------------------------------
 
 object_store_ptr store_manager::open(const store_access& access) const {
-  return is_bucket(access.url) ? open_bucket(access, stopping_)
-                               : open_folder(access.url);
+  if (!is_bucket(access.url))
+    return open_folder(access.url);
+  // After a restore without token.key, the environment must have the key.
+  const auto secret
+    = access.key_id.empty() ? std::nullopt : options_.decrypt(access.secret);
+  return open_bucket(secret ? store_access{access.url, access.key_id, *secret}
+                            : store_access{access.url},
+                     stopping_);
 }
 
 /// `--files` comes first: this node may reach the store under another address.

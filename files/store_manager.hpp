@@ -4,6 +4,7 @@
 
 #include "files/guarded_store.hpp"
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -15,6 +16,8 @@ struct manager_options {
   cluster_id cluster;
   std::string local_path;   // the folder `files` in the data folder
   std::string option_url{}; // `--files`, after `complete_url`; may be empty
+  /// For the secrets of all layouts and moves. Empty: it cannot be read.
+  std::function<std::optional<std::string>(std::string_view)> decrypt{};
 };
 
 /// What the node knows about its cluster.

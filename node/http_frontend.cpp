@@ -500,9 +500,12 @@ void http_frontend::administrate(net::admin_request request, on_answer done) {
       now->services, now->controller, now->router,
       {std::move(request.key), std::move(request.after), revokes},
       [done](const key_trace& trace) { done(trace_answer(trace)); });
-  if (request.action == net::admin_action::move_files)
+  if (request.action == net::admin_action::move_files) {
+    if (auto& secret = request.move.to.secret; !secret.empty())
+      secret = now->tokens->encrypt(secret);
     return ask<admin_answer>(now->store_keeper, limits::store_answer_time,
                              request.move, admin_json, std::move(done));
+  }
   if (request.action == net::admin_action::purge)
     return ask<purge_report>(now->purges, caf::infinite, purge_now{},
                              purge_json, std::move(done));

@@ -532,12 +532,14 @@ void node::start_cluster() {
 }
 
 void node::start_store_keeper() {
-  store_keeper_ = keep(
-    spawn_store_keeper(*system_, services_,
-                       {services_->node, identity_.cluster,
-                        (settings_.data / files::local_folder).string(),
-                        files::complete_url(settings_.files).value_or("")},
-                       file_store_));
+  const auto decrypt
+    = [tokens = tokens_](std::string_view box) { return tokens->decrypt(box); };
+  store_keeper_ = keep(spawn_store_keeper(
+    *system_, services_,
+    {services_->node, identity_.cluster,
+     (settings_.data / files::local_folder).string(),
+     files::complete_url(settings_.files).value_or(""), decrypt},
+    file_store_));
 }
 
 /// Opens the cluster port: from here on other nodes can connect.

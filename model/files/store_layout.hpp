@@ -15,7 +15,7 @@ struct store_access {
 
   std::string url{};    // see files/store_url.hpp
   std::string key_id{}; // empty: the key in the node's environment
-  std::string secret{};
+  std::string secret{}; // encrypted in a `store_row`, because backups have it
 
   bool operator==(const store_access&) const = default;
 };

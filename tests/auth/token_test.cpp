@@ -21,6 +21,18 @@ const std::string key_b(32, 'b');
 
 } // namespace
 
+TEST_CASE("only the same secret decrypts, and only an intact box") {
+  const caucus::auth::token_authority ours{std::string(32, 's')};
+  const caucus::auth::token_authority theirs{std::string(32, 'o')};
+  const auto box = ours.encrypt("the key");
+  CHECK(box.find("the key") == box.npos);
+  CHECK(box != ours.encrypt("the key"));
+  CHECK(ours.decrypt(box).value() == "the key");
+  CHECK_FALSE(theirs.decrypt(box).has_value());
+  for (std::size_t size = 0; size < box.size(); ++size)
+    CHECK_FALSE(ours.decrypt(box.substr(0, size)).has_value());
+}
+
 TEST_CASE("a token is valid for its user until it expires") {
   token_authority authority{key_a};
   const auto token = authority.issue({user_id{"alice"}, now + 5000}, now);
