@@ -8,15 +8,18 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 
 namespace caucus {
 
 /// First each shard commits a `start_purge`. A node is done when its replicas
 /// have applied these entries, and none of them has a purge pending or a file
-/// that was released before. Plain class: time is an argument.
+/// that was released before. It must also have checked its unfinished uploads.
+/// Plain class: time is an argument.
 class purge_call {
 public:
-  purge_call(const std::vector<node_id>& nodes, mono_ms now) : since_(now) {
+  purge_call(const std::vector<node_id>& nodes, mono_ms now)
+    : since_(now), purging_(nodes.begin(), nodes.end()) {
     for (const auto node : nodes)
       nodes_[node] = {node, purge_outcome::working};
   }
@@ -40,7 +43,7 @@ public:
     return found;
   }
 
-  void heard(node_id node, const node_jobs& answer) {
+  void heard(node_id node, const node_jobs& answer, mono_ms now) {
     const bool is_text_gone
       = std::ranges::none_of(answer.purges, [this](const auto& replica) {
           const auto entry = entries_.find(replica.shard);
@@ -55,15 +58,22 @@ public:
     if (has_files && !answer.file_problem.empty())
       file_problem_ = answer.file_problem;
     const auto& problem = is_text_gone ? file_problem_ : answer.problem;
+    if (is_text_gone || !answer.problem.empty())
+      purging_.erase(node);
+    if (purging_.empty() && !purged_at_)
+      purged_at_ = now;
     if (is_text_gone && !has_files)
-      nodes_[node] = {node, purge_outcome::done};
+      nodes_[node] = judge_parts(node, answer.parts_unchecked_ms, now);
     else if (problem.empty())
       nodes_[node] = {node, purge_outcome::working};
     else
       nodes_[node] = {node, purge_outcome::failed, problem};
   }
 
-  void unreachable(node_id node) { nodes_[node] = {node, purge_outcome::away}; }
+  void unreachable(node_id node) {
+    purging_.erase(node);
+    nodes_[node] = {node, purge_outcome::away};
+  }
 
   /// Empty while the operator should wait.
   [[nodiscard]] std::optional<purge_report> report(mono_ms now) const {
@@ -78,6 +88,18 @@ public:
   }
 
 private:
+  /// A part's row may be on any node, and a job may release it late. So only a
+  /// check after the purge of all nodes counts.
+  [[nodiscard]] node_purge judge_parts(node_id node, mono_ms unchecked_ms,
+                                       mono_ms now) const {
+    if (unchecked_ms == 0 || (purged_at_ && now - unchecked_ms > *purged_at_))
+      return {node, purge_outcome::done};
+    if (unchecked_ms < in_ms(limits::purge_parts_wait))
+      return {node, purge_outcome::working};
+    return {node, purge_outcome::failed,
+            "it cannot check or delete its unfinished uploads"};
+  }
+
   [[nodiscard]] std::vector<shard_id> missing() const {
     std::vector<shard_id> found;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
@@ -87,6 +109,8 @@ private:
   }
 
   mono_ms since_;
+  std::set<node_id> purging_;        // nodes that are still purging text
+  std::optional<mono_ms> purged_at_; // when there were none any more
   std::string file_problem_; // only a leader knows why its followers wait
   std::map<shard_id, log_index> entries_;
   std::map<node_id, node_purge> nodes_;

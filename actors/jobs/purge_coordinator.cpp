@@ -100,9 +100,9 @@ private:
     ++call.open_requests;
     self_->request(whom, caf::timespan{limits::command_timeout}, read_jobs{})
       .then(
-        [&call, node](const node_jobs& answer) {
+        [&call, node, asked_at = mono_now(self_)](const node_jobs& answer) {
           --call.open_requests;
-          call.progress.heard(node, answer);
+          call.progress.heard(node, answer, asked_at);
         },
         // The next tick asks again, or finds that the link is down.
         [&call](const caf::error&) { --call.open_requests; });

@@ -296,10 +296,14 @@ struct node_jobs {
   /// the oldest one.
   std::vector<std::pair<shard_id, log_index>> released_files{};
   std::string file_problem{}; // why this node's collector cannot delete them
+  /// The node may have parts of uploads that ended within this many
+  /// milliseconds. 0: it has no parts.
+  mono_ms parts_unchecked_ms = 0;
 
   static constexpr std::tuple added_fields{
     added_field{&node_jobs::released_files, 2},
-    added_field{&node_jobs::file_problem, 2}};
+    added_field{&node_jobs::file_problem, 2},
+    added_field{&node_jobs::parts_unchecked_ms, 2}};
 
   /// How many shards the node has yet to purge.
   [[nodiscard]] std::uint16_t purging() const {

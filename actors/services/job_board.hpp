@@ -40,6 +40,10 @@ public:
   /// Purges of this node's files that have ended, and that have failed.
   std::atomic<std::uint64_t> purges_done{0};
   std::atomic<std::uint64_t> purges_failed{0};
+  /// When the node last knew that all its parts belong to uploads that still
+  /// exist. `no_parts`: it has none.
+  static constexpr mono_ms no_parts = INT64_MAX;
+  std::atomic<mono_ms> parts_checked_at{no_parts};
 
 private:
   mutable std::mutex mutex_;

@@ -25,8 +25,9 @@ struct local_parts::part {
   bool is_busy = false; // an append or a finish is under way
   bool is_put = false;
   bool is_removed = false;
-  on_answer waiter{};                // for the end of `finish`
-  std::optional<std::size_t> turn{}; // in `finish_turns_`
+  on_answer waiter{};                  // for the end of `finish`
+  std::optional<std::size_t> turn{};   // in `finish_turns_`
+  std::optional<mono_ms> checked_at{}; // when its upload last existed
 };
 
 namespace {
@@ -96,9 +97,11 @@ local_parts::part_ptr local_parts::create(const part_call& call) {
   const auto name
     = std::to_string(services_->now()) + '-' + std::to_string(++parts_created_);
   arm_check();
-  return parts_[call.id] = std::make_shared<part>(
-           part{call.id, call.user, call.size,
-                std::make_shared<part_file>(folder_ / name), mono_now(self_)});
+  auto upload = std::make_shared<part>(
+    part{call.id, call.user, call.size,
+         std::make_shared<part_file>(folder_ / name), mono_now(self_)});
+  set_checked_at(*upload, upload->used_at);
+  return parts_[call.id] = upload;
 }
 
 void local_parts::append(const part_ptr& upload, const part_call& call,
@@ -225,12 +228,23 @@ void local_parts::remove(part_ptr upload) {
     [this, upload](const net::file_answer& answer) {
       if (answer.error == errc::none) {
         parts_.erase(upload->id);
+        set_checked_at(*upload, std::nullopt);
         return;
       }
       upload->is_busy = false;
       services_->events.add(log_level::warning, "part_not_deleted", {},
                             answer.text);
     });
+}
+
+/// A purge waits for the oldest of these times. Empty: the part is gone.
+void local_parts::set_checked_at(part& upload, std::optional<mono_ms> time) {
+  if (const auto before = std::exchange(upload.checked_at, time))
+    checks_.erase(checks_.find(*before));
+  if (time)
+    checks_.insert(*time);
+  services_->jobs.parts_checked_at
+    = checks_.empty() ? job_board::no_parts : *checks_.begin();
 }
 
 void local_parts::arm_check() {
@@ -259,12 +273,15 @@ void local_parts::remove_if_ended(const part_ptr& upload) {
                         .shards = {shard_of(upload->id)},
                         .user = upload->user})
     .then(
-      [this, upload](const frame::reply& reply) {
+      [this, upload, asked_at = mono_now(self_)](const frame::reply& reply) {
         const auto* page = std::get_if<frame::file_page>(&reply);
-        if (page != nullptr
-            && (page->files.empty()
-                || page->files.front().file.state != file_state::begun))
+        if (page == nullptr || upload->is_removed)
+          return;
+        if (page->files.empty()
+            || page->files.front().file.state != file_state::begun)
           remove(upload);
+        else
+          set_checked_at(*upload, asked_at);
       },
       [](const caf::error&) {}); // the next check asks again
 }

@@ -7,6 +7,7 @@
 
 #include <filesystem>
 #include <map>
+#include <set>
 
 namespace caucus {
 
@@ -42,6 +43,7 @@ private:
   void remove(part_ptr upload);
   void remove_if_ended(const part_ptr& upload);
   void arm_check();
+  void set_checked_at(part& upload, std::optional<mono_ms> time);
   [[nodiscard]] net::file_answer report(const std::string& problem);
 
   transfers_actor::pointer self_;
@@ -49,6 +51,7 @@ private:
   std::filesystem::path folder_;
   std::map<file_id, part_ptr> parts_;
   std::uint64_t parts_created_ = 0;
+  std::multiset<mono_ms> checks_; // `checked_at` of each part
   file_workers writers_;
   file_workers putters_;
   turn_pool finish_turns_;

@@ -21,7 +21,7 @@ struct started_call : purge_call {
   started_call() : purge_call({one, two}, 0) {
     for (const auto shard : shards_to_start(0))
       started(shard, log_index{10});
-    heard(one, replica_at(10, false));
+    heard(one, replica_at(10, false), 0);
   }
   purge_outcome second(mono_ms now = 0) const {
     return report(now).value().nodes.at(1).outcome;
@@ -35,11 +35,11 @@ TEST_CASE_FIXTURE(
   "a node is done when it has applied the purge and carried it out") {
   CHECK(nodes_to_ask() == std::vector{two});
   CHECK_FALSE(report(0));
-  heard(two, replica_at(9, false));
+  heard(two, replica_at(9, false), 0);
   CHECK_FALSE(report(0));
-  heard(two, replica_at(10, true));
+  heard(two, replica_at(10, true), 0);
   CHECK_FALSE(report(0));
-  heard(two, replica_at(11, false));
+  heard(two, replica_at(11, false), 0);
   CHECK(second() == purge_outcome::done);
   CHECK(report(0)->missing.empty());
 }
@@ -52,7 +52,7 @@ TEST_CASE_FIXTURE(
   CHECK(second() == purge_outcome::away);
   auto answer = replica_at(10, true);
   answer.problem = "no room";
-  heard(two, answer);
+  heard(two, answer, 0);
   CHECK(second() == purge_outcome::failed);
   CHECK(report(0)->nodes.at(1).problem == "no room");
 }
@@ -60,16 +60,33 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(started_call, "a purge waits only for older files") {
   auto answer = replica_at(12, false);
   answer.released_files = {{shard_id{3}, log_index{9}}};
-  heard(two, answer);
+  heard(two, answer, 0);
   CHECK_FALSE(report(0));
   auto leader = answer;
   leader.file_problem = "the store is away";
-  heard(one, leader);
-  heard(two, answer);
+  heard(one, leader, 0);
+  heard(two, answer, 0);
   CHECK(second() == purge_outcome::failed);
   answer.released_files = {{shard_id{3}, log_index{11}}};
-  heard(two, answer);
+  heard(two, answer, 0);
   CHECK(second() == purge_outcome::done);
+}
+
+TEST_CASE_FIXTURE(started_call, "a purge waits for a later check of parts") {
+  auto answer = replica_at(10, false);
+  answer.parts_unchecked_ms = 50;
+  heard(two, answer, 100);
+  heard(two, answer, 140);
+  CHECK_FALSE(report(140));
+  SUBCASE("which comes") {
+    heard(two, answer, 160);
+    CHECK(second() == purge_outcome::done);
+  }
+  SUBCASE("but not for ever") {
+    answer.parts_unchecked_ms = in_ms(limits::purge_parts_wait);
+    heard(two, answer, 160);
+    CHECK(second() == purge_outcome::failed);
+  }
 }
 
 TEST_CASE("a shard without a leader is given up and named") {
@@ -79,7 +96,7 @@ TEST_CASE("a shard without a leader is given up and named") {
       call.started(shard, log_index{10});
   CHECK(call.shards_to_start(0) == std::vector{shard_id{3}});
   CHECK(call.shards_to_start(in_ms(limits::purge_leader_wait)).empty());
-  call.heard(one, replica_at(0, false));
+  call.heard(one, replica_at(0, false), 0);
   CHECK(call.report(0).value().missing == std::vector{shard_id{3}});
 }
 
