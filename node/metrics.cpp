@@ -156,7 +156,12 @@ void append_job_metrics(std::string& out, const job_board& board) {
       seen.purging()},
      {"caucus_purges_total", "Purges of this node's files.", board.purges_done},
      {"caucus_purge_failures_total", "Purges of this node's files that failed.",
-      board.purges_failed}});
+      board.purges_failed},
+     {"caucus_files_collected_total",
+      "Deleted or expired files that this node took out of the file store.",
+      board.files_collected},
+     {"caucus_file_delete_failures_total",
+      "Deletes in the file store that failed.", board.file_deletes_failed}});
 }
 
 void append_disk_metrics(std::string& out, const std::string& prefix,

@@ -82,6 +82,7 @@ private:
       = services_->file_store->remove(object_name(file.id, file.sha256));
     if (result.ok() || services_->stopping)
       return result.ok();
+    ++services_->jobs.file_deletes_failed;
     problem_ = "deleted files are still in the file store: " + result.problem;
     services_->events.add(log_level::warning, "file_not_deleted", {}, problem_);
     return false;
@@ -89,8 +90,10 @@ private:
 
   void forget(const file_row& file) {
     commit(services_->router, shard_of(file.id),
-           forget_file{file.id, file.released_by},
-           [this] { has_progress_ = true; });
+           forget_file{file.id, file.released_by}, [this] {
+             has_progress_ = true;
+             ++services_->jobs.files_collected;
+           });
   }
 
   /// Calls `then` on success. Otherwise the next pass tries again.

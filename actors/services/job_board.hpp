@@ -40,6 +40,9 @@ public:
   /// Purges of this node's files that have ended, and that have failed.
   std::atomic<std::uint64_t> purges_done{0};
   std::atomic<std::uint64_t> purges_failed{0};
+  /// Files that the collector has finished, and deletes that the store refused.
+  std::atomic<std::uint64_t> files_collected{0};
+  std::atomic<std::uint64_t> file_deletes_failed{0};
   /// When the node last knew that all its parts belong to uploads that still
   /// exist. `no_parts`: it has none.
   static constexpr mono_ms no_parts = INT64_MAX;
