@@ -645,15 +645,7 @@ private:
   }
 
   void propose(const std::shared_ptr<draft>& made, message_id id) {
-    const auto ts = snowflake::ts_beside(id, services_->now());
-    std::visit(
-      [id, ts](auto& command) {
-        if constexpr (requires { command.id, command.ts; }) {
-          command.id = id;
-          command.ts = ts;
-        }
-      },
-      made->command);
+    stamp_command(made->command, id, services_->now());
     commit(made->command, [this, made](const apply_result& result) {
       finish_draft(*made, result);
     });

@@ -3,6 +3,8 @@
 // the rows exactly as the earlier entries left them.
 #include "actors/conversation/entries.hpp"
 
+#include "model/snowflake.hpp"
+
 namespace caucus {
 
 command make_command(const conv_call& call, const frame::msg_send& request) {
@@ -102,6 +104,18 @@ command make_command(const conv_call& call, const frame::conv_update& request) {
 
 command make_command(const conv_call& call, const frame::msg_import& request) {
   return import_messages{call.conv, request.messages, call.privileged};
+}
+
+void stamp_command(command& change, message_id id, unix_ms now) {
+  const auto ts = snowflake::ts_beside(id, now);
+  std::visit(
+    [id, ts](auto& command) {
+      if constexpr (requires { command.id, command.ts; }) {
+        command.id = id;
+        command.ts = ts;
+      }
+    },
+    change);
 }
 
 } // namespace caucus

@@ -21,6 +21,9 @@ command make_command(const conv_call& call, const frame::conv_roles& request);
 command make_command(const conv_call& call, const frame::conv_update& request);
 command make_command(const conv_call& call, const frame::msg_import& request);
 
+/// Gives such a command its id and its time.
+void stamp_command(command& change, message_id id, unix_ms now);
+
 template <class Request>
 concept adds_entry = requires(const conv_call& call, const Request& request) {
   make_command(call, request);

@@ -326,8 +326,8 @@ int restore(const admin_options& options) {
   std::cout << options.data << " is ready: caucusd --data " << options.data
             << " starts a new cluster with it\n";
   if (!erasures.empty())
-    say("the node repeats the erasures when it starts. Let people in once "
-        "`caucus admin erasures` shows that they are done");
+    say("the erasures are done. The node's next purge takes their text off the "
+        "disk");
   return 0;
 }
 

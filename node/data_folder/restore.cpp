@@ -9,6 +9,7 @@
 #include "model/snowflake.hpp"
 #include "model/webhook.hpp"
 #include "node/data_folder/identity.hpp"
+#include "node/data_folder/replay_erasures.hpp"
 #include "replication/raft_peer.hpp"
 #include "support/codec.hpp"
 
@@ -267,25 +268,16 @@ void write_store(const std::vector<copy>& copies, const fs::path& to,
     save_identity(fresh->node(), {self, cluster_id{random_number()}, {}}));
 }
 
-/// Appends each command to the log of its user's shard, which is still empty.
-void write_erasures(const fs::path& dir,
-                    const std::vector<remove_user>& erasures) {
+void write_erasures(const fs::path& dir, node_id self,
+                    const std::vector<remove_user>& erasures,
+                    const restore_progress& progress) {
+  progress("repeating the erasures, which reads all messages");
   const auto db = open(dir);
-  for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
-    log_write job{.shard = shard_id{i}};
-    shard_log log;
-    stop_if(db->log().load(job.shard, log).error);
-    auto index = db->state().applied(job.shard).value();
-    for (const auto& erasure : erasures)
-      if (shard_of(erasure.user) == job.shard) {
-        const std::vector bytes{encode_command(erasure)};
-        job.entries.push_back(
-          {log_index{++index}, log.state.term, entry_kind::command,
-           std::make_shared<const std::string>(encode_batch(bytes))});
-      }
-    stop_if(db->log().write({&job, 1}).error);
-  }
+  const auto horizon_ms
+    = replay_erasures(*db, self, load_horizon(db->node()).value(), erasures);
   stop_if(db->log().sync().error);
+  stop_if(
+    db->node().put(fact_sequencer_horizon, std::to_string(horizon_ms)).error);
 }
 
 /// Works in a folder with another name, and renames it when it is complete.
@@ -308,7 +300,7 @@ void make_folder(std::vector<copy>& copies, const fs::path& given,
     write_files(copies, part, progress);
     write_store(copies, part, progress);
     if (!erasures.empty())
-      write_erasures(part, erasures);
+      write_erasures(part, copies.front().node, erasures, progress);
     fs::rename(part, to, error);
     if (error)
       stop_with(to.string() + ": " + error.message());

@@ -24,7 +24,7 @@ using restore_progress = std::function<void(const std::string&)>;
 /// incomplete ones are skipped. Reads one copy after the other, and each row
 /// that it needs once. Blocks.
 ///
-/// `erasures`: the new node applies these before it serves anybody.
+/// `erasures`: people to remove from the new folder.
 ///
 /// Returns a one-line message if it fails: no copy has a shard, the copies are
 /// of different clusters, `to` exists, or a file is damaged. It then deletes
