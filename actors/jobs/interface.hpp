@@ -25,7 +25,8 @@ using purger_actor = caf::typed_actor<
 /// operator, and waits for the nodes.
 using purge_coordinator_actor = caf::typed_actor<
   // Answers when every node is done, has failed or cannot be reached, at the
-  // latest after limits::purge_time. errc::unavailable: too many are waiting.
+  // latest limits::purge_time after its wait for removals.
+  // errc::unavailable: too many are waiting.
   caf::result<purge_report>(purge_now),
   // INTERNAL: every limits::purge_poll while an operator waits.
   caf::result<void>(caf::tick_atom)>;

@@ -96,6 +96,11 @@ private:
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       for (const auto& file : deps_.state->released_files(shard_id{i}, 1))
         found.released_files.emplace_back(shard_id{i}, file.released_by);
+    for (std::uint16_t i = 0; i < limits::shard_count && !found.has_sweeps; ++i)
+      found.has_sweeps
+        = !deps_.state
+             ->positions(shard_id{i}, {storage::data_table::sweep}, {}, 1)
+             .empty();
     if (const mono_ms at = deps_.services->jobs.parts_checked_at;
         at != job_board::no_parts)
       found.parts_unchecked_ms = std::max<mono_ms>(1, mono_now(self_) - at);

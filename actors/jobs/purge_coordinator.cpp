@@ -2,6 +2,7 @@
 #include "actors/jobs/purge_coordinator.hpp"
 
 #include "actors/jobs/purge_call.hpp"
+#include "actors/jobs/removal_wait.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
 
@@ -26,8 +27,10 @@ public:
 
 private:
   struct waiting_call {
-    purge_call progress;
+    std::vector<node_id> nodes;
+    removal_wait removals;
     caf::typed_response_promise<purge_report> caller;
+    std::optional<purge_call> progress{}; // empty: it waits for removals
     /// The call goes on only when there are none, so handlers may refer to it.
     std::size_t open_requests = 0;
   };
@@ -40,10 +43,10 @@ private:
     std::vector nodes{services_->node};
     if (const auto map = services_->map.get())
       for (const auto& row : map->nodes)
-        if (row.state != node_state::removed)
+        if (row.state != node_state::removed && row.node != services_->node)
           nodes.push_back(row.node);
     auto caller = self_->make_response_promise<purge_report>();
-    calls_.push_back({purge_call{nodes, mono_now(self_)}, caller});
+    calls_.push_back({nodes, removal_wait{mono_now(self_)}, caller});
     timer_.arm(self_, mono_now(self_));
     return caller;
   }
@@ -61,23 +64,33 @@ private:
 
   /// Returns whether the operator has the answer.
   bool advance(waiting_call& call, mono_ms now) {
-    if (auto report = call.progress.report(now)) {
+    if (call.removals.begin_round(now)) {
+      ask_nodes(call.nodes, call);
+      return false;
+    }
+    if (!call.progress)
+      call.progress.emplace(call.nodes, now);
+    if (auto report = call.progress->report(now)) {
+      call.removals.amend(*report);
       call.caller.deliver(std::move(*report));
       return true;
     }
-    const auto shards = call.progress.shards_to_start(now);
+    const auto shards = call.progress->shards_to_start(now);
     for (const auto shard : shards)
       start_in(shard, call);
-    if (!shards.empty())
-      return false;
-    for (const auto node : call.progress.nodes_to_ask())
+    if (shards.empty())
+      ask_nodes(call.progress->nodes_to_ask(), call);
+    return false;
+  }
+
+  void ask_nodes(const std::vector<node_id>& nodes, waiting_call& call) {
+    for (const auto node : nodes)
       if (node == services_->node)
         ask_node(services_->job_runner, node, call);
       else if (const auto link = services_->links.find(node))
         ask_node(link, node, call);
-      else
-        call.progress.unreachable(node);
-    return false;
+      else if (call.progress)
+        call.progress->unreachable(node);
   }
 
   void start_in(shard_id shard, waiting_call& call) {
@@ -89,7 +102,7 @@ private:
         [&call, shard](const apply_result& result) {
           --call.open_requests;
           if (result.error == errc::none)
-            call.progress.started(shard, result.as<purge_result>()->index);
+            call.progress->started(shard, result.as<purge_result>()->index);
         },
         // The next tick tries again.
         [&call](const caf::error&) { --call.open_requests; });
@@ -102,7 +115,10 @@ private:
       .then(
         [&call, node, asked_at = mono_now(self_)](const node_jobs& answer) {
           --call.open_requests;
-          call.progress.heard(node, answer, asked_at);
+          if (call.progress)
+            call.progress->heard(node, answer, asked_at);
+          else
+            call.removals.heard(node, answer);
         },
         // The next tick asks again, or finds that the link is down.
         [&call](const caf::error&) { --call.open_requests; });

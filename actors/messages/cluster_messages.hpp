@@ -299,11 +299,13 @@ struct node_jobs {
   /// The node may have parts of uploads that ended within this many
   /// milliseconds. 0: it has no parts.
   mono_ms parts_unchecked_ms = 0;
+  bool has_sweeps = false; // the removal of a person is under way
 
   static constexpr std::tuple added_fields{
     added_field{&node_jobs::released_files, 2},
     added_field{&node_jobs::file_problem, 2},
-    added_field{&node_jobs::parts_unchecked_ms, 2}};
+    added_field{&node_jobs::parts_unchecked_ms, 2},
+    added_field{&node_jobs::has_sweeps, 2}};
 
   /// How many shards the node has yet to purge.
   [[nodiscard]] std::uint16_t purging() const {

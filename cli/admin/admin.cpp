@@ -37,7 +37,8 @@ using std::chrono::seconds;
 /// Longest wait for a backup. The node itself times out 15 s earlier.
 constexpr seconds backup_time = limits::backup_time + seconds{15};
 /// Longest wait for a purge. The node itself answers earlier.
-constexpr seconds purge_time = limits::purge_time + seconds{60};
+constexpr seconds purge_time
+  = limits::purge_removal_wait + limits::purge_time + seconds{60};
 
 // -- tokens -------------------------------------------------------------------
 

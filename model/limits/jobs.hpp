@@ -35,6 +35,9 @@ inline constexpr std::chrono::seconds purge_retry{30};
 /// Beyond: the answer names the shard or the node, and the nodes go on.
 inline constexpr std::chrono::seconds purge_leader_wait{30};
 inline constexpr std::chrono::hours purge_time{1};
+/// How long an operator's purge waits for removals of people before it starts.
+/// Beyond: it purges the rest, and names the nodes that still sweep.
+inline constexpr std::chrono::minutes purge_removal_wait{10};
 /// How long a node may fail to check its unfinished uploads. Beyond: the purge
 /// names the node.
 inline constexpr std::chrono::minutes purge_parts_wait{1};

@@ -1,5 +1,6 @@
 // Tests when an operator's purge is done.
 #include "actors/jobs/purge_call.hpp"
+#include "actors/jobs/removal_wait.hpp"
 
 #include <doctest/doctest.h>
 
@@ -87,6 +88,26 @@ TEST_CASE_FIXTURE(started_call, "a purge waits for a later check of parts") {
     heard(two, answer, 160);
     CHECK(second() == purge_outcome::failed);
   }
+}
+
+TEST_CASE("a purge waits for removals") {
+  removal_wait wait{0};
+  REQUIRE(wait.begin_round(0));
+  REQUIRE(wait.begin_round(1));
+  wait.heard(two, {.has_sweeps = true});
+  auto expected = purge_outcome::done;
+  SUBCASE("until two rounds find none") {
+    CHECK(wait.begin_round(2));
+    CHECK(wait.begin_round(3));
+    CHECK_FALSE(wait.begin_round(4));
+  }
+  SUBCASE("or says that it has given up") {
+    CHECK_FALSE(wait.begin_round(in_ms(limits::purge_removal_wait)));
+    expected = purge_outcome::failed;
+  }
+  purge_report report{.nodes = {{two, purge_outcome::done}}};
+  wait.amend(report);
+  CHECK(report.nodes.at(0).outcome == expected);
 }
 
 TEST_CASE("a shard without a leader is given up and named") {
