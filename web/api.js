@@ -133,6 +133,13 @@ export async function login(user, password) {
   }
 }
 
+/** Returns the token of a new login, which the page does not remember. */
+export async function confirmPassword(user, password) {
+  const { token } = await ask(account.login, { user, password },
+                              { bad_credentials: "This is not your password." });
+  return token;
+}
+
 /** Changes the password. Remembers and returns the new session. */
 export async function changePassword({ token }, password, new_password) {
   return remember(await ask(

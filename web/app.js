@@ -19,7 +19,7 @@ import { Notifications } from "./notifications.js";
 import { installWorker, showOfflineNotice } from "./offline.js";
 import { BASE } from "./base_url.js";
 import { showCard } from "./people/card.js";
-import { showRemoval } from "./people/removal.js";
+import { showOwnRemoval } from "./people/removal.js";
 import { Session } from "./session.js";
 import { Store } from "./state/store.js";
 import { ask } from "./ui/ask.js";
@@ -92,15 +92,6 @@ function renewDevice(client, notifications) {
   });
 }
 
-function offerRemoval({ client, me }, session) {
-  async function remove(options) {
-    await client.removeAccount(options);
-    session.logOut(farewellCard(session, () => showEntry({})));
-  }
-  showRemoval({ title: "Delete your account?", button: "Delete account", user: me,
-                remove });
-}
-
 /** The actions of the account menu. */
 function accountActions(store, session, notifications, written) {
   const logOut = async () => {
@@ -118,7 +109,8 @@ function accountActions(store, session, notifications, written) {
         title: "Log out?", button: "Log out", text: UNSENT }))
         await logOut();
     },
-    onRemove: () => offerRemoval(store, session),
+    onRemove: () => showOwnRemoval(
+      store, session, () => session.logOut(farewellCard(session, () => showEntry({})))),
     onPassword: session.hasPassword
       && (() => showPasswordDialog(store.me, changePassword)),
     onLogoutEverywhere: async () => {

@@ -1,5 +1,6 @@
 // The dialog that removes a person: the user, or somebody whom an admin chose.
 
+import { confirmPassword } from "../api.js";
 import { actionForm, field, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
@@ -9,8 +10,9 @@ function option(value, title, text) {
     h("span", {}, h("strong", {}, title), h("span", { class: "hint" }, text)));
 }
 
-/** `remove({messages})` throws if the node refuses. */
-export function showRemoval({ title, button, user, remove }) {
+/** `remove({messages})` throws if the node refuses. `proof`: an optional
+ * element at the end of the form. */
+export function showRemoval({ title, button, user, remove, proof }) {
   const typed = h("input", { required: true, autocomplete: "off",
                              autocapitalize: "none", spellcheck: "false" });
   async function action() {
@@ -26,6 +28,23 @@ export function showRemoval({ title, button, user, remove }) {
       option("keep", "Keep the messages", "Others see them under “Former member”."),
       option("erase", "Erase the messages",
              "They go from every conversation, with files and reactions.")),
-    field(`Type ${user} to confirm`, typed));
+    field(`Type ${user} to confirm`, typed), proof);
   const dialog = showDialog(title, form);
+}
+
+/** The node wants a recent login for this, so a password logs in once more. */
+export function showOwnRemoval({ client, me }, { hasPassword }, onRemoved) {
+  const password = h("input", { type: "password", required: true,
+                                autocomplete: "current-password" });
+  async function remove(options) {
+    if (hasPassword)
+      await client.request("token.renew", { token: await confirmPassword(me, password.value) });
+    await client.removeAccount(options);
+    onRemoved();
+  }
+  const proof = hasPassword ? field("Your password", password)
+    : h("p", { class: "hint" }, "This works only within two minutes of a login. "
+                                + "If yours is older, log out and in again first.");
+  showRemoval({ title: "Delete your account?", button: "Delete account", user: me,
+                remove, proof });
 }

@@ -28,9 +28,13 @@ withNode("removing a person", scene => {
     await ben.write("Goodbye");
     await olga.open("ben");
     await ben.choose("Delete account");
+    await ben.page.getByLabel("Your password").fill("a wrong guess");
     await confirmRemoval(ben, "Keep the messages", "olga");
     await ben.page.getByRole("alert").getByText("Type ben").waitFor();
+    await confirmRemoval(ben, "Keep the messages", "ben");
+    await ben.page.getByRole("alert").getByText("not your password").waitFor();
     await checkScreen(ben.page, "delete_account");
+    await ben.page.getByLabel("Your password").fill(PASSWORD);
     await confirmRemoval(ben, "Keep the messages", "ben");
     await ben.page.getByText("your messages were kept").waitFor();
     await ben.page.getByRole("button", { name: "OK", exact: true }).click();
