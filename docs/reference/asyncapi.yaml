@@ -1563,7 +1563,7 @@ components:
     command.account.remove:
       name: account.remove
       title: "Removes the caller for good"
-      summary: "All sessions of the caller end after the answer."
+      summary: "Needs `as`, or a login of the last 2 minutes. All sessions of the caller end after the answer."
       correlationId: { $ref: "#/components/correlationIds/rid" }
       payload: { $ref: "#/components/schemas/AccountRemoveCommand" }
     reply.user.logout:

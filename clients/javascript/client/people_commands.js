@@ -43,7 +43,8 @@ export class PeopleCommands extends Commands {
                         fieldsOf(options, "text", "all", "after", "limit"));
   }
 
-  /** Removes the user for good. `messages`: "keep" or "erase". */
+  /** Removes the user for good. `messages`: "keep" or "erase". Fails with
+   * `forbidden` unless the token is from a login of the last two minutes. */
   async removeAccount(options) {
     return this.persist("account.remove", fieldsOf(options, "messages"));
   }

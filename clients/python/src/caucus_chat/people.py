@@ -47,7 +47,7 @@ class PeopleCommands(ABC):
             "profile.set", **given(name=name, about=about, avatar=avatar)))
 
     async def remove_account(self, *, messages: RemovalMode) -> User:
-        """Removes the user for good."""
+        """Removes the user for good. Needs `as_user`, or a login of the last two minutes."""
         return cast(User, await self._persist("account.remove", messages=messages))
 
     async def profiles(self, users: Iterable[str]) -> list[Profile]:
