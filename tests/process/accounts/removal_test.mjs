@@ -114,6 +114,7 @@ after(async () => {
 });
 
 test("whoever removes their account gets the answer, and the id stays taken", async () => {
+  await cat.ask("token.renew", { token: (await node.login("cat")).token });
   const { removal } = await cat.ask("account.remove", { messages: "keep" });
   assert.equal(removal.messages, "keep");
   await cat.end();
@@ -154,6 +155,14 @@ test("after a purge, no file has erased or expired text", async () => {
   assert.deepEqual(await wordsIn(cluster.filesDir, inFiles), [kept.at(-1)]);
 });
 
+test("an export through one node has what is left in the cluster", async () => {
+  const folder = join(place, "export");
+  const { code, text } = await caucus("export", "--all", folder, "--url", cluster.nodes[1].http, "--key", key);
+  assert.equal(code, 0, text);
+  assert.deepEqual(await wordsIn(folder, [...erased, ...expired, ...kept]), kept);
+  assert.deepEqual(await wordsIn(join(folder, "files"), inFiles), [kept.at(-1)]);
+});
+
 test("a restore repeats the erasures of a list", async (t) => {
   await shop.ask("user.put", { user: "dan" }); // the backup does not know him
   await shop.ask("user.remove", { user: "dan", messages: "keep" });
@@ -174,8 +183,13 @@ test("a restore repeats the erasures of a list", async (t) => {
   t.after(() => restored.remove());
   assert.equal((await call(restored, "", "POST", "login", { user: "ann", password })).status, 401);
   const client = await openShop(restored);
-  for (const { user, ts } of body.erasures)
-    assert.equal((await removalEnds(client, user)).removal.ts, ts);
+  for (const { user, ts, total } of body.erasures) {
+    const { removal } = await client.ask("user.info", { user });
+    assert.deepEqual([removal.ts, removal.done], [ts, total]);
+  }
+  const { messages } = await client.ask("msg.history", { conv: "a:never", entries: true });
+  assert(messages.length > 0 && messages.every((message) => !message.body));
+  assert(BigInt((await client.send("a:never", "again")).id) > BigInt(messages.at(-1).id));
   await admin(restored, "purge");
   assert.deepEqual(await wordsIn(data, [...erased, ...kept]), kept);
 });

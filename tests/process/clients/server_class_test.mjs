@@ -40,4 +40,5 @@ test("CaucusServer has the commands about people", async (t) => {
   await bob.unblock("ann");
   assert((await shop.createReset("ann")).code);
   await shop.logOutUser("ann");
+  assert.equal((await shop.removeUser("ann", { messages: "keep" })).removal.messages, "keep");
 });

@@ -1,7 +1,7 @@
 // Files in messages and as avatars: who may read them, and when they leave the store.
 import assert from "node:assert/strict";
 import { createHash, randomUUID } from "node:crypto";
-import { mkdirSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
@@ -95,6 +95,8 @@ test("a purge fails while a file cannot be deleted, and the collector tries agai
   rmSync(join(object, "obstacle"), { recursive: true });
   assert.match(problem, /still in the file store/);
   await until("the collector", () => !isStored(id));
+  await until("its metrics", async () =>
+    (await node.counters("files_collected", "file_delete_failures")).every((count) => count > 0));
 });
 
 test("a group's avatar is a small picture, and its notice names only a change", async () => {
@@ -122,6 +124,22 @@ test("everybody reads a person's avatar, until it is replaced or the person remo
   assert.equal(await readersOf(ids[0]), "");
   await shop.ask("user.remove", { user: "ann", messages: "keep" });
   await until("the collector", () => !ids.some(isStored));
+});
+
+test("a purge waits for a removal, and for the person's unfinished upload", async () => {
+  const { conv } = await eve.ask("conv.create", { kind: "group", members: ["bob"] });
+  const sent = await upload(node, tokens.eve, "meow", { conv });
+  await eve.send(conv, "Tom", { files: [{ id: sent }] });
+  const { id } = await eve.ask("file.begin", { conv, size: 4 });
+  await fetch(`${node.http}/api/v1/uploads/${id}`, { method: "PATCH", body: "me", headers: {
+    authorization: `Bearer ${tokens.eve}`, "tus-resumable": "1.0.0", "upload-offset": "0",
+    "content-type": "application/offset+octet-stream" } });
+  const parts = () => readdirSync(join(node.data, "uploads"));
+  assert.notDeepEqual(parts(), []);
+  await shop.ask("user.remove", { user: "eve", messages: "erase" });
+  assert.equal((await purge()).state, "done");
+  assert.deepEqual(parts(), []);
+  assert(!isStored(sent));
 });
 
 test("a file that no message names goes after a day", async (t) => {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { adminAt } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
+import { wordsIn } from "../lib/files.mjs";
 import { Node, promptMs } from "../lib/node.mjs";
 import { addressOf } from "../lib/uploads.mjs";
 import { until, within } from "../lib/wait.mjs";
@@ -15,6 +16,7 @@ async function startGarage(t) {
   t.after(() => garage.remove());
   await garage.start();
   Object.assign(process.env, garage.key);
+  t.after(() => Object.keys(garage.key).forEach((name) => delete process.env[name]));
   return { garage, url: await garage.createBucket("files") };
 }
 
@@ -107,4 +109,6 @@ test("files move to a slow bucket while people talk and the mover crashes", asyn
   assert.deepEqual(objectsIn(cluster.filesDir), []);
   for (const text of [JSON.stringify(await cluster.status()), ...cluster.nodes.map(({ said }) => said)])
     assert(!text.includes(garage.key.AWS_SECRET_ACCESS_KEY));
+  const { AWS_ACCESS_KEY_ID: keyId, AWS_SECRET_ACCESS_KEY: secret } = garage.key;
+  assert.deepEqual(await wordsIn(second.data, [keyId, secret]), [keyId]);
 });

@@ -1,11 +1,12 @@
 // The seven laws (docs/internals/laws.md) for the commands that remove a person.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { addKey } from "../lib/back_end.mjs";
+import { addKey, call } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { outcome, removals } from "../lib/commands.mjs";
 import { Node } from "../lib/node.mjs";
 import { removalEnds } from "../lib/removals.mjs";
+import { claims, keyOf, sign } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
 let node, key, shop;
@@ -22,6 +23,11 @@ before(async () => {
 after(() => node?.remove());
 
 const newUser = async (role) => (await shop.ask("user.put", { user: `u${++count}`, role })).user;
+
+function loginOf(user, secondsAgo = 0) {
+  const auth_time = Math.floor(Date.now() / 1000) - secondsAgo;
+  return { user, token: sign({ ...claims(user, 3600), auth_time }, keyOf(node)) };
+}
 
 const remove = ({ op, fields, sender }, user) =>
   shop.ask(op, { ...fields({ user }), as: sender === "everybody" ? user : undefined });
@@ -49,8 +55,7 @@ test("laws 3 and 7: members remove only themselves, and a privilege leaves a lin
     for (const role of ["member", "admin"])
       for (const isOwnSession of [true, false]) {
         const [who, user] = [await newUser(role), await newUser()];
-        const client = isOwnSession
-          ? await Client.open(node, await shop.ask("user.token", { user: who })) : shop;
+        const client = isOwnSession ? await Client.open(node, loginOf(who)) : shop;
         const { error } = await outcome(
           client.ask(op, { ...fields({ user }), as: isOwnSession ? undefined : who }));
         const isPrivilege = sender !== "everybody";
@@ -64,6 +69,33 @@ test("laws 3 and 7: members remove only themselves, and a privilege leaves a lin
     .map(([, by, op]) => `${by} ${op}`), expected);
   for (const { op, fields } of removals) // a key is removed in another way
     assert.equal(await shop.refusal(op, fields({ user: "shop" })), "forbidden");
+});
+
+test("law 3: only a recent login lets people remove themselves", async () => {
+  const messages = "erase";
+  await node.register("ann");
+  const old = loginOf("ann", 121);
+  const { body: refreshed } = await call(node, old.token, "POST", "token", {});
+  const embedded = await shop.ask("user.token", { user: await newUser("admin") });
+  for (const account of [old, refreshed, embedded]) {
+    const thief = await Client.open(node, account);
+    assert.equal(await thief.refusal("account.remove", { messages }), "forbidden");
+    assert.equal(await thief.refusal("user.remove", { user: account.user, messages }), "forbidden");
+  }
+  const ann = await Client.open(node, old);
+  await ann.ask("token.renew", { token: (await node.login("ann")).token });
+  assert((await ann.ask("account.remove", { messages })).removal);
+});
+
+test("law 3: people who erase themselves do not close the reports about them", async () => {
+  const [rude, hurt, conv] = [await newUser(), await newUser(), "a:quarrel"];
+  await shop.ask("conv.put", { conv, members: [rude, hurt] });
+  const { seq } = await shop.send(conv, "insult", { as: rude });
+  await shop.ask("msg.report", { as: hurt, conv, seq });
+  await shop.ask("account.remove", { as: rude, messages: "erase" });
+  await removalEnds(shop, rude);
+  assert((await shop.ask("msg.get", { conv, seqs: [seq] })).messages[0].deleted);
+  assert.match(JSON.stringify(await shop.ask("report.list")), /insult/);
 });
 
 test("law 6: a removal works, and ends, on a full disk", async () => {
