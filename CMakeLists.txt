@@ -34,7 +34,7 @@ caucus_library(net PUBLIC caucus_model
                        nlohmann_json::nlohmann_json unistring)
 caucus_add_emoji_codes(caucus_net)
 caucus_library(files PUBLIC caucus_model
-               PRIVATE PkgConfig::libcurl PkgConfig::sodium)
+               PRIVATE PkgConfig::libcurl OpenSSL::Crypto)
 caucus_library(push PUBLIC caucus_model
                PRIVATE PkgConfig::libcurl OpenSSL::Crypto Threads::Threads
                        nlohmann_json::nlohmann_json)

@@ -1,11 +1,15 @@
-// SHA-256 and random names. libsodium does the work.
+// SHA-256 and random names. OpenSSL uses the processor's SHA instructions,
+// which libsodium does not.
 #include "files/digest.hpp"
 
 #include "support/encoding.hpp"
 
+#include <openssl/evp.h>
+#include <openssl/rand.h>
+
 #include <cstdlib>
 #include <fstream>
-#include <sodium.h>
+#include <new>
 
 namespace caucus::files {
 
@@ -17,38 +21,52 @@ unsigned char* bytes_of(std::string& text) {
 
 } // namespace
 
-std::string sha256_hex(std::string_view bytes) {
-  std::string hash(crypto_hash_sha256_BYTES, '\0');
-  crypto_hash_sha256(bytes_of(hash),
-                     reinterpret_cast<const unsigned char*>(bytes.data()),
-                     bytes.size());
+sha256_hasher::sha256_hasher() : context_(EVP_MD_CTX_new(), EVP_MD_CTX_free) {
+  if (!context_
+      || EVP_DigestInit_ex(context_.get(), EVP_sha256(), nullptr) != 1)
+    throw std::bad_alloc{};
+}
+
+void sha256_hasher::add(std::string_view bytes) {
+  EVP_DigestUpdate(context_.get(), bytes.data(), bytes.size());
+}
+
+std::string sha256_hasher::hex() const {
+  const sha256_hasher copy;
+  std::string hash(sha256_digits / 2, '\0');
+  if (EVP_MD_CTX_copy_ex(copy.context_.get(), context_.get()) != 1
+      || EVP_DigestFinal_ex(copy.context_.get(), bytes_of(hash), nullptr) != 1)
+    throw std::bad_alloc{};
   return to_hex(hash);
+}
+
+std::string sha256_hex(std::string_view bytes) {
+  sha256_hasher hasher;
+  hasher.add(bytes);
+  return hasher.hex();
 }
 
 std::optional<local_file> measure_file(const std::string& path) {
   std::ifstream in{path, std::ios::binary};
-  crypto_hash_sha256_state state;
-  crypto_hash_sha256_init(&state);
+  sha256_hasher hasher;
   std::string block(64 * 1024, '\0');
   std::uint64_t size = 0;
   while (in) {
     in.read(block.data(), std::ssize(block));
-    const auto count = static_cast<std::uint64_t>(in.gcount());
-    crypto_hash_sha256_update(&state, bytes_of(block), count);
+    const auto count = static_cast<std::size_t>(in.gcount());
+    hasher.add({block.data(), count});
     size += count;
   }
   if (in.bad() || !in.eof())
     return std::nullopt;
-  std::string hash(crypto_hash_sha256_BYTES, '\0');
-  crypto_hash_sha256_final(&state, bytes_of(hash));
-  return local_file{path, size, to_hex(hash)};
+  return local_file{path, size, hasher.hex()};
 }
 
 std::string random_hex() {
-  if (sodium_init() < 0)
+  constexpr int size = 16;
+  std::string bytes(size, '\0');
+  if (RAND_bytes(bytes_of(bytes), size) != 1)
     std::abort(); // the system has no random numbers
-  std::string bytes(16, '\0');
-  randombytes_buf(bytes.data(), bytes.size());
   return to_hex(bytes);
 }
 

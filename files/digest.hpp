@@ -3,12 +3,29 @@
 
 #include "files/file_store.hpp"
 
+#include <memory>
 #include <optional>
 #include <string_view>
+
+struct evp_md_ctx_st;
 
 namespace caucus::files {
 
 inline constexpr std::size_t sha256_digits = 64;
+
+/// Hashes bytes that arrive in pieces.
+class sha256_hasher {
+public:
+  sha256_hasher();
+
+  void add(std::string_view bytes);
+
+  /// The hash of all bytes so far. More may follow.
+  [[nodiscard]] std::string hex() const;
+
+private:
+  std::unique_ptr<evp_md_ctx_st, void (*)(evp_md_ctx_st*)> context_;
+};
 
 [[nodiscard]] std::string sha256_hex(std::string_view bytes);
 

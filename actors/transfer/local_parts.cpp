@@ -5,7 +5,6 @@
 #include "actors/transfer/part_file.hpp"
 #include "files/file_store.hpp"
 #include "model/limits/transfers.hpp"
-#include "support/encoding.hpp"
 
 namespace caucus {
 
@@ -136,16 +135,15 @@ void local_parts::finish(const part_ptr& upload, const on_answer& done) {
     earlier(wrong_part_offset());
   if (std::exchange(upload->is_busy, true))
     return;
-  finish_turns_.add(
-    upload->user.value(), [this, upload](std::optional<std::size_t> turn) {
-      upload->turn = turn;
-      if (!turn)
-        return end_finish(upload, too_many_transfers());
-      commit(upload,
-             start_storing{upload->id, to_hex(upload->file->sha256()),
-                           services_->now()},
-             [this, upload] { put(upload); });
-    });
+  finish_turns_.add(upload->user.value(), [this, upload](
+                                            std::optional<std::size_t> turn) {
+    upload->turn = turn;
+    if (!turn)
+      return end_finish(upload, too_many_transfers());
+    commit(upload,
+           start_storing{upload->id, upload->file->sha256(), services_->now()},
+           [this, upload] { put(upload); });
+  });
 }
 
 void local_parts::put(const part_ptr& upload) {
@@ -162,7 +160,7 @@ void local_parts::put(const part_ptr& upload) {
   if (upload->is_put)
     return confirm({});
   const files::local_file source{upload->file->path().string(), upload->size,
-                                 to_hex(upload->file->sha256())};
+                                 upload->file->sha256()};
   putters_.run(
     upload->user.value(),
     [services = services_, source,

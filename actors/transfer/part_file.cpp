@@ -3,18 +3,9 @@
 
 #include "support/file.hpp"
 
-#include <openssl/evp.h>
-
 #include <fcntl.h>
-#include <new>
 
 namespace caucus {
-
-part_file::part_file(std::filesystem::path path)
-  : path_(std::move(path)), hash_(EVP_MD_CTX_new(), EVP_MD_CTX_free) {
-  if (!hash_ || EVP_DigestInit_ex(hash_.get(), EVP_sha256(), nullptr) != 1)
-    throw std::bad_alloc{};
-}
 
 void part_file::append(std::string_view bytes) {
   if (size_ == 0)
@@ -29,17 +20,8 @@ void part_file::append(std::string_view bytes) {
   // Only a hint. Without it the whole file goes to the disk at once in the end,
   // and the syncs of the log wait behind it.
   ::sync_file_range(file.raw(), begin, 0, SYNC_FILE_RANGE_WRITE);
-  EVP_DigestUpdate(hash_.get(), bytes.data(), bytes.size());
+  hasher_.add(bytes);
   size_ += bytes.size();
-}
-
-std::string part_file::sha256() const {
-  const decltype(hash_) copy{EVP_MD_CTX_new(), EVP_MD_CTX_free};
-  unsigned char digest[32];
-  if (!copy || EVP_MD_CTX_copy_ex(copy.get(), hash_.get()) != 1
-      || EVP_DigestFinal_ex(copy.get(), digest, nullptr) != 1)
-    throw std::bad_alloc{};
-  return {std::begin(digest), std::end(digest)};
 }
 
 } // namespace caucus

@@ -1,13 +1,12 @@
 // The bytes of one unfinished upload, on this node's disk.
 #pragma once
 
+#include "files/digest.hpp"
+
 #include <cstdint>
 #include <filesystem>
-#include <memory>
 #include <string>
 #include <string_view>
-
-struct evp_md_ctx_st;
 
 namespace caucus {
 
@@ -16,7 +15,7 @@ namespace caucus {
 /// Thread: one at a time.
 class part_file {
 public:
-  explicit part_file(std::filesystem::path path);
+  explicit part_file(std::filesystem::path path) : path_(std::move(path)) {}
 
   [[nodiscard]] const std::filesystem::path& path() const noexcept {
     return path_;
@@ -26,12 +25,12 @@ public:
   /// bytes do not count.
   void append(std::string_view bytes);
 
-  /// The 32 bytes of the SHA-256 of all that was appended.
-  [[nodiscard]] std::string sha256() const;
+  /// The hash of all appended bytes, as 64 hex digits.
+  [[nodiscard]] std::string sha256() const { return hasher_.hex(); }
 
 private:
   std::filesystem::path path_;
-  std::unique_ptr<evp_md_ctx_st, void (*)(evp_md_ctx_st*)> hash_;
+  files::sha256_hasher hasher_;
   std::uint64_t size_ = 0;
 };
 

@@ -77,12 +77,12 @@ LIBRARIES = {
     "rocksdb": ({"storage"}, {".cpp"}),
     "sqlite3.h": ({"search"}, {".cpp"}),
     "sodium": ({"auth"}, NOT_IN_HEADERS),
-    "sodium.h": ({"support", "files", "auth"}, NOT_IN_HEADERS),
+    "sodium.h": ({"support", "auth"}, NOT_IN_HEADERS),
     "jwt.h": ({"auth"}, NOT_IN_HEADERS),
     "curses.h": ({"cli"}, {".cpp"}),
     "curl": ({"files", "push", "cli"}, {".cpp"}),
     "hiredis": ({"redis", "cli"}, {".cpp"}),
-    "openssl": ({"auth", "net", "push", "actors"}, NOT_IN_HEADERS),
+    "openssl": ({"auth", "files", "net", "push", "actors"}, NOT_IN_HEADERS),
     "raft.h": ({"replication"}, {".c", ".h"}),
 }
 
