@@ -4,16 +4,9 @@
 // connection has checked the sender's rights.
 #pragma once
 
-#include "actors/client/client_calls.hpp"
+#include "actors/client/command_parts.hpp"
 
 namespace caucus {
-
-/// The parts of the connection that a command needs. They outlive its calls.
-struct command_parts {
-  const client_context& client;
-  client_commands& commands;
-  client_calls& calls;
-};
 
 /// Creates or changes a user.
 void run_in_connection(command_parts parts, command_ref ref, const person& by,
@@ -52,13 +45,5 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
 /// Deletes a group. Succeeds if there is none.
 void run_in_connection(command_parts parts, command_ref ref, const person& by,
                        frame::conv_delete request);
-
-/// A command that has a function `run_in_connection`, here or in another
-/// header.
-template <class Request>
-concept has_connection_handler
-  = requires(command_parts parts, Request request) {
-  run_in_connection(parts, command_ref{}, person{}, std::move(request));
-};
 
 } // namespace caucus

@@ -1,7 +1,7 @@
 // Helps a command that the connection runs as several calls.
 #pragma once
 
-#include "actors/client/back_end_commands.hpp"
+#include "actors/client/command_parts.hpp"
 
 namespace caucus {
 

@@ -3,7 +3,7 @@
 // once.
 #pragma once
 
-#include "actors/client/back_end_commands.hpp"
+#include "actors/client/command_parts.hpp"
 
 namespace caucus {
 

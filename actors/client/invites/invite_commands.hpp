@@ -2,7 +2,7 @@
 // function answers `ref` exactly once, possibly after several calls.
 #pragma once
 
-#include "actors/client/back_end_commands.hpp"
+#include "actors/client/command_parts.hpp"
 
 namespace caucus {
 
