@@ -280,8 +280,8 @@ token_authority::decrypt(std::string_view box) const {
 }
 
 errc token_authority::refuse(errc verdict) const {
-  if (verdict == errc::bad_token)
-    return note(errc::bad_token, token_fault::ended,
+  if (without_reason(verdict) == errc::bad_token)
+    return note(verdict, token_fault::ended,
                 "it was logged out, or the password was changed");
   if (verdict == errc::forbidden)
     return note(errc::bad_token, token_fault::owner,

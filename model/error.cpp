@@ -54,6 +54,9 @@ constexpr std::array<entry, errc_max + 1> entries{{
   {"upgrade_pending", false,
    "This needs a newer version, and the cluster's upgrade is not finished."},
   {"incompatible", false, "This node's program does not fit the cluster."},
+  {"password_reset", false, "Your password was reset."},
+  {"removal_pending", false, "Your account is being removed."},
+  {"account_removed", false, "Your account was removed."},
 }};
 
 const entry& entry_of(errc code) noexcept {

@@ -1,6 +1,8 @@
 // Error codes: why a request was refused.
 #pragma once
 
+#include "support/version_marks.hpp"
+
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -43,8 +45,26 @@ enum class errc : std::uint8_t {
   cursor_expired = 29,  // of the event feed
   upgrade_pending = 30, // needs a higher cluster version; nothing was done
   incompatible = 31,    // INTERNAL: the asking node's program does not fit
-  last = incompatible,
+  // Clients get these as the `reason` of `bad_token`.
+  password_reset = 32,
+  removal_pending = 33,
+  account_removed = 34,
+  last = account_removed,
 };
+
+constexpr auto added_values(errc) {
+  return std::array{added_value{errc::password_reset, 2},
+                    added_value{errc::removal_pending, 2},
+                    added_value{errc::account_removed, 2}};
+}
+
+/// Returns bad_token for one of its reasons, and any other code as it is.
+[[nodiscard]] constexpr errc without_reason(errc code) noexcept {
+  const bool is_reason = code == errc::password_reset
+                         || code == errc::removal_pending
+                         || code == errc::account_removed;
+  return is_reason ? errc::bad_token : code;
+}
 
 /// The highest value, for decoders.
 inline constexpr auto errc_max = static_cast<std::uint8_t>(errc::last);

@@ -104,18 +104,18 @@ export async function finishSignOn(attempt, url) {
   return remember({ ...session, usesSignOn: true });
 }
 
-/** The node's reason for refusing the token. Null: it has not refused it. */
+/** The CaucusError with which the node refuses the token, or null. */
 export function whySessionEnded({ token }) {
   return atAnyNode(base => fetchJson(fetchSoon, `${base}/api/v1/sync?limit=1`, {
     headers: { Authorization: `Bearer ${token}` },
-  })).then(() => null, error => needsLogin(error) ? error.message : null);
+  })).then(() => null, error => needsLogin(error) ? error : null);
 }
 
 /** Says who has reset the password since `session` began, or that the account
  * was removed. Null: neither has happened. */
 export async function accountNoticeFor(session) {
-  const reason = await whySessionEnded(session);
-  return /^Your (password|account) /.test(reason ?? "") ? reason : null;
+  const refusal = await whySessionEnded(session);
+  return refusal?.reason ? refusal.message : null;
 }
 
 /** Logs in and remembers the session. Returns {user, token, expires_ms}. */

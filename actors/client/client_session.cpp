@@ -224,8 +224,9 @@ void client_session::on_hello_check_failed(errc why, std::string text) {
   const auto hello = std::exchange(hello_, nullptr);
   client_.quota = {};
   // No such user: the token is from another cluster with the same secret.
-  if (client_.services->tokens->refuse(why) == errc::bad_token)
-    return turn_away(hello->ref, errc::bad_token, std::move(text));
+  if (const auto code = client_.services->tokens->refuse(why);
+      without_reason(code) == errc::bad_token)
+    return turn_away(hello->ref, code, std::move(text));
   commands_.fail(hello->ref, {why, {}}); // the client may say hello again
   released_ = std::move(hello->behind);
 }
@@ -349,7 +350,7 @@ void client_session::recheck_token() {
   client_calls::call check{
     caf::make_message(check_token{client_.user, client_.token}), {}};
   check.then = [this](const frame::reply* reply, const caf::error& why) {
-    const auto code = to_errc(why);
+    const auto code = without_reason(to_errc(why));
     if (reply != nullptr) {
       learn_user_row(*reply);
     } else if (code == errc::bad_token || code == errc::forbidden) {

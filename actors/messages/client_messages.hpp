@@ -69,8 +69,9 @@ struct session_down {
 };
 
 /// Does the user's shard still accept this token? Answers the user's row, with
-/// status and role (user_reply), or bad_token, forbidden or user_not_found. The
-/// last also means that the token's issuer may claim the account.
+/// status and role (user_reply), or bad_token or one of its reasons, forbidden
+/// or user_not_found. The last also means that the token's issuer may claim the
+/// account.
 struct check_token {
   user_id user;
   token_facts token;

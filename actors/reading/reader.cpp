@@ -108,24 +108,28 @@ std::vector<membership_row> load_memberships(storage::state_store& store,
 
 /// Tells a person who has been logged out by a reset who did it. If the admin
 /// has used the link, the person cannot log in to learn that.
-std::string notice_of_reset(const user_row& user, const token_facts& token) {
+caf::error refuse_ended_token(const user_row& user, const token_facts& token) {
   const auto& reset = user.last_reset;
   if (!reset || token.epoch > reset->ended_epoch)
-    return {};
-  return "Your password was reset with a link from "
-         + (reset->by.value().empty() ? "an operator" : reset->by.value())
-         + '.';
+    return caf::make_error(errc::bad_token);
+  return caf::make_error(
+    errc::password_reset,
+    "Your password was reset with a link from "
+      + (reset->by.value().empty() ? "an operator" : reset->by.value()) + '.');
 }
 
 /// A removed person has no other way to learn how far the removal is.
-std::string notice_of_removal(const user_removal& removal) {
+caf::error refuse_removed_user(const user_removal& removal) {
   const auto percent = 100 * removal.shards_done() / limits::shard_count;
   if (percent < 100)
-    return "Your account is being removed: " + std::to_string(percent)
-           + "% done.";
-  return removal.mode == removal_mode::erase
-           ? "Your account was removed, and your messages were erased."
-           : "Your account was removed, and your messages were kept.";
+    return caf::make_error(
+      errc::removal_pending,
+      "Your account is being removed: " + std::to_string(percent) + "% done.");
+  const std::string fate
+    = removal.mode == removal_mode::erase ? "erased." : "kept.";
+  return caf::make_error(errc::account_removed,
+                         "Your account was removed, and your messages were "
+                           + fate);
 }
 
 caf::result<frame::reply> judge_token(storage::state_store& store,
@@ -139,10 +143,9 @@ caf::result<frame::reply> judge_token(storage::state_store& store,
     return caf::make_error(may_claim ? errc::user_not_found : errc::forbidden);
   }
   if (user.removal)
-    return caf::make_error(errc::bad_token, notice_of_removal(*user.removal));
+    return refuse_removed_user(*user.removal);
   if (!row->tokens.allows(request.token))
-    return caf::make_error(errc::bad_token,
-                           notice_of_reset(user, request.token));
+    return refuse_ended_token(user, request.token);
   user.data.clear(); // not for the user
   return frame::reply{frame::user_reply{std::move(user)}};
 }

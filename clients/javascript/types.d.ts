@@ -231,6 +231,8 @@ export class CaucusError extends Error {
   /** An error code of the protocol, or one of the client's own, such as
    * "disconnected". */
   code: string;
+  /** Only with "bad_token", if `message` has news for the person. */
+  reason?: "password_reset" | "removal_pending" | "account_removed";
   /** Whether the same request may succeed later. */
   retry: boolean;
   retry_after_ms: number;

@@ -1948,11 +1948,16 @@ components:
         properties: { retry: { const: true } }
       else:
         properties: { retry: { const: false } }
+    TokenReason:
+      description: Only with `bad_token`, if the text has news for the person.
+      type: string
+      enum: [password_reset, removal_pending, account_removed]
     Failure:
       type: object
       required: [code, text, retry, retry_after_ms]
       properties:
         code: { $ref: "#/components/schemas/ErrorCode" }
+        reason: { $ref: "#/components/schemas/TokenReason" }
         text: { type: string, minLength: 1, description: For people and logs. }
         retry: { type: boolean, description: The same command may succeed later. }
         retry_after_ms: { $ref: "#/components/schemas/Count" }
@@ -4287,6 +4292,7 @@ components:
         ev: { const: error }
         cursor: { $ref: "#/components/schemas/Cursor" }
         code: { $ref: "#/components/schemas/ErrorCode" }
+        reason: { $ref: "#/components/schemas/TokenReason" }
         text: { type: string, minLength: 1 }
         retry: { type: boolean }
         retry_after_ms: { $ref: "#/components/schemas/Count" }

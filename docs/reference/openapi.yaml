@@ -1541,6 +1541,7 @@ components:
         re: { $ref: "asyncapi.yaml#/components/schemas/Rid", description: Only from `/api/v1/commands`. }
         err: { $ref: "asyncapi.yaml#/components/schemas/Failure", description: Only from `/api/v1/commands`. }
         code: { $ref: "#/components/schemas/Code" }
+        reason: { $ref: "asyncapi.yaml#/components/schemas/TokenReason" }
     Code:
       type: string
       enum: [bad_request, bad_token, token_expired, bad_credentials, user_exists,

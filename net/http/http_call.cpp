@@ -182,9 +182,10 @@ constexpr std::uint64_t hello_rid = 1;
 errc failure_code(std::string_view err) {
   errc code = errc::internal;
   field_reader in{json_root(err)};
+  const auto* name = in.has("reason") ? "reason" : "code";
   // An unknown name leaves `internal`.
   (void)from_string(
-    in.opaque("code", limits::frame_bytes_max, field_reader::need::optional),
+    in.opaque(name, limits::frame_bytes_max, field_reader::need::optional),
     code);
   return code;
 }

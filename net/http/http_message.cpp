@@ -53,7 +53,9 @@ http_response http_problem(unsigned status, errc code, std::string_view text) {
   put("title", status == 413 ? "Content Too Large" : phrase_of(status));
   put("status", status);
   put("detail", text);
-  put("code", to_string(code));
+  put("code", to_string(without_reason(code)));
+  if (without_reason(code) != code)
+    put("reason", to_string(code));
   result.body.push_back('}');
   return result;
 }
@@ -231,6 +233,9 @@ unsigned http_status_of(errc code) noexcept {
     case errc::already_hello:
     case errc::too_many_members: return 400;
     case errc::bad_token:
+    case errc::password_reset:
+    case errc::removal_pending:
+    case errc::account_removed:
     case errc::token_expired:
     case errc::bad_credentials: return 401;
     case errc::not_member:

@@ -217,7 +217,9 @@ void write_presence(json_fields& put, const frame::presence_row& row) {
 }
 
 void write_failure(json_fields& put, const frame::failure& failure) {
-  put("code", to_string(failure.code));
+  put("code", to_string(without_reason(failure.code)));
+  if (without_reason(failure.code) != failure.code)
+    put("reason", to_string(failure.code));
   put("text", failure.text.empty() ? describe(failure.code)
                                    : std::string_view{failure.text});
   put("retry", retryable(failure.code));

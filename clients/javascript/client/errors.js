@@ -9,10 +9,12 @@ const LASTING_TEXT = /^(bad port|unknown scheme|Unexpected server response: (?!4
 /** `code` is an error code of docs/reference/protocol.md or one of the client's
  * own, for example "disconnected". */
 export class CaucusError extends Error {
-  constructor(code, text, { retry = false, retry_after_ms = 0, cause } = {}) {
+  constructor(code, text, { retry = false, retry_after_ms = 0, reason, cause } = {}) {
     super(text || code, cause && { cause });
     this.name = "CaucusError";
     this.code = code;
+    if (reason)
+      this.reason = reason;
     /** Whether the same request may succeed later. */
     this.retry = retry;
     this.retry_after_ms = retry_after_ms;
@@ -22,15 +24,17 @@ export class CaucusError extends Error {
     return new CaucusError(err?.code ?? "internal", err?.text, {
       retry: err?.retry === true,
       retry_after_ms: err?.retry_after_ms ?? 0,
+      reason: err?.reason,
     });
   }
 
   /** Reads the answer to a request over HTTP that has failed. */
   static async fromResponse(response) {
     const { status, headers } = response;
-    const { code = "unavailable", detail = `The server answered ${status}.` }
+    const { code = "unavailable", reason, detail = `The server answered ${status}.` }
       = await response.json().catch(() => ({}));
     return new CaucusError(code, detail, {
+      reason,
       retry: (status === 429 || status >= 500) && code !== "quota_exceeded",
       retry_after_ms: 1000 * (Number(headers.get("Retry-After")) || 0) });
   }

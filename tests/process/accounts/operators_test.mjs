@@ -100,8 +100,9 @@ test("a reset link works once, logs out everywhere, and tells who made it", asyn
   assert.match((await check(link)).body.detail, /has been used/);
 
   assert.equal((await person.end()).code, 4101);
-  assert.equal((await call(node, person.token, "GET", "sync")).body.detail,
-    `Your password was reset with a link from ${admin.user}.`);
+  const refusal = (await call(node, person.token, "GET", "sync")).body;
+  assert.deepEqual([refusal.code, refusal.reason, refusal.detail],
+    ["bad_token", "password_reset", `Your password was reset with a link from ${admin.user}.`]);
   assert.equal((await node.post("/api/v1/login", { user, password })).status, 401);
   const { body } = await node.post("/api/v1/login", { user, password: "a new password" });
   assert.equal((await connect(body)).session.password_reset.by, admin.user);

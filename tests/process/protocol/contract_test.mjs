@@ -89,7 +89,7 @@ describe("docs/reference/asyncapi.yaml", () => {
       .matchAll(/\{"(\w+)", (true|false),/g)]
       .map(([, code, retry]) => [code, retry === "true"]);
     const internal = ["none", "not_leader", "node_taken", "node_removed",
-      "incompatible"];
+      "incompatible", ...asyncapi.at("#/components/schemas/TokenReason/enum")];
     const http = ["bad_credentials", "user_exists", "node_not_found"];
     const codes = asyncapi.at("#/components/schemas/ErrorCode/enum");
     const overSocket = table.filter(([code]) =>
