@@ -52,12 +52,15 @@ private:
   candidates(const store_row& row) const;
   result find(found_store& store, marker& found) const;
 
+  /// Resets the view if the layout has changed.
   void follow(const cluster_facts& facts);
   void check(const cluster_facts& facts);
   void check_last(const result& read, const marker& found);
+  /// Both return whether the nodes are proven to share the last store.
   bool compare_with(node_id node, const store_report& theirs);
   bool compare_all(const cluster_facts& facts);
   void turn_off(std::string why_off, std::string problem);
+  /// Reports the problem of a step that has failed.
   void note(const result& step);
 
   void choose_store(const cluster_facts& facts, store_layout& layout);

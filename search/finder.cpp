@@ -19,9 +19,9 @@ std::string position_of_message(const conv_id& conv, candidate message) {
 }
 
 /// Comes just before the positions of all messages in the block.
-std::string position_of_block(const conv_id& conv, const block& which) {
+std::string position_of_block(const conv_id& conv, const block& span) {
   auto position = position_of_message(
-    conv, {which.newest_ms, message_seq{(which.number + 1) * block_seqs - 1}});
+    conv, {span.newest_ms, message_seq{(span.number + 1) * block_seqs - 1}});
   position.pop_back();
   return position;
 }

@@ -51,7 +51,8 @@ sqlite_connection::run(const char* sql,
       check(sqlite3_bind_text(statement, ++number, text->data(),
                               static_cast<int>(text->size()), SQLITE_STATIC));
     else
-      check(sqlite3_bind_int64(statement, ++number, std::get<0>(value)));
+      check(
+        sqlite3_bind_int64(statement, ++number, std::get<std::int64_t>(value)));
   count_pages(true);
   pages_max_ = pages_max;
   std::vector<std::int64_t> values;

@@ -53,7 +53,8 @@ private:
   template <class Command>
   void add_command(const Command& one) {
     if constexpr (std::is_same_v<Command, create_conversation> || requires {
-                    one.id, one.conv;
+                    one.id;
+                    one.conv;
                   })
       add(one.conv);
     if constexpr (requires { one.id, one.ts; }) {

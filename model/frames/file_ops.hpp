@@ -32,7 +32,7 @@ struct file_begin {
   }
 };
 
-/// This and the next are only for the file's owner.
+/// `file.info` and `file.cancel` are only for the file's owner.
 struct file_info {
   static constexpr unsigned wire_id = 62;
   static constexpr version_number added_in = 2;

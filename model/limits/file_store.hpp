@@ -6,13 +6,14 @@
 
 namespace caucus::limits {
 
-/// A request to a bucket fails if no byte moves for the first time, or if it
-/// takes longer than the second.
+/// A request to a bucket fails if no byte moves for this long.
 inline constexpr std::chrono::seconds store_stall_max{20};
+/// It also fails if it takes this long in all.
 inline constexpr std::chrono::minutes store_call_max{30};
-/// A node checks the store this often, and the second while something is wrong
-/// or changes.
+
+/// How often a node checks the store.
 inline constexpr std::chrono::seconds store_check_interval{5};
+/// The same during a problem or a move.
 inline constexpr std::chrono::milliseconds store_check_retry{500};
 /// A call waits this long for the first check of a store. Then it fails.
 inline constexpr std::chrono::seconds store_check_wait{3};
