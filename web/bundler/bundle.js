@@ -21,6 +21,8 @@ const HASH_LENGTH = 12;
 const HASHED_SCRIPT = `[name]-[hash:${HASH_LENGTH}].js`;
 const STYLE = / *<link rel="stylesheet" href="([^"]+)">\n/g;
 const SCRIPT = /<script type="module" src="([^"]+)">/;
+/** Libraries under the MIT licence whose packages lack its text. */
+const MIT_NOTICES = { thumbhash: "Copyright (c) 2023 Evan Wallace" };
 
 const outputs = new Map(); // name -> content
 const sources = new Set();
@@ -87,17 +89,23 @@ function makeWorker(files) {
           read("offline_worker.js"), read("push_worker.js")].join("\n");
 }
 
+function readLicence(folder) {
+  const file = readdirSync(join(WEB, folder)).find(name => /^licen[cs]e/i.test(name));
+  if (file)
+    return read(join(folder, file));
+  const notice = MIT_NOTICES[basename(folder)];
+  if (!notice)
+    throw new Error(`${folder} has no licence file`);
+  return read("../LICENSE").replace(/^Copyright .*/m, notice); // ours is MIT too
+}
+
 /** Our licence, and those of all libraries that are not only tools. */
 function collectLicences() {
   const { packages } = JSON.parse(read("package-lock.json"));
   const texts = Object.entries(packages)
     .filter(([folder, { dev }]) => folder && !dev)
-    .map(([folder, { version }]) => {
-      const file = readdirSync(join(WEB, folder))
-        .find(name => /^licen[cs]e/i.test(name));
-      const path = file ? join(folder, file) : `bundler/licenses/${basename(folder)}.txt`;
-      return `${basename(folder)} ${version}\n\n${read(path)}`;
-    });
+    .map(([folder, { version }]) =>
+      `${basename(folder)} ${version}\n\n${readLicence(folder)}`);
   return [`Caucus\n\n${read("../LICENSE")}`, ...texts].join("\n----\n\n");
 }
 

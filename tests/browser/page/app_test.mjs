@@ -71,7 +71,7 @@ withNode("the page as an app", scene => {
       assert.equal(`${png.getUint32(16)}x${png.getUint32(20)}`, sizes);
     }
     assert.match(await (await get("licenses.txt")).text(),
-                 /markdown-it [\d.]+\s+Copyright/);
+                 /markdown-it [\d.]+\s+Copyright.*Evan Wallace\s+Permission is/s);
   });
 
   it("axe-core finds nothing in the account's menu and dialogs",
