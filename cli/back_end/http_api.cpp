@@ -167,7 +167,8 @@ node_api open_http_api(const service_options& options) {
     throw wrong_options{"--url must be http://HOST:PORT or https://HOST:PORT"};
   if (options.key.empty())
     throw wrong_options{
-      "give the key of a service with --key, or set CAUCUS_KEY"};
+      "give the key of a service with --key, or set CAUCUS_KEY; "
+      "`caucus admin key add` makes one"};
   if (!options.allow_remote && is_exposed(*where))
     throw wrong_options{"the key would be sent over the network unencrypted; "
                         "use https://, or allow it with --allow-remote"};

@@ -23,9 +23,10 @@ int export_data(const export_options& options) {
     throw wrong_options{"give --user with a user's id, or --all"};
   const auto summary = write_export(open_http_api(options.service),
                                     options.folder, options.user);
-  std::cout << options.folder << ": " << summary.users << " users, "
-            << summary.messages << " messages and " << summary.files
-            << " files, in " << summary.conversations << " conversations\n"
+  std::cout << options.folder << ": " << write_amount(summary.users, "user")
+            << ", " << write_amount(summary.messages, "message") << " and "
+            << write_amount(summary.files, "file") << ", in "
+            << write_amount(summary.conversations, "conversation") << '\n'
             << write_lines("error: these files are missing:",
                            summary.lost_files);
   return summary.lost_files.count == 0 ? 0 : 1;

@@ -69,7 +69,8 @@ public:
                   [&](json_view row) { convs.push_back(row["conv"].text()); });
     if (::mkdir(folder_.c_str(), S_IRWXU) != 0)
       throw std::system_error{errno, std::generic_category(),
-                              "cannot create " + folder_.string()};
+                              "cannot create the new folder "
+                                + folder_.string()};
     std::filesystem::create_directory(folder_ / "messages");
     std::filesystem::create_directory(folder_ / "files");
     write_conversations(convs);

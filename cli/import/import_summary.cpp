@@ -14,13 +14,13 @@ std::string write_counts(const std::string& title,
   return write_lines(title, items);
 }
 
-std::string write_left_out(const record_counts& counts, const char* records) {
-  auto text = write_counts(
-    "left out: " + std::to_string(counts.count_left_out()) + ' ' + records,
-    counts.left_out);
+std::string write_left_out(const record_counts& counts, const char* noun) {
+  auto text
+    = write_counts("left out: " + write_amount(counts.count_left_out(), noun),
+                   counts.left_out);
   if (!counts.adds_up())
-    text += std::string{"error: the numbers of "} + records
-            + " do not add up. Please report this fault of Caucus\n";
+    text += std::string{"error: the numbers of "} + noun
+            + "s do not add up. Please report this fault of Caucus\n";
   return text;
 }
 
@@ -39,25 +39,28 @@ bool import_summary::is_complete() const {
 }
 
 std::string import_summary::to_text() const {
-  using std::to_string;
-  auto text = "in the source: " + to_string(users.found) + " users and "
-              + to_string(messages.found) + " messages, in "
-              + to_string(rooms.found)
-              + " conversations\nnew: " + to_string(users.added) + " users and "
-              + to_string(messages.added) + " messages, in "
-              + to_string(rooms.added + rooms.known) + " conversations\n";
+  auto text = "in the source: " + write_amount(users.found, "user") + " and "
+              + write_amount(messages.found, "message") + ", in "
+              + write_amount(rooms.found, "conversation")
+              + "\nnew: " + write_amount(users.added, "user") + " and "
+              + write_amount(messages.added, "message") + ", in "
+              + write_amount(rooms.added + rooms.known, "conversation") + '\n';
   if (messages.known + users.known > 0)
-    text += "there already: " + to_string(messages.known) + " messages and "
-            + to_string(users.known) + " users\n";
-  return text + write_left_out(users, "users")
-         + write_left_out(rooms, "conversations")
-         + write_left_out(messages, "messages")
+    text += "there already: " + write_amount(messages.known, "message")
+            + " and " + write_amount(users.known, "user") + '\n';
+  return text + write_left_out(users, "user")
+         + write_left_out(rooms, "conversation")
+         + write_left_out(messages, "message")
          + write_counts("details left out:", extras_left_out)
          + write_lines("people with another id:", changed_ids)
          + write_lines("nobody can read these groups until you add members:",
                        without_members)
          + write_lines("error: parts of the source are missing:", unreadable)
          + write_lines("error: the node has refused:", refused);
+}
+
+std::string write_amount(std::uint64_t count, const char* noun) {
+  return std::to_string(count) + ' ' + noun + (count == 1 ? "" : "s");
 }
 
 std::string write_lines(const std::string& title, const line_list& items) {

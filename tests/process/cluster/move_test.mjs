@@ -68,7 +68,7 @@ test("an import brings people, rooms and messages, and the next one what is new"
     await bob.send(direct, { text: "meanwhile" }); // people go on
     const second = await move();
     assert.equal(second.code, 0, second.text);
-    assert.match(second.text, /new: 0 users and 1 messages/);
+    assert.match(second.text, /new: 0 users and 1 message/);
     assert.match(second.text, /there already: 131 messages/);
   });
 
@@ -77,7 +77,7 @@ test("people go on at the same address, with their passwords", async () => {
   await clients[0].send(direct, { text: "the last one" });
   for (const client of clients) client.close();
   await old.stop();
-  assert.match((await move()).text, /new: 0 users and 1 messages/);
+  assert.match((await move()).text, /new: 0 users and 1 message/);
   await node.stop();
   node.port = old.port;
   await node.up();
@@ -109,7 +109,7 @@ test("a chat of another program arrives too", async () => {
   await redis.cli("ZADD", "shop:1", "1678901235", "no JSON");
   const { code, text } = await move("--match", "shop:*");
   assert.equal(code, 0, text);
-  assert.match(text, /1 messages, in 1 conversations/);
+  assert.match(text, /1 message, in 1 conversation/);
   assert.match(text, /1 {2}messages that are not JSON objects/);
   assert.match(text, /Bob Jones is Bob_Jones~\d+/);
 });

@@ -121,7 +121,7 @@ test("export, import and export again give the same bytes, also after a failed i
 });
 
 test("a person gets all their own messages and files, and nothing of others", async () => {
-  await expectRun(exportOf(old, "ann", "--user", "ann"), 0, /1 users, 3 messages and 3 files/);
+  await expectRun(exportOf(old, "ann", "--user", "ann"), 0, /1 user, 3 messages and 3 files/);
   const rows = linesOf("ann/conversations.jsonl");
   assert.deepEqual(rows.map(({ title }) => title), [undefined, undefined, "Tea"]);
   const messages = rows.flatMap((row) => linesOf("ann", row.messages));
