@@ -200,7 +200,9 @@ void client_session::begin_session() {
       client_.node().directory, client_.node().invites.may_invite(client_.role),
       client_.node().has_search(),
       static_cast<std::uint32_t>(client_.node().keep_messages.count()),
-      find_upload_terms(client_.node(), client_.role)});
+      client_.node().max_file == 0
+        ? std::nullopt
+        : std::optional{find_upload_terms(client_.node(), client_.role)}});
   if (hello->since)
     resume(*hello->since);
   released_ = std::move(hello->behind);
