@@ -156,7 +156,10 @@ public:
 private:
   void look() {
     self_->delayed_send(self_, limits::disk_look_interval, caf::tick_atom_v);
-    judge_.look(facts(), mono_now(self_));
+    const auto seen = facts();
+    judge_.look(seen, mono_now(self_));
+    deps_.services->has_room_for_uploads
+      = seen.free / limits::upload_min_free_factor >= deps_.min_free;
     deps_.services->room.store(judge_.room(), std::memory_order_relaxed);
     if (const auto now = judge_.obstacle(); now != std::exchange(told_, now)) {
       self_->send(deps_.services->rebalancer,

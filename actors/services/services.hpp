@@ -192,6 +192,7 @@ struct node_services : node_actors {
 
   /// How much room the disk of this node has. The disk guard updates it.
   std::atomic<disk_room> room{disk_room::enough};
+  std::atomic<bool> has_room_for_uploads{true};
   low_disk_nodes low_disks;
   pending_adds adds;
 

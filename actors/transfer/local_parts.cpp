@@ -63,8 +63,8 @@ void local_parts::run(const part_call& call, const on_answer& done) {
     return done(wrong_part_offset());
   if (upload && upload->written == upload->size)
     return done({.offset = offset});
-  if (services_->room != disk_room::enough)
-    return done({errc::unavailable, "the node's disk is almost full"});
+  if (!services_->has_room_for_uploads)
+    return done(report("the disk is almost full: the rest is for messages"));
   if (!upload && !make_room(call.user))
     return done({errc::unavailable, "too many unfinished uploads"});
   append(upload ? upload : create(call), call, done);

@@ -60,6 +60,9 @@ inline constexpr std::chrono::milliseconds disk_relapse_time = 10min;
 /// whichever is less. Below it, clients' writes are refused (`unavailable`).
 inline constexpr std::uint64_t min_free_percent = 5;
 inline constexpr std::uint64_t min_free_bytes = 2ULL << 30;
+/// Uploads leave this many times --min-free, so that they cannot stop messages.
+/// Below it: 503.
+inline constexpr std::uint64_t upload_min_free_factor = 2;
 /// With less than this, or than a quarter of --min-free, the node writes
 /// nothing, not even to take something away: a failed write would end it.
 inline constexpr std::uint64_t free_bytes_min = 256 * 1024 * 1024;

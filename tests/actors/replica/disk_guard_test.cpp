@@ -80,4 +80,13 @@ TEST_CASE_FIXTURE(
   CHECK(services->room == disk_room::enough);
 }
 
+TEST_CASE_FIXTURE(guarded_disk, "uploads stop before messages do") {
+  for (const auto bytes : {1999U, 2000U}) {
+    *free = bytes;
+    advance(limits::disk_look_interval);
+    CHECK(services->room == disk_room::enough);
+    CHECK(services->has_room_for_uploads.load() == (bytes == 2000));
+  }
+}
+
 } // namespace disk_guard_test
