@@ -60,6 +60,8 @@ public:
         call_->time_is_up();
       return wake_after(limits::http_timeout);
     }
+    if (has_download_advanced())
+      return wake_after(limits::http_timeout);
     on_shutdown();
   }
 
@@ -359,6 +361,15 @@ private:
     transfer->start();
   }
 
+  /// A write ends only when a third of the kernel's buffer is free. For a slow
+  /// client that can take minutes.
+  bool has_download_advanced() {
+    if (!transfer_ || asio::buffer_size(unsent_) == 0)
+      return false;
+    const auto taken = stream_.bytes_taken();
+    return std::exchange(bytes_taken_, taken) != taken;
+  }
+
   std::string_view field(std::string_view name) const override {
     return parser_->get()[name];
   }
@@ -511,6 +522,7 @@ private:
   on_piece on_piece_;
   std::chrono::milliseconds piece_due_{0};
   std::function<void()> on_piece_written_;
+  std::uint64_t bytes_taken_ = 0; // by the client, at the last timeout
   bool has_asked_for_body_ = false;
   bool reading_ = false;
   bool watching_ = false; // a read is pending that only detects a disconnect
