@@ -127,7 +127,7 @@ private:
       return true;
     result_.work.rows += 1 + 2 * message->files.size()
                          + message->body.size() / compared_bytes_per_row;
-    auto places = asked_.wanted.match(*entry);
+    auto places = asked_.wanted.match(*entry, &result_.work);
     return places.empty()
            || sink_({conv.conv, std::move(*entry), std::move(places)},
                     position);

@@ -68,6 +68,7 @@ pattern::pattern(std::string_view text, user_id from) : from_(std::move(from)) {
     if (!continues)
       phrases_.emplace_back();
     phrases_.back().push_back(wanted.folded);
+    ++word_count_;
     if (!continues || wanted.is_pair) // else the pair before includes it
       terms_.push_back(word_term(wanted.folded));
     continues = wanted.is_pair;
@@ -81,7 +82,9 @@ pattern::pattern(std::string_view text, user_id from) : from_(std::move(from)) {
     terms_.push_back(author_term(from_));
 }
 
-std::vector<frame::match_place> pattern::match(const conv_entry& entry) const {
+std::vector<frame::match_place> pattern::match(const conv_entry& entry,
+                                               reading* work) const {
+  constexpr std::size_t comparisons_per_row = 128;
   if (!from_.value().empty() && entry.from != from_)
     return {};
   std::vector<frame::match_place> places;
@@ -89,6 +92,8 @@ std::vector<frame::match_place> pattern::match(const conv_entry& entry) const {
   std::optional<std::uint32_t> file;
   for (const auto& text : searchable_texts(entry)) {
     const auto words = split_words(text);
+    if (work != nullptr)
+      work->rows += words.size() * word_count_ / comparisons_per_row;
     for (std::span rest{words}; !rest.empty(); rest = rest.subspan(1))
       for (std::size_t i = 0; i < phrases_.size(); ++i)
         if (begins_with_phrase(rest, phrases_[i])) {

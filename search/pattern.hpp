@@ -22,14 +22,16 @@ public:
   [[nodiscard]] const std::vector<std::string>& terms() const { return terms_; }
 
   /// The words that match, in their order. Empty: the entry does not match.
+  /// Adds its price to `work`, if that is given.
   [[nodiscard]] std::vector<frame::match_place>
-  match(const conv_entry& entry) const;
+  match(const conv_entry& entry, reading* work = nullptr) const;
 
 private:
   /// Words that must follow each other: one, or a run without blanks.
   using phrase = std::vector<std::string>;
 
   std::vector<phrase> phrases_;
+  std::size_t word_count_ = 0; // of all phrases
   user_id from_;
   std::vector<std::string> terms_;
 };

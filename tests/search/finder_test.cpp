@@ -225,4 +225,16 @@ TEST_CASE_FIXTURE(rig, "searches find new messages while a purge runs") {
   CHECK(find("tea") == seqs{2, 1});
 }
 
+TEST_CASE_FIXTURE(rig, "a search pays for each word that it compares") {
+  std::string text;
+  for (int i = 0; i < 1000; ++i)
+    text += "a ";
+  say(text);
+  run_round();
+  REQUIRE(find("a") == seqs{1});
+  const auto price_of_one = last.work.units();
+  REQUIRE(find(text.substr(0, limits::search_text_bytes_max)) == seqs{1});
+  CHECK(last.work.units() > 10 * price_of_one);
+}
+
 } // namespace finder_test
