@@ -20,7 +20,8 @@ std::vector<expire_entries> expiry_scan::take_step() {
     if (const auto conv = store_.conversation(conv_id{id})) {
       const auto first_kept = find_first_kept(*conv);
       if (first_kept > conv->first_seq)
-        commands.push_back({conv->conv, first_kept, now_});
+        commands.push_back(
+          {conv->conv, first_kept, now_, keep_time_of(*conv) != keep_});
       entries += first_kept.value() - conv->first_seq.value();
     }
     if (entries >= limits::retention_step_entries)
@@ -33,12 +34,16 @@ std::vector<expire_entries> expiry_scan::take_step() {
   return commands;
 }
 
+std::chrono::seconds
+expiry_scan::keep_time_of(const conversation_row& conv) const {
+  const std::chrono::seconds own{conv.keep_messages_s};
+  return own.count() == 0 || (keep_.count() > 0 && keep_ < own) ? keep_ : own;
+}
+
 /// Only a young message ends the search. An import puts old messages behind
 /// new notices, and these go with them.
 message_seq expiry_scan::find_first_kept(const conversation_row& conv) {
-  std::chrono::seconds keep{conv.keep_messages_s};
-  if (keep.count() == 0 || (keep_.count() > 0 && keep_ < keep))
-    keep = keep_;
+  const auto keep = keep_time_of(conv);
   auto first_kept = conv.first_seq;
   if (keep.count() == 0)
     return first_kept;

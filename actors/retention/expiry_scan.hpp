@@ -29,6 +29,9 @@ public:
   [[nodiscard]] std::chrono::milliseconds pause() const noexcept;
 
 private:
+  /// 0: for ever.
+  [[nodiscard]] std::chrono::seconds
+  keep_time_of(const conversation_row& conv) const;
   [[nodiscard]] message_seq find_first_kept(const conversation_row& conv);
 
   storage::state_store& store_;

@@ -326,6 +326,8 @@ struct expire_entries {
   conv_id conv{};
   message_seq first_seq{};
   unix_ms now_ms = 0;
+  /// Set if the group's own time applies: its admins may not close reports.
+  bool keeps_reports = false;
 };
 
 /// Deletes a conversation with all its messages, and takes it off its members'

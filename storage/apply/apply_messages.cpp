@@ -430,16 +430,18 @@ struct message_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
+    // Only those who may close reports can delete the copies in them.
+    const bool had_reports
+      = command.privileged && erase_reports(command.conv, command.target);
+    if (had_reports)
+      note_removed_text(snowflake::told_time(command.id, command.ts));
     conv_entry target;
     if (!find_target(at.conv->row, command.target, target))
-      return {.error = errc::message_not_found};
+      return {.error = had_reports ? errc::none : errc::message_not_found};
     if (target.from != command.from && !at.is_admin())
       return refused(errc::forbidden,
                      "only the author, or a group's owners and admins, may "
                      "delete a message");
-    // Only those who may close reports can delete the copies in them.
-    if (command.privileged && erase_reports(command.conv, target.seq))
-      note_removed_text(snowflake::told_time(command.id, command.ts));
     const auto* message = target.as<message_entry>();
     if (message == nullptr)
       return {};

@@ -16,10 +16,11 @@ struct retention_commands : state_machine {
       return {.error = errc::bad_request};
     for (auto seq = row.first_seq; seq < command.first_seq; seq = next_seq(seq))
       erase_entry(row.conv, seq);
-    for (auto& key :
-         view_.keys_in(keys_.report(row.conv, row.first_seq, {}),
-                       keys_.report(row.conv, command.first_seq, {})))
-      view_.erase(std::move(key));
+    if (!command.keeps_reports)
+      for (auto& key :
+           view_.keys_in(keys_.report(row.conv, row.first_seq, {}),
+                         keys_.report(row.conv, command.first_seq, {})))
+        view_.erase(std::move(key));
     row.first_seq = command.first_seq;
     std::erase_if(row.pins, [&](auto seq) { return seq < row.first_seq; });
     view_.changed(*conv);

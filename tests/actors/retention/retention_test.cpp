@@ -90,6 +90,27 @@ TEST_CASE_FIXTURE(fixture, "readers see a beginning after an expiry") {
   }
 }
 
+TEST_CASE_FIXTURE(fixture, "a group's own time hides no report from admins") {
+  const auto count_reports = [this] {
+    return store.positions(shard_of(tea), {storage::data_table::report}, {}, 1)
+      .size();
+  };
+  send();
+  const message_seq first{1};
+  put(report_message{tea, bob, first, "spam", now});
+  put(update_conversation{
+    .conv = tea, .from = ann, .id = next_id(), .keep_messages_s = 10});
+  now += in_ms(1min);
+  REQUIRE(expire(1h) == 1);
+  CHECK(count_reports() == 1);
+  put(delete_message{.conv = tea,
+                     .from = bob,
+                     .target = first,
+                     .id = next_id(),
+                     .privileged = true});
+  CHECK(count_reports() == 0);
+}
+
 TEST_CASE("retention ignores a jump of the clock until it has lasted a day") {
   constexpr auto year = in_ms(365 * 24h);
   constexpr auto day = in_ms(limits::clock_jump_wait);
