@@ -53,7 +53,10 @@ message_seq expiry_scan::find_first_kept(const conversation_row& conv) {
     const auto entry = store_.entry(conv, seq);
     if (!entry) // the leader has just removed it
       break;
-    if (snowflake::told_time(entry->id, entry->ts) <= now_ - in_ms(keep))
+    // An imported time in the future must not hold back all later messages.
+    const auto sent_ms = std::min(snowflake::told_time(entry->id, entry->ts),
+                                  snowflake::time_of(entry->id));
+    if (sent_ms <= now_ - in_ms(keep))
       first_kept = next_seq(seq);
     else if (entry->is_message())
       break;

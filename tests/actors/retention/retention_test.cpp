@@ -111,6 +111,14 @@ TEST_CASE_FIXTURE(fixture, "a group's own time hides no report from admins") {
   CHECK(count_reports() == 0);
 }
 
+TEST_CASE_FIXTURE(fixture, "a message from the future ages from its import") {
+  const auto future = now + in_ms(1000h);
+  put(import_messages{tea, {{next_id(), ann, "c", "{}", {}, future}}, true});
+  CHECK(expire(1h) == 0);
+  now += in_ms(1h);
+  CHECK(expire(1h) == 1);
+}
+
 TEST_CASE("retention ignores a jump of the clock until it has lasted a day") {
   constexpr auto year = in_ms(365 * 24h);
   constexpr auto day = in_ms(limits::clock_jump_wait);
