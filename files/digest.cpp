@@ -48,6 +48,13 @@ std::string sha256_hex(std::string_view bytes) {
 
 std::optional<local_file> measure_file(const std::string& path) {
   std::ifstream in{path, std::ios::binary};
+  auto file = measure_stream(in);
+  if (file)
+    file->path = path;
+  return file;
+}
+
+std::optional<local_file> measure_stream(std::istream& in) {
   sha256_hasher hasher;
   std::string block(64 * 1024, '\0');
   std::uint64_t size = 0;
@@ -59,7 +66,7 @@ std::optional<local_file> measure_file(const std::string& path) {
   }
   if (in.bad() || !in.eof())
     return std::nullopt;
-  return local_file{path, size, hasher.hex()};
+  return local_file{{}, size, hasher.hex()};
 }
 
 std::string random_hex() {

@@ -3,6 +3,7 @@
 
 #include "files/file_store.hpp"
 
+#include <iosfwd>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -31,6 +32,9 @@ private:
 
 /// Reads the whole file for its size and hash. Nothing if that fails.
 [[nodiscard]] std::optional<local_file> measure_file(const std::string& path);
+
+/// The same for the rest of a stream. The result has no path.
+[[nodiscard]] std::optional<local_file> measure_stream(std::istream& in);
 
 /// 32 digits.
 [[nodiscard]] std::string random_hex();

@@ -5,8 +5,10 @@
 #include "cli/export/exporter.hpp"
 #include "cli/import/message_bodies.hpp"
 #include "cli/load/progress.hpp"
+#include "files/digest.hpp"
 #include "model/limits.hpp"
 
+#include <filesystem>
 #include <istream>
 #include <span>
 #include <unordered_map>
@@ -43,6 +45,21 @@ struct caucus_import_context {
                                  + " is not a JSON object"};
       take(row);
     }
+  }
+
+  /// Throws if the file is missing, or is named by another hash than its own.
+  void check_file(json_view file) const {
+    if (file.is_null())
+      return;
+    const auto path = file["path"].text();
+    const auto stem = std::filesystem::path{path}.stem().string();
+    const bool is_hash
+      = stem.size() == files::sha256_digits
+        && stem.find_first_not_of("0123456789abcdef") == stem.npos;
+    const auto content = files::measure_stream(*require_file(path));
+    if (!content || (is_hash && content->sha256 != stem))
+      throw std::runtime_error{make_label(path, limits::title_bytes_max)
+                               + " is damaged"};
   }
 
   /// Returns the file's id.
@@ -373,12 +390,15 @@ void count_caucus_export(caucus_import_context& context) {
   if (!head["user"].is_null())
     throw std::runtime_error{
       "this is one person's data. An import needs `caucus export --all`"};
+  context.read_lines("users.jsonl",
+                     [&](json_view row) { context.check_file(row["avatar"]); });
   context.read_lines("conversations.jsonl", [&](json_view row) {
     ++context.summary.rooms.found;
+    context.check_file(row["avatar"]);
     context.read_lines(row["messages"].text(), [&](json_view message) {
       ++context.summary.messages.found;
       for (const auto file : message["files"])
-        (void)context.require_file(file["path"].text());
+        context.check_file(file);
     });
   });
 }

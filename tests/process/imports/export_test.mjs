@@ -120,6 +120,16 @@ test("export, import and export again give the same bytes, also after a failed i
   await addKey(fresh.node, "bot");
 });
 
+test("a damaged file stops an import", async () => {
+  for (const name of readdirSync(join(dir, "second/files"))) {
+    const path = join(dir, "second/files", name);
+    const content = readFileSync(path);
+    writeFileSync(path, "?");
+    await expectRun(fresh.run("caucus", join(dir, "second")), 1, new RegExp(`${name} is damaged`));
+    writeFileSync(path, content);
+  }
+});
+
 test("a person gets all their own messages and files, and nothing of others", async () => {
   await expectRun(exportOf(old, "ann", "--user", "ann"), 0, /1 user, 3 messages and 3 files/);
   const rows = linesOf("ann/conversations.jsonl");
