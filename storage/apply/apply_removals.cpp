@@ -88,13 +88,16 @@ struct removal_commands : state_machine {
     erase_invites_of(user);
     start_job({.work = release_files_job{user.value(), message_seq{1}, index_},
                .started_ms = command.now_ms});
-    if (command.mode == removal_mode::erase)
-      erase_reasons(user, command.now_ms);
+    if (command.mode == removal_mode::erase) {
+      erase_reasons(user);
+      // In every shard, because refused commands leave text only in the log.
+      note_removed_text(command.now_ms);
+    }
     return {.fresh = true};
   }
 
   /// The person's reports stay open, because they are about somebody else.
-  void erase_reasons(const user_id& user, unix_ms now_ms) {
+  void erase_reasons(const user_id& user) {
     reporter_row reporter;
     if (!view_.read(keys_.reporter(user), reporter))
       return;
@@ -105,7 +108,6 @@ struct removal_commands : state_machine {
         view_.put(keys_.report(conv, seq, user), report);
       }
     view_.erase(keys_.reporter(user));
-    note_removed_text(now_ms);
   }
 
   apply_result on(const blank_reaction& command) {

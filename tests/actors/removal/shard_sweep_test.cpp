@@ -129,7 +129,7 @@ TEST_CASE_FIXTURE(scene, "sweep: people share a pass, and take turns") {
   CHECK_FALSE(store.sweep(shard, last).has_value());
   CHECK(store.positions(shard, {storage::data_table::sweep}, {}, 9).size()
         == 1);
-  CHECK(store.jobs(shard) == job_queue{}); // it has found nothing to purge
+  CHECK(store.jobs(shard).size() == 0); // these people have no files
 }
 
 TEST_CASE_FIXTURE(scene, "sweep: an identity becomes free, but not its id") {

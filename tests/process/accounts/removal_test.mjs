@@ -85,6 +85,7 @@ async function addFiles() {
     const id = await uploadWord(accounts[i], word(list, "file"), conv);
     await client.send(conv, "a file", { files: [{ id }] });
   }
+  await ann.refusal("file.begin", { conv: "a:none", size: 1, name: word(erased, "refused") });
   await uploadWord(accounts[0], word(erased, "unsent"), group);
   await cat.ask("profile.set", { avatar: await uploadWord(accounts[2], word(erased, "avatar")) });
 }
