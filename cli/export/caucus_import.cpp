@@ -213,7 +213,7 @@ public:
     const bool is_group = !is_direct(conv_id{conv_});
     if (!is_new)
       read_stored();
-    if (!is_new && is_named(conv_id{conv_}))
+    if (!is_new && is_group)
       refuse_foreign_group();
     if (is_new)
       create();
@@ -244,7 +244,7 @@ private:
     return users.first(std::min(users.size(), limits::people_change_max));
   }
 
-  /// A back end may have chosen the same id for another group. The members of
+  /// An export may name any id, also that of another group. The members of
   /// each would then read the other.
   void refuse_foreign_group() {
     const auto expected = members({});

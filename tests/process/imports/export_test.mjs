@@ -147,7 +147,7 @@ test("a person gets all their own messages and files, and nothing of others", as
 test("an import gives nothing to accounts and groups that it has not created", async () => {
   await expectRun(old.run("caucus", join(dir, "first")), 1, /accounts exist.*\n  ann\n  bob\n  cyd\n/);
   const existing = ["ann", "bob", "cyd"].flatMap((user) => ["--existing-user", user]);
-  await expectRun(old.run("caucus", join(dir, "first"), ...existing), 1, /a:left: .* is in use/);
+  await expectRun(old.run("caucus", join(dir, "first"), ...existing), 1, /a:left: .* is in use.*g:\w+: .* is in use/s);
 });
 
 test("only services list and restore everything, and a deleted message brings no text", async () => {
