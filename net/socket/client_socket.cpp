@@ -5,6 +5,7 @@
 
 #include <boost/asio/error.hpp>
 #include <boost/asio/post.hpp>
+#include <netinet/tcp.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
@@ -162,6 +163,12 @@ std::size_t client_socket::write_now(const piece_list& from,
 void client_socket::say_goodbye() noexcept {
   if (ssl_ && SSL_is_init_finished(ssl_.get()) == 1)
     (void)step([](SSL* ssl) { return SSL_shutdown(ssl); });
+}
+
+void client_socket::limit_unsent(int bytes) noexcept {
+  // A failure costs only memory.
+  ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &bytes,
+               sizeof bytes);
 }
 
 void client_socket::end_output() noexcept {

@@ -164,6 +164,9 @@ public:
   /// us without).
   void end_next_write_at_once() noexcept { at_once_ = true; }
 
+  /// Without it, the kernel takes megabytes for a client that does not read.
+  void limit_unsent(int bytes) noexcept;
+
   /// Closes the sending direction. With TLS, says so to the client first.
   void end_output() noexcept;
 

@@ -355,13 +355,14 @@ private:
       = is_upload_path(request.target) ? make_upload : make_download;
     const auto transfer = make({*this, std::move(request), std::move(files),
                                 context_.guard.transfers(), make_defer()});
+    stream_.limit_unsent(limits::transfer_unsent_bytes_max);
     transfer_ = transfer;
     self_ = this->shared_from_this();
     wake_after(limits::transfer_wait_max);
     transfer->start();
   }
 
-  /// A write ends only when a third of the kernel's buffer is free. For a slow
+  /// A write ends only when much of the kernel's buffer is free. For a slow
   /// client that can take minutes.
   bool has_download_advanced() {
     if (!transfer_ || asio::buffer_size(unsent_) == 0)

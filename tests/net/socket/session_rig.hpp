@@ -70,6 +70,7 @@ public:
   std::string address() const { return "test"; }
   std::uint64_t bytes_taken() { return 0; }
   void end_next_write_at_once() {}
+  void limit_unsent(int) {}
   void end_output() { close(); }
   void cut() { close(); }
 

@@ -196,7 +196,7 @@ test("clients that do not read hold up nobody, and the node does not read ahead"
   await Promise.all(stalled.map((request) => once(request, "response")));
   assert(large.equals(await download(node, bob.token, id)));
   const [now] = await node.counters("downloaded_bytes");
-  assert(now - before < 5 * large.length, `${now - before} bytes were read`);
+  assert(now - before < large.length + stalled.length * 2 ** 21, `${now - before} bytes were read`);
   for (const request of stalled) request.destroy();
 });
 
