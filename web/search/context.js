@@ -1,9 +1,13 @@
 // Cuts the words around a match out of a message.
 
 import { beginningOf } from "../ui/format.js";
+import { plainText } from "../ui/markdown.js";
 
 const BEFORE_MAX = 30;
+const WORD_MAX = 64;
 const PART_MAX = 200;
+/** More than a result has room for. */
+const PARTS_MAX = 101;
 
 /** The last words of a text, without half a character. */
 function endOf(text) {
@@ -12,16 +16,26 @@ function endOf(text) {
     : `…${characters.slice(-BEFORE_MAX).join("").replace(/^\S*\s(?=\S)/, "")}`;
 }
 
+/** "art" is not marked in "party", but Chinese has no blanks between its words. */
+function patternOf(word) {
+  const escaped = word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+  return /^[\p{Cased}\d]/u.test(word) ? `(?<![\\p{Cased}\\d])${escaped}` : escaped;
+}
+
 /** Returns texts, of which every second one is a match. They come from the
- * message's text, or else from the name of the first file that matches. */
-export function contextOf({ body, files, matches }) {
+ * message's text without its formatting, or else from the name of the first file
+ * that matches. `nameOf(id)` names the people whom it mentions. */
+export function contextOf({ body, files, mentions, matches }, nameOf) {
   const { file } = matches[0];
-  const bytes = new TextEncoder().encode(
-    file === undefined ? body.text : files[file].name);
-  const edges = [0, ...matches.filter(place => place.file === file)
-    .flatMap(({ start, end }) => [start, end])];
-  return edges.map((edge, i) => {
-    const part = new TextDecoder().decode(bytes.subarray(edge, edges[i + 1]));
-    return i === 0 ? endOf(part) : beginningOf(part, PART_MAX);
-  });
+  const source = file === undefined ? body.text : files[file].name;
+  const text = file === undefined ? plainText(source, mentions, nameOf) : source;
+  // The node's places count the formatting too, so find their words again.
+  const bytes = new TextEncoder().encode(source);
+  const patterns = matches.filter(place => place.file === file)
+    .map(({ start, end }) => new TextDecoder().decode(bytes.subarray(start, end)))
+    .sort((a, b) => b.length - a.length).map(word => patternOf(word.slice(0, WORD_MAX)));
+  const parts = text.split(new RegExp(`(${patterns.join("|")})`, "iu"), PARTS_MAX);
+  // The only match may be hidden, such as the address of a link.
+  return parts.map((part, i) =>
+    i === 0 && parts.length > 1 ? endOf(part) : beginningOf(part, PART_MAX));
 }

@@ -16,10 +16,11 @@ function timeOf(ms, now) {
 }
 
 function resultOf(message, store) {
-  const { conv, seq, from, ts } = message;
+  const { conv, seq, from, ts, mentions = [] } = message;
+  const nameOf = user => store.profiles.nameOf(user);
   const conversation = store.client.conversations.get(conv);
   const title = store.titleOf(conversation);
-  const author = from === store.me ? "You" : store.profiles.nameOf(from);
+  const author = from === store.me ? "You" : nameOf(from);
   const build = () => h("li", {}, h("a", { class: "row result", href: hashOf(conv, seq) },
     avatarOf(conversation, store),
     h("span", { class: "row-main" },
@@ -28,10 +29,11 @@ function resultOf(message, store) {
         h("time", { class: "row-time", title: fullTimeOf(ts) },
           timeOf(ts, store.client.nodeTime()))),
       h("span", { class: "result-text" }, h("bdi", {}, author), ": ",
-        h("bdi", {}, contextOf(message).map(
+        h("bdi", {}, contextOf(message, nameOf).map(
           (part, i) => i % 2 ? h("mark", {}, part) : part))))));
   const status = store.presenceOf(conversation.peer)?.status;
-  return { key: message, version: [title, author, status].join("\n"), build };
+  const version = [title, author, status, ...mentions.map(nameOf)].join("\n");
+  return { key: message, version, build };
 }
 
 function statusOf(search, count) {

@@ -10,6 +10,7 @@ import { beginningOf, hueOf, initialsOf, linkParts, textOf }
 import { begunAt, mentionParts, suggestions }
   from "../../../web/ui/mentions.js";
 import { codeAt } from "../../../web/emoji/search.js";
+import { contextOf } from "../../../web/search/context.js";
 import { parseText } from "../../../web/ui/markdown.js";
 import { convOf, namesIn } from "../../../web/ui/names.js";
 import { MESSAGE_LENGTH, textOfLength, TEXTS }
@@ -30,6 +31,8 @@ const FORMATTERS = {
   linkParts, initialsOf, hueOf, namesIn, convOf, toJson,
   beginningOf: text => beginningOf(text),
   parseText: text => parseText(text, isUser),
+  contextOf: text => contextOf(
+    { files: [{ name: text }], matches: [{ file: 0, start: 0, end: text.length / 2 }] }),
   codeAt: text => codeAt(text, text.length),
   textOf: text => textOf({ body: { text } }),
   mentionParts: text => mentionParts(text, isUser),

@@ -1,0 +1,27 @@
+// The text of a search result.
+
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+
+import { contextOf } from "../../../web/search/context.js";
+
+/** Bars enclose the matches: the node's in `marked`, and the page's in the result. */
+function show(marked) {
+  let end = 0;
+  const matches = marked.split("|")
+    .map(part => ({ start: end, end: end += Buffer.byteLength(part) }))
+    .filter((_, i) => i % 2);
+  const body = { text: marked.replaceAll("|", "") };
+  return contextOf({ body, matches, mentions: ["ann"] }, () => "Ann Lee").join("|");
+}
+
+describe("a search result", () => {
+  for (const [name, marked, shown] of [
+    ["has no formatting", "# 😀 **|Café|**\n- `|cafe|.txt`", "😀 |Café| |cafe|.txt"],
+    ["names a mentioned person", "_Hi_ @|ann|", "Hi @|Ann| Lee"],
+    ["marks whole words", "party |art| |artist|", "party |art| |artist|"],
+    ["marks Chinese inside a sentence", "**在**A|北京|见", "在A|北京|见"],
+    ["shows a link whose address matches", "[The map](https://|osm|.org)", "The map"],
+  ])
+    it(name, () => assert.equal(show(marked), shown));
+});
