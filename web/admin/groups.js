@@ -1,7 +1,7 @@
 // The tab with all groups of the server, also the closed ones.
 
 import { ask } from "../ui/ask.js";
-import { avatar } from "../ui/avatar.js";
+import { avatarOf } from "../ui/avatar.js";
 import { field, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { membersText, nameOf, shortTimeOf } from "../ui/format.js";
@@ -17,20 +17,21 @@ async function deleteGroup(group, client, list) {
   list.update(groups => groups.filter(({ conv }) => conv !== group.conv));
 }
 
-function rowOf(group, client, list) {
-  return h("li", {}, avatar(nameOf(group), { shape: "group" }),
+function rowOf(group, store, list) {
+  const { client } = store;
+  return h("li", {}, avatarOf(group, store),
     recordText(nameOf(group), group.open ? "Open" : "Closed",
                membersText(group.members), `since ${shortTimeOf(group.created)}`),
     textButton("Delete", () => list.attempt(() => deleteGroup(group, client, list)),
                "quiet danger"));
 }
 
-export function groupsTab({ client }) {
+export function groupsTab({ client, store }) {
   const search = h("input", { type: "search", maxlength: 64, autocomplete: "off",
                               onInput: () => list.reloadSoon() });
   const list = new PagedList({
     label: "Groups", empty: "No groups found.",
-    rowOf: group => rowOf(group, client, list),
+    rowOf: group => rowOf(group, store, list),
     load: async after => {
       const { groups, next } = await client.groups(
         { all: true, text: search.value.trim() || undefined, after });

@@ -1,6 +1,6 @@
 // Lists the open groups, and joins one: from the list, or by a pasted link.
 
-import { avatar } from "../ui/avatar.js";
+import { avatarOf } from "../ui/avatar.js";
 import { field, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { membersText, nameOf } from "../ui/format.js";
@@ -20,6 +20,7 @@ export function openText(client) {
 }
 
 export class OpenGroups {
+  #store;
   #client;
   #onJoined;
   #input = h("input", {
@@ -31,8 +32,9 @@ export class OpenGroups {
     load: after => this.#loadPage(after), rowOf: group => this.#rowOf(group),
   });
 
-  constructor(client, { onJoined }) {
-    this.#client = client;
+  constructor(store, { onJoined }) {
+    this.#store = store;
+    this.#client = store.client;
     this.#onJoined = onJoined;
     this.element = h("form", { class: "join-form", onSubmit: event => {
       event.preventDefault();
@@ -76,7 +78,7 @@ export class OpenGroups {
       return h("li", {}, recordText("The group of this link"),
                h("button", { type: "submit", class: "quiet" }, "Join"));
     const isMember = this.#client.conversations.has(group.conv);
-    return h("li", {}, avatar(nameOf(group), { shape: "group" }),
+    return h("li", {}, avatarOf(group, this.#store),
       recordText(nameOf(group), membersText(group.members)),
       textButton(isMember ? "Open" : "Join",
                  () => this.#join(() => this.#client.join(group.conv))));

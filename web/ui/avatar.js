@@ -6,8 +6,7 @@ import { hueOf, initialsOf, nameOf } from "./format.js";
 
 /** `status`: the presence that the dot shows; undefined for no dot. `id`
  * chooses the colour. */
-export function avatar(name, { shape = "person", size = "", status,
-                               id = name } = {}) {
+function avatar(name, { shape = "person", size = "", status, id = name } = {}) {
   return h("span", {
     class: `avatar ${shape} hue-${hueOf(id)} ${size}`, "aria-hidden": "true",
   }, h("span", { class: "initials", "data-letters": initialsOf(name) }),
@@ -35,6 +34,7 @@ export function personAvatar(user, store, options = {}) {
                      () => !blocks.has(user) && profiles.get(user).avatar);
 }
 
+/** Only members may load a group's picture. Others see its initials. */
 export function avatarOf(conversation, store, size = "") {
   const name = nameOf(conversation);
   if (!conversation.peer)

@@ -23,7 +23,7 @@ export class NewConversation {
       // Later suggestions would move the button that the user is about to press.
       suggestsAtOnce: () => this.#people.length === 0,
       onChange: () => this.#draw() });
-    this.#groups = new OpenGroups(store.client,
+    this.#groups = new OpenGroups(store,
                                   { onJoined: one => this.#finish(one) });
     this.#build();
     store.on("change", () => this.#dialog?.open && this.#picker.draw());

@@ -29,7 +29,7 @@ withClub("files", ["--max-file", "2MB"], club => {
   const benOverHttp = () => new CaucusServer({ url: club.base, key: club.sessions.ben.token });
 
   async function openGroup() {
-    const conv = await club.group("ann", "Hiking", ["ben"]);
+    const conv = await club.group("ann", "Hiking", ["ben"], true);
     const ann = await club.visit("ann", `#/c/${encodeURIComponent(conv)}`);
     await ann.page.locator("#composer").waitFor();
     return { conv, ann, page: ann.page };
@@ -133,7 +133,8 @@ withClub("files", ["--max-file", "2MB"], club => {
     const { conv, ann, page } = await openGroup();
     await club.say("ann", conv, "hello");
     const ben = await club.visit("ben", `#/c/${encodeURIComponent(conv)}`);
-    const faces = [".chat-face", ".side"].map(place => ben.page.locator(`${place} ${LOADED}`));
+    const faces = [".chat-face", ".side", ".row"]
+      .map(place => ben.page.locator(`${place} ${LOADED}`));
     await ann.openGroup();
     await chooseFiles(page, [await makePhoto(page)], "Choose a picture");
     await ben.seesNotice("Ann Lee changed the group's picture");
@@ -145,6 +146,8 @@ withClub("files", ["--max-file", "2MB"], club => {
     await faces[1].waitFor();
     await ben.page.reload();
     await Promise.all(faces.map(face => face.waitFor()));
+    await ben.page.locator("#new-conversation").click();
+    await ben.page.locator(`#new-dialog .group ${LOADED}`).waitFor();
     await button(page, "Remove picture").click();
     await club.ask("ann", "conv.update", { conv, avatar: "" });
     await Promise.all(faces.map(face => face.waitFor({ state: "detached" })));
