@@ -1,5 +1,7 @@
 // The tab with the messages that people have reported.
 
+import { kindOf } from "../files/kinds.js";
+import { linkedImage } from "../files/linked.js";
 import { fileCard } from "../files/message_files.js";
 import { ask } from "../ui/ask.js";
 import { textButton } from "../ui/dialog.js";
@@ -27,6 +29,12 @@ async function deleteMessage(report, client, list) {
   dropReports(report, list);
 }
 
+/** An admin can judge a picture without saving it, and sees none unasked. */
+function reportedFile(file, store) {
+  return [fileCard(file, store), kindOf(file) === "picture" && h("details", {},
+    h("summary", {}, "Show the picture"), linkedImage(file.id, store, "Reported picture"))];
+}
+
 function rowOf(report, store, list) {
   const { client, profiles } = store;
   const { conv, message, reporter, reason, ts } = report;
@@ -40,7 +48,7 @@ function rowOf(report, store, list) {
     h("blockquote", { class: "reported", dir: "auto" },
       h("strong", {}, `${profiles.bareNameOf(message.from)} (@${message.from})`),
       pieces(textOf(message)), message.files && h("div", { class: "files" },
-        message.files.map(file => fileCard(file, store)))),
+        message.files.flatMap(file => reportedFile(file, store)))),
     h("span", { class: "record-actions" },
       textButton("Close report", run(closeReport)),
       textButton("Delete message", run(deleteMessage), "quiet danger")));

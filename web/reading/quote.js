@@ -1,26 +1,31 @@
 // What a bubble shows of replies: the quoted line, and the number of replies.
 
+import { kindOf } from "../files/kinds.js";
+import { linkedImage } from "../files/linked.js";
 import { h, icon } from "../ui/dom.js";
 import { hueOf } from "../ui/format.js";
 
-/** The quoted line for the message `seq`, as it is now: {from, name, text}. */
+/** The quoted line for the message `seq`, as it is now: {from, name, text,
+ * picture?}. */
 export function quoteOf(seq, store) {
   const original = store.reading.messageAt(seq);
   if (!original)
     return { from: "", name: "Earlier message",
              text: original === null ? "Message deleted" : "Loading…" };
   const { from } = original;
-  return { from, name: store.profiles.nameOf(from),
-           text: store.summaryOf(original) };
+  const files = store.blocks.folds(original) ? [] : original.files;
+  return { from, name: store.profiles.nameOf(from), text: store.summaryOf(original),
+           picture: files?.find(file => kindOf(file) === "picture") };
 }
 
 export function quoteButton(seq, store, onGoTo) {
-  const { from, name, text } = quoteOf(seq, store);
+  const { from, name, text, picture } = quoteOf(seq, store);
   return h("button", {
     // Not reached by Tab: from the keyboard, use the menu "More".
     type: "button", class: `quote hue-text-${hueOf(from)}`, tabindex: -1,
     title: "Go to the original", onClick: () => onGoTo(seq),
-  }, h("strong", {}, name), h("span", { dir: "auto" }, text));
+  }, h("strong", {}, name), h("span", { dir: "auto" }, text),
+     picture && linkedImage(picture.id, store));
 }
 
 export function repliesText(count) {

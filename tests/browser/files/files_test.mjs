@@ -129,6 +129,33 @@ withClub("files", ["--max-file", "2MB"], club => {
     await checkScreen(page, "files-messages");
   });
 
+  it("a picture shows in a quote, a thread, the pins and a report", async () => {
+    const { conv, ann, page } = await openGroup();
+    await chooseFiles(page, [await makePhoto(page)]);
+    await ann.write("the view");
+    await ann.seesTick("the view", "sent");
+    const { seq } = await receive(conv);
+    await club.say("ben", conv, "Nice", { reply_to: seq });
+    await page.locator(`.quote ${LOADED}`).waitFor();
+    await button(page, "1 reply").click();
+    const thread = page.locator(".thread");
+    await giveFile(thread, "drop", await makePhoto(page));
+    await button(thread, "Send").click();
+    await thread.locator(LOADED).nth(1).waitFor();
+    await club.ask("ann", "msg.pin", { conv, seq });
+    await page.locator(".pin-bar").click();
+    await page.locator(`.pins ${LOADED}`).waitFor();
+
+    await club.ask("ben", "msg.report", { conv, seq });
+    const olga = await club.visit("olga", "admin");
+    await olga.page.getByText("Reports", { exact: true }).click();
+    await olga.page.getByText("Show the picture").click();
+    await olga.page.locator(`.reported ${LOADED}`).waitFor();
+    await checkScreen(olga.page, "files-report");
+    await club.ask("ann", "msg.delete", { conv, seq });
+    await page.waitForFunction(() => !document.querySelector(".quote img"));
+  });
+
   it("people and groups get a picture, which others see", async () => {
     const { conv, ann, page } = await openGroup();
     await club.say("ann", conv, "hello");
