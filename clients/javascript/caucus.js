@@ -254,8 +254,8 @@ export class CaucusClient extends PeopleCommands {
   /** Uploads a Blob or a File for one message, or the picture, of `conv`; with
    * null, for the user's own picture. Resolves with {id, name, type, size} once
    * it is durable. Continues after lost connections, and rejects after 10 minutes
-   * without progress. Options: `name`, `onProgress(sent, size)` in bytes, and
-   * `signal`, which cancels it. */
+   * without progress. Options: `name`, `onProgress(sent, size)` in bytes,
+   * `onRetry(error)` when it must wait, and `signal`, which cancels it. */
   async upload(conv, file, options = {}) {
     const findTarget = () => {
       if (this.state === "stopped")
@@ -264,8 +264,8 @@ export class CaucusClient extends PeopleCommands {
                headers: { Authorization: bearer(this.#keeper.token) } };
     };
     return new Upload(conv, file, {
-      ...checkedOptions(options, "name", "onProgress", "signal"), findTarget, fetch,
-      timers: this.#timers, random: this.#options.random }).run();
+      ...checkedOptions(options, "name", "onProgress", "onRetry", "signal"),
+      findTarget, fetch, timers: this.#timers, random: this.#options.random }).run();
   }
 
   /** Deletes an upload that no message names. */

@@ -155,8 +155,9 @@ export class CaucusServer {
   async upload(conv, file, options = {}) {
     const { url: base, fetch, timers, random, patienceMs } = this.#options;
     return new Upload(conv, file, {
-      ...checkedOptions(options, "name", "onProgress", "signal"), fetch, timers, random,
-      patienceMs, findTarget: () => ({ base, headers: this.#headers }) }).run();
+      ...checkedOptions(options, "name", "onProgress", "onRetry", "signal"),
+      fetch, timers, random, patienceMs,
+      findTarget: () => ({ base, headers: this.#headers }) }).run();
   }
 
   /** Returns {links: [{id, url, path, expires}]} for up to 100 files. */

@@ -28,6 +28,8 @@ export interface UploadOptions {
   /** By default that of the File. */
   name?: string;
   onProgress?(sent: number, size: number): void;
+  /** A request has failed, and the upload waits for its next attempt. */
+  onRetry?(error: Error): void;
   signal?: AbortSignal;
 }
 

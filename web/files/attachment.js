@@ -13,6 +13,8 @@ export class Attachment {
   source;
   /** From 0 to 1. */
   progress = 0;
+  /** A request has failed, and the progress has not changed since. */
+  isStalled = false;
   thumbnail = null;
   error = null;
   /** The entry for `files`, once the node has the file. */
@@ -44,7 +46,7 @@ export class Attachment {
     this.#attempt?.abort();
     if (this.uploaded) // otherwise the node deletes it after a day
       this.#options.client.cancelUpload(this.uploaded.id).catch(() => {});
-    Object.assign(this, { uploaded: null, error: null, progress: 0 });
+    Object.assign(this, { uploaded: null, error: null, progress: 0, isStalled: false });
   }
 
   async #upload(isOriginal, signal) {
@@ -61,8 +63,15 @@ export class Attachment {
     if (file.size > max_file)
       throw new Error(`Too large. The limit is ${sizeText(max_file)}.`);
     return { ...measured, ...await client.upload(conv, file, {
-      signal, onProgress: (sent, size) => {
-        this.progress = sent / (size || 1);
+      signal,
+      onProgress: (sent, size) => {
+        const progress = sent / (size || 1);
+        this.isStalled &&= progress === this.progress;
+        this.progress = progress;
+        onChange();
+      },
+      onRetry: () => {
+        this.isStalled = true;
         onChange();
       } }) };
   }

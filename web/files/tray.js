@@ -126,7 +126,7 @@ export class Tray {
   }
 
   #rowOf(attachment, batch) {
-    const { key, source, thumbnail, error, uploaded } = attachment;
+    const { key, source, thumbnail, error, uploaded, isStalled } = attachment;
     const name = fileNameOf(source);
     const remove = () => {
       attachment.cancel();
@@ -137,10 +137,11 @@ export class Tray {
       h("span", { class: "file-text" }, h("strong", { title: name }, name),
         error ? h("span", { class: "problem", role: "alert" }, error.message)
           : uploaded ? h("span", {}, factsOf(uploaded))
+          : isStalled ? h("span", { role: "status" }, "Waiting for the server…")
           : h("progress", { "aria-label": `Upload of ${name}` })),
       error?.code && textButton("Try again", () => this.#restart(batch, [attachment])),
       iconButton("close", `Remove ${name}`, remove));
-    return { key, build, version: [!thumbnail, !uploaded, error?.message].join() };
+    return { key, build, version: [!thumbnail, !uploaded, isStalled, error?.message].join() };
   }
 
   #footOf(batch) {

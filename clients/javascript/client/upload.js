@@ -126,6 +126,7 @@ export class Upload {
     const waitMs = retryWaitMs(error, this.#stall.tries++, random);
     if (!error.retry || timers.now() + waitMs - this.#stall.since > patienceMs)
       throw error;
+    this.#options.onRetry?.(error);
     let stopTimer;
     await new Promise(resolve => { stopTimer = this.#startTimer(waitMs, signal, resolve); });
     stopTimer();

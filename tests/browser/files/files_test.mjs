@@ -96,6 +96,18 @@ withClub("files", ["--max-file", "2MB"], club => {
     assert.deepEqual(await readFile(await saved.path()), map.buffer);
   });
 
+  it("an upload says that it waits while the store is away", async () => {
+    const { ann, page } = await openGroup();
+    let isAway = true;
+    await page.route("**/api/v1/uploads/*",
+                     route => isAway ? route.fulfill({ status: 503 }) : route.continue());
+    await chooseFiles(page, [pdf("map.pdf", 99)]);
+    await ann.write("the map");
+    await page.getByText("Waiting for the server").waitFor();
+    isAway = false;
+    await ann.seesExactly(["the map"]);
+  });
+
   it("pictures open large until they are deleted, and a reaction stops no player", async () => {
     const { conv, page } = await openGroup();
     const ben = benOverHttp();
