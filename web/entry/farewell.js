@@ -8,6 +8,7 @@ const POLL_MS = 1000;
 /** Shows the progress, which the node gives as its reason to refuse the token. */
 export function farewellCard({ token }, onClose) {
   const card = messageCard("Goodbye", "Your account is being removed.", onClose, "OK");
+  card.querySelector(".login-foot").remove(); // it promises that messages are kept
   const line = card.querySelector(".lead");
   line.setAttribute("role", "status");
   async function refresh() {

@@ -83,7 +83,7 @@ class Viewer {
       return this.#dialog.close();
     const { message, file } = this.#pictures[index];
     const caption = [store.profiles.nameOf(message.from), shortTimeOf(message.ts),
-                     `${index + 1} of ${this.#pictures.length}`].join(" · ");
+                     `${index + 1}\u00a0of\u00a0${this.#pictures.length}`].join(" · ");
     if (this.#caption.textContent !== caption)
       this.#caption.textContent = caption;
     // `disabled` would take the focus away, and with it the arrow keys.

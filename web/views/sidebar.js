@@ -30,7 +30,8 @@ function previewOf(one, store) {
     return { text: (waiting.state === "failed" ? "Not sent: " : "You: ")
                    + store.summaryOf(waiting) };
   if (!one.last)
-    return { text: "No messages yet", faint: true };
+    return { text: one.log.firstSeq > 1 ? "No recent messages" : "No messages yet",
+             faint: true };
   const who = one.last.from === store.me ? "You: "
     : one.kind === "group" ? `${store.profiles.nameOf(one.last.from)}: ` : "";
   return { text: who + store.summaryOf(one.last) };
@@ -196,7 +197,8 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
     steps.draw();
     empty.hidden = shown.length > 0
       || [people, results, steps].some(part => !part.element.hidden);
-    empty.textContent = wanted ? "Nothing found."
+    empty.textContent = wanted && store.me
+      ? "No names found. This server does not search in messages."
       : store.me ? "No conversations yet. Start one with the button above."
       : store.connection.state === "waiting"
         ? "Your conversations appear when the connection is back." : "Loading…";

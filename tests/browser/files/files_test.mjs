@@ -192,3 +192,15 @@ withClub("files", ["--max-file", "2MB"], club => {
     await Promise.all(faces.map(face => face.waitFor({ state: "detached" })));
   });
 });
+
+withClub("a server without files and search", ["--max-file", "0", "--search", "off"], club => {
+  it("has no paper clip, and says so to whoever pastes or searches", async () => {
+    const conv = await club.group("ann", "Hiking");
+    const { page } = await club.visit("ann", `#/c/${encodeURIComponent(conv)}`);
+    await giveFile(page.locator("#composer"), "paste", pdf("map.pdf", 99));
+    await page.getByText("This server takes no files.").waitFor();
+    assert.equal(await button(page, "Add files").count(), 0);
+    await page.getByRole("searchbox", { name: "Search", exact: true }).fill("map");
+    await page.getByText("does not search in messages").waitFor();
+  });
+});

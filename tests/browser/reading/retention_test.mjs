@@ -23,6 +23,7 @@ withNode("retention", scene => {
     await club.ask("anna", "conv.update", { keep_messages_s: 10 });
     await page.getByText("Older messages were removed").waitFor();
     await page.waitForFunction(() => !document.body.innerText.includes("Soon forgotten"));
+    await page.getByText("No recent messages").waitFor();
     await club.close();
   });
 });
