@@ -52,8 +52,12 @@ withNode("removing a person", scene => {
     await olga.choose("Administration");
     await rowOf("mia").getByRole("button").click();
     await page.getByRole("menuitem", { name: "Remove" }).click();
+    // The progress may be over before a busy test looks, so the page watches for it.
+    await page.evaluate(() => new MutationObserver(() => {
+      window.sawProgress ||= /Removing: \d+%/.test(document.body.textContent);
+    }).observe(document.body, { childList: true, subtree: true }));
     await confirmRemoval(olga, "Erase the messages", "mia");
-    await rowOf("mia").getByText("Removing").waitFor();
+    await page.waitForFunction(() => window.sawProgress);
     await rowOf("ben").getByRole("button", { name: "Erase the messages" }).click();
     await olga.confirm("Erase");
     for (const user of ["mia", "ben"])

@@ -33,7 +33,8 @@ before(async () => {
   ({ conv } = await client.ask("conv.create", { kind: "group", title: "Files", members: [] }));
 });
 after(() => {
-  proxy.close().closeAllConnections();
+  proxy.close();
+  proxy.closeAllConnections();
   return cluster?.remove();
 });
 

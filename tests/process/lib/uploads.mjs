@@ -10,7 +10,7 @@ export const upload = (node, token, bytes, metadata = {}, options = {}) =>
     const transfer = new tus.Upload(Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes), {
       endpoint: `${node.http}/api/v1/uploads`,
       metadata,
-      retryDelays: [0, 100, 300, 1000, 3000, 10000],
+      retryDelays: [0, 100, 300, ...Array(60).fill(1000)], // outlasts a slow election
       ...options,
       headers: { authorization: `Bearer ${token}`, ...options.headers },
       onSuccess: () => resolve(transfer.url.split("/").at(-1)),

@@ -72,7 +72,7 @@ test("a search merges the pages of all nodes, also after one has died", async (t
   const secret = await newGroup(ann);
   await ann.send(secret, "tea for one");
   await until("Bob's list", async () => (await bob.ask("conv.list")).conversations.length === 12);
-  const texts = await find(bob, { text: "tea", limit: 5 });
+  const texts = await until("the index", () => find(bob, { text: "tea", limit: 5 }));
   assert.deepEqual(texts.toSorted(), [...times.keys()].sort());
   assert.deepEqual(texts.map((text) => times.get(text)), [...times.values()].sort().reverse());
   assert.deepEqual(await find(bob, { text: "tea", conv: secret }), []);
