@@ -6,14 +6,8 @@
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
-. "$root/scripts/bench/common.sh"
-. "$root/scripts/deps/node.sh"
-trap 'rm -rf "$work"' EXIT
-trap 'exit 130' INT TERM
+. "$root/scripts/bench/javascript.sh"
 
-use_node
-install_npm_packages "$root/tests/process"
 for shape in pairs room; do
-  CAUCUSD="$build/caucusd" TMPDIR="$work" \
-    node "$root/bench/overload.mjs" "$results" 20 "$shape" 3
+  run_benchmark overload 20 "$shape" 3
 done

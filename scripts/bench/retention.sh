@@ -5,12 +5,6 @@
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
-. "$root/scripts/bench/common.sh"
-. "$root/scripts/deps/node.sh"
-trap 'rm -rf "$work"' EXIT
-trap 'exit 130' INT TERM
+. "$root/scripts/bench/javascript.sh"
 
-use_node
-install_npm_packages "$root/tests/process"
-CAUCUSD="$build/caucusd" TMPDIR="$work" \
-  node "$root/bench/retention.mjs" "$results" 160
+run_benchmark retention 160

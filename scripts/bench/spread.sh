@@ -8,10 +8,7 @@
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
-. "$root/scripts/bench/common.sh"
-. "$root/scripts/deps/node.sh"
-trap 'rm -rf "$work"' EXIT
-trap 'exit 130' INT TERM
+. "$root/scripts/bench/javascript.sh"
 
 counts=("${@:2}")
 shapes=(128x1000)
@@ -21,11 +18,8 @@ if [ "${counts[0]}" = full ]; then
   shapes=(idle 128x1000 2000x100)
 fi
 
-use_node
-install_npm_packages "$root/tests/process"
 code=0
 for count in "${counts[@]}"; do
-  CAUCUSD="$build/caucusd" TMPDIR="$work" \
-    node "$root/bench/spread.mjs" "$results" "$count" 5 "${shapes[@]}" || code=1
+  run_benchmark spread "$count" 5 "${shapes[@]}" || code=1
 done
 exit "$code"
