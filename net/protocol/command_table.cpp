@@ -101,7 +101,8 @@ frame::op read_update(field_reader& in) {
   if (about_group && in.has("role"))
     in.fail(errc::bad_request, "`role` excludes the group's settings");
   if (!about_group && !in.has("role"))
-    in.fail(errc::bad_request, "`title`, `open`, `data` or `role` is missing");
+    in.fail(errc::bad_request,
+            "a setting such as `title`, or `role`, is missing");
   if (!about_group)
     return frame::conv_roles{
       .conv = in.conv("conv"),

@@ -294,7 +294,7 @@ TEST_CASE("the text of a bad request names the field and what is wrong") {
     {R"("op":"presence.set","status":"x")",
      "`status` must be online, away, busy or invisible"},
     {R"("op":"conv.update","conv":"g:1")",
-     "`title`, `open`, `data` or `role` is missing"},
+     "a setting such as `title`, or `role`, is missing"},
   };
   for (const auto& [fields, text] : samples)
     CHECK(refused("{" + std::string{fields} + "}").text == text);
