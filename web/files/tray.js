@@ -26,7 +26,7 @@ export class Tray {
   /** The files of each message: [{key, conv, draftKey, attachments, isOriginal,
    * message?}]. A batch has its `message` once the user has sent it. */
   #batches = [];
-  #warn = event => event.preventDefault();
+  #warnBeforeUnload = event => event.preventDefault();
   #dropAll = () => this.#drop(() => true);
 
   /** `onChange()`: `hasFiles` may have changed. `onReturn(draftKey, text)`: a
@@ -100,7 +100,7 @@ export class Tray {
         this.#handlers.onReturn(draftKey, message.text);
     // Files do not survive a reload.
     const listen = this.#batches.length > 0 ? addEventListener : removeEventListener;
-    listen("beforeunload", this.#warn);
+    listen("beforeunload", this.#warnBeforeUnload);
     listen("pagehide", this.#dropAll);
     this.#draw();
     this.#handlers.onChange();

@@ -167,7 +167,8 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
   const account = accountMenu(store, accountDoes);
   const filter = h("input", {
     type: "search", class: "filter", placeholder: "Search",
-    "aria-label": "Search", maxlength: 80, onInput: () => draw(),
+    "aria-label": "Search", onInput: () => draw(),
+    maxlength: 80, // fits the node's 256 bytes in any script
   });
   const results = searchResults(store);
   const people = foundPeople(store, { redraw: draw, onTalk: conversation => {

@@ -94,8 +94,8 @@ export class Commands extends Emitter {
 
   // -- the group --------------------------------------------------------------
 
-  /** Changes the title, whether everyone may join, your own `data`, or the
-   * `avatar`: the id of an upload, or "" for none. */
+  /** Changes the title, whether everyone may join, your own `data`, the retention
+   * time (0: none), or the `avatar`: the id of an upload, or "" for none. */
   update(conv, { title, open, data, avatar, keep_messages_s }) {
     return this.enter("conv.update",
                       { conv, ...given({ title, open, data, avatar, keep_messages_s }) });

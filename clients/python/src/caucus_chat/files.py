@@ -3,7 +3,6 @@
 import asyncio
 import base64
 import io
-import itertools
 import mimetypes
 import uuid
 from abc import abstractmethod
@@ -92,7 +91,9 @@ class FileCommands(PeopleCommands):
             given(conv=None if conv is None else checked_id(conv, "conv"),
                   cid=uuid.uuid4().hex,
                   filename=name, filetype=type or mimetypes.guess_type(name)[0]))
-        for tries in itertools.count(1):
+        tries = 0
+        while True:
+            tries += 1
             try:
                 async with self._access() as access:
                     return await upload.resume(access)
@@ -100,7 +101,6 @@ class FileCommands(PeopleCommands):
                 if not error.retry or tries == _FAILURES_MAX:
                     raise
                 await asyncio.sleep(retry_wait(error, tries))
-        raise AssertionError  # the loop has no end
 
     async def file_links(self, ids: Iterable[str]) -> list[FileLink]:
         """Returns signed addresses of up to 100 files. Leaves out those that the
