@@ -15,9 +15,11 @@ const args = ["--commands-per-second", "0", "--user-commands-per-second", "0"];
 const range = (length, make) => Array.from({ length }, (_, i) => make(i));
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 
+const wordAt = (rank) => (rank * 2654435761 % 36 ** 5).toString(36);
 /// Ten words out of 22,000, by Zipf's law.
-const sentence = () => range(10, () =>
-  (Math.floor(Math.exp(10 * Math.random())) * 2654435761 % 36 ** 5).toString(36)).join(" ");
+const sentence = () => range(10, () => wordAt(Math.floor(Math.exp(10 * Math.random())))).join(" ");
+const searches = { common: "hello", letter: "h", "three words": [1, 2, 3].map(wordAt).join(" "),
+  rare: wordAt(20_000), absent: "nowhere" };
 
 /// Microseconds of CPU that the threads with a matching name have used.
 function cpuOf({ pid }, name) {
@@ -32,32 +34,39 @@ async function indexed(node) {
     await (await fetch(`${node.http}/metrics`)).text()), { ms: 3600e3 });
 }
 
+/// Times the search until it has 20 messages or all. That may take several pages.
 async function timeSearch(client, text) {
+  let pages;
   const times = await parallel(range(11, () => text), 1, async () => {
     const began = performance.now();
-    if ((await client.ask("msg.search", { text })).incomplete) throw new Error("incomplete");
+    let limit = 20, before;
+    for (pages = 0; pages === 0 || (before && limit > 0); ++pages) {
+      const page = await client.ask("msg.search", { text, limit, before });
+      if (page.incomplete) throw new Error("incomplete");
+      limit -= page.messages.length;
+      before = page.next;
+    }
     return Math.round(10 * (performance.now() - began)) / 10;
   });
-  return { first_ms: times[0], median_ms: times.sort((a, b) => a - b)[5] };
+  return { first_ms: times[0], median_ms: times.sort((a, b) => a - b)[5], pages };
 }
 
-/// One user writes to `count` conversations in turn, and then searches them.
-async function measureSends(node, count) {
-  const client = await Client.open(node, ...await node.accounts(`writer${count}`));
+/// One user writes to `count` conversations in turn, with `window` sends in flight.
+async function measureSends(node, count, window, sends) {
+  const client = await Client.open(node, ...await node.accounts("writer"));
   const groups = await parallel(range(count, () => ({ kind: "group", members: [] })), 100,
     (fields) => client.ask("conv.create", fields));
-  const send = (total) => parallel(range(total, (i) => groups[i % count].conv), 200,
+  const send = (total) => parallel(range(total, (i) => groups[i % count].conv), window,
     (conv) => client.send(conv, `${sentence()} hello`));
   await send(count);
   await indexed(node);
-  const sends = Math.min(messages, 40_000);
   const cpu = () => [/^indexer/, /^(?!indexer)/].map((name) => cpuOf(node, name));
-  const before = cpu();
+  const before = cpu(), began = performance.now();
   await send(sends);
+  const per_s = Math.round(1000 * sends / (performance.now() - began));
   await indexed(node);
   const [index_us, send_us] = cpu().map((now, i) => Math.round((now - before[i]) / sends));
-  return { index_us, send_us, common: await timeSearch(client, "hel"),
-    absent: await timeSearch(client, "nowhere") };
+  return { per_s, index_us, send_us };
 }
 
 /// A tenth of the messages are in one conversation. The others have 90 each.
@@ -67,25 +76,32 @@ async function measureFilled(node) {
   await node.stop();
   execFileSync(join(dirname(binary), "caucus_fill"), ["--data", node.data,
     "--conversations", conversations, "--users", users, "--messages", messages,
-    "--long-one", messages / 10].map(String), { stdio: "pipe" });
+    "--long-one", messages / 10, "--busy-user", conversations / 50, "--random-words"].map(String),
+    { stdio: "pipe" });
   await node.up();
   await indexed(node);
   const folder = join(node.data, "search");
   const found = { messages, build_cpu_s: cpuOf(node, /^indexer/) / 1e6,
     index_bytes: sum(readdirSync(folder).map((name) => statSync(join(folder, name)).size)) };
-  for (const [who, number] of [["three small", conversations - users], ["one huge", 0]]) {
+  for (const [who, number] of [["three small", conversations - users], ["one huge", 0],
+    [`${conversations / 50} small`, users - 1]]) {
     const { body } = await node.post("/api/v1/login",
       { user: `fill-${number}`, password: "only for a load test" });
     const client = await Client.open(node, body);
-    for (const text of ["message", "a", "usual people write", "nowhere"])
-      found[`${who}: ${text}`] = await timeSearch(client, text);
+    for (const [kind, text] of Object.entries(searches))
+      found[`${who}: ${kind}`] = await timeSearch(client, text);
   }
   return found;
 }
 
 const report = {};
-for (const [name, measure] of [["64 conversations", (node) => measureSends(node, 64)],
-  ["2000 conversations", (node) => measureSends(node, 2000)], ["filled", measureFilled]]) {
+for (const [name, measure] of Object.entries({
+  "1 conversation, 200 in flight": (node) => measureSends(node, 1, 200, 40_000),
+  "64 conversations, 200 in flight": (node) => measureSends(node, 64, 200, 40_000),
+  "2000 conversations, 200 in flight": (node) => measureSends(node, 2000, 200, 40_000),
+  "2000 conversations, 1 in flight": (node) => measureSends(node, 2000, 1, 4000),
+  filled: measureFilled,
+})) {
   const node = await Node.start({ args, realHashes: true });
   report[name] = await measure(node).finally(() => node.remove());
   console.log(name, report[name]);

@@ -13,7 +13,9 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
+#include <charconv>
 #include <chrono>
+#include <cmath>
 #include <deque>
 #include <fstream>
 #include <iostream>
@@ -35,6 +37,8 @@ struct flags {
   std::uint64_t messages = 1'000'000; // in all conversations together
   std::uint64_t long_one = 100'000;   // of them, in one conversation
   std::uint64_t users = 1000;
+  std::uint64_t busy_user = 0; // further conversations of the last user
+  bool random_words = false;
   std::uint64_t pages = 0; // to read from the long conversation
   std::string json_file;
 };
@@ -202,6 +206,8 @@ private:
     auto& to = shard(shard_of(conv));
     std::vector<user_id> members{user_at(number % asked_.users),
                                  user_at((number + 1) % asked_.users)};
+    if (number != long_conversation && number <= asked_.busy_user)
+      members.push_back(user_at(asked_.users - 1));
     std::sort(members.begin(), members.end());
     to.add(create_conversation{conv, conv_kind::group, members[0], "filled",
                                members, began_ms_});
@@ -213,10 +219,26 @@ private:
         conv,
         members[i % 2],
         std::to_string(i),
-        R"({"text":"a message of usual length, as people write them, )"
-          + std::to_string(i) + R"("})",
+        R"({"text":")" + make_text(i) + R"("})",
         {},
         snowflake::make(began_ms_ + static_cast<unix_ms>(i), node_id{1}, 0)});
+  }
+
+  /// Random words are the same as in bench/search.mjs.
+  std::string make_text(std::uint64_t number) {
+    if (!asked_.random_words)
+      return "a message of usual length, as people write them, "
+             + std::to_string(number);
+    std::string text;
+    for (int i = 0; i < 10; ++i) {
+      const auto rank = static_cast<std::uint64_t>(
+        std::exp(std::uniform_real_distribution{0.0, 10.0}(random_)));
+      char word[5];
+      const auto spelled
+        = std::to_chars(word, std::end(word), rank * 2654435761 % 60466176, 36);
+      text.append(word, spelled.ptr).push_back(' ');
+    }
+    return text + "hello";
   }
 
   /// Adds each conversation to its members' lists, as a node's outbox worker
@@ -245,6 +267,7 @@ private:
   storage::database& db_;
   std::vector<std::unique_ptr<shard_log_writer>> shards_;
   unix_ms began_ms_ = 0;
+  std::mt19937_64 random_{1};
 };
 
 /// Times the work of `msg.history`, without actors and sockets.
@@ -311,6 +334,10 @@ int main(int argc, char** argv) {
   app.add_option("--long-one", asked.long_one, "Of these in a single one")
     ->check(CLI::Range(100, 100'000'000));
   app.add_option("--users", asked.users)->check(CLI::Range(2, 1'000'000));
+  app.add_option("--busy-user", asked.busy_user,
+                 "Add the last user to so many further conversations");
+  app.add_flag("--random-words", asked.random_words,
+               "Give each message ten words out of 22,000, by Zipf's law");
   app.add_option("--pages", asked.pages,
                  "Fill nothing; read so many pages of 50 from the single one");
   app.add_option("--json", asked.json_file, "Write the result here too");
