@@ -22,7 +22,7 @@ inline constexpr std::size_t search_term_bytes_max = 24;
 
 /// Units that a node spends on a page, from the cursor on. Beyond: the page
 /// ends, even if it is empty.
-inline constexpr std::uint32_t search_page_units = 2000;
+inline constexpr std::uint32_t search_page_units = 4000;
 /// The same, with the work of getting back to the cursor. Beyond: `incomplete`.
 inline constexpr std::uint32_t search_units_max = 20'000;
 /// Pages of an index that the lookup in one block reads. Beyond: `incomplete`.

@@ -156,7 +156,7 @@ TEST_CASE_FIXTURE(rig,
   const std::string stem(limits::search_term_bytes_max, 'a');
   const auto wanted = stem + 'b';
   say(wanted);
-  say(stem + R"(","padding":")" + std::string(16'000, 'x'), 150);
+  say(stem + R"(","padding":")" + std::string(16'000, 'x'), 300);
   CHECK(find(wanted) == seqs{1});
   CHECK_FALSE(last.is_complete); // too much to index on the way
   run_round();
