@@ -431,8 +431,10 @@ struct message_commands : state_machine {
     if (at.error != errc::none)
       return {.error = at.error};
     // Only those who may close reports can delete the copies in them.
-    const bool had_reports
-      = command.privileged && erase_reports(command.conv, command.target);
+    // A sweep decides about the reports itself.
+    const bool had_reports = command.privileged
+                             && !view_.exists(keys_.sweep(command.from))
+                             && erase_reports(command.conv, command.target);
     if (had_reports)
       note_removed_text(snowflake::told_time(command.id, command.ts));
     conv_entry target;
