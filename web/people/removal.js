@@ -27,7 +27,8 @@ export function showRemoval({ title, button, user, remove, proof }) {
       h("legend", { class: "visually-hidden" }, "Messages"),
       option("keep", "Keep the messages", "Others see them under “Former member”."),
       option("erase", "Erase the messages",
-             "They go from every conversation, with files and reactions.")),
+             "They go from every conversation, with files and reactions. "
+             + "Admins may keep those that were reported.")),
     field(`Type ${user} to confirm`, typed), proof);
   const dialog = showDialog(title, form);
 }
