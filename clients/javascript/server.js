@@ -162,7 +162,8 @@ export class CaucusServer {
 
   /** Returns {links: [{id, url, path, expires}]} for up to 100 files. */
   async fileLinks(ids) {
-    const { links } = await this.#persist("file.link", { ids });
+    const { links } = await this.#persist("file.link",
+      { ids: ids.map(id => checkedId(id, "ids")) });
     return { links: links.map(link => ({ ...link, url: this.#options.url + link.path })) };
   }
 
@@ -213,6 +214,9 @@ export class CaucusServer {
    * {messages, next?, incomplete?}. */
   async searchMessages(options = {}) {
     checkedOptions(options, "text", "conv", "from", "before", "limit");
+    for (const name of ["conv", "from"]) // a missing one must not mean all
+      if (name in options)
+        checkedId(options[name], name);
     return this.#persist("msg.search", options);
   }
 
@@ -300,6 +304,7 @@ export class CaucusServer {
   /** Removes a person for good. `messages`: "keep" or "erase". The user's
    * `removal` shows the progress. */
   async removeUser(user, { messages } = {}) {
+    checkedId(user, "user");
     return this.#persist("user.remove", { user, messages });
   }
 

@@ -128,6 +128,8 @@ describe("a wrong argument of the back end's client", () => {
       removeMember: id => Promise.any([server.removeMember(id, "ann"),
                                        server.removeMember("a:1", id)]),
       profiles: id => server.profiles([id]),
+      fileLinks: id => server.fileLinks([id]),
+      searchMessages: conv => server.searchMessages({ conv }),
       searchUsers: conv => server.searchUsers({ conv }),
       createInvite: conv => server.createInvite({ conv }),
       invites: conv => server.invites({ conv }),
