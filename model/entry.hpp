@@ -147,10 +147,12 @@ struct settings_entry {
   std::string data{}; // as in conversation_row
   std::uint32_t keep_messages_s = 0;
   std::optional<file_id> avatar{}; // only if it has changed
+  std::optional<conv_policy> policy{};
 
   static constexpr std::tuple added_fields{
     added_field{&settings_entry::keep_messages_s, 2},
-    added_field{&settings_entry::avatar, 2}};
+    added_field{&settings_entry::avatar, 2},
+    added_field{&settings_entry::policy, 2}};
 
   bool operator==(const settings_entry&) const = default;
 };

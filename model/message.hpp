@@ -9,6 +9,7 @@
 #include "model/password_reset.hpp"
 #include "model/preferences.hpp"
 #include "model/removal.hpp"
+#include "model/rights/conv_policy.hpp"
 #include "model/time.hpp"
 #include "support/version_marks.hpp"
 
@@ -168,17 +169,24 @@ struct conversation_row {
   bool listed = false;
   /// Older messages are removed. 0: only `--keep-messages` counts.
   std::uint32_t keep_messages_s = 0;
-  file_id avatar{}; // empty: none
+  file_id avatar{};                    // empty: none
+  std::optional<conv_policy> policy{}; // read it with `policy_of`
 
   static constexpr std::tuple added_fields{
     added_field{&conversation_row::blocked, 2},
     added_field{&conversation_row::is_public, 2},
     added_field{&conversation_row::listed, 2},
     added_field{&conversation_row::keep_messages_s, 2},
-    added_field{&conversation_row::avatar, 2}};
+    added_field{&conversation_row::avatar, 2},
+    added_field{&conversation_row::policy, 2}};
 
   bool operator==(const conversation_row&) const = default;
 };
+
+[[nodiscard]] inline const conv_policy& policy_of(const conversation_row& row) {
+  static const conv_policy defaults;
+  return row.policy ? *row.policy : defaults;
+}
 
 /// A row of a user's list of conversations, kept in the user's shard.
 struct membership_row {

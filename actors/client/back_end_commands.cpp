@@ -62,6 +62,16 @@ void add_members(command_parts parts, command_ref ref, const person& by,
   change_group(parts, ref, by, std::move(request), std::move(people));
 }
 
+frame::conv_create group_creation(const frame::conv_put& request) {
+  return {.kind = conv_kind::group,
+          .members = request.members,
+          .title = request.title.value_or(""),
+          .open = request.open.value_or(false),
+          .data = request.data.value_or(""),
+          .is_public = request.is_public,
+          .restore = request.restore};
+}
+
 } // namespace
 
 // -- users and the event feed -------------------------------------------------
@@ -190,36 +200,30 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
 /// so a retry after a lost answer is safe.
 void run_in_connection(command_parts parts, command_ref ref, const person& by,
                        frame::conv_put request) {
-  if (auto people = people_in(request.conv);
-      !people.empty()
+  const auto people = people_in(request.conv);
+  const bool direct
+    = !people.empty()
       && std::ranges::all_of(people, valid_user_id, &user_id::value)
       && request.members.empty() && !request.title && !request.open
-      && !request.data)
-    return parts.calls.call_conversation(
-      ref, by, request.conv,
-      frame::conv_create{
-        .kind = conv_kind::direct, .members = std::move(people), .title = {}});
+      && !request.data;
   frame::conv_update update{request.conv, request.title, request.open,
                             request.data};
-  const bool may_be_new
-    = is_named(request.conv) || (request.restore && is_secret(request.conv));
+  update.policy = request.policy;
+  const bool may_be_new = direct || is_named(request.conv)
+                          || (request.restore && is_secret(request.conv));
   if (!may_be_new)
     return change_group(parts, ref, by, std::move(request), std::move(update));
-  frame::conv_create create{.kind = conv_kind::group,
-                            .members = request.members,
-                            .title = request.title.value_or(""),
-                            .open = request.open.value_or(false),
-                            .data = request.data.value_or(""),
-                            .is_public = request.is_public,
-                            .restore = request.restore};
+  auto create = direct ? frame::conv_create{conv_kind::direct, people, {}}
+                       : group_creation(request);
+  create.policy = request.policy;
   const auto conv = request.conv;
-  auto then = [parts, ref, by, request = std::move(request),
+  auto then = [parts, ref, by, direct, request = std::move(request),
                update = std::move(update)](const frame::reply* reply,
                                            const caf::error& why) {
     if (reply == nullptr)
       return parts.commands.pass_error(ref, why);
     const auto* made = std::get_if<frame::conv_created>(reply);
-    if (made != nullptr && made->created)
+    if ((direct && !request.policy) || (made != nullptr && made->created))
       parts.commands.answer(ref, *reply);
     else
       change_group(parts, ref, by, request, update);

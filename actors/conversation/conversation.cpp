@@ -778,7 +778,8 @@ private:
       .data = request.data,
       .privileged = named,
       .adder = call.privileged ? user_id{} : call.user,
-      .is_public = request.is_public};
+      .is_public = request.is_public,
+      .policy = request.policy};
     if (direct && members != people_in(conv_))
       return refuse(promise, errc::bad_request);
     if (members.size() > limits::members_max)

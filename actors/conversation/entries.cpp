@@ -99,7 +99,8 @@ command make_command(const conv_call& call, const frame::conv_update& request) {
                              .privileged = call.privileged,
                              .data = request.data,
                              .keep_messages_s = request.keep_messages_s,
-                             .avatar = request.avatar};
+                             .avatar = request.avatar,
+                             .policy = request.policy};
 }
 
 command make_command(const conv_call& call, const frame::msg_import& request) {

@@ -142,10 +142,11 @@ struct conv_put {
   std::optional<std::string> data{};
   bool is_public = false; // only for a new group; see conversation_row
   bool restore = false;   // also creates a group whose id another server made
+  std::optional<policy_patch> policy{};
 
-  static constexpr std::tuple added_fields{added_field{&conv_put::data, 2},
-                                           added_field{&conv_put::is_public, 2},
-                                           added_field{&conv_put::restore, 2}};
+  static constexpr std::tuple added_fields{
+    added_field{&conv_put::data, 2}, added_field{&conv_put::is_public, 2},
+    added_field{&conv_put::restore, 2}, added_field{&conv_put::policy, 2}};
 
   static constexpr declaration declared{
     "conv.put",     runs_at::conversation, user_role::admin, needs::nothing,

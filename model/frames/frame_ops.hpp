@@ -298,10 +298,12 @@ struct conv_create {
   std::string data{};     // a JSON object of the product's own; empty: none
   bool is_public = false; // INTERNAL: `conv.put` sets it
   bool restore = false;   // as in conv_put
+  std::optional<policy_patch> policy{}; // INTERNAL: `conv.put` sets it
 
   static constexpr std::tuple added_fields{
     added_field{&conv_create::is_public, 2},
-    added_field{&conv_create::restore, 2}};
+    added_field{&conv_create::restore, 2},
+    added_field{&conv_create::policy, 2}};
 
   static constexpr declaration declared{
     "conv.create",  runs_at::conversation, user_role::member, needs::nothing,
@@ -382,11 +384,12 @@ struct conv_update {
   std::optional<std::string> data{};
   std::optional<std::uint32_t> keep_messages_s{};
   std::optional<file_id> avatar{}; // an empty id removes it
+  std::optional<policy_patch> policy{};
 
   static constexpr std::tuple added_fields{
     added_field{&conv_update::data, 2},
     added_field{&conv_update::keep_messages_s, 2},
-    added_field{&conv_update::avatar, 2}};
+    added_field{&conv_update::avatar, 2}, added_field{&conv_update::policy, 2}};
 
   static constexpr declaration declared{
     "conv.update",  runs_at::conversation, user_role::member, needs::admin,
@@ -395,7 +398,8 @@ struct conv_update {
   /// The entry repeats the group's title and data, even if the command does
   /// not. Closing a group was paid for when it was opened.
   [[nodiscard]] quota_cost cost() const {
-    if (!title && !data && !keep_messages_s && !avatar && open == false)
+    if (!title && !data && !keep_messages_s && !avatar && !policy
+        && open == false)
       return {};
     return {1, entry_bytes(conv)
                  + (title ? title->size() : limits::title_bytes_max)

@@ -118,9 +118,11 @@ struct create_conversation {
   bool privileged = false;
   user_id adder{}; // as in membership_row
   bool is_public = false;
+  std::optional<policy_patch> policy{};
 
   static constexpr std::tuple added_fields{
-    added_field{&create_conversation::is_public, 2}};
+    added_field{&create_conversation::is_public, 2},
+    added_field{&create_conversation::policy, 2}};
 };
 
 /// Names a message before it has a `seq`.
@@ -310,11 +312,13 @@ struct update_conversation {
   std::optional<std::string> data{};
   std::optional<std::uint32_t> keep_messages_s{};
   std::optional<file_id> avatar{}; // an empty id removes it
+  std::optional<policy_patch> policy{};
 
   static constexpr std::tuple added_fields{
     added_field{&update_conversation::data, 2},
     added_field{&update_conversation::keep_messages_s, 2},
-    added_field{&update_conversation::avatar, 2}};
+    added_field{&update_conversation::avatar, 2},
+    added_field{&update_conversation::policy, 2}};
 };
 
 /// Removes a conversation's entries before `first_seq`. The proposer has found

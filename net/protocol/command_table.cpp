@@ -92,12 +92,27 @@ std::optional<std::uint32_t> read_retention(field_reader& in) {
   return static_cast<std::uint32_t>(*seconds);
 }
 
+/// Adds the settings that a group's admins may change. Empty: no change.
+std::optional<policy_patch> read_policy(field_reader& in, policy_patch patch) {
+  if (in.has("read_only"))
+    patch.read_only
+      = in.choice("read_only", {read_only_mode::off, read_only_mode::members,
+                                read_only_mode::all});
+  if (in.has("history"))
+    patch.history
+      = in.choice("history", {history_mode::shared, history_mode::joined});
+  if (patch == policy_patch{})
+    return std::nullopt;
+  return patch;
+}
+
 /// `conv.update`: changes the group, or gives `members` a `role`.
 frame::op read_update(field_reader& in) {
   auto data = in.data("data");
   const auto keep_s = read_retention(in);
-  const bool about_group
-    = in.has("title") || in.has("open") || data || keep_s || in.has("avatar");
+  const auto policy = read_policy(in, {});
+  const bool about_group = in.has("title") || in.has("open") || data || keep_s
+                           || in.has("avatar") || policy;
   if (about_group && in.has("role"))
     in.fail(errc::bad_request, "`role` excludes the group's settings");
   if (!about_group && !in.has("role"))
@@ -117,6 +132,7 @@ frame::op read_update(field_reader& in) {
   if (in.has("open"))
     result.open = in.flag("open");
   result.keep_messages_s = keep_s;
+  result.policy = policy;
   result.avatar = read_avatar(in);
   return result;
 }
@@ -186,6 +202,10 @@ frame::op read_group(field_reader& in) {
     result.title = in.label("title", limits::title_bytes_max, optional);
   if (in.has("open"))
     result.open = in.flag("open");
+  policy_patch patch{.rights = in.rights("rights", conversation_rights)};
+  if (in.has("check"))
+    patch.check = in.text("check", limits::user_bytes_max, optional);
+  result.policy = read_policy(in, std::move(patch));
   return result;
 }
 

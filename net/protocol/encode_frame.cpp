@@ -157,10 +157,33 @@ void write_retention(json_fields& put, std::uint32_t keep_messages_s) {
     put("keep_messages_s", keep_messages_s);
 }
 
+void write_overrides(json_fields& put, const right_overrides& overrides) {
+  if (overrides != right_overrides{})
+    put.object("right_overrides", [&] {
+      for (const auto name : overrides.allowed.names())
+        put.entry(name, true);
+      for (const auto name : overrides.denied.names())
+        put.entry(name, false);
+    });
+}
+
+void write_policy(json_fields& put, const std::optional<conv_policy>& policy) {
+  if (!policy)
+    return;
+  write_overrides(put, policy->rights);
+  if (policy->read_only != read_only_mode::off)
+    put("read_only", to_string(policy->read_only));
+  if (policy->history != history_mode::shared)
+    put("history", to_string(policy->history));
+  if (!policy->check.empty())
+    put("check", policy->check);
+}
+
 void write(json_fields& put, const settings_entry& settings) {
   put("title", settings.title);
   put("open", settings.open);
   write_retention(put, settings.keep_messages_s);
+  write_policy(put, settings.policy);
   if (settings.avatar)
     put("avatar", settings.avatar->value());
   write_data(put, settings.data);
@@ -273,6 +296,7 @@ void write(json_fields& put, const frame::conv_summary& row) {
   put("members", row.conv.member_count);
   put("created", row.conv.created_ms);
   write_retention(put, row.conv.keep_messages_s);
+  write_policy(put, row.conv.policy);
   write_avatar(put, row.conv.avatar);
   write_data(put, row.conv.data);
 }
@@ -687,6 +711,7 @@ void write(json_fields& put, const frame::conv_added_event& event) {
   put("creator", event.conv.creator);
   put("created", event.conv.created_ms);
   write_retention(put, event.conv.keep_messages_s);
+  write_policy(put, event.conv.policy);
   if (event.conv.kind == conv_kind::group)
     put("open", event.conv.open);
   if (event.conv.is_public)

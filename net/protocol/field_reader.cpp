@@ -23,9 +23,10 @@ bool printable(std::string_view text) noexcept {
 
 /// Fields that decide who may do what. `null` is an error there, not an absent
 /// field: a program with a bug would get or give more rights than it meant to.
-constexpr std::string_view rights[]
-  = {"as",   "conversations", "disabled",      "expires_s", "from",
-     "open", "origin",        "password_hash", "role",      "ttl_s"};
+constexpr std::string_view access_fields[]
+  = {"as",     "conversations", "disabled",      "expires_s", "from",
+     "open",   "origin",        "password_hash", "role",      "ttl_s",
+     "rights", "restricted",    "read_only",     "history",   "check"};
 
 } // namespace
 
@@ -38,7 +39,7 @@ field_reader::field_reader(json_value object) noexcept {
     }
     fields_[count_++] = {walk.key(), walk.value()};
     if (walk.value().kind == json_kind::null)
-      for (const auto name : rights)
+      for (const auto name : access_fields)
         if (json_key_is(walk.key(), name))
           wrong(name, "must not be null");
   }
@@ -306,6 +307,29 @@ frame::since_list field_reader::since(std::string_view name) {
   }
   return ok() ? frame::since_list{result.begin(), result.end()}
               : frame::since_list{};
+}
+
+right_patch field_reader::rights(std::string_view name, right_set known) {
+  right_patch patch;
+  constexpr auto why = "must be an object of true, false or null";
+  auto walk = elements(name, need::optional, json_kind::object, why);
+  while (ok() && walk.next()) {
+    const auto named = find_right(json_unescape(walk.key()));
+    const auto value = walk.value().raw;
+    if (!named || !known.has(*named))
+      must_be_one_of(name, known.names());
+    else if ((patch.allowed | patch.denied | patch.cleared).has(*named))
+      wrong(name, "names a right twice");
+    else if (value == "true")
+      patch.allowed = patch.allowed | *named;
+    else if (value == "false")
+      patch.denied = patch.denied | *named;
+    else if (value == "null")
+      patch.cleared = patch.cleared | *named;
+    else
+      wrong(name, why);
+  }
+  return patch;
 }
 
 std::string field_reader::object(std::string_view name, std::size_t bytes_max) {

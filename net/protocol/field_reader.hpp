@@ -105,6 +105,9 @@ public:
   /// and `null`, which remove it.
   std::optional<std::string> data(std::string_view name);
 
+  /// `{edit: true, leave: false, pin: null}`, with names of `known` only.
+  right_patch rights(std::string_view name, right_set known);
+
   /// A list of short texts. An absent list is empty.
   std::vector<std::string> texts(std::string_view name, std::size_t max);
 

@@ -41,6 +41,12 @@ bool well_formed(const create_conversation& command) {
          && std::binary_search(members.begin(), members.end(), command.creator);
 }
 
+/// A direct conversation has no settings except a back end's policy.
+bool fits_direct(const update_conversation& command) {
+  return command.privileged && command.policy && !command.title && !command.open
+         && !command.data && !command.keep_messages_s && !command.avatar;
+}
+
 std::vector<user_id> users_in(const std::vector<member_row>& members) {
   std::vector<user_id> users;
   for (const auto& member : members)
@@ -81,7 +87,13 @@ struct conversation_commands : state_machine {
                          .blocked = blocked,
                          .is_public = command.is_public,
                          .listed = command.open
-                                   && version_ >= start_directory::added_in};
+                                   && version_ >= start_directory::added_in,
+                         .policy = patched({}, command.policy)};
+    return put_conversation(row, command);
+  }
+
+  apply_result put_conversation(const conversation_row& row,
+                                const create_conversation& command) {
     view_.put(keys_.conversation(command.conv), row);
     note_event(feed_kind::conv_added, command.conv.value(), {}, command.now_ms);
     continue_former(command.conv);
@@ -438,7 +450,7 @@ struct conversation_commands : state_machine {
     auto at = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    if (!at.is_group())
+    if (!at.is_group() && !fits_direct(command))
       return not_a_group();
     if (!at.is_admin())
       return refused(errc::forbidden,
@@ -448,6 +460,7 @@ struct conversation_commands : state_machine {
     const bool open = command.open.value_or(row.open);
     const auto data = command.data.value_or(row.data);
     const auto keep_s = command.keep_messages_s.value_or(row.keep_messages_s);
+    const auto policy = patched(row.policy, command.policy);
     auto avatar = set_avatar(row.avatar, command.avatar,
                              {command.conv, command.from, command.privileged},
                              next_seq(row.head),
@@ -455,7 +468,8 @@ struct conversation_commands : state_machine {
     if (avatar.error != errc::none)
       return avatar;
     if (!avatar.fresh && title == row.title && open == row.open
-        && data == row.data && keep_s == row.keep_messages_s)
+        && data == row.data && keep_s == row.keep_messages_s
+        && policy == row.policy)
       return {};
     set_retention(row, keep_s);
     row.title = title;
@@ -463,9 +477,11 @@ struct conversation_commands : state_machine {
       row.listed = open && version_ >= start_directory::added_in;
     row.open = open;
     row.data = data;
+    row.policy = policy;
     index_group(command.conv);
-    const settings_entry settings{title, open, data, keep_s,
-                                  avatar.fresh ? command.avatar : std::nullopt};
+    const settings_entry settings{
+      title, open, data, keep_s, avatar.fresh ? command.avatar : std::nullopt,
+      policy};
     return put_entry(at, entry_of(command, settings));
   }
 

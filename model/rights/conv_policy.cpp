@@ -1,0 +1,30 @@
+// The names of a policy's settings, and how a policy changes.
+#include "model/rights/conv_policy.hpp"
+
+#include "model/message.hpp"
+
+namespace caucus {
+
+std::string_view to_string(read_only_mode mode) noexcept {
+  return name_in({"off", "members", "all"}, mode);
+}
+
+std::string_view to_string(history_mode mode) noexcept {
+  return name_in({"shared", "joined"}, mode);
+}
+
+std::optional<conv_policy> patched(const std::optional<conv_policy>& policy,
+                                   const std::optional<policy_patch>& patch) {
+  if (!patch)
+    return policy;
+  auto result = policy.value_or(conv_policy{});
+  result.rights = patched(result.rights, patch->rights);
+  result.read_only = patch->read_only.value_or(result.read_only);
+  result.history = patch->history.value_or(result.history);
+  result.check = patch->check.value_or(result.check);
+  if (result == conv_policy{})
+    return std::nullopt;
+  return result;
+}
+
+} // namespace caucus

@@ -1,0 +1,50 @@
+// The settings that limit what the members of one conversation may do.
+#pragma once
+
+#include "model/rights/right.hpp"
+
+namespace caucus {
+
+/// Who cannot write. Services always can.
+enum class read_only_mode : std::uint8_t {
+  off = 0,
+  members = 1, // admins and owners still write
+  all = 2,
+  last = all,
+};
+
+/// Which messages a new member can read.
+enum class history_mode : std::uint8_t {
+  shared = 0,
+  joined = 1, // only later ones
+  last = joined,
+};
+
+[[nodiscard]] std::string_view to_string(read_only_mode mode) noexcept;
+[[nodiscard]] std::string_view to_string(history_mode mode) noexcept;
+
+struct conv_policy {
+  right_overrides rights{};
+  read_only_mode read_only = read_only_mode::off;
+  history_mode history = history_mode::shared;
+  std::string check{}; // the webhook that checks messages; empty: none
+
+  bool operator==(const conv_policy&) const = default;
+};
+
+/// Absent fields stay as they are.
+struct policy_patch {
+  right_patch rights{};
+  std::optional<read_only_mode> read_only{};
+  std::optional<history_mode> history{};
+  std::optional<std::string> check{};
+
+  bool operator==(const policy_patch&) const = default;
+};
+
+/// Empty, here and in `policy`: every setting has its default.
+[[nodiscard]] std::optional<conv_policy>
+patched(const std::optional<conv_policy>& policy,
+        const std::optional<policy_patch>& patch);
+
+} // namespace caucus
