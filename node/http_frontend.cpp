@@ -453,6 +453,13 @@ std::shared_ptr<net::file_service> http_frontend::file_transfers() const {
   return now ? now->transfers : nullptr;
 }
 
+void http_frontend::report_refused_origin(std::string_view origin) {
+  if (const auto now = parts())
+    now->services->events.add(log_level::warning, "origin_refused", {},
+                              std::string{origin}
+                                + " is not in --allow-origin");
+}
+
 std::string http_frontend::push_key() const {
   const auto now = parts();
   return now ? now->push_key : std::string{};

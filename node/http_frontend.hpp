@@ -50,6 +50,7 @@ public:
   void use_sign_on(net::sign_on_request request, on_account done) override;
   [[nodiscard]] std::string sign_on_label() const override;
   void use_reset_link(net::reset_request request, on_account done) override;
+  void report_refused_origin(std::string_view origin) override;
   [[nodiscard]] bool awaits_setup() const override;
   [[nodiscard]] bool ready() const noexcept override;
   [[nodiscard]] std::string limitation() const override;

@@ -61,10 +61,49 @@ bool is_port(std::string_view text) noexcept {
 bool is_host(std::string_view text) noexcept {
   const auto colon = std::min(text.find(':'), text.size());
   const auto name = text.substr(0, colon);
-  return !name.empty()
+  constexpr std::size_t name_bytes_max = 253; // as in DNS
+  return !name.empty() && name.size() <= name_bytes_max
          && name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_")
               == std::string_view::npos
          && (colon == text.size() || is_port(text.substr(colon + 1)));
+}
+
+/// Apps choose their own schemes. No page has one of those excluded here.
+bool is_page_scheme(std::string_view text) noexcept {
+  constexpr std::size_t bytes_max = 64;
+  return !text.empty() && text.size() <= bytes_max && text[0] >= 'a'
+         && text[0] <= 'z'
+         && text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789+.-")
+              == std::string_view::npos
+         && text != "ws" && text != "wss" && text != "ftp" && text != "file";
+}
+
+/// Like `origin_in`, but the host may begin with `*.`. A pattern for a whole
+/// top-level domain, such as `https://*.com`, is none.
+std::string origin_pattern_in(std::string_view text) {
+  const auto slashes = text.find("://*.");
+  if (slashes == std::string_view::npos)
+    return origin_in(text);
+  const auto star = slashes + 3;
+  auto origin = origin_in(std::string{text}.erase(star, 2));
+  if (origin.empty())
+    return {};
+  const auto domain = origin.substr(star, origin.find(':', star) - star);
+  if (domain != "localhost" && domain.find('.') >= domain.size() - 1)
+    return {};
+  return origin.insert(star, "*.");
+}
+
+/// A star stands for one or more labels, as in a Content-Security-Policy.
+bool matches_origin(std::string_view pattern,
+                    std::string_view origin) noexcept {
+  const auto star = pattern.find("*.");
+  if (star == std::string_view::npos)
+    return origin == pattern;
+  return origin.size() >= pattern.size()
+         && origin.starts_with(pattern.substr(0, star))
+         && origin.ends_with(pattern.substr(star + 1))
+         && is_host(origin.substr(star));
 }
 
 bool is_for_operators(std::string_view target) noexcept {
@@ -80,16 +119,18 @@ std::string origin_in(std::string_view text) {
   for (auto& c : origin)
     if (c >= 'A' && c <= 'Z')
       c = static_cast<char>(c - 'A' + 'a');
-  if (!is_web(origin) || !is_host(origin.substr(origin.find("//") + 2)))
+  const auto slashes = origin.find("://");
+  if (slashes == std::string::npos || !is_page_scheme(origin.substr(0, slashes))
+      || !is_host(origin.substr(slashes + 3)))
     return {};
   const auto* port = origin.starts_with("https") ? ":443" : ":80";
-  if (origin.ends_with(port))
+  if (is_web(origin) && origin.ends_with(port))
     origin.resize(origin.rfind(':'));
   return origin;
 }
 
 bool allowed_origins::add(std::string_view text) {
-  auto origin = text == "*" ? "*" : origin_in(text);
+  auto origin = text == "*" ? "*" : origin_pattern_in(text);
   if (origin.empty())
     return false;
   if (embed_policy_.empty())
@@ -114,9 +155,9 @@ bool allowed_origins::may_read(std::string_view origin,
 }
 
 bool allowed_origins::has(std::string_view origin) const noexcept {
-  return all_ ? is_web(origin)
-              : std::find(origins_.begin(), origins_.end(), origin)
-                  != origins_.end();
+  return std::ranges::any_of(origins_, [origin](const std::string& pattern) {
+    return pattern == "*" ? is_web(origin) : matches_origin(pattern, origin);
+  });
 }
 
 std::vector<http_header> allowed_origins::headers(std::string_view origin,

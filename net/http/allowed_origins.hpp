@@ -18,8 +18,9 @@ namespace caucus::net {
 /// page may use it. Operators' endpoints are closed to all other origins.
 class allowed_origins {
 public:
-  /// Adds an origin such as `https://app.example:8443`, or `*` for all. Returns
-  /// false if `text` is neither.
+  /// Adds an origin such as `https://app.example:8443` or
+  /// `capacitor://localhost`, all subdomains as in `https://*.app.example`, or
+  /// `*` for all web pages. Returns false if `text` is none of these.
   [[nodiscard]] bool add(std::string_view text);
 
   [[nodiscard]] bool has_all() const noexcept { return all_; }
@@ -48,7 +49,7 @@ public:
 private:
   [[nodiscard]] bool has(std::string_view origin) const noexcept;
 
-  std::vector<std::string> origins_; // as browsers write them
+  std::vector<std::string> origins_; // as browsers write them, or with `*.`
   bool all_ = false;
   std::string embed_policy_; // empty: there are no origins
 };

@@ -367,6 +367,16 @@ allowed_origins http_router::origins_for(std::string_view origin,
   return result;
 }
 
+void http_router::report_if_refused(std::string_view origin,
+                                    std::string_view host) const {
+  if (origins_.may_use(origin, host)
+      || origins_for(origin, host).may_use(origin, host))
+    return;
+  const auto name = origin_in(origin);
+  service_.report_refused_origin(name.empty() ? "a page without a valid origin"
+                                              : name);
+}
+
 std::string http_router::content_policy(std::string_view target,
                                         std::string_view host) const {
   std::string policy{origins_.content_policy(target)};

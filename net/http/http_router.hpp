@@ -34,6 +34,9 @@ public:
   [[nodiscard]] allowed_origins origins_for(std::string_view origin,
                                             std::string_view host) const;
 
+  /// Tells the operator if pages of `origin` may not use the node at `host`.
+  void report_if_refused(std::string_view origin, std::string_view host) const;
+
   /// The Content-Security-Policy of the answer from `target` at `host`.
   [[nodiscard]] std::string content_policy(std::string_view target,
                                            std::string_view host) const;

@@ -125,6 +125,10 @@ public:
     done(std::move(refusal));
   }
 
+  /// A page of this origin has tried to use the node. The text is safe for the
+  /// log. Thread safe, cheap.
+  virtual void report_refused_origin(std::string_view /*origin*/) {}
+
   /// Whether nobody has used the setup link yet. Thread safe.
   [[nodiscard]] virtual bool awaits_setup() const { return false; }
 

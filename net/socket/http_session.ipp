@@ -423,11 +423,21 @@ private:
     stream_.async_write_some(unsent_, bound(&http_session::on_written));
   }
 
+  /// The origin of the page that causes the request. A request for a frame has
+  /// no Origin header.
+  std::string_view page_origin() const {
+    if (path_of(parser_->get().target()) != "/embed.html")
+      return header(http::field::origin);
+    const auto url = header(http::field::referer);
+    return url.substr(0, url.find('/', url.find("//") + 2));
+  }
+
   std::string make_head() {
     // The unread rest of a body must not pass for the next request.
     keep_alive_ = keep_alive_ && parser_->is_done() && !context_.io.draining();
     const auto& request = parser_->get();
     const auto target = request.target();
+    context_.router.report_if_refused(page_origin(), header(http::field::host));
     auto headers = origins().headers(header(http::field::origin), target,
                                      request.method() == http::verb::options);
     const auto policy

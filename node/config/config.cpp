@@ -263,7 +263,8 @@ net::allowed_origins read_origins(const texts& given) {
     if (!origins.add(text))
       refuse_option(option, text
                               + " is not an origin such as "
-                                "https://app.example");
+                                "https://app.example, https://*.app.example or "
+                                "capacitor://localhost");
   return origins;
 }
 
@@ -331,7 +332,8 @@ void describe_access(CLI::App& app, access_config& c) {
   add_read<texts>(
     app, "allow-origin",
     [&c](const texts& given) { c.origins = read_origins(given); },
-    "https://app.example: pages of this origin may use the node, and show "
+    "https://app.example, https://*.app.example or capacitor://localhost: "
+    "pages of this origin may use the node, and show "
     "conversations in a frame; can be repeated; * allows all, but only if the "
     "node listens on loopback")
     ->delimiter(',');

@@ -85,6 +85,31 @@ TEST_CASE("a text that is no origin is refused") {
   CHECK(origins.content_policy("/embed.html").ends_with(" 'none'"));
 }
 
+TEST_CASE("an app may have a scheme of its own") {
+  const auto origins = origins_of({"Capacitor://localhost", "*"});
+  CHECK(origins.may_read("capacitor://localhost", sync));
+  CHECK_FALSE(origins.may_read("ionic://localhost", sync));
+}
+
+TEST_CASE("a pattern allows the subdomains, with its scheme and port") {
+  auto origins = origins_of({"https://*.App.example:443"});
+  CHECK(origins.may_read("https://a.app.example", sync));
+  CHECK(origins.may_read("https://a.b.app.example", sync));
+  for (const auto* other :
+       {"https://app.example", "https://.app.example",
+        "https://evilapp.example", "http://a.app.example",
+        "https://a.app.example:8443", "https://a.app.example.evil",
+        "https://evil/.app.example", "https://*.app.example"})
+    CHECK_MESSAGE(!origins.may_read(other, sync), other);
+  CHECK(origins.content_policy("/embed.html")
+          .ends_with("frame-ancestors https://*.app.example"));
+  for (const auto* text :
+       {"https://*", "https://*.", "https://*.com.", "https://a.*.example",
+        "https://*app.example", "*://app.example"})
+    CHECK_MESSAGE(!origins.add(text), text);
+  CHECK(origins.add("http://*.localhost:3000"));
+}
+
 TEST_CASE("a star allows all pages, but not those without an origin") {
   const auto origins = origins_of({"*"});
   CHECK(origins.has_all());
