@@ -52,6 +52,9 @@
 // PUSHER notifies users who are away. WEBHOOKS sends events to back ends.
 #include "actors/push/interface.hpp"
 
+// The checker asks a webhook whether a message may be stored.
+#include "actors/check/interface.hpp"
+
 // CONTROLLER admits nodes and plans where replicas go. REBALANCER moves them.
 // BACKUP copies the store.
 #include "actors/control/interface.hpp"

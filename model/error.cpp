@@ -57,6 +57,7 @@ constexpr std::array<entry, errc_max + 1> entries{{
   {"password_reset", false, "Your password was reset."},
   {"removal_pending", false, "Your account is being removed."},
   {"account_removed", false, "Your account was removed."},
+  {"refused", false, "This message is not allowed here."},
 }};
 
 const entry& entry_of(errc code) noexcept {

@@ -49,13 +49,14 @@ enum class errc : std::uint8_t {
   password_reset = 32,
   removal_pending = 33,
   account_removed = 34,
-  last = account_removed,
+  refused = 35, // by a conversation's check; the text is its reason
+  last = refused,
 };
 
 constexpr auto added_values(errc) {
-  return std::array{added_value{errc::password_reset, 2},
-                    added_value{errc::removal_pending, 2},
-                    added_value{errc::account_removed, 2}};
+  return std::array{
+    added_value{errc::password_reset, 2}, added_value{errc::removal_pending, 2},
+    added_value{errc::account_removed, 2}, added_value{errc::refused, 2}};
 }
 
 /// Returns bad_token for one of its reasons, and any other code as it is.

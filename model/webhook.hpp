@@ -1,10 +1,13 @@
-// Webhooks: programs that get the event feed as HTTP requests.
+// Webhooks: programs that get the event feed as HTTP requests, or check
+// messages.
 #pragma once
 
+#include "model/check.hpp"
 #include "model/ids.hpp"
 #include "model/key_grant.hpp"
 #include "model/time.hpp"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,6 +21,9 @@ struct webhook {
   std::vector<conv_id> conversations{}; // empty: all, and events of users
   std::string secret{};                 // signs the requests: `whsec_...`
   key_list makers{};                    // they created it, or changed its `url`
+  std::optional<check_policy> check{};  // a check gets no events
+
+  static constexpr std::tuple added_fields{added_field{&webhook::check, 2}};
 
   bool operator==(const webhook&) const = default;
 };
@@ -46,9 +52,14 @@ enum class webhook_op : std::uint8_t {
   list = 0,
   put = 1, // creates the webhook, or changes it
   remove = 2,
-  rewind = 3, // sends all events since `to_ms` again
-  last = rewind,
+  rewind = 3,      // sends all events since `to_ms` again
+  read_checks = 4, // for the checker: lists the checks, with their secrets
+  last = read_checks,
 };
+
+constexpr auto added_values(webhook_op) {
+  return std::array{added_value{webhook_op::read_checks, 2}};
+}
 
 /// A request of an operator or a back end.
 struct webhook_call {

@@ -105,8 +105,12 @@ std::string webhooks_json(const webhook_answer& answer) {
     json one{{"name", hook.name},
              {"url", hook.url},
              {"types", hook.types},
-             {"conversations", json::array()},
-             {"caught_up", caught_up_ms}};
+             {"conversations", json::array()}};
+    if (hook.check)
+      one["check"] = {{"timeout_ms", hook.check->timeout_ms},
+                      {"on_failure", to_string(hook.check->on_failure)}};
+    else
+      one["caught_up"] = caught_up_ms;
     for (const auto& conv : hook.conversations)
       one["conversations"].push_back(conv.value());
     if (!error.empty())

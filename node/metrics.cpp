@@ -143,6 +143,15 @@ void append_webhook_metrics(std::string& out, const webhook_counts& counts,
                    static_cast<std::uint64_t>(lag_ms / 1000)}});
 }
 
+void append_check_metrics(std::string& out, const check_counts& counts) {
+  constexpr std::string_view name = "caucus_checks_total";
+  constexpr std::string_view help = "Checks of messages, by result.";
+  append_numbers(out, {{name, help, counts.allowed, "{result=\"allowed\"}"},
+                       {name, help, counts.refused, "{result=\"refused\"}"},
+                       {name, help, counts.replaced, "{result=\"replaced\"}"},
+                       {name, help, counts.failed, "{result=\"failed\"}"}});
+}
+
 void append_job_metrics(std::string& out, const job_board& board) {
   const auto seen = board.get();
   std::uint64_t jobs = 0;

@@ -35,6 +35,8 @@ void append_push_metrics(std::string& out, const push_stats& stats);
 void append_webhook_metrics(std::string& out, const webhook_counts& counts,
                             unix_ms now);
 
+void append_check_metrics(std::string& out, const check_counts& counts);
+
 void append_job_metrics(std::string& out, const job_board& board);
 
 /// One disk thread, as histograms `<prefix>_...`.

@@ -5,6 +5,7 @@
 // their CAF units (`io_unit`), the actor system, and last what they used.
 #include "node/node.hpp"
 
+#include "actors/check/checker.hpp"
 #include "actors/client/accounts/accounts.hpp"
 #include "actors/client/connection.hpp"
 #include "actors/client/sign_on/relying_party.hpp"
@@ -85,7 +86,7 @@ caf::actor_system_config& configure(caf::actor_system_config& cfg,
             "router", "shard", "conversation", "presence", "sequencer",
             "replica", "log_writer", "applier", "reader", "relay", "broker",
             "link", "accounts", "outbox_worker", "pusher", "webhooks",
-            "relying_party", "transfers"});
+            "checker", "relying_party", "transfers"});
   if (settings.cluster.listen)
     problem = configure_remoting(cfg, remoting);
   return cfg;
@@ -365,10 +366,11 @@ void node::start_pusher(push::accounts accounts) {
 
 /// Its own sender, so that slow receivers do not delay pushes.
 void node::start_webhooks() {
-  services_->webhooks = keep(spawn_webhooks(
-    *system_,
-    {services_, push::start_sender({settings_.push.private_addresses}),
-     random_seed()}));
+  const std::shared_ptr<push::sender> sender
+    = push::start_sender({settings_.push.private_addresses});
+  services_->webhooks
+    = keep(spawn_webhooks(*system_, {services_, sender, random_seed()}));
+  services_->checker = keep(spawn_checker(*system_, services_, sender));
 }
 
 /// The shards must end before their replicas, so they are registered last.
@@ -664,6 +666,7 @@ std::string node::metrics_text() {
   append_transfer_metrics(out, services_->transferred);
   append_push_metrics(out, *push_stats_);
   append_webhook_metrics(out, services_->hooks, services_->now());
+  append_check_metrics(out, services_->checks);
   append_job_metrics(out, services_->jobs);
   gauges_.append(out, services_->links);
   append_server_metrics(out, server_->counts());

@@ -3,6 +3,7 @@
 #include "actors/conversation/conversation.hpp"
 
 #include "actors/conversation/call_deadlines.hpp"
+#include "actors/conversation/check_queue.hpp"
 #include "actors/conversation/conversation_cache.hpp"
 #include "actors/conversation/entries.hpp"
 #include "actors/conversation/id_pool.hpp"
@@ -16,10 +17,12 @@
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
 #include "model/snowflake.hpp"
+#include "net/protocol/check_codec.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "net/session/frame_sink.hpp"
 
 #include <algorithm>
+#include <map>
 #include <unordered_map>
 
 namespace caucus {
@@ -92,6 +95,7 @@ private:
     reply_promise promise{};
     user_id caller{};
     mono_ms since = 0;
+    std::optional<std::string> check_reason{}; // absent: it was not checked
   };
 
   caf::result<frame::reply> on_call(const conv_call& call) {
@@ -200,7 +204,7 @@ private:
   void on(const conv_call& call, const Request& request,
           reply_promise promise) {
     if constexpr (adds_entry<Request>) {
-      add_entry(make_command(call, request), call.user, std::move(promise));
+      check_and_add(call, make_command(call, request), std::move(promise));
     } else {
       static_assert(
         site_of<Request> != runs_at::conversation || compound_command<Request>,
@@ -566,11 +570,80 @@ private:
         });
   }
 
+  // -- the check before a message is stored -----------------------------------
+
+  using sender_queue = check_queue<reply_promise>;
+
+  void check_and_add(const conv_call& call, caucus::command&& command,
+                     reply_promise promise) {
+    if (!call.privileged && !policy_of(cached_->row()).check.empty()) {
+      if (auto* send = std::get_if<append_message>(&command))
+        return queue_check(call.user, std::move(*send), promise);
+      if (auto* edit = std::get_if<edit_message>(&command))
+        return queue_check(call.user, std::move(*edit), promise);
+    }
+    add_entry(std::move(command), call.user, std::move(promise));
+  }
+
+  void queue_check(const user_id& sender, checked_command command,
+                   const reply_promise& promise) {
+    start_deadline(promise);
+    checks_[sender].push({policy_of(cached_->row()).check, std::move(command),
+                          promise, mono_now(self_)});
+    advance_checks(sender);
+  }
+
+  void advance_checks(const user_id& sender) {
+    auto& queue = checks_.at(sender);
+    for (;;) {
+      if (auto* next = queue.start_next(mono_now(self_)))
+        ask_checker(sender, next);
+      else if (auto ended = queue.pop())
+        finish_check(sender, std::move(*ended));
+      else
+        break;
+    }
+    if (queue.empty())
+      checks_.erase(sender);
+  }
+
+  void ask_checker(const user_id& sender, sender_queue::item* item) {
+    auto request = std::visit(
+      [](const auto& command) { return net::encode_check_request(command); },
+      item->command);
+    self_
+      ->request(services_->checker, caf::infinite,
+                check_call{item->check, sender, std::move(request)})
+      .then(
+        [this, sender, item](check_verdict& verdict) {
+          item->verdict = std::move(verdict);
+          advance_checks(sender);
+        },
+        [this, sender, item](const caf::error& why) {
+          item->error = to_errc(why);
+          advance_checks(sender);
+        });
+  }
+
+  void finish_check(const user_id& sender, sender_queue::item item) {
+    if (!item.verdict)
+      return refuse(
+        item.caller, item.error,
+        "this conversation's check cannot take the message just now");
+    std::visit(
+      [&](auto& command) {
+        add_entry(std::move(command), sender, item.caller,
+                  std::move(item.verdict->reason));
+      },
+      item.command);
+  }
+
   // -- entries of the log -----------------------------------------------------
   // Adds what members write or change, and tells all members after the commit.
 
   void add_entry(caucus::command command, const user_id& caller,
-                 reply_promise promise) {
+                 reply_promise promise,
+                 std::optional<std::string> check_reason = {}) {
     if (!admit_entry(caller))
       return refuse_for_overload(promise);
     start_deadline(promise);
@@ -583,6 +656,7 @@ private:
     }
     auto made = std::make_shared<draft>(std::move(command), promise, caller,
                                         mono_now(self_));
+    made->check_reason = std::move(check_reason);
     check_users(std::move(newcomers), caller, promise, [this, made] {
       drafts_.push_back(made);
       propose_drafts();
@@ -678,6 +752,8 @@ private:
 
   /// Answers the caller and tells the members, after the commit.
   void finish_draft(const draft& made, const apply_result& result) {
+    if (result.error == errc::refused)
+      return refuse(made.promise, result.error, made.check_reason.value_or(""));
     if (!is_committed(result, made.promise))
       return;
     if (const auto* written = result.as<entry_result>())
@@ -696,7 +772,8 @@ private:
   [[nodiscard]] frame::reply reply_of(const draft& made,
                                       const auto& entry) const {
     if (std::holds_alternative<append_message>(made.command))
-      return frame::msg_sent{conv_, entry.seq, entry.id, entry.ts};
+      return frame::msg_sent{conv_, entry.seq, entry.id, entry.ts,
+                             made.check_reason.has_value()};
     return frame::entry_made{conv_, entry.seq, entry.id, entry.ts};
   }
 
@@ -855,6 +932,7 @@ private:
   std::vector<std::pair<conv_call, reply_promise>> queued_;
   /// Empty if the conversation is not loaded yet, or does not exist.
   std::optional<conversation_cache> cached_;
+  std::map<user_id, sender_queue> checks_; // by sender; none is empty
   id_pool ids_;
   /// Entries without an id, in the order of the calls.
   std::deque<std::shared_ptr<draft>> drafts_;

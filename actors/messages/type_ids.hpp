@@ -1,6 +1,7 @@
 // Registers our message types and error codes with CAF.
 #pragma once
 
+#include "actors/check/interface.hpp"
 #include "actors/fanout/interface.hpp"
 #include "actors/link/interface.hpp"
 #include "actors/messages/wire_ids.hpp"
@@ -110,6 +111,8 @@ CAF_BEGIN_TYPE_ID_BLOCK(caucus, caucus::wire_ids_end)
   CAF_ADD_TYPE_ID(caucus, (caucus::open_invite_link))
   CAF_ADD_TYPE_ID(caucus, (caucus::identify_operator))
   CAF_ADD_TYPE_ID(caucus, (caucus::push_done))
+  CAF_ADD_TYPE_ID(caucus, (caucus::check_call))
+  CAF_ADD_TYPE_ID(caucus, (caucus::check_verdict))
   CAF_ADD_TYPE_ID(caucus, (caucus::upload_step))
   CAF_ADD_TYPE_ID(caucus, (caucus::download_step))
   CAF_ADD_TYPE_ID(caucus, (caucus::file_work))

@@ -127,6 +127,11 @@ private:
   caf::result<webhook_answer> on_call(const webhook_call& call) {
     if (!leads_ || waiting_.size() >= limits::webhook_calls_max)
       return refuse(errc::unavailable, not_here);
+    if (call.op == webhook_op::read_checks && loading_ == 0)
+      return list_checks();
+    if (call.hook.check
+        && deps_.services->cluster_version() < check_policy::added_in)
+      return caf::make_error(errc::upgrade_pending);
     if (call.op == webhook_op::put)
       if (const auto fault
           = push::url_fault(call.hook.url, deps_.services->push_private);
@@ -145,6 +150,8 @@ private:
       waiting_.pop_front();
       if (call.op == webhook_op::list)
         caller.deliver(answer());
+      else if (call.op == webhook_op::read_checks)
+        caller.deliver(list_checks());
       else if (auto why = change(call, caller))
         caller.deliver(std::move(why));
     }
@@ -165,9 +172,12 @@ private:
     if (call.op == webhook_op::remove) {
       change.all.erase(found);
     } else if (call.op == webhook_op::rewind) {
+      if (found->check)
+        return refuse(errc::bad_request, "a check gets no events");
       change.progress = {"@" + std::to_string(call.to_ms), call.to_ms};
     } else if (exists) {
-      change.progress = jobs_.at(change.name)->job.progress();
+      if (!found->check)
+        change.progress = jobs_.at(change.name)->job.progress();
       const auto old = std::exchange(*found, call.hook);
       found->secret = old.secret;
       found->makers = old.makers;
@@ -237,18 +247,28 @@ private:
 
   /// Lists the webhooks. Only the one named `fresh` shows its secret.
   [[nodiscard]] webhook_answer answer(const std::string& fresh = {}) const {
-    webhook_answer out;
-    for (const auto& [name, running] : jobs_) {
-      auto& entry = out.hooks.emplace_back(running->job.status());
-      if (name != fresh)
+    auto out = list_checks();
+    for (const auto& [name, running] : jobs_)
+      out.hooks.push_back(running->job.status());
+    for (auto& entry : out.hooks)
+      if (entry.hook.name != fresh)
         entry.hook.secret.clear();
-    }
+    return out;
+  }
+
+  [[nodiscard]] webhook_answer list_checks() const {
+    webhook_answer out;
+    for (const auto& hook : hooks_)
+      if (hook.check)
+        out.hooks.push_back({hook});
     return out;
   }
 
   // -- jobs -------------------------------------------------------------------
 
   void start(const webhook& hook, webhook_progress progress) {
+    if (hook.check)
+      return;
     const auto job = std::make_shared<running_job>(
       ++last_number_, webhook_job{hook, std::move(progress)});
     jobs_[hook.name] = job;

@@ -1,6 +1,7 @@
 // What all actors of a node share.
 #pragma once
 
+#include "actors/check/interface.hpp"
 #include "actors/control/interface.hpp"
 #include "actors/conversation/interface.hpp"
 #include "actors/fanout/interface.hpp"
@@ -97,6 +98,14 @@ struct webhook_counts {
   std::atomic<unix_ms> caught_up_ms{0};
 };
 
+/// How the checks that this node asked have ended.
+struct check_counts {
+  std::atomic<std::uint64_t> allowed{0};
+  std::atomic<std::uint64_t> refused{0};
+  std::atomic<std::uint64_t> replaced{0};
+  std::atomic<std::uint64_t> failed{0};
+};
+
 /// What happens to frames for clients, and to their senders, on this node.
 struct frame_counts {
   std::atomic<std::uint64_t> from_links{0}; // revocations too
@@ -123,6 +132,7 @@ struct node_actors {
   outbox_worker_actor outbox_worker;
   pusher_actor pusher;     // null in most tests
   webhooks_actor webhooks; // null in most tests
+  checker_actor checker;   // null in most tests
   snapshot_source_actor snapshot_source;
   snapshot_fetch_actor snapshot_fetch;
   controller_actor controller;
@@ -187,6 +197,7 @@ struct node_services : node_actors {
   std::atomic<std::uint64_t> units_paid{0}; // see `quota_cost`
   frame_counts frames;
   webhook_counts hooks;
+  check_counts checks;
   transfer_counts transferred;
   job_board jobs;
 

@@ -259,10 +259,15 @@ std::string path_of_webhook(const admin_options& options) {
 }
 
 int add_webhook(const admin_options& options) {
-  const auto answer = json::parse(ask(options, "PUT", path_of_webhook(options),
-                                      {{"url", options.receiver},
-                                       {"types", options.types},
-                                       {"conversations", options.convs}}));
+  json definition{{"url", options.receiver},
+                  {"types", options.types},
+                  {"conversations", options.convs}};
+  if (options.is_check)
+    definition["check"]["on_failure"] = options.on_failure;
+  if (options.timeout_ms != 0)
+    definition["check"]["timeout_ms"] = options.timeout_ms;
+  const auto answer
+    = json::parse(ask(options, "PUT", path_of_webhook(options), definition));
   std::cerr << "  webhook " << options.name << " is set up\n";
   for (const auto& hook : answer.at("webhooks"))
     if (const auto secret = hook.value("secret", ""); !secret.empty()) {
@@ -553,9 +558,23 @@ void add_file_verbs(CLI::App& admin, admin_options& into) {
   move.add_flag("!--no-wait", into.wait, "Do not wait until all have moved");
 }
 
+void add_check_options(CLI::App& command, admin_options& into) {
+  auto* check = command.add_flag("--check", into.is_check,
+                                 "It gets no events, but decides about each "
+                                 "message in the conversations that name it");
+  command
+    .add_option("--timeout-ms", into.timeout_ms,
+                "Time for a check to answer; default: 2000")
+    ->needs(check);
+  command
+    .add_option("--on-failure", into.on_failure,
+                "If a check does not answer: refuse (default) or allow")
+    ->needs(check);
+}
+
 void add_webhooks(CLI::App& admin, admin_options& into) {
   auto& hooks = *admin.add_subcommand(
-    "webhook", "Manages the programs that get all events as HTTP requests");
+    "webhook", "Manages the programs that get all events, or check messages");
   hooks.require_subcommand(1);
   const auto add = [&](const char* name, int (*run)(const admin_options&),
                        const char* help) {
@@ -575,6 +594,7 @@ void add_webhooks(CLI::App& admin, admin_options& into) {
     .add_option("--conversations", into.convs,
                 "Only events of these conversations; default: of all")
     ->delimiter(',');
+  add_check_options(fresh, into);
   add("remove", remove_webhook, "Removes a webhook");
   add("rewind", rewind_webhook, "Sends events again")
     ->add_option("--to", into.since,

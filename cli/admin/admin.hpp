@@ -35,6 +35,9 @@ struct admin_options {
   std::vector<std::string> types{}; // events; empty: all
   std::vector<std::string> convs{}; // conversations; empty: all
   std::string since{};
+  bool is_check = false;
+  int timeout_ms = 0; // 0: the node's default
+  std::string on_failure = "refuse";
   // -- files move
   std::string store{};
   bool takes_over = false;

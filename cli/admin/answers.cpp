@@ -188,7 +188,11 @@ std::string lines_of_webhooks(const json& answer, unix_ms now) {
     const auto error = hook.value("error", "");
     out += field_text(hook, "name") + "  " + field_text(hook, "url") + "  ";
     // An idle webhook checks for new events only every few seconds.
-    if (error.empty() && late_s < 10)
+    const bool is_up_to_date = error.empty() && late_s < 10;
+    if (const auto check = hook.find("check"); check != hook.end())
+      out += "check: " + field_text(*check, "on_failure") + " after "
+             + field_text(*check, "timeout_ms") + " ms";
+    else if (is_up_to_date)
       out += "up to date";
     else
       out += std::to_string(late_s) + " s behind";

@@ -586,6 +586,10 @@ void client::send_drafts() {
 void client::sent(const draft& draft, const packet& answer) {
   if (!answer.refused) {
     send_queue_.settle(draft.cid);
+    if (answer.checked) { // only the node knows the stored text
+      take_heads({.heads = {{draft.conv, answer.content.seq}}});
+      return send_drafts();
+    }
     // The answer has the `seq`. Do not wait for the event: it may get lost.
     entry own = answer.content;
     own.kind = entry_kind::message;

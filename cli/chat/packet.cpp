@@ -120,7 +120,8 @@ void read_payload(const json& in, packet& into) {
   copy("conversations", into.rows);
   copy("members", into.people);
   CAUCUS_COPY_FIELDS(user, status, delivered, read, messages, more, next, gone,
-                     heads, within_ms, delay_ms, url, name, profiles, directory)
+                     heads, within_ms, delay_ms, url, name, profiles, directory,
+                     checked)
   name_if_removed(copy, into.name);
 }
 

@@ -124,6 +124,7 @@ struct packet {
   std::string name{}; // of the event `profile`
   std::vector<profile> profiles{};
   std::string directory{}; // of `hello`; empty: the server has no profiles
+  bool checked = false;    // of `msg.send`
 };
 
 /// Returns the objects of one frame, in order. Empty if the frame breaks the

@@ -69,7 +69,10 @@ struct msg_sent {
   conv_id conv;
   message_seq seq;
   message_id id;
-  unix_ms ts = 0; // 0: the id's time
+  unix_ms ts = 0;       // 0: the id's time
+  bool checked = false; // so the stored body may differ from the one sent
+
+  static constexpr std::tuple added_fields{added_field{&msg_sent::checked, 2}};
 };
 
 /// The answer to a command that adds an entry other than a message. `seq` 0:

@@ -7,6 +7,7 @@
 // (support/codec.hpp).
 #pragma once
 
+#include "model/check.hpp"
 #include "model/cluster.hpp"
 #include "model/error.hpp"
 #include "model/feed.hpp"
@@ -152,10 +153,12 @@ struct append_message {
   /// 0: none. `message_not_found` unless it is a message, even a deleted one.
   message_seq reply_to{};
   std::vector<file_ref> files{};
+  std::optional<check_mark> checked{};
 
   static constexpr std::tuple added_fields{
     added_field{&append_message::reply_to, 2},
-    added_field{&append_message::files, 2}};
+    added_field{&append_message::files, 2},
+    added_field{&append_message::checked, 2}};
 };
 
 /// Moves a member's marks, as `advance_marks` says. Result: `written_rows` with
@@ -203,6 +206,10 @@ struct edit_message {
   std::string cid{}; // empty: none
   unix_ms ts = 0;
   bool privileged = false;
+  std::optional<check_mark> checked{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&edit_message::checked, 2}};
 };
 
 /// The author or an admin turns a message into a tombstone.

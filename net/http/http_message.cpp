@@ -239,6 +239,7 @@ unsigned http_status_of(errc code) noexcept {
     case errc::token_expired:
     case errc::bad_credentials: return 401;
     case errc::not_member:
+    case errc::refused:
     case errc::forbidden: return 403;
     case errc::user_not_found:
     case errc::conv_not_found:

@@ -2,6 +2,7 @@
 #include "net/http/http_router.hpp"
 
 #include "model/limits.hpp"
+#include "model/limits/checks.hpp"
 #include "model/limits/feed.hpp"
 #include "model/limits/file_store.hpp"
 #include "net/encoding/json_writer.hpp"
@@ -275,6 +276,21 @@ constexpr std::string_view webhooks_path = "/api/v1/webhooks";
 constexpr std::string_view webhooks_prefix = "/api/v1/webhooks/";
 constexpr std::string_view rewind_suffix = "/rewind";
 
+check_policy read_check_policy(field_reader& outer) {
+  const auto text = outer.object("check", limits::http_body_bytes_max);
+  auto in = field_reader::of_body(text);
+  check_policy policy{limits::check_timeout_ms_default};
+  if (in.has("timeout_ms"))
+    policy.timeout_ms = in.positive("timeout_ms", limits::check_timeout_ms_max);
+  if (in.has("on_failure"))
+    policy.on_failure
+      = in.choice("on_failure", {check_action::refuse, check_action::allow});
+  in.refuse_unknown();
+  if (!in.ok())
+    outer.fail(in.code(), std::move(in.why()));
+  return policy;
+}
+
 void read_definition(field_reader& in, webhook& into) {
   into.url = in.url("url", limits::webhook_url_bytes_max);
   into.types = in.event_types("types");
@@ -288,13 +304,18 @@ void read_definition(field_reader& in, webhook& into) {
       in.fail(errc::bad_request, "`conversations` has a malformed id");
     into.conversations.emplace_back(std::move(conv));
   }
+  if (in.has("check"))
+    into.check = read_check_policy(in);
+  if (into.check && !(into.types.empty() && into.conversations.empty()))
+    in.fail(errc::bad_request, "a check has no `types` or `conversations`: "
+                               "name it in `conv.put` instead");
 }
 
 /// Has only the host of the address, whose path may be a secret.
 std::string audit_text(const webhook_call& call) {
-  auto line
-    = "op=webhook."
-      + std::string{name_in({"list", "put", "remove", "rewind"}, call.op)};
+  auto line = "op=webhook."
+              + std::string{name_in(
+                {"list", "put", "remove", "rewind", "read_checks"}, call.op)};
   if (!call.hook.name.empty())
     add_field(line, "webhook", call.hook.name);
   if (!call.hook.url.empty())

@@ -389,6 +389,8 @@ void write(json_fields& put, const frame::conv_created& reply) {
 void write(json_fields& put, const frame::msg_sent& reply) {
   put("conv", reply.conv);
   write_position(put, reply.seq, reply.id, reply.ts);
+  if (reply.checked)
+    put("checked", true);
 }
 
 void write(json_fields& put, const frame::entry_made& reply) {

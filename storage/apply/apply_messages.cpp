@@ -9,6 +9,7 @@
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/format/content_hash.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -108,8 +109,7 @@ struct message_commands : state_machine {
     if (sender == nullptr && !command.privileged
         && !may_write_first(conv->row, command.from))
       return {.error = errc::conv_not_found};
-    auto hash = message_hash(command.body, command.mentions, command.reply_to,
-                             command.files);
+    const auto hash = content_hash(command);
     auto dedupe_key = keys_.dedupe(command.conv, command.from, command.cid);
     const auto at_ms = snowflake::told_time(command.id, command.ts);
     const auto now = log_seconds(at_ms);
@@ -119,6 +119,8 @@ struct message_commands : state_machine {
     }
     if (conv->row.blocked && !command.privileged)
       return refused_by_block();
+    if (command.checked && command.checked->is_refused)
+      return {.error = errc::refused};
     auto original = find_original(conv->row, command.reply_to);
     if (command.reply_to != message_seq{} && !original)
       return no_original();
@@ -371,11 +373,11 @@ struct message_commands : state_machine {
   /// Calls `f` unless the same `cid` was applied before: a late retry must not
   /// undo newer changes. Commands that changed nothing are remembered too.
   template <class Entry, class F>
-  apply_result once(const Entry& entry, const std::string& content, F f) {
+  apply_result once(const Entry& entry, F f) {
     if (entry.cid.empty())
       return f();
     const auto key = keys_.dedupe(entry.conv, entry.from, entry.cid);
-    const auto hash = stable_hash(content);
+    const auto hash = content_hash(entry);
     const auto now = log_seconds(snowflake::told_time(entry.id, entry.ts));
     if (const auto first = first_result(key, hash, now))
       return *first;
@@ -392,12 +394,10 @@ struct message_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    auto result = once(command,
-                       "edit " + std::to_string(command.target.value()) + ' '
-                         + command.body,
-                       [&] { return charge_target(edit(at, command)); });
+    auto result
+      = once(command, [&] { return charge_target(edit(at, command)); });
     // A late edit changes nothing, but may have put old text into the log.
-    if (result.error != errc::forbidden)
+    if (result.error != errc::forbidden && result.error != errc::refused)
       note_removed_text(snowflake::told_time(command.id, command.ts));
     return result;
   }
@@ -413,6 +413,8 @@ struct message_commands : state_machine {
     auto* message = target.as<message_entry>();
     if (message == nullptr)
       return {.error = errc::message_not_found};
+    if (command.checked && command.checked->is_refused)
+      return {.error = errc::refused};
     if (message->body == command.body)
       return {};
     auto entry = entry_of(command, edit_entry{target.seq});
@@ -474,10 +476,7 @@ struct message_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    return once(command,
-                (command.on ? "react " : "unreact ")
-                  + std::to_string(command.target.value()) + ' ' + command.text,
-                [&] { return charge_target(react(at, command)); });
+    return once(command, [&] { return charge_target(react(at, command)); });
   }
 
   apply_result react(const context& at, const react_message& command) {

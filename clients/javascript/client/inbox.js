@@ -270,9 +270,9 @@ export class Inbox {
   takeAck({ conv, cid, body, mentions, reply_to, files }, ack) {
     const one = this.ensure(conv, ack.seq - 1);
     const message = { ...ack, conv, from: this.me, cid, body, mentions };
-    if (reply_to === undefined && !files)
+    if (reply_to === undefined && !files && !ack.checked)
       this.deliver(one, [message]);
-    else // only the node knows its thread, its number, and the files' hashes
+    else // only the node knows its thread, the files' hashes, or its body
       this.noteSeq(message);
     if (ack.seq <= one.log.seen)
       this.#settle([message]);

@@ -1,0 +1,11 @@
+// Asks webhooks whether messages may be stored.
+#pragma once
+
+#include "actors/services/services.hpp"
+
+namespace caucus {
+
+checker_actor spawn_checker(caf::actor_system& system, services_ptr services,
+                            std::shared_ptr<push::sender> sender);
+
+} // namespace caucus

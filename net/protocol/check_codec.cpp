@@ -1,0 +1,64 @@
+// Writes the request to a check, and reads its answer.
+#include "net/protocol/check_codec.hpp"
+
+#include "model/limits/checks.hpp"
+#include "net/encoding/json_writer.hpp"
+#include "net/protocol/field_reader.hpp"
+
+namespace caucus::net {
+
+namespace {
+
+void write_check_fields(json_fields& put, const auto& command) {
+  put("type", "message.check");
+  put("conv", command.conv);
+  put("from", command.from);
+  if (!command.cid.empty())
+    put("cid", command.cid);
+  put("body", raw_json{command.body});
+}
+
+} // namespace
+
+std::string encode_check_request(const append_message& command) {
+  return json_of([&](json_fields& put) {
+    write_check_fields(put, command);
+    if (!command.mentions.empty())
+      put("mentions", command.mentions);
+    if (!command.files.empty())
+      put.list("files", command.files,
+               [](json_fields& out, const auto& file) { out("id", file.id); });
+    if (command.reply_to != message_seq{})
+      put("reply_to", command.reply_to);
+  });
+}
+
+std::string encode_check_request(const edit_message& command) {
+  return json_of([&](json_fields& put) {
+    write_check_fields(put, command);
+    put("seq", command.target);
+  });
+}
+
+std::variant<check_verdict, std::string>
+decode_check_answer(std::string_view text) {
+  auto in = field_reader::of_body(text);
+  check_verdict verdict;
+  verdict.action
+    = in.choice("action", {check_action::refuse, check_action::allow,
+                           check_action::replace});
+  if (!in.ok())
+    return std::move(in.why());
+  if (verdict.action == check_action::refuse) {
+    verdict.reason = in.prose("reason", limits::check_reason_bytes_max);
+    return in.ok() ? verdict : check_verdict{};
+  }
+  if (verdict.action == check_action::replace)
+    verdict.body = in.object("body", limits::body_bytes_max);
+  if (!in.ok())
+    return check_verdict{.reason
+                         = "The check's replacement is not valid: " + in.why()};
+  return verdict;
+}
+
+} // namespace caucus::net

@@ -1,0 +1,18 @@
+// The JSON that a check gets and answers: docs/reference/protocol.md#checks.
+#pragma once
+
+#include "model/check.hpp"
+#include "model/log/command.hpp"
+
+namespace caucus::net {
+
+[[nodiscard]] std::string encode_check_request(const append_message& command);
+[[nodiscard]] std::string encode_check_request(const edit_message& command);
+
+/// Reads any bytes. Returns the verdict, or why they are none. A refusal stays
+/// one if its reason is unusable, and a replacement with an unusable body
+/// becomes one: `on_failure` must not allow what the check did not want.
+[[nodiscard]] std::variant<check_verdict, std::string>
+decode_check_answer(std::string_view text);
+
+} // namespace caucus::net

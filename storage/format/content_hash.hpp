@@ -1,0 +1,29 @@
+// The hashes that tell a retry from other content with the same `cid`.
+#pragma once
+
+#include "model/log/command.hpp"
+#include "storage/format/records.hpp"
+
+namespace caucus::storage {
+
+[[nodiscard]] inline std::uint64_t content_hash(const append_message& command) {
+  if (command.checked)
+    return command.checked->sent_hash;
+  return message_hash(command.body, command.mentions, command.reply_to,
+                      command.files);
+}
+
+[[nodiscard]] inline std::uint64_t content_hash(const edit_message& command) {
+  if (command.checked)
+    return command.checked->sent_hash;
+  return stable_hash("edit " + std::to_string(command.target.value()) + ' '
+                     + command.body);
+}
+
+[[nodiscard]] inline std::uint64_t content_hash(const react_message& command) {
+  return stable_hash((command.on ? "react " : "unreact ")
+                     + std::to_string(command.target.value()) + ' '
+                     + command.text);
+}
+
+} // namespace caucus::storage
