@@ -46,10 +46,13 @@ struct message_entry {
   bool pinned = false; // its seq is in conversation_row::pins
   std::optional<thread_place> thread{};
   std::vector<attachment> files{};
+  /// Not empty: an incoming hook has posted the message, under this name.
+  std::string hook{};
 
   static constexpr std::tuple added_fields{
     added_field{&message_entry::thread, 2},
-    added_field{&message_entry::files, 2}};
+    added_field{&message_entry::files, 2},
+    added_field{&message_entry::hook, 2}};
 
   bool operator==(const message_entry&) const = default;
 };
@@ -233,6 +236,7 @@ struct imported_message {
   unix_ms edited_ms = 0;  // 0: never
   unix_ms deleted_ms = 0; // not 0: it arrives as a tombstone
   std::vector<file_ref> files{};
+  std::string hook{};
 
   static constexpr std::tuple added_fields{
     added_field{&imported_message::reply_to, 2},
@@ -240,7 +244,8 @@ struct imported_message {
     added_field{&imported_message::pinned, 2},
     added_field{&imported_message::edited_ms, 2},
     added_field{&imported_message::deleted_ms, 2},
-    added_field{&imported_message::files, 2}};
+    added_field{&imported_message::files, 2},
+    added_field{&imported_message::hook, 2}};
 };
 
 } // namespace caucus

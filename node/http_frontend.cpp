@@ -367,6 +367,12 @@ void http_frontend::preview_invite(std::string code, on_account done) {
   forward(open_invite_link{std::move(code)}, std::move(done));
 }
 
+void http_frontend::post_to_hook(net::hook_request request, on_account done) {
+  const account_callback answer{std::move(done)};
+  if (const auto now = parts())
+    now->post_to_hook(std::move(request), answer);
+}
+
 void http_frontend::login(net::credentials who, on_account done) {
   forward(login_account{std::move(who)}, std::move(done));
 }

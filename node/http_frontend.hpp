@@ -1,6 +1,7 @@
 // Passes HTTP requests to the node's actors, and returns their answers.
 #pragma once
 
+#include "actors/client/hooks/hook_poster.hpp"
 #include "actors/file_store/store_keeper.hpp"
 #include "actors/push/push_stats.hpp"
 #include "actors/services/services.hpp"
@@ -34,6 +35,7 @@ struct frontend_parts {
   std::string sign_on_label{};
   store_keeper_actor store_keeper{};
   std::shared_ptr<net::file_service> transfers{};
+  hook_poster post_to_hook{};
 };
 
 /// Thread safe. Created before the actors and destroyed after them: before
@@ -45,6 +47,7 @@ public:
 
   void register_user(net::credentials who, on_account done) override;
   void preview_invite(std::string code, on_account done) override;
+  void post_to_hook(net::hook_request request, on_account done) override;
   void login(net::credentials who, on_account done) override;
   void with_token(net::token_request request, on_account done) override;
   void use_sign_on(net::sign_on_request request, on_account done) override;

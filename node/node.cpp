@@ -407,7 +407,7 @@ void node::start_jobs() {
 }
 
 void node::start_sockets() {
-  const auto users = make_user_quotas(settings_.access.limits);
+  user_quotas_ = make_user_quotas(settings_.access.limits);
   const auto programs = std::make_shared<user_quotas>(net::quota{});
   for (std::size_t i = 0; i < settings_.io_threads; ++i) {
     auto& context = server_->context(i);
@@ -422,7 +422,7 @@ void node::start_sockets() {
     shared->relay = relay;
     shared->tokens = tokens_;
     shared->limits = settings_.access.limits;
-    shared->users = users;
+    shared->users = user_quotas_;
     shared->programs = programs;
     shared->new_session
       = [engine = std::mt19937_64{random_number()}]() mutable {
@@ -450,13 +450,18 @@ void node::start_accounts() {
     relying_party = keep(spawn_relying_party(
       *system_, {services_, *oidc,
                  push::start_sender({.private_addresses = true}), accounts}));
+  connection_services clients;
+  clients.node_services = services_;
+  clients.limits = settings_.access.limits;
+  clients.users = user_quotas_;
   frontend_.open({services_, std::move(accounts), tokens_,
                   [this] { return metrics_text(); }, push_stats_,
                   push_maker_->public_key(), settings_.access.mode(),
                   services_->controller, services_->backup, services_->router,
                   services_->purge_coordinator, page_url(), relying_party,
                   oidc ? oidc->label : "", store_keeper_,
-                  make_file_service(services_, tokens_)});
+                  make_file_service(services_, tokens_),
+                  make_hook_poster(std::move(clients))});
 }
 
 // -- the node's part in the cluster -------------------------------------------

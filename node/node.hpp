@@ -161,6 +161,7 @@ private:
   std::unique_ptr<caf::actor_system> system_;
   std::vector<std::unique_ptr<io_unit>> units_;
   services_ptr services_ = std::make_shared<node_services>();
+  std::shared_ptr<user_quotas> user_quotas_;
   std::vector<std::shared_ptr<net::session_acceptor>> acceptors_;
   /// Long-lived actors, the disk's first. They end in the reverse order.
   std::vector<core_actor> core_;

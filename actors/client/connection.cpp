@@ -8,6 +8,7 @@
 #include "actors/client/directory_commands.hpp"
 #include "actors/client/files/file_commands.hpp"
 #include "actors/client/heard_presence.hpp"
+#include "actors/client/hooks/hook_commands.hpp"
 #include "actors/client/invites/invite_commands.hpp"
 #include "actors/client/reports/report_commands.hpp"
 #include "actors/client/rights.hpp"

@@ -184,8 +184,9 @@ private:
       return true;
     if (std::holds_alternative<frame::conv_join>(call.op))
       return may_be_joined(about);
-    return std::holds_alternative<frame::msg_send>(call.op)
-           && may_write_first(about, call.user);
+    const auto* send = std::get_if<frame::msg_send>(&call.op);
+    return send != nullptr
+           && (!send->hook.empty() || may_write_first(about, call.user));
   }
 
   /// Outsiders get errc::conv_not_found, so they do not learn that it exists.
@@ -218,6 +219,16 @@ private:
           reply_promise promise) {
     if (cached_->is_direct())
       refuse(promise, errc::bad_request, "watch the other one by name");
+    else
+      finish(promise, frame::done{});
+  }
+
+  void on(const conv_call& call, const frame::hook_list&,
+          reply_promise promise) {
+    if (cached_->is_direct()
+        || (!call.privileged
+            && cached_->member(call.user)->role == member_role::member))
+      refuse(promise, errc::forbidden, hook_admins_text);
     else
       finish(promise, frame::done{});
   }

@@ -16,7 +16,8 @@ command make_command(const conv_call& call, const frame::msg_send& request) {
                         .privileged = call.privileged,
                         .follows = call.follows,
                         .reply_to = request.reply_to,
-                        .files = request.files};
+                        .files = request.files,
+                        .hook = request.hook};
 }
 
 command make_command(const conv_call& call, const frame::msg_edit& request) {

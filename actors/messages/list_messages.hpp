@@ -74,6 +74,17 @@ struct invites_query {
   unix_ms now_ms = 0;
 };
 
+/// Incoming hooks, by id: those of `conv`, or the one with this `token`.
+struct hooks_query {
+  static constexpr unsigned wire_id = 19;
+  static constexpr version_number added_in = 2;
+  using page = frame::hook_page;
+
+  conv_id conv{};
+  user_id viewer{}; // only this creator's rows have their tokens
+  std::string token{};
+};
+
 /// Open reports, by conversation and message.
 struct reports_query {
   static constexpr unsigned wire_id = 6;
@@ -109,7 +120,7 @@ struct files_query {
 using list_query
   = std::variant<all_users_query, matching_users_query, people_query,
                  profiles_query, groups_query, invites_query, reports_query,
-                 files_query, messages_query>;
+                 files_query, messages_query, hooks_query>;
 
 // -- reading a page -----------------------------------------------------------
 

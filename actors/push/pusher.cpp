@@ -335,6 +335,9 @@ private:
                         .unread = at.unread};
     if (author.name != author.user.value())
       notice.from_name = author.name;
+    if (const auto* last = at.last ? at.last->as<message_entry>() : nullptr;
+        last != nullptr && !last->hook.empty() && at.last->from == author.user)
+      notice.from_name = last->hook + " (program)";
     for (const auto& device : deps_.state->devices_of(key.user))
       if (job->wants(device.device)) {
         job->asked();

@@ -73,9 +73,9 @@ static void from_json(const json& in, entry& into) {
   copy("ev", ev);
   into.kind = entry_kind_of(ev);
   copy("deleted", into.removed);
-  CAUCUS_COPY_FIELDS(conv, seq, ts, from, cid, edited, imported, reactions,
-                     target, reaction, on, members, role, title, open, pinned,
-                     reply_to, files)
+  CAUCUS_COPY_FIELDS(conv, seq, ts, from, cid, edited, hook, imported,
+                     reactions, target, reaction, on, members, role, title,
+                     open, pinned, reply_to, files)
   const auto body = in.find("body");
   if (body == in.end() || !body->is_object())
     return;

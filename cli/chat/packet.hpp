@@ -46,6 +46,7 @@ struct entry {
   bool has_body = false;    // false: the edited message was deleted
   std::int64_t edited = 0;  // 0: never
   std::int64_t removed = 0; // time of the deletion; 0: not deleted
+  std::string hook{};       // the name under which a hook has posted it
   bool imported = false;    // never counts as unread
   std::vector<attached_file> files{};
   bool pinned = false;

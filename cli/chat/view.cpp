@@ -36,10 +36,15 @@ std::string text_with_files(const entry& message) {
   return text;
 }
 
+std::string author_label(const entry& message, const name_book& book) {
+  return message.hook.empty() ? book.label(message.from)
+                              : "[program] " + safe_text(message.hook);
+}
+
 std::string message_text(const entry& one, const name_book& book) {
   if (one.removed != 0)
     return book.label(one.from) + ": (deleted)";
-  auto text = book.label(one.from) + ": " + safe_text(text_with_files(one));
+  auto text = author_label(one, book) + ": " + safe_text(text_with_files(one));
   if (one.edited != 0)
     text += " (edited)";
   if (one.pinned)
@@ -82,7 +87,7 @@ std::string quote_text(const entry& original, const name_book& book) {
                                                   : text_with_files(original));
   if (points.size() > quote_characters_max)
     points = points.substr(0, quote_characters_max) + U"...";
-  return book.label(original.from) + ": " + safe_text(utf8_of(points));
+  return author_label(original, book) + ": " + safe_text(utf8_of(points));
 }
 
 /// The local time as `HH:MM`, with the date unless it is today. `ts`: ms since

@@ -318,8 +318,9 @@ private:
   }
 
   std::string write_message(json_view message) {
-    auto fields = json_object{}.copy(message, {"from", "ts", "cid", "mentions",
-                                               "edited", "deleted", "pinned"});
+    auto fields
+      = json_object{}.copy(message, {"from", "ts", "cid", "mentions", "edited",
+                                     "deleted", "pinned", "hook"});
     fields.set("body", net::raw_json{choose_body(message["body"])});
     fields.set_list("reactions", list_reactions(message["reactions"]));
     if (const auto number = message["reply_to"].number())

@@ -175,7 +175,7 @@ private:
       row.copy(message,
                {"from", "ts", "body", "mentions", "edited", "deleted"});
       if (user_.empty())
-        row.copy(message, {"reactions", "pinned"});
+        row.copy(message, {"reactions", "pinned", "hook"});
       const auto original = std::ranges::equal_range(
         seqs, message["reply_to"].number().value_or(0));
       if (!original.empty())

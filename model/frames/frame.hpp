@@ -263,7 +263,7 @@ using reply_content = large_variant<std::variant<
   contact_page, token_renewed, user_reply, user_page, token_made, event_page,
   import_done, reset_made, block_page, profile, profile_page, search_page,
   match_page, group_page, invite_info, invite_page, invite_accepted,
-  file_status, file_page, file_links, report_page>>;
+  file_status, file_page, file_links, report_page, hook_info, hook_page>>;
 
 struct reply : reply_content {
   using reply_content::reply_content;

@@ -11,6 +11,7 @@
 #include "model/frames/declaration.hpp"
 #include "model/frames/directory_ops.hpp"
 #include "model/frames/file_ops.hpp"
+#include "model/frames/hook_ops.hpp"
 #include "model/frames/invite_ops.hpp"
 #include "model/frames/preference_ops.hpp"
 #include "model/frames/removal_ops.hpp"
@@ -80,9 +81,11 @@ struct msg_send {
   user_id from{};
   message_seq reply_to{}; // 0: none
   std::vector<file_ref> files{};
+  std::string hook{}; // INTERNAL: as in `append_message`
 
   static constexpr std::tuple added_fields{added_field{&msg_send::reply_to, 2},
-                                           added_field{&msg_send::files, 2}};
+                                           added_field{&msg_send::files, 2},
+                                           added_field{&msg_send::hook, 2}};
 
   static constexpr declaration declared{
     "msg.send",           runs_at::conversation,  user_role::member,
@@ -92,7 +95,8 @@ struct msg_send {
   [[nodiscard]] quota_cost cost() const {
     return {1 + body.size() / bytes_per_unit + mentions.size() / rows_per_unit
               + files.size(),
-            entry_bytes(conv) + cid.size() + body.size() + name_bytes(mentions)
+            entry_bytes(conv) + cid.size() + body.size() + hook.size()
+              + name_bytes(mentions)
               + (reply_to == message_seq{} ? 0 : row_bytes)};
   }
 
@@ -611,7 +615,8 @@ using op = large_variant<std::variant<
   block_add, block_remove, block_list, conv_notify, mark_unread, profile_set,
   profile_get, user_search, group_list, msg_search, invite_create, invite_list,
   invite_revoke, invite_accept, msg_report, report_list, report_close,
-  user_remove, account_remove, file_begin, file_info, file_cancel, file_link>>;
+  user_remove, account_remove, file_begin, file_info, file_cancel, file_link,
+  hook_create, hook_list, hook_revoke>>;
 
 [[nodiscard]] const declaration& declaration_of(const op& command);
 [[nodiscard]] quota_cost cost_of(const op& command);

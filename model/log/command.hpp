@@ -14,6 +14,7 @@
 #include "model/ids.hpp"
 #include "model/log/apply_result.hpp"
 #include "model/log/file_commands.hpp"
+#include "model/log/hook_commands.hpp"
 #include "model/log/invite_commands.hpp"
 #include "model/log/preference_commands.hpp"
 #include "model/log/removal_commands.hpp"
@@ -154,11 +155,14 @@ struct append_message {
   message_seq reply_to{};
   std::vector<file_ref> files{};
   std::optional<check_mark> checked{};
+  /// Not empty: `from` is a `hook_author`, and this is the name to show.
+  std::string hook{};
 
   static constexpr std::tuple added_fields{
     added_field{&append_message::reply_to, 2},
     added_field{&append_message::files, 2},
-    added_field{&append_message::checked, 2}};
+    added_field{&append_message::checked, 2},
+    added_field{&append_message::hook, 2}};
 };
 
 /// Moves a member's marks, as `advance_marks` says. Result: `written_rows` with
@@ -758,7 +762,8 @@ using command = large_variant<std::variant<
   create_invite, revoke_invite, reserve_invite, settle_invite, report_message,
   close_reports, remove_user, start_sweep, blank_reaction, note_sweep,
   finish_sweep, expire_entries, begin_file, start_storing, finish_storing,
-  cancel_file, expire_files, forget_file, charge_file, refund_file>>;
+  cancel_file, expire_files, forget_file, charge_file, refund_file, create_hook,
+  revoke_hook>>;
 
 /// Whether a replica takes the command although its disk is nearly full. These
 /// take access or data away, or replace a small row.

@@ -40,6 +40,9 @@ struct full_disk_rules {
     return true;
   }
 
+  bool operator()(const create_hook&) const { return false; }
+  bool operator()(const revoke_hook&) const { return true; }
+
   // These remove a person, which works only once.
   bool operator()(const one_of<remove_user, start_sweep, blank_reaction,
                                note_sweep, finish_sweep> auto&) const {

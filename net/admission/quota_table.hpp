@@ -128,6 +128,13 @@ public:
     return found == nullptr ? 0 : found->uses.take(limits_.uses, now);
   }
 
+  /// Adds what an action has cost beyond the one that `use` counts.
+  void owe(const Key& key, time now, std::uint32_t count) {
+    std::lock_guard guard{mutex_};
+    if (auto* found = find(key, now))
+      found->uses.owe(limits_.uses, now, count);
+  }
+
   /// Calls `f` with the byte count of the key, if the key is counted.
   template <class F>
   void with_bytes(const Key& key, time now, F f) {

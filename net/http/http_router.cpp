@@ -35,6 +35,27 @@ http_response refusal_of(field_reader& in) {
   return http_error(in.code(), in.why());
 }
 
+http_response refusal_of(const account_answer& answer) {
+  auto refusal = http_error(answer.error, answer.text);
+  if (answer.retry_after_ms != 0)
+    refusal.retry_after_s = seconds_of(answer.retry_after_ms);
+  return refusal;
+}
+
+/// Alertmanager takes any other text than `ok` for a failure, and posts again.
+void answer_hook(http_service& service, const http_request& request,
+                 on_response done) {
+  if (request.method != http_method::post)
+    return done(http_bad_method("POST"));
+  const auto token = path_of(request.target).substr(hooks_prefix.size());
+  service.post_to_hook(
+    {std::string{token}, std::string{request.body}, request.from.address},
+    [done = std::move(done)](const account_answer& answer) {
+      done(answer.error == errc::none ? http_text(200, "ok")
+                                      : refusal_of(answer));
+    });
+}
+
 // -- accounts -----------------------------------------------------------------
 
 constexpr std::string_view resets_prefix = "/api/v1/resets/";
@@ -95,12 +116,8 @@ http_response describe_ways_in(const http_service& service) {
 /// Returns the token, if there is one. `status`: the HTTP status of a success.
 http_service::on_account answer_account(unsigned status, on_response done) {
   return [status, done = std::move(done)](const account_answer& answer) {
-    if (answer.error != errc::none) {
-      auto refusal = http_error(answer.error, answer.text);
-      if (answer.retry_after_ms != 0)
-        refusal.retry_after_s = seconds_of(answer.retry_after_ms);
-      return done(std::move(refusal));
-    }
+    if (answer.error != errc::none)
+      return done(refusal_of(answer));
     std::string body = "{";
     json_fields put{body};
     if (answer.url.empty())
@@ -411,6 +428,8 @@ void http_router::route(const http_request& request, on_response done) const {
   const auto path = path_of(request.target);
   if (path.starts_with("/api/"))
     return route_api(path, request, std::move(done));
+  if (path.starts_with(hooks_prefix))
+    return answer_hook(service_, request, std::move(done));
   if (!reads(request)) {
     auto refusal = http_text(405, "method not allowed\n");
     refusal.allow = "GET, HEAD";

@@ -41,6 +41,13 @@ struct reset_request {
   caller from{};
 };
 
+/// A program posts to an incoming hook.
+struct hook_request {
+  std::string token;
+  std::string body;
+  address_key address = 0;
+};
+
 /// The start of a single sign-on, or its end.
 struct sign_on_request {
   std::string redirect_uri{};
@@ -136,6 +143,13 @@ public:
     account_answer refusal;
     refusal.error = errc::conv_not_found;
     refusal.text = unknown_invite_text;
+    done(std::move(refusal));
+  }
+
+  /// The answer has only an error, or none after the message is stored.
+  virtual void post_to_hook(hook_request /*request*/, on_account done) {
+    account_answer refusal;
+    refusal.error = errc::conv_not_found;
     done(std::move(refusal));
   }
 

@@ -256,6 +256,7 @@ frame::op read_import(field_reader& in) {
         = message.has("edited") ? read_past_time(message, "edited") : 0,
         .deleted_ms = read_deletion(message),
         .files = read_file_refs(message),
+        .hook = message.display_name("hook"),
       });
     });
   return result;
@@ -603,6 +604,24 @@ constexpr command_entry commands[] = {
      };
    }},
   {"msg.import", read_import},
+  {"hook.create",
+   [](field_reader& in) -> frame::op {
+     frame::hook_create request{in.conv("conv"), in.display_name("name")};
+     if (request.name.empty())
+       in.fail(errc::bad_request, "a hook needs a `name`");
+     return request;
+   }},
+  {"hook.list",
+   [](field_reader& in) -> frame::op {
+     return frame::hook_list{in.conv("conv")};
+   }},
+  {"hook.revoke",
+   [](field_reader& in) -> frame::op {
+     return frame::hook_revoke{
+       .conv = in.conv("conv"),
+       .id = in.text("id", limits::cid_bytes_max),
+     };
+   }},
   {"invite.create",
    [](field_reader& in) -> frame::op {
      return frame::invite_create{

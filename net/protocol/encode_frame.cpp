@@ -94,6 +94,8 @@ void write(json_fields& put, const message_entry& message) {
     put("mentions", message.mentions);
   if (!message.files.empty())
     put.list("files", message.files, write_attachment);
+  if (!message.hook.empty())
+    put("hook", message.hook);
   if (message.imported)
     put("imported", true);
   if (message.edited_ms)
@@ -606,6 +608,25 @@ void write(json_fields& put, const frame::event_page& reply) {
 void write(json_fields& put, const frame::import_done& reply) {
   put("conv", reply.conv);
   put("added", reply.added);
+}
+
+// -- incoming hooks -----------------------------------------------------------
+
+void write(json_fields& put, const frame::hook_info& info) {
+  const auto& hook = info.hook;
+  put("id", hook.id());
+  put("name", hook.name);
+  if (hook.token.size() > hook_id_size)
+    put("path", std::string{hooks_prefix} + hook.token);
+  put("creator", hook.creator);
+  put("created", hook.created_ms);
+  put("active", info.is_active);
+}
+
+void write(json_fields& put, const frame::hook_page& reply) {
+  put.list(
+    "hooks", reply.hooks,
+    [](json_fields& put, const frame::hook_info& info) { write(put, info); });
 }
 
 // -- invite links and reports -------------------------------------------------

@@ -189,7 +189,28 @@ bool take_words_of(json_view block, std::string_view& text) {
 
 // -- messages -----------------------------------------------------------------
 
-enum class formatting { mrkdwn, markdown };
+enum class formatting { mrkdwn, markdown, either };
+
+/// Looks for Markdown that the translation from Slack's formatting would break.
+bool has_markdown_blocks(std::string_view text) {
+  bool is_in_code = false;
+  bool has_language = false;
+  while (!text.empty()) {
+    auto line = take_part(text, '\n');
+    if (has_language && line == "```")
+      return true;
+    if (line.find("```") != line.npos) {
+      is_in_code = !is_in_code;
+      has_language
+        = is_in_code && line.size() > 3 && is_plain_name(line.substr(3));
+    }
+    const auto word = take_part(line, ' ');
+    if (!is_in_code && !word.empty()
+        && word.find_first_not_of('#') == word.npos)
+      return true;
+  }
+  return false;
+}
 
 class slack_reader {
 public:
@@ -298,7 +319,10 @@ private:
       }
     }
     result = replace_emoji_codes(unescape_markup(result));
-    return source_ == formatting::mrkdwn ? mrkdwn_to_markdown(result) : result;
+    const bool is_markdown = source_ == formatting::either
+                               ? has_markdown_blocks(result)
+                               : source_ == formatting::markdown;
+    return is_markdown ? result : mrkdwn_to_markdown(result);
   }
 
   std::string read_tag(std::string_view tag) {
@@ -331,6 +355,11 @@ private:
 
 slack_text read_slack_message(json_view message, const slack_names& names) {
   slack_reader reader{names, formatting::mrkdwn};
+  return reader.finish(reader.read_message(message));
+}
+
+slack_text read_hook_message(json_view message, const slack_names& names) {
+  slack_reader reader{names, formatting::either};
   return reader.finish(reader.read_message(message));
 }
 

@@ -29,6 +29,11 @@ struct slack_text {
 [[nodiscard]] slack_text read_slack_message(json_view message,
                                             const slack_names& names = {});
 
+/// The same for a post to a hook, which may be meant for either program. A text
+/// with a heading, or with the language of a code block, is Markdown already.
+[[nodiscard]] slack_text read_hook_message(json_view message,
+                                           const slack_names& names);
+
 /// The same for Mattermost's attachments, whose texts are Markdown already.
 [[nodiscard]] slack_text read_mattermost_attachments(json_view attachments,
                                                      const slack_names& names

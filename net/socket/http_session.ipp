@@ -248,6 +248,9 @@ private:
       return done({});
     if (is_about_account(request))
       return change_account(request, std::move(done));
+    if (request.target.starts_with(hooks_prefix))
+      request.from.address
+        = context_.guard.origin(stream_.address(), forwarded_for());
     auto asked = read_http_command(request);
     if (asked.refusal)
       done(std::move(*asked.refusal));

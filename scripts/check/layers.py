@@ -40,7 +40,7 @@ SUBFOLDERS = {
         "slack": {"encoding"},
         "protocol": {"encoding"},
         "session": {"protocol"},
-        "http": {"admission", "session", "protocol", "encoding"},
+        "http": {"admission", "session", "protocol", "encoding", "slack"},
         "transfer": {"http", "admission", "protocol", "encoding"},
         "socket": {"transfer", "http", "admission", "session", "protocol",
                    "encoding"},

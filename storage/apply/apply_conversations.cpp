@@ -225,6 +225,7 @@ struct conversation_commands : state_machine {
     view_.erase(*conv);
     index_group(command.conv);
     view_.erase(keys_.unpushed(command.conv.value()));
+    erase_hooks_of(command.conv);
     for (const auto table :
          {data_table::member, data_table::dedupe, data_table::report,
           data_table::reach, data_table::reply, data_table::deleted}) {

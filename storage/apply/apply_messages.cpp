@@ -87,6 +87,7 @@ message_entry content_of(const imported_message& message) {
                         .body = message.body,
                         .mentions = message.mentions,
                         .imported = true};
+  content.hook = message.hook;
   if (message.edited_ms != 0)
     content.edited_ms = message.edited_ms;
   for (const auto& reaction : message.reactions)
@@ -106,7 +107,7 @@ struct message_commands : state_machine {
           keys_.dedupe(command.conv, earlier->from, earlier->cid)))
       return refused(errc::unavailable, "an earlier message is not stored yet");
     auto* sender = view_.member(keys_, command.conv, command.from);
-    if (sender == nullptr && !command.privileged
+    if (sender == nullptr && !command.privileged && command.hook.empty()
         && !may_write_first(conv->row, command.from))
       return {.error = errc::conv_not_found};
     const auto hash = content_hash(command);
@@ -117,6 +118,9 @@ struct message_commands : state_machine {
       note_retry(command.conv, *first, at_ms);
       return std::move(*first);
     }
+    if (!command.hook.empty())
+      if (auto verdict = check_hook(command); verdict.error != errc::none)
+        return verdict;
     if (conv->row.blocked && !command.privileged)
       return refused_by_block();
     if (command.checked && command.checked->is_refused)
@@ -148,11 +152,12 @@ struct message_commands : state_machine {
       sender = view_.member(keys_, command.conv, command.from);
     }
     auto entry = entry_of(
-      command, message_entry{.cid = command.cid,
-                             .body = command.body,
-                             .mentions = command.mentions,
-                             .files = attach_files(command.files,
-                                                   next_seq(conv.row.head))});
+      command, message_entry{
+                 .cid = command.cid,
+                 .body = command.body,
+                 .mentions = command.mentions,
+                 .files = attach_files(command.files, next_seq(conv.row.head)),
+                 .hook = command.hook});
     if (original)
       thread_of(entry) = join_thread(conv.row, std::move(*original));
     append_entry(conv, entry);
@@ -415,6 +420,8 @@ struct message_commands : state_machine {
       return {.error = errc::message_not_found};
     if (command.checked && command.checked->is_refused)
       return {.error = errc::refused};
+    if (!message->hook.empty())
+      return refused(errc::forbidden, "nobody may edit the message of a hook");
     if (message->body == command.body)
       return {};
     auto entry = entry_of(command, edit_entry{target.seq});

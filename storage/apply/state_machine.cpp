@@ -35,6 +35,8 @@ apply_result state_machine::apply(const command& command, log_index index,
   if (!result)
     result = apply_to_invites(command);
   if (!result)
+    result = apply_to_hooks(command);
+  if (!result)
     result = apply_to_reports(command);
   if (!result)
     result = apply_to_files(command);

@@ -131,6 +131,9 @@ protected:
   /// the caller must add the user.
   apply_result use_invite(const add_people& command, unix_ms now_ms);
   void erase_invites_of(const user_id& creator);
+  /// Whether the hook that has posted this message still works.
+  apply_result check_hook(const append_message& command);
+  void erase_hooks_of(const conv_id& conv);
   /// Returns whether the message had reports.
   bool erase_reports(const conv_id& conv, message_seq seq);
 
@@ -191,6 +194,7 @@ private:
   maybe_result apply_to_removals(const command& command);
   maybe_result apply_to_directory(const command& command);
   maybe_result apply_to_invites(const command& command);
+  maybe_result apply_to_hooks(const command& command);
   maybe_result apply_to_reports(const command& command);
   maybe_result apply_to_files(const command& command);
   maybe_result apply_to_jobs(const command& command);

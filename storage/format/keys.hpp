@@ -98,6 +98,9 @@ enum class data_table : std::uint8_t {
   invite_index = 36,
   report = 37,
   reporter = 38,
+  // In every shard: incoming hooks.
+  hook = 67,
+  hook_index = 68,
   // In every shard: files, their indexes, and the users' quotas.
   file = 48,
   held_file = 49,
@@ -289,6 +292,12 @@ public:
   /// `owner`: the id of the link's creator, or of its group.
   std::string invite_index(std::string_view owner, std::string_view id) const {
     return key(data_table::invite_index, {owner, id});
+  }
+  std::string hook(std::string_view id) const {
+    return key(data_table::hook, {id});
+  }
+  std::string hook_index(const conv_id& conv, std::string_view id) const {
+    return key(data_table::hook_index, {conv.value(), id});
   }
   std::string report(const conv_id& conv, message_seq seq,
                      const user_id& reporter) const {

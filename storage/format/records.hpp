@@ -245,6 +245,13 @@ struct directory_row {
   static constexpr version_number added_in = 2;
 };
 
+// -- incoming hooks -----------------------------------------------------------
+
+/// Empty, because the key already says whose hook it is.
+struct hook_index_row {
+  static constexpr version_number added_in = 2;
+};
+
 // -- invite links and reports -------------------------------------------------
 
 /// Empty, because the key already says whose link it is.

@@ -604,11 +604,17 @@ std::vector<user_id> state_store::blockers_of(const user_id& user,
   });
 }
 
-// -- invite links and reports -------------------------------------------------
+// -- invite links, hooks and reports ------------------------------------------
 
 std::optional<invite_row> state_store::invite(std::string_view id) {
   return table_.stable(shard_of_invite(id), [&](const data_keys& keys) {
     return find_row<invite_row>(handles_, keys.invite(id));
+  });
+}
+
+std::optional<hook_row> state_store::hook(std::string_view id) {
+  return table_.stable(shard_of_hook(id), [&](const data_keys& keys) {
+    return find_row<hook_row>(handles_, keys.hook(id));
   });
 }
 

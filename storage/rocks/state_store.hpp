@@ -162,9 +162,10 @@ public:
                                  std::size_t limit);
   std::vector<user_id> blockers_of(const user_id& user, std::size_t limit);
 
-  // -- invite links and reports -----------------------------------------------
+  // -- invite links, hooks and reports ----------------------------------------
 
   std::optional<invite_row> invite(std::string_view id);
+  std::optional<hook_row> hook(std::string_view id);
   /// Whether one of these service keys was revoked.
   bool is_fenced(shard_id shard, const key_list& makers);
   /// `position` comes from `positions`.

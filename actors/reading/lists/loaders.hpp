@@ -64,6 +64,13 @@ std::optional<frame::invite_info> load_row(list_source source,
                                            const invites_query& query,
                                            const std::string& position);
 
+// -- incoming hooks: hook_loaders.cpp -----------------------------------------
+
+list_ranges ranges_of(const hooks_query& query);
+std::optional<frame::hook_info> load_row(list_source source,
+                                         const hooks_query& query,
+                                         const std::string& position);
+
 // -- files: file_loaders.cpp --------------------------------------------------
 
 std::vector<std::string> find_positions(list_source source,

@@ -1,0 +1,29 @@
+// Reads incoming hooks: those of a group, or the one that has a token.
+#include "actors/reading/lists/loaders.hpp"
+#include "auth/hook_token.hpp"
+
+namespace caucus {
+
+list_ranges ranges_of(const hooks_query& query) {
+  if (query.token.empty())
+    return {{storage::data_table::hook_index, query.conv.value() + '\0'}};
+  return {{storage::data_table::hook, {}, query.token.substr(0, hook_id_size)}};
+}
+
+std::optional<frame::hook_info> load_row(list_source source,
+                                         const hooks_query& query,
+                                         const std::string& position) {
+  auto hook = source.store.hook(position);
+  if (!hook || (!query.token.empty() && !auth::is_token_of(*hook, query.token)))
+    return std::nullopt;
+  source.work.rows += 1 + hook->makers.size();
+  const auto creator = source.store.member(hook->conv, hook->creator);
+  const bool is_active = hook->is_backed_by(creator ? &*creator : nullptr)
+                         && !source.store.is_fenced(source.shard, hook->makers);
+  // Another admin who has seen the token could use it after losing all rights.
+  if (hook->creator != query.viewer)
+    hook->token = hook->id();
+  return frame::hook_info{std::move(*hook), is_active};
+}
+
+} // namespace caucus

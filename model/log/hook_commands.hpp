@@ -1,0 +1,29 @@
+// The log's commands about incoming hooks, in the shard of their group. The
+// rules at the top of command.hpp hold here too.
+#pragma once
+
+#include "model/hooks/hook.hpp"
+
+namespace caucus {
+
+/// Changes nothing if the creator has a working hook of this name in the group.
+/// `conflict`: another hook has the name. `too_large`: the group has too many.
+struct create_hook {
+  static constexpr unsigned wire_id = 100;
+  static constexpr version_number added_in = 2;
+
+  hook_row hook{};
+};
+
+/// Deletes the hook, if the group has it. `from` must be one of its admins.
+struct revoke_hook {
+  static constexpr unsigned wire_id = 101;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  std::string hook_id{};
+  user_id from{};
+  bool privileged = false;
+};
+
+} // namespace caucus

@@ -1,0 +1,129 @@
+// Reads what programs post to the incoming hooks of Slack and Mattermost.
+#include "net/http/hook_payload.hpp"
+
+#include "model/limits/back_ends.hpp"
+#include "net/encoding/json_writer.hpp"
+#include "net/encoding/text_parts.hpp"
+#include "net/encoding/utf8.hpp"
+#include "net/http/http_message.hpp"
+#include "net/slack/slack_text.hpp"
+
+namespace caucus::net {
+
+namespace {
+
+/// A field of multipart/form-data (RFC 7578), whose first line is the boundary.
+std::string_view multipart_field(std::string_view form,
+                                 const std::string& name) {
+  constexpr std::string_view empty_line = "\r\n\r\n";
+  const auto boundary = "\r\n" + std::string{form.substr(0, form.find('\r'))};
+  const auto start = form.find(empty_line, form.find(" name=\"" + name + '"'));
+  if (start == form.npos)
+    return {};
+  form.remove_prefix(start + empty_line.size());
+  return form.substr(0, form.find(boundary));
+}
+
+std::string find_payload_json(std::string_view body) {
+  if (body.starts_with("--")) {
+    if (const auto json = multipart_field(body, "payload"); !json.empty())
+      return std::string{json};
+    return json_of([body](json_fields& put) { // only Mattermost takes these
+      put("text", multipart_field(body, "text"));
+      put("username", multipart_field(body, "username"));
+    });
+  }
+  if (body.find('{') <= body.find("payload="))
+    return std::string{body};
+  const auto decoded
+    = url_decoded(query_field('?' + std::string{body}, "payload"));
+  if (decoded && !json_view::parse(*decoded).is_null())
+    return *decoded;
+  // `curl -d 'payload={"text": "R&D is at 90%"}'` does not encode anything.
+  return std::string{body.substr(body.find('=') + 1)};
+}
+
+/// Escapes the line breaks and tabs that shell scripts leave in strings, as
+/// Mattermost does. Returns nothing if the JSON is nested too deeply.
+std::string repair_payload_json(std::string_view json) {
+  std::string result;
+  std::size_t depth = 0;
+  bool is_in_string = false;
+  bool is_escaped = false;
+  for (const char next : json) {
+    if (next == '"' && !is_escaped)
+      is_in_string = !is_in_string;
+    is_escaped = next == '\\' && !is_escaped;
+    if (!is_in_string && (next == '{' || next == '['))
+      ++depth;
+    if (!is_in_string && (next == '}' || next == ']') && depth > 0)
+      --depth;
+    if (depth > limits::hook_json_depth_max)
+      return {};
+    if (is_in_string && (next == '\n' || next == '\t'))
+      result += next == '\n' ? "\\n" : "\\t";
+    else if (next != '\r')
+      result += next;
+  }
+  return result;
+}
+
+/// The first colour of an attachment, as `#rgb` or `#rrggbb`. Empty: none.
+std::string find_attachment_color(json_view message) {
+  constexpr std::pair<std::string_view, const char*> named[]{
+    {"good", "#2eb886"}, {"warning", "#daa038"}, {"danger", "#d00000"}};
+  for (const auto attachment : message["attachments"]) {
+    const auto color = attachment["color"].text();
+    for (const auto& [name, value] : named)
+      if (color == name)
+        return value;
+    const auto digits = color.substr(color.starts_with('#') ? 1 : 0);
+    if ((digits.size() == 3 || digits.size() == 6)
+        && digits.find_first_not_of("0123456789abcdefABCDEF") == digits.npos)
+      return '#' + digits;
+  }
+  return {};
+}
+
+std::vector<std::string> make_hook_bodies(std::string_view text,
+                                          const std::string& color) {
+  const auto write_body = [&color](std::string_view part) {
+    return json_of([&](json_fields& put) {
+      put("text", part);
+      if (!color.empty())
+        put("color", color);
+    });
+  };
+  const auto bytes_max = limits::body_bytes_max - write_body("").size();
+  std::vector<std::string> bodies;
+  while (!text.empty() && bodies.size() < limits::hook_messages_max) {
+    const auto size = find_part_size(text, bytes_max);
+    bodies.push_back(write_body(text.substr(0, size)));
+    text.remove_prefix(size);
+  }
+  return bodies;
+}
+
+} // namespace
+
+hook_payload read_hook_payload(std::string_view body) {
+  const auto json = repair_payload_json(find_payload_json(body));
+  const auto message = json_view::parse(json);
+  if (!message.is(json_kind::object))
+    return {.fault = "send a JSON object, or a form with one in `payload`"};
+  const auto converted
+    = read_hook_message(message, {.user = [](const std::string& id) {
+                          return valid_own_name(id) ? id : std::string{};
+                        }});
+  if (!shows_something(converted.text))
+    return {.fault = "there is no text in `text`, `blocks` or `attachments`"};
+  hook_payload payload{
+    make_hook_bodies(converted.text, find_attachment_color(message)),
+    make_display_name(message["username"].text())};
+  for (const auto& user : converted.mentions)
+    if (payload.mentions.size() < limits::mentions_max)
+      payload.mentions.emplace_back(user);
+  return payload;
+}
+
+} // namespace caucus::net

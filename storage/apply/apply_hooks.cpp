@@ -1,0 +1,102 @@
+// Applies the commands that create and revoke incoming hooks.
+#include "model/frames/cost.hpp"
+#include "model/limits/back_ends.hpp"
+#include "storage/apply/state_machine.hpp"
+
+#include <algorithm>
+
+namespace caucus::storage {
+
+namespace {
+
+struct hook_commands : state_machine {
+  static apply_result check_admin(const context& at) {
+    if (at.error != errc::none)
+      return {.error = at.error};
+    if (!at.is_group() || !at.is_admin())
+      return refused(errc::forbidden, hook_admins_text);
+    return {};
+  }
+
+  std::vector<hook_row> read_hooks_of(const conv_id& conv) {
+    std::vector<hook_row> hooks;
+    const auto begin = keys_.hook_index(conv, {});
+    for (const auto& key : view_.keys_in(begin, end_of(begin)))
+      if (hook_row hook; view_.read(keys_.hook(rest_of(key, begin)), hook))
+        hooks.push_back(std::move(hook));
+    return hooks;
+  }
+
+  void erase_hook(const hook_row& hook) {
+    view_.erase(keys_.hook(hook.id()));
+    view_.erase(keys_.hook_index(hook.conv, hook.id()));
+  }
+
+  apply_result on(const create_hook& command) {
+    const auto& hook = command.hook;
+    if (!valid_hook_token(hook.token) || hook.name.empty())
+      return {.error = errc::bad_request};
+    if (shard_of_hook(hook.token) != shard_)
+      return {.error = errc::internal};
+    const auto at = find_context(hook.conv, hook.creator, hook.privileged);
+    if (auto verdict = check_admin(at); verdict.error != errc::none)
+      return verdict;
+    if (is_fenced(hook.makers))
+      return refused(errc::forbidden,
+                     "this access came from a service key that is revoked");
+    const auto others = read_hooks_of(hook.conv);
+    const auto units = reading{.rows = 2 * others.size()}.units();
+    const auto same = std::ranges::find(others, hook.name, &hook_row::name);
+    if (same != others.end())
+      return same->creator == hook.creator && !is_fenced(same->makers)
+               ? apply_result{.units = units}
+               : refused(errc::conflict, "another hook has this name");
+    if (others.size() >= limits::hooks_per_group_max)
+      return too_many(limits::hooks_per_group_max, "hooks in a group");
+    if (view_.exists(keys_.hook(hook.id())))
+      return refused(errc::conflict, "another hook has this id: try again");
+    view_.put(keys_.hook(hook.id()), hook);
+    view_.put(keys_.hook_index(hook.conv, hook.id()), hook_index_row{});
+    return {.fresh = true, .units = units};
+  }
+
+  apply_result on(const revoke_hook& command) {
+    const auto at
+      = find_context(command.conv, command.from, command.privileged);
+    if (auto verdict = check_admin(at); verdict.error != errc::none)
+      return verdict;
+    hook_row hook;
+    if (!view_.read(keys_.hook(command.hook_id), hook)
+        || hook.conv != command.conv)
+      return {};
+    erase_hook(hook);
+    return {.fresh = true};
+  }
+};
+
+} // namespace
+
+apply_result state_machine::check_hook(const append_message& command) {
+  hook_row hook;
+  if (!view_.read(keys_.hook(hook_id_in(command.from)), hook)
+      || hook.conv != command.conv)
+    return refused(errc::conv_not_found, unknown_hook_text);
+  const auto at = find_context(hook.conv, hook.creator, hook.privileged);
+  if (!hook.is_backed_by(at.self != nullptr ? &at.self->row : nullptr)
+      || is_fenced(hook.makers))
+    return refused(errc::forbidden, inactive_hook_text);
+  return {};
+}
+
+void state_machine::erase_hooks_of(const conv_id& conv) {
+  hook_commands hooks{*this};
+  for (const auto& hook : hooks.read_hooks_of(conv))
+    hooks.erase_hook(hook);
+}
+
+std::optional<apply_result>
+state_machine::apply_to_hooks(const command& command) {
+  return apply_with(hook_commands{*this}, command);
+}
+
+} // namespace caucus::storage
