@@ -141,6 +141,17 @@ struct roles_entry {
   bool operator==(const roles_entry&) const = default;
 };
 
+/// `user` cannot write before `until_ms`. 0: the mute was ended.
+struct mute_entry {
+  static constexpr unsigned wire_id = 14;
+  static constexpr version_number added_in = 2;
+
+  user_id user{};
+  unix_ms until_ms = 0;
+
+  bool operator==(const mute_entry&) const = default;
+};
+
 /// All settings of a group, after at least one of them has changed.
 struct settings_entry {
   static constexpr unsigned wire_id = 9;
@@ -163,7 +174,7 @@ struct settings_entry {
 using entry_content = large_variant<
   std::variant<message_entry, tombstone_entry, edit_entry, deletion_entry,
                reaction_entry, pin_entry, members_added_entry,
-               members_removed_entry, roles_entry, settings_entry>>;
+               members_removed_entry, roles_entry, settings_entry, mute_entry>>;
 
 /// The kinds that change a message, their `target`. Pages fold them into it.
 template <class Kind>

@@ -118,10 +118,15 @@ struct member_row {
   /// Who has mentioned the member after `read`. Only the row on disk is up to
   /// date.
   author_list mentioned_by{};
+  /// Earlier entries are hidden from the member: see `seen_by`. 0: none are.
+  message_seq first_seq{};
+  unix_ms muted_until_ms = 0; // may be in the past
 
   static constexpr std::tuple added_fields{
     added_field{&member_row::notify, 2}, added_field{&member_row::unread, 2},
-    added_field{&member_row::mentioned_by, 2}};
+    added_field{&member_row::mentioned_by, 2},
+    added_field{&member_row::first_seq, 2},
+    added_field{&member_row::muted_until_ms, 2}};
 
   bool operator==(const member_row&) const = default;
 };

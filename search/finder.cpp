@@ -93,7 +93,7 @@ private:
     if (!conv || (block_number + 1) * block_seqs <= conv->first_seq.value())
       return true;
     if (candidates.empty())
-      candidates = look_up(id, block_number);
+      candidates = look_up(*conv, block_number);
     else if (!check_candidate(*conv, candidates.back().seq, next.key()))
       return false;
     if (next.key() > asked_.after)
@@ -109,10 +109,15 @@ private:
     return true;
   }
 
-  std::vector<candidate> look_up(const conv_id& conv, std::uint64_t number) {
-    auto found = index_.find(conv, number, asked_.wanted.terms());
+  std::vector<candidate> look_up(const conversation_row& conv,
+                                 std::uint64_t number) {
+    auto found = index_.find(conv.conv, number, asked_.wanted.terms());
     result_.is_complete &= found.is_complete;
     result_.work.rows += rows_for(found);
+    // Otherwise a page's cursor could tell that a hidden message has the word.
+    std::erase_if(found.candidates, [&conv](const candidate& message) {
+      return message.seq < conv.first_seq;
+    });
     return std::move(found.candidates);
   }
 
@@ -139,9 +144,8 @@ private:
     if (!is_new)
       return known->second;
     result_.work.rows += 2;
-    if (store_.member(conv, asked_.user))
-      if (const auto row = store_.conversation(conv))
-        known->second = {.conv = conv, .first_seq = row->first_seq};
+    if (const auto row = store_.conversation_for(conv, asked_.user))
+      known->second = {.conv = conv, .first_seq = row->first_seq};
     return known->second;
   }
 

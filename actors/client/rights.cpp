@@ -84,6 +84,10 @@ void write_details(const audit_fields& put, const frame::conv_roles& command) {
   put("new_role", to_string(command.role));
 }
 
+void write_details(const audit_fields& put, const frame::conv_mute& command) {
+  put("until", std::to_string(command.until_ms));
+}
+
 void write_details(const audit_fields& put, const frame::user_put& command) {
   if (command.role)
     put("new_role", to_string(*command.role));

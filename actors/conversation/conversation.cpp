@@ -16,6 +16,7 @@
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
+#include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
 #include "net/protocol/check_codec.hpp"
 #include "net/protocol/frame_codec.hpp"
@@ -469,6 +470,15 @@ private:
     return call.hidden || cached_->row().blocked;
   }
 
+  /// The caller is muted, or the conversation is read-only for them.
+  [[nodiscard]] bool is_silenced(const conv_call& call) const {
+    const auto* member = cached_->member(call.user);
+    return !call.privileged && member != nullptr
+           && withheld_rights(cached_->row(), member->role,
+                              member->muted_until_ms, services_->now())
+                .has(right::send);
+  }
+
   void finish_mark(bool hidden, const apply_result& result,
                    reply_promise promise) {
     if (!is_committed(result, promise))
@@ -494,7 +504,7 @@ private:
   void on(const conv_call& call, const frame::typing_set& request,
           reply_promise promise) {
     finish(promise, frame::done{});
-    if (cached_->is_small() && !is_hidden(call)
+    if (cached_->is_small() && !is_hidden(call) && !is_silenced(call)
         && pacer_.wait_ms(mono_now(self_)) == 0)
       send_event({cached_->everyone()},
                  frame::typing_event{conv_, call.user, request.on},
@@ -813,11 +823,23 @@ private:
     else
       finish(made.promise, std::move(reply));
     welcome(std::move(newcomers));
+    if (entry.as<edit_entry>() != nullptr)
+      return send_edit(entry);
     auto receivers = cached_->audience();
     if (!changes.removed.empty())
       receivers.push_back(
         std::make_shared<const std::vector<user_id>>(changes.removed));
     send_frame(receivers, net::encode_event(conv_, entry), ordered(entry.seq));
+  }
+
+  /// Members who cannot read the message get the entry without its text.
+  void send_edit(conv_entry entry) {
+    auto& edit = std::get<edit_entry>(entry.content);
+    send_frame(cached_->readers_of(edit.target),
+               net::encode_event(conv_, entry), ordered(entry.seq));
+    edit.body.reset();
+    if (const auto others = cached_->kept_from(edit.target); !others.empty())
+      send_frame(others, net::encode_event(conv_, entry), ordered(entry.seq));
   }
 
   /// Members hear only the new head. Their clients load what they need.

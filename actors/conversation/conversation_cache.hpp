@@ -20,6 +20,8 @@ public:
   /// `members` must be sorted by name.
   conversation_cache(conversation_row row, std::vector<member_row> members)
     : row_(std::move(row)), members_(std::move(members)), floor_(row_.last_id) {
+    for (const auto& member : members_)
+      shared_from_ = std::max(shared_from_, member.first_seq);
     list_people();
   }
 
@@ -50,6 +52,17 @@ public:
       return {everyone_};
     }
     return {everyone_, latecomers_};
+  }
+
+  /// The `audience` for a frame with text of the message `seq`.
+  [[nodiscard]] std::vector<people> readers_of(message_seq seq) {
+    return seq >= shared_from_ ? audience() : select_members(seq, true);
+  }
+
+  /// The members whom `readers_of` leaves out. No list if there are none.
+  [[nodiscard]] std::vector<people> kept_from(message_seq seq) const {
+    return seq >= shared_from_ ? std::vector<people>{}
+                               : select_members(seq, false);
   }
 
   /// Whether its members see each other's marks and typing: true for direct
@@ -108,6 +121,7 @@ public:
         *known = changed;
       } else {
         insert(members_, changed);
+        shared_from_ = std::max(shared_from_, changed.first_seq);
         newcomers.push_back(changed.user);
       }
     }
@@ -144,6 +158,16 @@ private:
     return const_cast<member_row*>(member(user));
   }
 
+  std::vector<people> select_members(message_seq seq, bool can_read) const {
+    std::vector<user_id> names;
+    for (const auto& member : members_)
+      if ((seq >= member.first_seq) == can_read)
+        names.push_back(member.user);
+    if (names.empty())
+      return {};
+    return {std::make_shared<const std::vector<user_id>>(std::move(names))};
+  }
+
   void list_newcomers(const std::vector<user_id>& users) {
     auto late = latecomers_ ? *latecomers_ : std::vector<user_id>{};
     for (const auto& user : users)
@@ -172,6 +196,7 @@ private:
   people latecomers_;          // null: none
   std::size_t told_apart_ = 0; // frames sent to these latecomers
   message_id floor_;
+  message_seq shared_from_; // no entry from here on is hidden from anybody
 };
 
 } // namespace caucus

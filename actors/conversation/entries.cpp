@@ -92,6 +92,14 @@ command make_command(const conv_call& call, const frame::conv_roles& request) {
                    .privileged = call.privileged};
 }
 
+command make_command(const conv_call& call, const frame::conv_mute& request) {
+  return mute_member{.conv = call.conv,
+                     .from = call.user,
+                     .user = request.user,
+                     .until_ms = request.until_ms,
+                     .privileged = call.privileged};
+}
+
 command make_command(const conv_call& call, const frame::conv_update& request) {
   return update_conversation{.conv = call.conv,
                              .from = call.user,

@@ -18,6 +18,7 @@ command make_command(const conv_call& call,
                      const frame::invite_accept& request);
 command make_command(const conv_call& call, const frame::conv_leave& request);
 command make_command(const conv_call& call, const frame::conv_roles& request);
+command make_command(const conv_call& call, const frame::conv_mute& request);
 command make_command(const conv_call& call, const frame::conv_update& request);
 command make_command(const conv_call& call, const frame::msg_import& request);
 

@@ -26,9 +26,11 @@ conv_id conv_of(const read_history& query) {
 
 caf::expected<frame::reply> answer_history(storage::state_store& store,
                                            const read_history& query) {
-  const auto row = store.conversation(conv_of(query));
+  const auto row = query.privileged
+                     ? store.conversation(conv_of(query))
+                     : store.conversation_for(conv_of(query), query.user);
   // Others must not learn that the conversation exists.
-  if (!row || (!query.privileged && !store.member(row->conv, query.user)))
+  if (!row)
     return caf::make_error(errc::conv_not_found);
   if (std::visit([](const auto& x) { return x.seen; }, query.request)
       > row->head)

@@ -6,6 +6,7 @@
 #include "actors/reading/partial_answers.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "model/rights/moderation.hpp"
 #include "net/protocol/frame_codec.hpp"
 
 #include <algorithm>
@@ -66,7 +67,7 @@ std::optional<frame::conv_summary> summarize(storage::state_store& store,
   if (!self)
     return std::nullopt;
   frame::conv_summary out;
-  out.conv = std::move(*row);
+  out.conv = privileged ? std::move(*row) : seen_by(std::move(*row), *self);
   out.peer = peer_in(membership.conv, user); // empty for a group
   if (out.conv.unannounced) // the other user may have created it earlier
     out.conv.created_ms = membership.since_ms;
@@ -75,6 +76,7 @@ std::optional<frame::conv_summary> summarize(storage::state_store& store,
   out.delivered = self->delivered;
   out.read = self->read;
   out.role = self->role;
+  out.muted_until_ms = self->muted_until_ms;
   out.notify = self->notify;
   out.unread_from = self->unread.value_or(unread_mark{}).from;
   out.mentioned_by = self->mentioned_by;

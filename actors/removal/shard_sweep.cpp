@@ -108,7 +108,11 @@ void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
                       frame::conv_roles{.conv = conv_,
                                         .members = {*heir},
                                         .role = member_role::owner});
-  if (member)
+  // Leaving once more erases the mute of a former member.
+  const storage::key_range mutes{storage::data_table::mute,
+                                 conv_.value() + '\0', user.value()};
+  if (member
+      || store_->positions(shard_, mutes, {}, 1) == std::vector{user.value()})
     add_call(work, user, frame::conv_leave{conv_});
   position_ = user.value();
 }

@@ -124,11 +124,13 @@ struct conv_summary {
   std::optional<notify_rule> notify{};
   message_seq unread_from{}; // 0: none. Else `unread` counts from here
   author_list mentioned_by{};
+  unix_ms muted_until_ms = 0;
 
   static constexpr std::tuple added_fields{
     added_field{&conv_summary::notify, 2},
     added_field{&conv_summary::unread_from, 2},
-    added_field{&conv_summary::mentioned_by, 2}};
+    added_field{&conv_summary::mentioned_by, 2},
+    added_field{&conv_summary::muted_until_ms, 2}};
 };
 
 struct conv_page {

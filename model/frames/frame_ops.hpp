@@ -13,6 +13,7 @@
 #include "model/frames/file_ops.hpp"
 #include "model/frames/hook_ops.hpp"
 #include "model/frames/invite_ops.hpp"
+#include "model/frames/moderation_ops.hpp"
 #include "model/frames/preference_ops.hpp"
 #include "model/frames/removal_ops.hpp"
 #include "model/frames/report_ops.hpp"
@@ -616,7 +617,7 @@ using op = large_variant<std::variant<
   profile_get, user_search, group_list, msg_search, invite_create, invite_list,
   invite_revoke, invite_accept, msg_report, report_list, report_close,
   user_remove, account_remove, file_begin, file_info, file_cancel, file_link,
-  hook_create, hook_list, hook_revoke>>;
+  hook_create, hook_list, hook_revoke, conv_mute>>;
 
 [[nodiscard]] const declaration& declaration_of(const op& command);
 [[nodiscard]] quota_cost cost_of(const op& command);

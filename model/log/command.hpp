@@ -16,6 +16,7 @@
 #include "model/log/file_commands.hpp"
 #include "model/log/hook_commands.hpp"
 #include "model/log/invite_commands.hpp"
+#include "model/log/moderation_commands.hpp"
 #include "model/log/preference_commands.hpp"
 #include "model/log/removal_commands.hpp"
 #include "model/log/report_commands.hpp"
@@ -763,7 +764,7 @@ using command = large_variant<std::variant<
   close_reports, remove_user, start_sweep, blank_reaction, note_sweep,
   finish_sweep, expire_entries, begin_file, start_storing, finish_storing,
   cancel_file, expire_files, forget_file, charge_file, refund_file, create_hook,
-  revoke_hook>>;
+  revoke_hook, mute_member>>;
 
 /// Whether a replica takes the command although its disk is nearly full. These
 /// take access or data away, or replace a small row.

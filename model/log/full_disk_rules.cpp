@@ -100,6 +100,9 @@ struct full_disk_rules {
   bool operator()(const set_profile& command) const {
     return !command.name && command.about.value_or("").empty();
   }
+  bool operator()(const mute_member& command) const {
+    return command.until_ms != 0;
+  }
   bool operator()(const set_roles& command) const {
     return command.role == member_role::member;
   }

@@ -137,18 +137,28 @@ frame::op read_update(field_reader& in) {
   return result;
 }
 
+/// A time in seconds would be in 1970, and so be over at once.
+unix_ms check_until(field_reader& in, std::uint64_t until) {
+  if (std::cmp_less(until, snowflake::epoch_ms)
+      || until > limits::import_time_max)
+    in.fail(errc::bad_request, "`until` must be a time in ms since 1970");
+  return static_cast<unix_ms>(until);
+}
+
+frame::op read_mute(field_reader& in) {
+  const auto until = in.number("until", required).value_or(0);
+  return frame::conv_mute{.conv = in.conv("conv"),
+                          .user = in.user("user"),
+                          .until_ms = until == 0 ? 0 : check_until(in, until)};
+}
+
 frame::op read_notify(field_reader& in) {
   const auto until = in.number("until", optional);
-  // A time in seconds would be in 1970, and the level would never hold.
-  if (until
-      && (std::cmp_less(*until, snowflake::epoch_ms)
-          || *until > limits::import_time_max))
-    in.fail(errc::bad_request, "`until` must be a time in ms since 1970");
   return frame::conv_notify{
     .conv = in.conv("conv"),
     .level = in.choice("level", {notify_level::all, notify_level::mentions,
                                  notify_level::nothing}),
-    .until_ms = static_cast<unix_ms>(until.value_or(0)),
+    .until_ms = until ? check_until(in, *until) : 0,
   };
 }
 
@@ -489,6 +499,7 @@ constexpr command_entry commands[] = {
        .limit = in.page("limit", limits::list_page_max),
      };
    }},
+  {"conv.mute", read_mute},
   {"conv.notify", read_notify},
   {"mark.unread",
    [](field_reader& in) -> frame::op {

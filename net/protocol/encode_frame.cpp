@@ -35,6 +35,9 @@ std::string_view event_name(const members_added_entry&) {
 std::string_view event_name(const members_removed_entry&) {
   return "conv.member_removed";
 }
+std::string_view event_name(const mute_entry&) {
+  return "conv.member_muted";
+}
 std::string_view event_name(const roles_entry&) {
   return "conv.updated";
 }
@@ -152,6 +155,16 @@ void write(json_fields& put, const members_removed_entry& removed) {
 void write(json_fields& put, const roles_entry& roles) {
   put("role", to_string(roles.role));
   put("members", roles.users);
+}
+
+void write(json_fields& put, const mute_entry& mute) {
+  put("members", std::vector{mute.user});
+  put("until", mute.until_ms);
+}
+
+void write_mute(json_fields& put, unix_ms until_ms) {
+  if (until_ms != 0)
+    put("muted_until", until_ms);
 }
 
 void write_retention(json_fields& put, std::uint32_t keep_messages_s) {
@@ -288,6 +301,7 @@ void write(json_fields& put, const frame::conv_summary& row) {
   put("delivered", row.delivered);
   put("read", row.read);
   put("unread", row.unread);
+  write_mute(put, row.muted_until_ms);
   write_preferences(put, row.notify, row.unread_from);
   if (!row.mentioned_by.empty())
     put.list("mentioned", row.mentioned_by,
@@ -425,6 +439,9 @@ void write(json_fields& put, const frame::member_page& reply) {
              put("role", to_string(row.member.role));
              put("delivered", row.member.delivered);
              put("read", row.member.read);
+             write_mute(put, row.member.muted_until_ms);
+             if (row.member.first_seq != message_seq{})
+               put("first_seq", row.member.first_seq);
              put("user", row.member.user);
              put("status", to_string(row.presence.status));
              put("last_seen", row.presence.last_seen_ms);

@@ -227,8 +227,9 @@ struct conversation_commands : state_machine {
     view_.erase(keys_.unpushed(command.conv.value()));
     erase_hooks_of(command.conv);
     for (const auto table :
-         {data_table::member, data_table::dedupe, data_table::report,
-          data_table::reach, data_table::reply, data_table::deleted}) {
+         {data_table::member, data_table::mute, data_table::dedupe,
+          data_table::report, data_table::reach, data_table::reply,
+          data_table::deleted}) {
       const auto begin = keys_.begin_of(table, command.conv);
       view_.erase_range(begin, end_of(begin));
     }
@@ -355,7 +356,7 @@ struct conversation_commands : state_machine {
                    "the last owner must first make another member an owner");
   }
 
-  /// New members have nothing unread, and can read all earlier messages.
+  /// New members have nothing unread.
   std::vector<member_row> add_members(const add_people& command,
                                       const context& at) {
     auto& row = at.conv->row;
@@ -366,6 +367,9 @@ struct conversation_commands : state_machine {
         continue;
       member_row member{.user = user, .delivered = next, .read = next};
       member.read_ordinal = row.ordinal;
+      member.muted_until_ms = take_mute(command.conv, user);
+      if (policy_of(row).history == history_mode::joined)
+        member.first_seq = next;
       if (row.member_count == 0 && !is_named(row.conv)) { // all had left
         member.role = member_role::owner;
         ++row.owner_count;
@@ -383,6 +387,7 @@ struct conversation_commands : state_machine {
     std::vector<user_id> gone;
     for (const auto& user : command.users) {
       auto* member = view_.member(keys_, command.conv, user);
+      keep_mute(command, user, member);
       if (member == nullptr)
         continue;
       row.owner_count -= member->row.role == member_role::owner ? 1 : 0;
@@ -402,6 +407,53 @@ struct conversation_commands : state_machine {
       return;
     view_.erase(key);
     conv.reachable -= row.on ? 1 : 0;
+  }
+
+  // -- mutes -----------------------------------------------------------------
+
+  apply_result on(const mute_member& command) {
+    const auto at
+      = find_context(command.conv, command.from, command.privileged);
+    if (at.error != errc::none)
+      return {.error = at.error};
+    if (!at.is_admin())
+      return refused(errc::forbidden, "only owners and admins may mute people");
+    auto* member = view_.member(keys_, command.conv, command.user);
+    if (member == nullptr)
+      return refused(errc::not_member,
+                     command.user.value() + " is not in this conversation");
+    if (command.user == command.from && !at.privileged)
+      return refused(errc::forbidden, "you cannot change your own mute");
+    if (member->row.role != member_role::member && !at.is_owner())
+      return refused(errc::forbidden, "only owners may mute admins and owners");
+    if (member->row.muted_until_ms == command.until_ms)
+      return {};
+    member->row.muted_until_ms = command.until_ms;
+    view_.changed(*member);
+    return put_entry(
+      at, entry_of(command, mute_entry{command.user, command.until_ms}),
+      {.members = {member->row}});
+  }
+
+  /// Leaving must not end a mute. Only a removed person never comes back.
+  /// `member` is null if the user has left before.
+  void keep_mute(const remove_people& command, const user_id& user,
+                 const apply_view::cached_member* member) {
+    if (user == command.from && view_.exists(keys_.sweep(user)))
+      take_mute(command.conv, user);
+    else if (member != nullptr
+             && member->row.muted_until_ms > time_of_entry(command))
+      view_.put(keys_.mute(command.conv, user),
+                mute_row{member->row.muted_until_ms});
+  }
+
+  /// Erases the mute of a former member, and returns its end. 0: there is none.
+  unix_ms take_mute(const conv_id& conv, const user_id& user) {
+    const auto key = keys_.mute(conv, user);
+    mute_row mute;
+    if (view_.read(key, mute))
+      view_.erase(key);
+    return mute.until_ms;
   }
 
   // -- roles and titles ------------------------------------------------------

@@ -124,8 +124,9 @@ struct file_commands : state_machine {
       if (at.error != errc::none
           && (at.conv == nullptr || !may_write_first(at.conv->row, file.owner)))
         return {.error = at.error};
-      if (at.is_blocked())
-        return refused_by_block();
+      const auto now_ms = file.expires_ms - in_ms(limits::upload_lifetime);
+      if (auto refusal = at.refusal_to_write(right::upload, now_ms))
+        return std::move(*refusal);
     }
     put_file(file);
     return {.fresh = true, .content = file_result{file}};

@@ -121,12 +121,14 @@ struct message_commands : state_machine {
     if (!command.hook.empty())
       if (auto verdict = check_hook(command); verdict.error != errc::none)
         return verdict;
-    if (conv->row.blocked && !command.privileged)
-      return refused_by_block();
+    const context at{conv, sender, errc::none, command.privileged};
+    if (auto refusal = at.refusal_to_write(right::send, at_ms))
+      return std::move(*refusal);
     if (command.checked && command.checked->is_refused)
       return {.error = errc::refused};
     auto original = find_original(conv->row, command.reply_to);
-    if (command.reply_to != message_seq{} && !original)
+    if (command.reply_to != message_seq{}
+        && (!original || at.hides(original->seq)))
       return no_original();
     if (auto verdict = check_files(
           command.files, {command.conv, command.from, command.privileged});
@@ -408,10 +410,10 @@ struct message_commands : state_machine {
   }
 
   apply_result edit(const context& at, const edit_message& command) {
-    if (at.is_blocked())
-      return refused_by_block();
+    if (auto refusal = at.refusal_to_write(right::edit, time_of_entry(command)))
+      return std::move(*refusal);
     conv_entry target;
-    if (!find_target(at.conv->row, command.target, target))
+    if (!find_target(at, command.target, target))
       return {.error = errc::message_not_found};
     if (target.from != command.from)
       return refused(errc::forbidden, "only the author may edit a message");
@@ -447,7 +449,7 @@ struct message_commands : state_machine {
     if (had_reports)
       note_removed_text(snowflake::told_time(command.id, command.ts));
     conv_entry target;
-    if (!find_target(at.conv->row, command.target, target))
+    if (!find_target(at, command.target, target))
       return {.error = had_reports ? errc::none : errc::message_not_found};
     if (target.from != command.from && !at.is_admin())
       return refused(errc::forbidden,
@@ -487,10 +489,12 @@ struct message_commands : state_machine {
   }
 
   apply_result react(const context& at, const react_message& command) {
-    if (at.is_blocked() && command.on)
-      return refused_by_block();
+    if (auto refusal
+        = at.refusal_to_write(right::react, time_of_entry(command));
+        refusal && command.on)
+      return std::move(*refusal);
     conv_entry target;
-    auto* message = find_message(at.conv->row, command.target, target);
+    auto* message = find_message(at, command.target, target);
     if (message == nullptr)
       return {.error = errc::message_not_found};
     auto change
@@ -508,14 +512,14 @@ struct message_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    if (at.is_blocked())
-      return refused_by_block();
+    if (auto refusal = at.refusal_to_write(right::pin, time_of_entry(command)))
+      return std::move(*refusal);
     if (at.is_group() && !at.is_admin() && !at.conv->row.open)
       return refused(
         errc::forbidden,
         "only owners and admins may change the pins, unless the group is open");
     conv_entry target;
-    auto* message = find_message(at.conv->row, command.target, target);
+    auto* message = find_message(at, command.target, target);
     if (message == nullptr)
       return {.error = errc::message_not_found};
     auto& pins = at.conv->row.pins;
@@ -547,10 +551,14 @@ struct message_commands : state_machine {
     return bytes != 0 && out.is_message();
   }
 
+  bool find_target(const context& at, message_seq seq, conv_entry& out) {
+    return !at.hides(seq) && find_target(at.conv->row, seq, out);
+  }
+
   /// Points into `out`. Null: there is no such message, or it was deleted.
-  message_entry* find_message(const conversation_row& conv, message_seq seq,
+  message_entry* find_message(const context& at, message_seq seq,
                               conv_entry& out) {
-    return find_target(conv, seq, out) ? out.as<message_entry>() : nullptr;
+    return find_target(at, seq, out) ? out.as<message_entry>() : nullptr;
   }
 
   /// A small command rewrites the whole message with all its reactions.

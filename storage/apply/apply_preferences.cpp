@@ -85,7 +85,7 @@ struct preference_commands : state_machine {
     if (at.error != errc::none)
       return {.error = at.error};
     const auto& conv = at.conv->row;
-    if (command.seq < conv.first_seq || command.seq > conv.head)
+    if (at.hides(command.seq) || command.seq > conv.head)
       return {.error = errc::message_not_found};
     const auto read = std::min(previous_seq(command.seq), at.self->row.read);
     const unread_mark mark{next_seq(read), ordinal_at(conv, read)};

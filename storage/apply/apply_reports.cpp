@@ -15,7 +15,7 @@ struct report_commands : state_machine {
     if (at.error != errc::none)
       return {.error = at.error};
     conv_entry target;
-    if (command.target < at.conv->row.first_seq
+    if (at.hides(command.target)
         || !view_.read(keys_.message(conv, command.target), target)
         || target.as<message_entry>() == nullptr)
       return {.error = errc::message_not_found};

@@ -3,6 +3,7 @@
 #include "storage/apply/state_machine.hpp"
 
 #include "model/limits.hpp"
+#include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
 
 #include <algorithm>
@@ -54,6 +55,21 @@ state_machine::context state_machine::find_context(const conv_id& conv,
   if (at.conv == nullptr || (at.self == nullptr && !privileged))
     at.error = errc::conv_not_found;
   return at;
+}
+
+std::optional<apply_result>
+state_machine::context::refusal_to_write(right needed, unix_ms now_ms) const {
+  if (is_blocked())
+    return refused_by_block();
+  const auto role = self != nullptr ? self->row.role : member_role::member;
+  const auto until_ms = self != nullptr ? self->row.muted_until_ms : 0;
+  if (privileged
+      || !withheld_rights(conv->row, role, until_ms, now_ms).has(needed))
+    return std::nullopt;
+  return refused(errc::forbidden, describe_missing(needed)
+                                    + (is_read_only_for(conv->row, role)
+                                         ? ": this conversation is read-only"
+                                         : ": you are muted here"));
 }
 
 bool state_machine::is_fenced(const key_list& makers) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "model/log/command.hpp"
+#include "model/snowflake.hpp"
 #include "storage/apply/apply_view.hpp"
 
 #include <cstdint>
@@ -28,6 +29,11 @@ namespace caucus::storage {
 
 [[nodiscard]] inline apply_result refused_by_block() {
   return refused(errc::forbidden, "one of you has blocked the other");
+}
+
+/// The time of a command that adds an entry.
+[[nodiscard]] unix_ms time_of_entry(const auto& command) {
+  return snowflake::told_time(command.id, command.ts);
 }
 
 /// The entry that a command adds, still without its `seq`.
@@ -78,6 +84,15 @@ protected:
     [[nodiscard]] bool is_admin() const noexcept {
       return privileged || self->row.role != member_role::member;
     }
+    /// The entry has expired, or is older than the user's membership allows.
+    [[nodiscard]] bool hides(message_seq seq) const noexcept {
+      return seq < conv->row.first_seq
+             || (!privileged && self != nullptr && seq < self->row.first_seq);
+    }
+    /// `forbidden` because of a block, a mute or a read-only conversation.
+    /// Empty: the user may write.
+    [[nodiscard]] std::optional<apply_result>
+    refusal_to_write(right needed, unix_ms now_ms) const;
   };
   context find_context(const conv_id& conv, const user_id& from,
                        bool privileged = false);

@@ -79,6 +79,7 @@ enum class data_table : std::uint8_t {
   // More tables of conversations:
   change = 32,
   reply = 33,
+  mute = 63,
   // In every shard: people who use single sign-on.
   identity = 45,
   // In every shard: removed people whose rows it still has to find.
@@ -210,6 +211,9 @@ public:
   }
   std::string reach(const conv_id& conv, std::string_view user) const {
     return key(data_table::reach, {conv.value(), user});
+  }
+  std::string mute(const conv_id& conv, const user_id& user) const {
+    return key(data_table::mute, {conv.value(), user.value()});
   }
   std::string unpushed(std::string_view conv) const {
     return key(data_table::unpushed, {conv});

@@ -219,6 +219,13 @@ struct deleted_row {
 /// A message is a reply in a thread. The key says everything.
 struct reply_row {};
 
+/// The mute of somebody who has left. It holds again when they come back.
+struct mute_row {
+  static constexpr version_number added_in = 2;
+
+  unix_ms until_ms = 0;
+};
+
 /// A group has `keep_messages_s`. The key says everything.
 struct expiring_group_row {};
 

@@ -5,6 +5,7 @@
 #include "storage/rocks/state_store.hpp"
 
 #include "model/limits.hpp"
+#include "model/rights/moderation.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/records.hpp"
 #include "storage/rocks/rocks_handles.hpp"
@@ -311,6 +312,15 @@ std::optional<conversation_row> state_store::conversation(const conv_id& conv) {
     return find_row(handles_, keys.conversation(conv), &conversation_row::conv,
                     conv);
   });
+}
+
+std::optional<conversation_row>
+state_store::conversation_for(const conv_id& conv, const user_id& user) {
+  auto row = conversation(conv);
+  const auto self = member(conv, user);
+  if (!row || !self)
+    return std::nullopt;
+  return seen_by(std::move(*row), *self);
 }
 
 std::optional<member_row> state_store::member(const conv_id& conv,

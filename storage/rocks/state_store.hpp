@@ -89,6 +89,9 @@ public:
   std::vector<std::string> positions(shard_id shard, const key_range& range,
                                      std::string_view after, std::size_t limit);
   std::optional<conversation_row> conversation(const conv_id& conv);
+  /// The row as it is `seen_by` the user. Empty unless the user is a member.
+  std::optional<conversation_row> conversation_for(const conv_id& conv,
+                                                   const user_id& user);
   std::optional<member_row> member(const conv_id& conv, const user_id& user);
   /// Members sorted by name, starting after `after`, at most `limit`.
   std::vector<member_row> members(const conv_id& conv, std::string_view after,

@@ -14,12 +14,13 @@ std::optional<user_role> find_role_to_download(list_source source,
     return file.owner == viewer ? user_role::member : user_role::service;
   if (file.conv.value().empty()) // everybody may read a profile
     return user_role::member;
-  source.work.rows += 3;
+  source.work.rows += 4;
   // A job may still be releasing the files of a deleted conversation.
   const auto conv = source.store.conversation(file.conv);
   if (!conv || file.seq <= conv->start)
     return std::nullopt;
-  if (source.store.member(file.conv, viewer))
+  if (const auto seen = source.store.conversation_for(file.conv, viewer);
+      seen && (file.seq >= seen->first_seq || file.id == seen->avatar))
     return user_role::member;
   if (!is_direct(file.conv))
     return user_role::admin;

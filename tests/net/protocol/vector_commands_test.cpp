@@ -188,6 +188,13 @@ struct meaning {
             {"role", to_string(request.role)}};
   }
 
+  json operator()(const frame::conv_mute& request) const {
+    return {{"op", "conv.mute"},
+            {"conv", request.conv.value()},
+            {"user", request.user.value()},
+            {"until", request.until_ms}};
+  }
+
   json operator()(const frame::conv_info& request) const {
     return {{"op", "conv.info"}, {"conv", request.conv.value()}};
   }

@@ -82,6 +82,8 @@ entry_content content(const json& from) {
     return pin_entry{target, from.at("on")};
   if (ev == "conv.member_added")
     return members_added_entry{users(from["members"])};
+  if (ev == "conv.member_muted")
+    return mute_entry{users(from["members"]).at(0), from.at("until")};
   if (ev == "conv.member_removed")
     return members_removed_entry{users(from["members"])};
   if (ev == "conv.updated" && from.contains("role"))

@@ -70,6 +70,7 @@ std::vector<conv_entry> all_entries() {
     pin_entry{target, false},
     members_added_entry{users},
     members_removed_entry{users},
+    mute_entry{user_id{"bob"}, 5},
     roles_entry{users, member_role::admin},
     settings_entry{"title", true, "{}"},
   };

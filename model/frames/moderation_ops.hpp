@@ -1,0 +1,28 @@
+// The command that mutes a member.
+#pragma once
+
+#include "model/frames/cost.hpp"
+#include "model/frames/declaration.hpp"
+
+namespace caucus::frame {
+
+struct conv_mute {
+  static constexpr unsigned wire_id = 77;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv;
+  user_id user;
+  unix_ms until_ms = 0; // 0 ends the mute
+
+  static constexpr declaration declared{
+    "conv.mute",     runs_at::conversation, user_role::member,
+    needs::admin,    effect::takes_away,    answers::once,
+    overlaps::never, audited::always};
+
+  /// Each new time adds an entry, so a mute cannot be free.
+  [[nodiscard]] quota_cost cost() const {
+    return {1, entry_bytes(conv) + user.value().size()};
+  }
+};
+
+} // namespace caucus::frame

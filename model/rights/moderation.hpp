@@ -1,0 +1,41 @@
+// The rules of read-only conversations, mutes and hidden history
+// (docs/internals/decisions/0069-moderation.md).
+#pragma once
+
+#include "model/message.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+[[nodiscard]] inline bool is_read_only_for(const conversation_row& conv,
+                                           member_role role) {
+  const auto mode = policy_of(conv).read_only;
+  return mode == read_only_mode::all
+         || (mode == read_only_mode::members && role == member_role::member);
+}
+
+/// The rights that a member lacks because of a mute or a read-only
+/// conversation. Deleting and leaving stay possible.
+[[nodiscard]] inline right_set withheld_rights(const conversation_row& conv,
+                                               member_role role,
+                                               unix_ms muted_until_ms,
+                                               unix_ms now_ms) {
+  if (now_ms >= muted_until_ms && !is_read_only_for(conv, role))
+    return no_rights;
+  return {right::send,   right::edit,   right::react, right::pin,
+          right::upload, right::custom, right::stream};
+}
+
+/// The conversation as it begins for this member. Every read for a member must
+/// use this row: hidden entries then look like expired ones.
+[[nodiscard]] inline conversation_row seen_by(conversation_row conv,
+                                              const member_row& member) {
+  conv.first_seq = std::max(conv.first_seq, member.first_seq);
+  // The member may have joined after `conv` was read.
+  conv.head = std::max(conv.head, previous_seq(conv.first_seq));
+  std::erase_if(conv.pins, [&](auto seq) { return seq < conv.first_seq; });
+  return conv;
+}
+
+} // namespace caucus
