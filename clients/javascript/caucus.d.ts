@@ -1,55 +1,58 @@
 // Types of caucus.js, whose comments say more.
 
-import type { Ack, Body, CaucusError, Change, ConversationRow,
-              FileRef, FileLink, UploadedFile, UploadOptions,
-              Data, Invite, ListedGroup, MemberRole, Message, Notify, NotifyLevel, Page, Paging,
-              Profile, Report, Token, User, UserRole,
-              MatchPage, MessageQuery } from "./types.js";
+import type { Answer, FieldsArgument, Op, Options } from "./commands.js";
+import type { Ack, Body, CaucusError, Change, ClosedStatus, ConversationInfo, Data,
+              Empty, Entered, ErrorCode, FileLink, FileRef, Hello, Hook, Invite, Line,
+              ListedGroup, MatchPage, Member, MemberRole, Message, MessageQuery,
+              Moderation, Notify, NotifyLevel, Page, Paging, Presence, Profile, Report,
+              Right, Status, StreamOptions, StreamResult, Token, UploadOptions,
+              UploadedFile, User } from "./types.js";
 
+export type { Answer, Commands, Fields, Op } from "./commands.js";
 export * from "./types.js";
 
-export type Status = "online" | "away" | "busy" | "invisible";
-
-export interface Presence {
-  user: string;
-  status: Status | "offline";
-  last_seen: number;
-}
-
-export interface Member extends Presence {
-  role: MemberRole;
-  delivered: number;
-  read: number;
-}
-
 /** A message that the server does not have yet. */
-export interface Unsent {
+export interface Unsent<B = Body> {
   conv: string;
   cid: string;
-  body: Body;
+  body: B;
   mentions: string[];
   reply_to?: number;
   files?: FileRef[];
   at: number;
   user?: string;
-  refusal?: { code: string; text: string; retry: boolean };
+  refusal?: { code: ErrorCode; text: string; retry: boolean };
 }
 
-export interface ClientOptions {
+/** "acked": the message is on disk, but not in the conversation's `log` yet. */
+export type OutboxEntry<B = Body> = Readonly<Omit<Unsent<B>, "refusal" | "user"> & (
+  | { state: "queued" | "sending" }
+  | { state: "acked"; outcome: Ack }
+  | { state: "failed"; outcome: CaucusError })>;
+
+/** The user's messages that are not in their conversations yet, the oldest first. */
+export interface Outbox<B = Body> {
+  all(): OutboxEntry<B>[];
+  of(conv: string): OutboxEntry<B>[];
+  get(cid: string): OutboxEntry<B> | undefined;
+}
+
+export interface ClientOptions<B = Body> {
   /** One address, or several that are tried in turn. */
   url: string | string[];
-  token: string;
+  /** Without one, the client first calls `renewToken`. */
+  token?: string;
   device?: string;
   agent?: string;
   /** The class to use, where the platform has none: Node before version 22. */
   WebSocket?: new (url: string, protocol: string) => unknown;
-  outboxStore?: { load(): Unsent[]; save(messages: Unsent[]): void };
+  outboxStore?: { load(): Unsent<B>[]; save(messages: Unsent<B>[]): void };
   longestHole?: number;
   roams?: boolean;
   renewToken?(token: string): Promise<{ token: string }>;
 }
 
-export interface Conversation {
+export interface Conversation<B = Body> {
   readonly conv: string;
   readonly kind: "direct" | "group";
   readonly title: string;
@@ -61,6 +64,12 @@ export interface Conversation {
   readonly keepMessagesS: number;
   readonly public: boolean;
   readonly role: MemberRole;
+  /** What the user may do here now. This and the next three need `loadRights`. */
+  readonly rights: readonly Right[] | null;
+  /** A time of the node. 0: the user is not muted. */
+  readonly mutedUntil: number;
+  readonly readOnly: NonNullable<Moderation["read_only"]>;
+  readonly history: NonNullable<Moderation["history"]>;
   readonly members: number;
   readonly created: number;
   readonly data: Data | null;
@@ -73,26 +82,30 @@ export interface Conversation {
   readonly notify: Notify | null;
   /** `ms`: a time of the node, such as `client.nodeTime()`. */
   levelAt(ms: number): NotifyLevel;
-  readonly last: Message | null;
+  readonly last: Message<B> | null;
   readonly activeAt: number;
   /** The loaded part of the log. */
-  readonly log: { readonly lines: (Message | Change)[]; readonly base: number;
+  readonly log: { readonly lines: readonly Line<B>[]; readonly base: number;
                   readonly seen: number; readonly head: number;
                   readonly firstSeq: number; readonly hasOlder: boolean };
   mentions(user: string): boolean;
 }
 
-export interface ClientEvents {
+export interface ClientEvents<B = Body> {
   state: { state: "connecting" | "online" | "waiting" | "stopped";
            retryMs?: number; error?: CaucusError };
   ready: { resumed: boolean };
-  conversation: Conversation;
-  messages: { conversation: Conversation; messages: Message[] };
-  entries: { conversation: Conversation; entries: (Message | Change)[];
-             changed: Message[] };
-  restarted: Conversation;
-  expired: Conversation;
-  removed: Conversation;
+  conversation: Conversation<B>;
+  messages: { conversation: Conversation<B>; messages: Message<B>[] };
+  entries: { conversation: Conversation<B>; entries: (Message<B> | Change<B>)[];
+             changed: Message<B>[] };
+  appended: { conversation: Conversation<B>; message: Message<B>; text: string };
+  older: Conversation<B>;
+  /** Without `conv`: the user's own. */
+  rights: { conv?: string; rights: readonly Right[] };
+  restarted: Conversation<B>;
+  expired: Conversation<B>;
+  removed: Conversation<B>;
   outbox: { conv: string; cid?: string };
   mark: { conv: string; user: string; delivered: number; read: number };
   presence: Presence;
@@ -102,17 +115,13 @@ export interface ClientEvents {
   block: { user: string; on: boolean };
   heads: { heads: Record<string, number> };
   goaway: { delay_ms: number; url?: string };
-  refused: { code: string; text: string };
+  refused: { code: ErrorCode; text: string };
   unauthorized: undefined;
   token: Token;
 }
 
-/** The answer to a command that adds an entry, if there was something to
- * change. */
-export type Entered = ({ changed: true } & Ack) | { changed: false; conv: string };
-
-export class CaucusClient {
-  constructor(options: ClientOptions);
+export class CaucusClient<B extends object = Body> {
+  constructor(options: ClientOptions<B>);
   readonly state: ClientEvents["state"]["state"];
   /** The address of the current connection, or of the next attempt. */
   readonly url: string;
@@ -121,17 +130,15 @@ export class CaucusClient {
   /** The commands that the server knows; undefined: all of them. */
   readonly commands?: string[];
   /** The node's newest answer to `hello`; {} at first. */
-  readonly hello: { role?: UserRole; operator?: true; may_invite?: boolean;
-                    keep_messages_s?: number;
-                    search?: true;
-                    uploads?: { max_file?: number; quota?: number; off?: string };
-                    directory?: "all" | "shared" | "off";
-                    password_reset?: { by?: string; ts: number } };
-  readonly conversations: Map<string, Conversation>;
+  readonly hello: Partial<Hello>;
+  /** The user's own rights; none before the first `hello`. */
+  readonly rights: readonly Right[];
+  readonly outbox: Outbox<B>;
+  readonly conversations: Map<string, Conversation<B>>;
 
   /** Returns a function that removes the handler. */
   on<Name extends keyof ClientEvents>(
-    name: Name, handler: (detail: ClientEvents[Name]) => void): () => void;
+    name: Name, handler: (detail: ClientEvents<B>[Name]) => void): () => void;
   /** The node's time, now or at a moment of this device's clock. */
   nodeTime(localMs?: number): number;
   connect(): void;
@@ -139,54 +146,62 @@ export class CaucusClient {
   wake(): void;
   setToken(token: string): void;
 
-  send(conv: string, body: Body, mentions?: string[],
+  send(conv: string, body: B, mentions?: string[],
        options?: { reply_to?: number; files?: FileRef[] }): Promise<Ack>;
+  stream(conv: string, pieces: AsyncIterable<string> | Iterable<string>,
+         options?: StreamOptions<B>): Promise<StreamResult>;
+  closeMessage(conv: string, seq: number, status?: ClosedStatus):
+    Promise<Answer<"msg.close">>;
   upload(conv: string | null, file: Blob, options?: UploadOptions): Promise<UploadedFile>;
-  cancelUpload(id: string): Promise<object>;
+  cancelUpload(id: string): Promise<Empty>;
   fileLinks(ids: string[]): Promise<{ links: FileLink[] }>;
   retry(cid: string): void;
   discard(cid: string): void;
-  takeOver(saved: Unsent[]): void;
-  edit(conv: string, seq: number, body: Body): Promise<Entered>;
+  takeOver(saved: Unsent<B>[]): void;
+  edit(conv: string, seq: number, body: B): Promise<Entered>;
   deleteMessage(conv: string, seq: number): Promise<Entered>;
   react(conv: string, seq: number, reaction: string, on?: boolean): Promise<Entered>;
   pin(conv: string, seq: number, on?: boolean): Promise<Entered>;
   pins(conv: string, options?: { before?: number }):
-    Promise<{ messages: Message[]; more: boolean }>;
+    Promise<{ messages: Message<B>[]; more: boolean }>;
   history(conv: string, options?: {
     before?: number; after?: number; limit?: number; seen?: number;
-    entries?: boolean; linearizable?: boolean; thread?: number }): Promise<Page>;
+    entries?: boolean; linearizable?: boolean; thread?: number }): Promise<Page<B>>;
   getMessages(conv: string, seqs: number[]):
-    Promise<{ messages: Message[]; more: boolean }>;
+    Promise<{ messages: Message<B>[]; more: boolean }>;
   loadOlder(conv: string, limit?: number): Promise<number>;
   markRead(conv: string, seq: number): void;
-  markUnread(conv: string, seq: number): Promise<object>;
+  markUnread(conv: string, seq: number): Promise<Empty>;
   setNotify(conv: string, level: NotifyLevel, options?: { until?: number }):
-    Promise<object>;
+    Promise<Empty>;
   typing(conv: string, on: boolean): void;
 
   create(options: { kind: "direct" | "group"; members: string[]; title?: string;
-                    open?: boolean; data?: Data }): Promise<Conversation>;
-  join(conv: string): Promise<Conversation>;
+                    open?: boolean; data?: Data }): Promise<Conversation<B>>;
+  join(conv: string): Promise<Conversation<B>>;
   leave(conv: string): Promise<void>;
-  known(conv: string): Promise<Conversation>;
-  info(conv: string): Promise<ConversationRow>;
+  known(conv: string): Promise<Conversation<B>>;
+  info(conv: string): Promise<ConversationInfo>;
+  loadRights(conv: string): Promise<readonly Right[]>;
   members(conv: string, options?: { after?: string; limit?: number }):
     Promise<{ members: Member[]; next?: string }>;
   add(conv: string, members: string[]): Promise<Entered>;
   remove(conv: string, members: string[]): Promise<Entered>;
   setRole(conv: string, members: string[], role: MemberRole): Promise<Entered>;
-  update(conv: string, options: { title?: string; avatar?: string; open?: boolean; data?: Data;
-                                  keep_messages_s?: number }):
+  update(conv: string, fields: Options<"conv.update", "conv" | "members" | "role">):
     Promise<Entered>;
+  mute(conv: string, user: string, until: number): Promise<Entered>;
+  createHook(conv: string, name: string): Promise<Hook & { path: string }>;
+  listHooks(conv: string): Promise<{ hooks: Hook[] }>;
+  revokeHook(conv: string, id: string): Promise<Empty>;
 
   setStatus(status: Status): void;
   watch(users: string[]): Promise<{ presence: Presence[] }>;
-  unwatch(users?: string[]): Promise<object>;
-  watchGroup(conv: string): Promise<object>;
-  unwatchGroup(conv: string): Promise<object>;
+  unwatch(users?: string[]): Promise<Empty>;
+  watchGroup(conv: string): Promise<Empty>;
+  unwatchGroup(conv: string): Promise<Empty>;
   addContact(user: string): Promise<Presence>;
-  removeContact(user: string): Promise<object>;
+  removeContact(user: string): Promise<Empty>;
   contacts(options?: { after?: string; limit?: number }):
     Promise<{ contacts: Presence[]; next?: string }>;
 
@@ -194,42 +209,43 @@ export class CaucusClient {
   profiles(users: string[]): Promise<{ profiles: Profile[] }>;
   searchUsers(options?: { text?: string; conv?: string; limit?: number }):
     Promise<{ profiles: Profile[]; more: boolean }>;
-  searchMessages(options: MessageQuery): Promise<MatchPage>;
+  searchMessages(options: MessageQuery): Promise<MatchPage<B>>;
   groups(options?: Paging & { text?: string; all?: boolean }):
     Promise<{ groups: ListedGroup[]; next?: string }>;
-  block(user: string): Promise<object>;
-  unblock(user: string): Promise<object>;
+  block(user: string): Promise<Empty>;
+  unblock(user: string): Promise<Empty>;
   blocks(options?: Paging): Promise<{ users: string[]; next?: string }>;
-  report(conv: string, seq: number, reason?: string): Promise<object>;
+  report(conv: string, seq: number, reason?: string): Promise<Empty>;
 
   createInvite(options?: { conv?: string; expires_s?: number; max_uses?: number }):
     Promise<Invite & { code: string }>;
   invites(options?: Paging & { conv?: string }):
     Promise<{ invites: Invite[]; next?: string }>;
-  revokeInvite(id: string): Promise<object>;
+  revokeInvite(id: string): Promise<Empty>;
   acceptInvite(code: string): Promise<{ conv?: string }>;
 
   users(options?: Paging & { text?: string }):
     Promise<{ users: User[]; next?: string }>;
-  putUser(user: string, fields?: { name?: string; data?: Data; role?: UserRole;
-                                   disabled?: boolean; operator?: boolean }):
-    Promise<User & { is_new?: true }>;
+  putUser(user: string, fields?: Options<"user.put", "user" | "password_hash" | "origin">):
+    Promise<User>;
   createReset(user: string): Promise<{ user: string; code: string; expires: number }>;
-  logOutUser(user: string): Promise<object>;
+  logOutUser(user: string): Promise<Empty>;
   userInfo(user: string): Promise<User>;
   removeUser(user: string, options: { messages: "keep" | "erase" }): Promise<User>;
   removeAccount(options: { messages: "keep" | "erase" }): Promise<User>;
-  reports(options?: Paging): Promise<{ reports: Report[]; next?: string }>;
+  reports(options?: Paging): Promise<{ reports: Report<B>[]; next?: string }>;
   closeReport(conv: string, seq: number, options?: { delete_message?: boolean }):
-    Promise<object>;
-  deleteConversation(conv: string): Promise<object>;
+    Promise<Empty>;
+  deleteConversation(conv: string): Promise<Empty>;
 
   /** Whether the server has this command. */
   knows(op: string): boolean;
   /** Sends any command once. */
-  request(op: string, fields?: object): Promise<any>;
+  request<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>):
+    Promise<Answer<Name, B>>;
   /** Sends a command that is safe to repeat, for up to 30 s. */
-  persist(op: string, fields?: object): Promise<any>;
+  persist<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>):
+    Promise<Answer<Name, B>>;
 }
 
 // -- accounts with a password of Caucus; `base` is the server's http address --

@@ -18,9 +18,11 @@
 //                 such as messages, edits and new members. Edits, reactions and
 //                 pins that the client missed do not come one by one: `changed`
 //                 then has the older messages as they are now
+//   older         `loadOlder` has extended the log of a Conversation
 //   restarted     a Conversation has dropped its entries: load them again
 //   expired       a Conversation has lost the entries before `log.firstSeq`
 //   removed       a Conversation that the user is no longer in
+//   rights        {conv?, rights}: the user's own, or those of `loadRights`
 //   outbox        {conv, cid}: an unsent message was added, removed or changed
 //   mark, presence, presence.batch, typing, profile, block   as the node sent them
 //   heads         events were left out: marks and presence may be out of date
@@ -31,7 +33,7 @@
 //   token         {user, token, expires_ms}: replaces a token that expires soon
 
 import { baseOf } from "./client/account.js";
-import { bearer, checkedFields, checkedOptions } from "./client/checks.js";
+import { bearer, checkedFields, checkedOptions, TOKEN_FIELDS } from "./client/checks.js";
 import { CaucusError } from "./client/errors.js";
 import { Greeting } from "./client/greeting.js";
 import { Inbox } from "./client/inbox.js";
@@ -40,6 +42,7 @@ import { ReconnectingSocket } from "./client/reconnecting_socket.js";
 import { Outbox } from "./client/outbox.js";
 import { PeopleCommands } from "./client/people_commands.js";
 import { requestPersistently } from "./client/persistent.js";
+import { Rights } from "./client/rights.js";
 import { Sender } from "./client/sender.js";
 import { Status } from "./client/status.js";
 import { randomId, realTimers } from "./client/timers.js";
@@ -49,6 +52,9 @@ import { Upload } from "./client/upload.js";
 export * from "./client/account.js";
 export * from "./client/sign_on.js";
 export { CaucusError };
+
+const OPTIONS = ["url", ...TOKEN_FIELDS, "device", "agent", "WebSocket", "outboxStore",
+                 "longestHole", "roams", "renewToken", "timers", "random"];
 
 export class CaucusClient extends PeopleCommands {
   outbox;
@@ -64,6 +70,7 @@ export class CaucusClient extends PeopleCommands {
   #greeting;
   #keeper;
   #status;
+  #rights;
 
   /**
    * `url`: one address, or an array of addresses that are tried in turn.
@@ -81,6 +88,7 @@ export class CaucusClient extends PeopleCommands {
    */
   constructor(options) {
     super();
+    checkedOptions({ ...options, longestHole: 0 }, ...OPTIONS); // it may be Infinity
     if (!options.renewToken && (!options.token || typeof options.token !== "string"))
       throw new TypeError("CaucusClient needs a token, as a string");
     this.#options = { device: "", agent: "caucus-js", random: Math.random,
@@ -91,6 +99,7 @@ export class CaucusClient extends PeopleCommands {
     const shared = { outbox: this.outbox, socket: this.#socket,
                      timers: this.#timers };
     this.#status = new Status({ ...shared, random: this.#options.random });
+    this.#rights = new Rights({ ...shared, client: this, random: this.#options.random });
     this.#keeper = new TokenKeeper(options.token, {
       ...shared, random: this.#options.random, renewToken: options.renewToken,
       onToken: answer => this.emit("token", answer) });
@@ -150,6 +159,11 @@ export class CaucusClient extends PeopleCommands {
   /** The user's own id; null before the first `hello` succeeds. */
   get me() {
     return this.#inbox.me;
+  }
+
+  /** The names of the user's own rights; none before the first `hello`. */
+  get rights() {
+    return this.#rights.own;
   }
 
   /** conv -> Conversation */
@@ -315,9 +329,16 @@ export class CaucusClient extends PeopleCommands {
     return one && !one.unknown ? one : this.#inbox.loadRow(conv);
   }
 
+  /** Returns what the user may do in a conversation now. From then on, the client
+   * keeps its `rights`, `mutedUntil`, `readOnly` and `history` up to date, even if
+   * this call fails for lack of a connection. The event `rights` follows each load. */
+  loadRights(conv) {
+    return this.#rights.load(conv);
+  }
+
   /** Loads up to `limit` older messages and notices. Returns how many. */
   async loadOlder(conv, limit = 50) {
-    const one = this.conversations.get(conv);
+    const one = this.conversations.get(conv) ?? await this.known(conv);
     return (await this.#inbox.loadOlder(one, limit)).length;
   }
 
@@ -388,5 +409,6 @@ export class CaucusClient extends PeopleCommands {
     this.#inbox.me = user;
     this.outbox.user = user;
     this.#status.adopt(status);
+    this.#rights.takeOwn(hello);
   }
 }

@@ -1,17 +1,22 @@
 // Types of server.js, whose comments say more.
 
-import type { Ack, Body, Change, ConversationRow, Data, Invite, ListedGroup,
-              Message, NotifyLevel, Page, Profile, Report, Token, User,
-              UserRole, FileRef, FileLink, UploadedFile, UploadOptions,
-              MatchPage, MessageQuery } from "./types.js";
+import type { Answer, Fields, FieldsArgument, Op, Options } from "./commands.js";
+import type { Ack, Body, CaucusError, ClosedStatus, ConversationInfo, Empty, Entered,
+              EventName, FeedEvent, FileLink, Hook, ImportedMessage, Invite, MatchPage,
+              MemberRole, Message, MessageQuery, NotifyLevel, Page, Paging, Presence,
+              Profile, PushDevice, Removal, Report, Status, StoredEvent, StreamOptions,
+              StreamResult, SyncPage, Token, UploadOptions, UploadState, UploadedFile,
+              User } from "./types.js";
 
+export type { Answer, Commands, Fields, Op } from "./commands.js";
 export * from "./types.js";
 
 export interface ServerOptions {
   /** The server's address, such as "http://127.0.0.1:8080". */
   url: string;
-  /** From `caucus admin key add`. */
-  key: string;
+  /** From `caucus admin key add`. It may come straight from `process.env`: without
+   * one, the constructor throws a TypeError. */
+  key: string | undefined;
   /** Acts for this user. */
   user?: string;
   /** How long a request is tried again. */
@@ -19,69 +24,124 @@ export interface ServerOptions {
   fetch?: typeof globalThis.fetch;
 }
 
-/** Changes of people and conversations that are no entries of a log. */
-export interface OtherEvent {
-  ev: "conv.added" | "conv.removed" | "user.changed";
-  conv?: string;
-  user?: string;
-  [field: string]: unknown;
+export interface WebhookOptions {
+  url: string;
+  types?: StoredEvent["ev"][];
+  conversations?: string[];
+  /** Makes it a check: it gets a CheckRequest for each message, and no events. */
+  check?: { timeout_ms?: number; on_failure?: "allow" | "refuse" };
 }
 
-export type FeedEvent =
-  ((Message & { ev: "message" }) | Change | OtherEvent) & { cursor: string };
+export interface Webhook extends WebhookOptions {
+  name: string;
+  /** When it last had all events. A check has none. */
+  caught_up?: number;
+  /** Why its last request failed. */
+  error?: string;
+  /** Only in the answer that created it. */
+  secret?: string;
+}
 
-export class CaucusServer {
+/** What a webhook gets. A `truncated` event lacks its objects and lists. */
+export interface WebhookEvents<B = Body> {
+  events: (StoredEvent<B> & { truncated?: true })[];
+}
+
+/** What a check gets. A new message has `cid`, and an edit has `seq`. */
+export interface CheckRequest<B = Body> {
+  type: "message.check";
+  conv: string;
+  from: string;
+  cid?: string;
+  seq?: number;
+  body: B;
+  mentions?: string[];
+  files?: { id: string }[];
+  reply_to?: number;
+}
+
+export type CheckAnswer<B = Body> =
+  | { action: "allow" }
+  | { action: "refuse"; reason: string }
+  | { action: "replace"; body: B };
+
+export class CaucusServer<B extends object = Body> {
   constructor(options: ServerOptions);
-  asUser(user: string): CaucusServer;
+  asUser(user: string): CaucusServer<B>;
 
-  putUser(user: string, fields?: { name?: string; data?: Data; role?: UserRole;
-                                   disabled?: boolean;
-                                   password_hash?: string; origin?: string }):
-    Promise<User & { is_new?: true }>;
+  putUser(user: string, fields?: Options<"user.put", "user" | "operator">): Promise<User>;
   user(user: string): Promise<User>;
   users(options?: { text?: string; after?: string; limit?: number }):
     Promise<{ users: User[]; next?: string }>;
   token(user: string, options?: { ttl_s?: number }): Promise<Token>;
 
-  putConversation(conv: string, fields?: {
-    title?: string; members?: string[]; open?: boolean; public?: boolean;
-    data?: Data }):
-    Promise<{ conv: string; created: boolean }>;
-  conversation(conv: string): Promise<ConversationRow>;
-  deleteConversation(conv: string): Promise<object>;
-  addMember(conv: string, user: string): Promise<object>;
-  removeMember(conv: string, user: string): Promise<object>;
+  putConversation(conv: string, fields?: Options<"conv.put", "conv">):
+    Promise<Answer<"conv.put">>;
+  conversation(conv: string): Promise<ConversationInfo>;
+  deleteConversation(conv: string): Promise<Empty>;
+  addMember(conv: string, user: string): Promise<Entered>;
+  /** The answer may be empty if that of an earlier attempt was lost. */
+  removeMember(conv: string, user: string): Promise<Partial<Entered>>;
+  members(conv: string, options?: Paging): Promise<Answer<"conv.members">>;
+  setRole(conv: string, members: string[], role: MemberRole): Promise<Entered>;
+  update(conv: string, fields: Options<"conv.update", "conv" | "members" | "role">):
+    Promise<Entered>;
+  mute(conv: string, user: string, until: number): Promise<Entered>;
+  createHook(conv: string, name: string): Promise<Hook & { path: string }>;
+  listHooks(conv: string): Promise<{ hooks: Hook[] }>;
+  revokeHook(conv: string, id: string): Promise<Empty>;
 
-  send(conv: string, body: Body,
-       options?: { cid?: string; mentions?: string[]; from?: string;
-                   reply_to?: number; files?: FileRef[] }): Promise<Ack>;
+  send(conv: string, body: B,
+       options?: Partial<Options<"msg.send", "conv" | "body">>): Promise<Ack>;
+  stream(conv: string, pieces: AsyncIterable<string> | Iterable<string>,
+         options?: StreamOptions<B> & { cid?: string; from?: string }):
+    Promise<StreamResult>;
+  closeMessage(conv: string, seq: number, status?: ClosedStatus):
+    Promise<Answer<"msg.close">>;
+  edit(conv: string, seq: number, body: B): Promise<Entered>;
+  deleteMessage(conv: string, seq: number): Promise<Entered>;
+  react(conv: string, seq: number, reaction: string, on?: boolean): Promise<Entered>;
+  pin(conv: string, seq: number, on?: boolean): Promise<Entered>;
+  pins(conv: string, options?: Options<"conv.pins", "conv">):
+    Promise<Answer<"conv.pins", B>>;
   upload(conv: string | null, file: Blob, options?: UploadOptions): Promise<UploadedFile>;
   fileLinks(ids: string[]): Promise<{ links: FileLink[] }>;
-  messages(conv: string, options?: { before?: number; after?: number;
-                                     limit?: number; entries?: boolean;
-                                     thread?: number }):
-    Promise<Page>;
-  importMessages(conv: string, messages: {
-    from: string; ts: number; cid: string; body: Body; mentions?: string[];
-    reply_to?: number; reactions?: { reaction: string; users: string[] }[];
-    pinned?: boolean; files?: FileRef[] }[]):
-    Promise<number>;
+  beginUpload(fields: Fields<"file.begin">): Promise<UploadState>;
+  uploadInfo(id: string): Promise<UploadState>;
+  cancelUpload(id: string): Promise<Empty>;
+  messages(conv: string, options?: Options<"msg.history", "conv">): Promise<Page<B>>;
+  importMessages(conv: string, messages: ImportedMessage<B>[]): Promise<number>;
+
+  create(fields: Fields<"conv.create">): Promise<Answer<"conv.create">>;
+  join(conv: string): Promise<Entered>;
+  /** The answer may be empty if that of an earlier attempt was lost. */
+  leave(conv: string): Promise<Partial<Entered>>;
+  conversations(options?: Paging): Promise<Answer<"conv.list", B>>;
+  sync(options?: Fields<"sync">): Promise<SyncPage<B>>;
+  markDelivered(conv: string, seq: number): Promise<Empty>;
+  markRead(conv: string, seq: number): Promise<Empty>;
+  typing(conv: string, on: boolean): Promise<Empty>;
+  setStatus(status: Status): Promise<Empty>;
+  addContact(user: string): Promise<Presence>;
+  removeContact(user: string): Promise<Empty>;
+  contacts(options?: Paging): Promise<Answer<"contact.list">>;
+  registerPush(device: PushDevice): Promise<Empty>;
+  unregisterPush(device: string): Promise<Empty>;
+  removeAccount(options: Removal): Promise<User>;
 
   setProfile(options?: { name?: string; about?: string; avatar?: string }): Promise<Profile>;
   profiles(users: string[]): Promise<{ profiles: Profile[] }>;
   searchUsers(options?: { text?: string; conv?: string; limit?: number }):
     Promise<{ profiles: Profile[]; more: boolean }>;
-  searchMessages(options: MessageQuery): Promise<MatchPage>;
-  groups(options?: {
-    text?: string; all?: boolean; after?: string; limit?: number }):
-    Promise<{ groups: ListedGroup[]; next?: string }>;
+  searchMessages(options: MessageQuery): Promise<MatchPage<B>>;
+  groups(options?: Fields<"group.list">): Promise<Answer<"group.list">>;
   getMessages(conv: string, seqs: number[]):
-    Promise<{ messages: Message[]; more: boolean }>;
+    Promise<{ messages: Message<B>[]; more: boolean }>;
   setNotify(conv: string, level: NotifyLevel, options?: { until?: number }):
-    Promise<object>;
-  markUnread(conv: string, seq: number): Promise<object>;
-  block(user: string): Promise<object>;
-  unblock(user: string): Promise<object>;
+    Promise<Empty>;
+  markUnread(conv: string, seq: number): Promise<Empty>;
+  block(user: string): Promise<Empty>;
+  unblock(user: string): Promise<Empty>;
   blocks(options?: { after?: string; limit?: number }):
     Promise<{ users: string[]; next?: string }>;
 
@@ -90,30 +150,38 @@ export class CaucusServer {
     Promise<Invite & { code: string }>;
   invites(options?: { conv?: string; after?: string; limit?: number }):
     Promise<{ invites: Invite[]; next?: string }>;
-  revokeInvite(id: string): Promise<object>;
+  revokeInvite(id: string): Promise<Empty>;
   acceptInvite(code: string): Promise<{ conv?: string }>;
-  report(conv: string, seq: number, reason?: string): Promise<object>;
+  report(conv: string, seq: number, reason?: string): Promise<Empty>;
   reports(options?: { after?: string; limit?: number }):
-    Promise<{ reports: Report[]; next?: string }>;
+    Promise<{ reports: Report<B>[]; next?: string }>;
   closeReport(conv: string, seq: number, options?: { delete_message?: boolean }):
-    Promise<object>;
+    Promise<Empty>;
   createReset(user: string):
     Promise<{ user: string; code: string; expires: number }>;
-  logOutUser(user: string): Promise<object>;
+  logOutUser(user: string): Promise<Empty>;
   removeUser(user: string, options: { messages: "keep" | "erase" }): Promise<User>;
 
-  command(op: string, fields?: object): Promise<any>;
-  events(options?: { after?: string; types?: string[];
-                     save?(cursor: string): unknown }):
-    AsyncGenerator<FeedEvent, never>;
+  putWebhook(name: string, options: WebhookOptions): Promise<Webhook>;
+  webhooks(): Promise<{ webhooks: Webhook[] }>;
+  rewindWebhook(name: string, to: number): Promise<{ webhooks: Webhook[] }>;
+  deleteWebhook(name: string): Promise<void>;
+
+  command<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>):
+    Promise<Answer<Name, B>>;
+  /** `types` also narrows the type of the events. */
+  events<Name extends EventName = StoredEvent["ev"]>(
+    options?: { after?: string; types?: readonly Name[]; save?(cursor: string): unknown }):
+    AsyncGenerator<FeedEvent<B, Name>, never>;
 }
 
 /** Returns the header `webhook-signature`. */
 export function signWebhook(
   secret: string, message: { id: string; timestamp: number | string },
   body: string | Uint8Array): Promise<string>;
-/** Returns the content, or throws a CaucusError `bad_signature`. */
-export function verifyWebhook(
-  secret: string,
+/** Returns the content, or throws a CaucusError `bad_signature`. For a check, call
+ * `verifyWebhook<CheckRequest>`. A missing secret is a TypeError. */
+export function verifyWebhook<Content = WebhookEvents>(
+  secret: string | undefined,
   headers: Headers | Record<string, string | string[] | undefined>,
-  body: string | Uint8Array, nowMs?: number): Promise<any>;
+  body: string | Uint8Array, nowMs?: number): Promise<NoInfer<Content>>;

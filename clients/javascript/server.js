@@ -14,7 +14,7 @@
 // id or an unknown option is a TypeError, and nothing is sent.
 
 import { retryWaitMs } from "./client/backoff.js";
-import { bearer, checkedFields, checkedId, checkedOptions }
+import { bearer, checkedFields, checkedId, checkedOptions, GROUP_SETTINGS }
   from "./client/checks.js";
 import { CaucusError } from "./client/errors.js";
 import { fetchJson } from "./client/http.js";
@@ -84,10 +84,11 @@ export class CaucusServer {
   // -- users ------------------------------------------------------------------
 
   /** Creates a user, or changes the fields that are given: name, data, role,
-   * disabled. */
+   * disabled, restricted, rights. A new user without `origin` is restricted.
+   * `rights` is like {upload: true, leave: false, edit: null}; null is the default. */
   async putUser(user, fields = {}) {
     checkedOptions(fields, "name", "data", "role", "disabled", "password_hash",
-      "origin");
+      "origin", "restricted", "rights");
     return this.#ask("PUT", `users/${part(user)}`, fields);
   }
 
@@ -111,10 +112,12 @@ export class CaucusServer {
   // -- conversations ----------------------------------------------------------
 
   /** Creates the group with this id, such as "a:order-17", or changes the fields
-   * that are given: title, members, open, data. Nobody is removed. If a new
-   * group is `public`, everybody can find and join it while it is open. */
+   * that are given: title, members, open, data, rights, read_only, history, check.
+   * Nobody is removed. If a new group is `public`, everybody can find and join it
+   * while it is open. */
   async putConversation(conv, fields = {}) {
-    checkedOptions(fields, "title", "members", "open", "public", "data");
+    checkedOptions(fields, "title", "members", "open", "public", "data", "restore",
+                   "rights", "read_only", "history", "check");
     return this.#ask("PUT", `conversations/${part(conv)}`, fields);
   }
 
@@ -134,6 +137,42 @@ export class CaucusServer {
   async removeMember(conv, user) {
     return this.#ask("DELETE",
                      `conversations/${part(conv)}/members/${part(user)}`);
+  }
+
+  /** Returns a page: {members, next?}. */
+  async members(conv, options = {}) {
+    checkedOptions(options, "after", "limit");
+    return this.#persist("conv.members", { conv, ...options });
+  }
+
+  /** `role`: "owner", "admin" or "member". */
+  async setRole(conv, members, role) {
+    return this.#persist("conv.update", { conv, members, role });
+  }
+
+  /** Changes a group that exists, like `CaucusClient.update`. */
+  async update(conv, fields = {}) {
+    checkedOptions(fields, ...GROUP_SETTINGS);
+    return this.#persist("conv.update", { conv, ...fields });
+  }
+
+  /** Keeps a member from writing before `until`, in ms since 1970. 0 ends it. */
+  async mute(conv, user, until) {
+    return this.#persist("conv.mute", { conv, user, until });
+  }
+
+  /** Makes an incoming hook. Programs post to its `path`, as they do to Slack. */
+  async createHook(conv, name) {
+    return this.#persist("hook.create", { conv, name });
+  }
+
+  /** Returns {hooks}. */
+  async listHooks(conv) {
+    return this.#persist("hook.list", { conv });
+  }
+
+  async revokeHook(conv, id) {
+    return this.#persist("hook.revoke", { conv, id: checkedId(id, "id") });
   }
 
   // -- messages ---------------------------------------------------------------
@@ -160,6 +199,22 @@ export class CaucusServer {
       findTarget: () => ({ base, headers: this.#headers }) }).run();
   }
 
+  /** Only reserves an upload, for a tus client of your own. `size` is in bytes. */
+  async beginUpload(fields = {}) {
+    checkedOptions(fields, "conv", "size", "name", "type", "cid");
+    return this.#persist("file.begin", { ...fields, cid: fields.cid ?? randomId() });
+  }
+
+  /** Returns {id, user, size, stored, expires?}. */
+  async uploadInfo(id) {
+    return this.#persist("file.info", { id: checkedId(id, "id") });
+  }
+
+  /** Deletes an upload that no message names. */
+  async cancelUpload(id) {
+    return this.#persist("file.cancel", { id: checkedId(id, "id") });
+  }
+
   /** Returns {links: [{id, url, path, expires}]} for up to 100 files. */
   async fileLinks(ids) {
     const { links } = await this.#persist("file.link",
@@ -174,6 +229,29 @@ export class CaucusServer {
                    "linearizable", "thread");
     return this.#ask("GET",
                      `conversations/${part(conv)}/messages${query(options)}`);
+  }
+
+  /** Only the author may edit a message. */
+  async edit(conv, seq, body) {
+    return this.#persist("msg.edit", { conv, seq, body, cid: randomId() });
+  }
+
+  async deleteMessage(conv, seq) {
+    return this.#persist("msg.delete", { conv, seq });
+  }
+
+  async react(conv, seq, reaction, on = true) {
+    return this.#persist("msg.react", { conv, seq, reaction, on, cid: randomId() });
+  }
+
+  async pin(conv, seq, on = true) {
+    return this.#persist("msg.pin", { conv, seq, on });
+  }
+
+  /** Returns the pinned messages, the newest pin first: {messages, more}. */
+  async pins(conv, options = {}) {
+    checkedOptions(options, "before", "seen");
+    return this.#persist("conv.pins", { conv, ...options });
   }
 
   /** Adds up to 64 messages from another system, oldest first: {from, ts, cid,
@@ -192,6 +270,80 @@ export class CaucusServer {
   }
 
   // -- people: most of these need `asUser` ------------------------------------
+
+  /** Starts a conversation of the `kind` "direct" or "group": {conv, created}. */
+  async create(fields = {}) {
+    const { kind, cid = randomId() }
+      = checkedOptions(fields, "kind", "members", "title", "open", "data", "cid");
+    return this.#persist("conv.create", { ...fields, ...(kind === "group" && { cid }) });
+  }
+
+  async join(conv) {
+    return this.#persist("conv.join", { conv });
+  }
+
+  async leave(conv) {
+    return this.#persist("conv.leave", { conv });
+  }
+
+  /** Returns a page of the user's inbox: {conversations, next?}. */
+  async conversations(options = {}) {
+    checkedOptions(options, "after", "limit");
+    return this.#persist("conv.list", options);
+  }
+
+  /** Returns a page of what is new. `since`: {conv: the last seq that you have}. */
+  async sync(options = {}) {
+    checkedOptions(options, "since", "after");
+    return this.#persist("sync", { since: {}, ...options });
+  }
+
+  async markDelivered(conv, seq) {
+    return this.#persist("mark.delivered", { conv, seq });
+  }
+
+  async markRead(conv, seq) {
+    return this.#persist("mark.read", { conv, seq });
+  }
+
+  async typing(conv, on) {
+    return this.#persist("typing", { conv, on });
+  }
+
+  /** `status`: "online", "away", "busy" or "invisible". */
+  async setStatus(status) {
+    return this.#persist("presence.set", { status });
+  }
+
+  async addContact(user) {
+    return this.#persist("contact.add", { user });
+  }
+
+  async removeContact(user) {
+    return this.#persist("contact.remove", { user });
+  }
+
+  /** Returns a page: {contacts, next?}. */
+  async contacts(options = {}) {
+    checkedOptions(options, "after", "limit");
+    return this.#persist("contact.list", options);
+  }
+
+  /** Says how to reach a device while the user is offline. */
+  async registerPush(fields = {}) {
+    checkedOptions(fields, "device", "kind", "url", "secret", "token", "p256dh", "auth");
+    return this.#persist("push.register", fields);
+  }
+
+  async unregisterPush(device) {
+    return this.#persist("push.unregister", { device });
+  }
+
+  /** Like `removeUser`, but with the rights of the user. */
+  async removeAccount(options = {}) {
+    checkedOptions(options, "messages");
+    return this.#persist("account.remove", options);
+  }
 
   async setProfile(options = {}) {
     checkedOptions(options, "name", "about", "avatar");
@@ -222,7 +374,7 @@ export class CaucusServer {
 
   /** Returns a page of open groups, or of `all`: {groups, next?}. */
   async groups(options = {}) {
-    checkedOptions(options, "text", "all", "after", "limit");
+    checkedOptions(options, "text", "all", "with_direct", "after", "limit");
     return this.#persist("group.list", options);
   }
 
@@ -303,8 +455,8 @@ export class CaucusServer {
 
   /** Removes a person for good. `messages`: "keep" or "erase". The user's
    * `removal` shows the progress. */
-  async removeUser(user, { messages } = {}) {
-    checkedId(user, "user");
+  async removeUser(user, options = {}) {
+    const { messages } = checkedOptions(options, "messages");
     return this.#persist("user.remove", { user, messages });
   }
 
@@ -336,13 +488,39 @@ export class CaucusServer {
     }
   }
 
+  // -- webhooks ---------------------------------------------------------------
+
+  /** Creates or changes a webhook, and returns it. Only a new one has its `secret`,
+   * so the request is sent once: a retry would hide that the secret was lost.
+   * With `check: {timeout_ms?, on_failure?}` it checks messages, and gets no events. */
+  async putWebhook(name, options = {}) {
+    const { check = {} } = checkedOptions(options, "url", "types", "conversations", "check");
+    checkedOptions(check, "timeout_ms", "on_failure");
+    const { webhooks } = await this.#try("PUT", `webhooks/${part(name)}`, options);
+    return webhooks.find(webhook => webhook.name === name);
+  }
+
+  /** Returns {webhooks}. */
+  async webhooks() {
+    return this.#ask("GET", "webhooks");
+  }
+
+  /** Sends all events since `to` again, a time in ms since 1970. */
+  async rewindWebhook(name, to) {
+    return this.#ask("POST", `webhooks/${part(name)}/rewind`, { to });
+  }
+
+  async deleteWebhook(name) {
+    await this.#ask("DELETE", `webhooks/${part(name)}`);
+  }
+
   // -- requests ---------------------------------------------------------------
 
   /** Sends a command until it has an answer. Returns its `ok`. */
   async #persist(op, fields) {
     for (const name of ["conv", "user"].filter(name => name in fields))
       checkedId(fields[name], name);
-    return (await this.#ask("POST", "commands", { op, ...fields })).ok;
+    return (await this.#ask("POST", "commands", { op, ...fields })).ok ?? {};
   }
 
   async #ask(method, path, fields, patienceMs = this.#options.patienceMs) {
@@ -353,8 +531,8 @@ export class CaucusServer {
         return await this.#try(method, path, fields);
       } catch (error) {
         // An earlier attempt has deleted it, but its answer was lost.
-        if (method === "DELETE" && tries > 1
-            && ["conv_not_found", "not_member"].includes(error.code))
+        if ((method === "DELETE" || fields?.op === "conv.leave") && tries > 1
+            && ["conv_not_found", "not_member", "user_not_found"].includes(error.code))
           return {};
         const waitMs = retryWaitMs(error, tries, random);
         if (!error.retry || timers.now() + waitMs > end)

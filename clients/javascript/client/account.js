@@ -2,7 +2,7 @@
 // and passwords. `base` is the node's address, for example
 // "http://127.0.0.1:8080" or "https://host.example/chat".
 
-import { bearer } from "./checks.js";
+import { bearer, checkedOptions, TOKEN_FIELDS } from "./checks.js";
 import { fetchJson, post } from "./http.js";
 
 async function postWith(token, fetch, url, fields) {
@@ -19,8 +19,9 @@ export function registration(base, fetch = globalThis.fetch) {
 /** Creates an account. Returns {user, conv?}. Unless registration is "open",
  * this needs the code of an `invite` link, the code of a new server's `setup`
  * link, or an `invitation` for this one user. */
-export function register(base, { user, password, name, invitation, invite, setup },
-                         fetch = globalThis.fetch) {
+export async function register(base, fields, fetch = globalThis.fetch) {
+  const { user, password, name, invitation, invite, setup }
+    = checkedOptions(fields, "user", "password", "name", "invitation", "invite", "setup");
   return post(fetch, `${base}/api/v1/register`, {
     user, password, ...(name && { name }), ...(invitation && { invitation }),
     ...(invite && { invite }), ...(setup && { setup }) });
@@ -28,29 +29,34 @@ export function register(base, { user, password, name, invitation, invite, setup
 
 /** Says who invites, and where to: {state, creator, creator_name, title?,
  * members?, may_register}. */
-export function inviteInfo(base, { code }, fetch = globalThis.fetch) {
+export async function inviteInfo(base, fields, fetch = globalThis.fetch) {
+  const { code } = checkedOptions(fields, "code");
   return fetchJson(fetch, `${base}/api/v1/invites/${encodeURIComponent(code)}`, {});
 }
 
 /** Says whose password a reset link sets, and who made it: {user, by?}. */
-export function resetInfo(base, { code }, fetch = globalThis.fetch) {
+export async function resetInfo(base, fields, fetch = globalThis.fetch) {
+  const { code } = checkedOptions(fields, "code");
   return fetchJson(fetch, `${base}/api/v1/resets/${encodeURIComponent(code)}`, {});
 }
 
 /** Uses a reset link, and logs in. Returns {user, token, expires_ms}. */
-export function resetPassword(base, { code, password }, fetch = globalThis.fetch) {
+export async function resetPassword(base, fields, fetch = globalThis.fetch) {
+  const { code, password } = checkedOptions(fields, "code", "password");
   return post(fetch, `${base}/api/v1/resets/${encodeURIComponent(code)}`,
               { password });
 }
 
 /** Logs in. Returns {user, token, expires_ms}. */
-export function login(base, { user, password }, fetch = globalThis.fetch) {
+export async function login(base, fields, fetch = globalThis.fetch) {
+  const { user, password } = checkedOptions(fields, "user", "password");
   return post(fetch, `${base}/api/v1/login`, { user, password });
 }
 
 /** Revokes this token; with `everywhere`, all of the user's tokens. */
-export function logout(base, { token, everywhere = false },
-                       fetch = globalThis.fetch) {
+export async function logout(base, fields, fetch = globalThis.fetch) {
+  const { token, everywhere = false }
+    = checkedOptions(fields, ...TOKEN_FIELDS, "everywhere");
   return postWith(token, fetch, `${base}/api/v1/logout`,
                   everywhere ? { everywhere } : {});
 }
@@ -61,14 +67,16 @@ export function baseOf(url) {
 }
 
 /** Gets a new token with a valid one. Returns {user, token, expires_ms}. */
-export function renew(base, { token }, fetch = globalThis.fetch) {
+export async function renew(base, fields, fetch = globalThis.fetch) {
+  const { token } = checkedOptions(fields, ...TOKEN_FIELDS);
   return postWith(token, fetch, `${base}/api/v1/token`, {});
 }
 
 /** Changes the password and revokes all older tokens. Returns {user, token,
  * expires_ms}. */
-export function changePassword(base, { token, password, new_password },
-                               fetch = globalThis.fetch) {
+export async function changePassword(base, fields, fetch = globalThis.fetch) {
+  const { token, password, new_password }
+    = checkedOptions(fields, ...TOKEN_FIELDS, "password", "new_password");
   return postWith(token, fetch, `${base}/api/v1/password`,
                   { password, new_password });
 }

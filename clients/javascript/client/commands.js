@@ -1,7 +1,7 @@
 // The commands of docs/reference/protocol.md as methods. Each resolves
 // with the `ok` of its command, or throws CaucusError.
 
-import { checkedOptions } from "./checks.js";
+import { checkedOptions, GROUP_SETTINGS } from "./checks.js";
 import { Emitter } from "./emitter.js";
 import { randomId } from "./timers.js";
 
@@ -9,6 +9,11 @@ import { randomId } from "./timers.js";
 export function given(fields) {
   return Object.fromEntries(Object.entries(fields)
     .filter(([, value]) => value !== undefined));
+}
+
+/** Returns the options that are set. An unknown one is a TypeError. */
+export function fieldsOf(options = {}, ...known) {
+  return given(checkedOptions(options, ...known));
 }
 
 /** The base class of CaucusClient, which has `request`, `persist`, `enter`,
@@ -38,7 +43,8 @@ export class Commands extends Emitter {
 
   /** Returns the pinned messages, {messages, more}, the newest pin first.
    * `before`: only those that were pinned before the message with this seq. */
-  pins(conv, { before } = {}) {
+  async pins(conv, options) {
+    const { before } = fieldsOf(options, "before");
     const seen = this.conversations.get(conv)?.log.head;
     return this.persist("conv.pins", { conv, ...given({ before, seen }) });
   }
@@ -60,8 +66,8 @@ export class Commands extends Emitter {
   // -- people -----------------------------------------------------------------
 
   /** Returns a page of members: {members, next?}. */
-  members(conv, { after, limit } = {}) {
-    return this.request("conv.members", { conv, ...given({ after, limit }) });
+  async members(conv, options) {
+    return this.request("conv.members", { conv, ...fieldsOf(options, "after", "limit") });
   }
 
   add(conv, members) {
@@ -95,16 +101,37 @@ export class Commands extends Emitter {
   // -- the group --------------------------------------------------------------
 
   /** Changes the title, whether everyone may join, your own `data`, the retention
-   * time (0: none), or the `avatar`: the id of an upload, or "" for none. */
-  update(conv, { title, open, data, avatar, keep_messages_s }) {
-    return this.enter("conv.update",
-                      { conv, ...given({ title, open, data, avatar, keep_messages_s }) });
+   * time (0: none), `read_only`, `history`, or the `avatar`: the id of an upload,
+   * or "" for none. */
+  async update(conv, fields) {
+    return this.enter("conv.update", { conv, ...fieldsOf(fields, ...GROUP_SETTINGS) });
+  }
+
+  /** Keeps a member from writing before `until`, a time of the node. 0 ends it. */
+  mute(conv, user, until) {
+    return this.enter("conv.mute", { conv, user, until });
+  }
+
+  /** Makes an incoming hook. Programs post to its `path`, as they do to Slack. */
+  createHook(conv, name) {
+    return this.persist("hook.create", { conv, name });
+  }
+
+  /** Returns {hooks}. */
+  listHooks(conv) {
+    return this.request("hook.list", { conv });
+  }
+
+  revokeHook(conv, id) {
+    return this.persist("hook.revoke", { conv, id });
   }
 
   /** Creates a conversation and returns it. `kind`: "direct" or "group". A
    * group may have a `title`, be `open` to everyone, and carry your own `data`.
    * Its `cid` prevents a retry from creating a second one. */
-  async create({ kind, members, title, open, data }) {
+  async create(options) {
+    const { kind, members, title, open, data }
+      = fieldsOf(options, "kind", "members", "title", "open", "data");
     const { conv } = await this.persist("conv.create", {
       kind, members, ...(title ? { title } : {}), ...(open ? { open } : {}),
       ...(data ? { data } : {}), ...(kind === "group" && { cid: randomId() }) });
@@ -154,7 +181,7 @@ export class Commands extends Emitter {
   }
 
   /** Returns a page of contacts: {contacts, next?}. */
-  contacts({ after, limit } = {}) {
-    return this.request("contact.list", given({ after, limit }));
+  async contacts(options) {
+    return this.request("contact.list", fieldsOf(options, "after", "limit"));
   }
 }

@@ -15,6 +15,11 @@ export class Conversation {
   /** For groups: whether everyone may join, and the user's own role. */
   open = false;
   role = "member";
+  /** rights.js sets these four, after `loadRights`. */
+  rights = null;
+  mutedUntil = 0;
+  readOnly = "off";
+  history = "shared";
   /** People can join it while it is open, although a product has named it. */
   public = false;
   /** The group's own retention time in seconds. 0: none. */

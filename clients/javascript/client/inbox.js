@@ -346,6 +346,7 @@ export class Inbox {
     this.#takeFirstSeq(one, page);
     const lines = log.prepend(page);
     this.#settle(lines.filter(isMessage));
+    this.#emit("older", one);
     return lines;
   }
 

@@ -2,12 +2,8 @@
 // accounts. A page of a list may be empty and still have a `next`.
 
 import { checkedOptions } from "./checks.js";
-import { Commands, given } from "./commands.js";
+import { Commands, fieldsOf } from "./commands.js";
 import { randomId } from "./timers.js";
-
-function fieldsOf(options = {}, ...known) {
-  return given(checkedOptions(options, ...known));
-}
 
 export class PeopleCommands extends Commands {
   // -- profiles and the directory ---------------------------------------------
@@ -105,7 +101,8 @@ export class PeopleCommands extends Commands {
 
   async putUser(user, fields) {
     return this.persist("user.put", {
-      user, ...fieldsOf(fields, "name", "data", "role", "disabled", "operator") });
+      user, ...fieldsOf(fields, "name", "data", "role", "disabled", "operator",
+                        "restricted", "rights") });
   }
 
   /** Returns {user, code, expires}. The address is `BASE/#reset=CODE`. */

@@ -1,6 +1,7 @@
 // Single sign-on. The node talks to the provider; the caller moves the browser,
 // and keeps the attempt in the meantime.
 
+import { checkedOptions } from "./checks.js";
 import { CaucusError } from "./errors.js";
 import { post } from "./http.js";
 
@@ -11,8 +12,8 @@ function randomText() {
 
 /** Returns {url, attempt}. Keep `attempt` secret, and send the browser to `url`.
  * It comes back to `redirect_uri`. */
-export async function startSignOn(base, { redirect_uri },
-                                  fetch = globalThis.fetch) {
+export async function startSignOn(base, fields, fetch = globalThis.fetch) {
+  const { redirect_uri } = checkedOptions(fields, "redirect_uri");
   const attempt = { redirect_uri, state: randomText(), verifier: randomText() };
   const { url } = await post(fetch, `${base}/api/v1/oidc/start`, attempt);
   return { url, attempt };
@@ -20,8 +21,8 @@ export async function startSignOn(base, { redirect_uri },
 
 /** `url`: the address that the browser came back to. Returns {user, token,
  * expires_ms}. */
-export async function finishSignOn(base, { attempt, url },
-                                   fetch = globalThis.fetch) {
+export async function finishSignOn(base, fields, fetch = globalThis.fetch) {
+  const { attempt, url } = checkedOptions(fields, "attempt", "url");
   const answer = new URL(url).searchParams;
   const { state, verifier, redirect_uri } = attempt ?? {};
   if (!state || answer.get("state") !== state)

@@ -29,7 +29,7 @@ client.on("messages", ({ conversation, messages }) => {
     console.log(conversation.title, from, body?.text);
 });
 const ack: Ack = await client.send("a:1", { text: "hi" }, ["ben"]);
-for await (const event of server.events({ types: ["message"] })) {
+for await (const event of server.events({ types: ["message", "message.reaction"] })) {
   if (event.ev === "message")
     console.log(event.cid, event.cursor);
   if (event.ev === "message.reaction")

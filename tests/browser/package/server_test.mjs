@@ -137,7 +137,9 @@ describe("a wrong argument of the back end's client", () => {
     // A new method is tried with the id as its first argument.
     const names = Object.getOwnPropertyNames(CaucusServer.prototype)
       .filter(name => !["users", "events", "command", "setProfile", "groups",
-                        "blocks", "reports"].includes(name));
+                        "blocks", "reports", "beginUpload", "create", "conversations",
+                        "sync", "setStatus", "contacts", "registerPush",
+                        "unregisterPush", "removeAccount", "webhooks"].includes(name));
     for (const name of names)
       for (const id of BAD_IDS)
         await assert.rejects(calls[name]?.(id) ?? server[name](id, {}), error =>

@@ -1,0 +1,120 @@
+// Keeps the user's rights up to date. Only the node works them out, so the client
+// asks again after everything that may have changed them.
+
+import { retryWaitMs } from "./backoff.js";
+
+/** A server that names no rights, such as `caucus-redis`, restricts nothing. */
+const ALL = Object.freeze([
+  "start", "find", "profile", "account", "send", "invite", "leave", "edit", "delete",
+  "react", "pin", "upload", "custom", "stream", "cancel"]);
+/** Bounds of the wait for the end of a mute. The client's idea of the node's time
+ * may be ahead, and `setTimeout` overflows after 24 days. */
+const MUTE_WAIT_MIN_MS = 1000;
+const MUTE_WAIT_MAX_MS = 24 * 3600 * 1000;
+/** `nodeTime` is wrong by less than this. */
+const CLOCK_ERROR_MS = 5000;
+
+/** In a large group, an entry about other members must not make everybody ask. */
+function mayChangeRights({ ev, members }, me) {
+  return ev?.startsWith("conv.") && (members?.includes(me) ?? true);
+}
+
+export class Rights {
+  /** The user's own rights; none before the first `hello`. */
+  own = [];
+  #client;
+  #timers;
+  #random;
+  /** conv -> {loading, isStale, timer, tries} */
+  #watches = new Map();
+
+  constructor({ client, timers, random }) {
+    this.#client = client;
+    this.#timers = timers;
+    this.#random = random;
+    client.on("ready", () => this.#refreshAll());
+    client.on("rights.changed", event => {
+      this.takeOwn(event);
+      this.#refreshAll();
+    });
+    client.on("restarted", ({ conv }) => this.#refresh(conv));
+    client.on("entries", ({ conversation, entries }) => {
+      if (entries.some(entry => mayChangeRights(entry, client.me)))
+        this.#refresh(conversation.conv);
+    });
+    client.on("removed", ({ conv }) => this.#forget(conv));
+    client.on("state", () => this.#watches.forEach(({ timer }) => timers.clear(timer)));
+  }
+
+  /** Takes the answer to `hello`, or the event `rights.changed`. */
+  takeOwn({ rights = ALL }) {
+    if (String(rights) === String(this.own))
+      return;
+    this.own = rights;
+    this.#client.emit("rights", { rights });
+  }
+
+  /** See `CaucusClient.loadRights`. */
+  load(conv) {
+    const watch = this.#watches.get(conv) ?? { tries: 0 };
+    this.#watches.set(conv, watch);
+    this.#timers.clear(watch.timer);
+    watch.isStale = true; // an answer that is on its way may be too old
+    return watch.loading ??= this.#ask(conv, watch);
+  }
+
+  async #ask(conv, watch) {
+    let conversation, info;
+    try {
+      conversation = await this.#client.known(conv);
+      while (watch.isStale) {
+        watch.isStale = false;
+        info = await this.#client.info(conv);
+      }
+    } catch (error) {
+      if (error.retry)
+        this.#refreshIn(conv, retryWaitMs(error, ++watch.tries, this.#random));
+      else if (!conversation)
+        this.#forget(conv);
+      throw error;
+    } finally {
+      watch.loading = null;
+    }
+    watch.tries = 0;
+    return this.#takeInfo(conversation, info);
+  }
+
+  #takeInfo(conversation, { rights = ALL, muted_until = 0, read_only = "off",
+                            history = "shared" }) {
+    const { conv } = conversation;
+    const leftMs = muted_until - this.#client.nodeTime();
+    const isMuted = !rights.includes("send") && leftMs > -CLOCK_ERROR_MS;
+    Object.assign(conversation, { rights, mutedUntil: isMuted ? muted_until : 0,
+                                  readOnly: read_only, history });
+    if (isMuted) // no event says that a mute has run out
+      this.#refreshIn(conv, Math.min(MUTE_WAIT_MAX_MS, Math.max(MUTE_WAIT_MIN_MS, leftMs)));
+    this.#client.emit("rights", { conv, rights });
+    return rights;
+  }
+
+  #refresh(conv) {
+    if (this.#watches.has(conv))
+      this.load(conv).catch(() => {}); // it tries again, if that may help
+  }
+
+  #refreshAll() {
+    for (const conv of this.#watches.keys())
+      this.#refresh(conv);
+  }
+
+  #refreshIn(conv, delayMs) {
+    const watch = this.#watches.get(conv);
+    if (watch && this.#client.state === "online")
+      watch.timer = this.#timers.set(() => this.#refresh(conv), delayMs);
+  }
+
+  #forget(conv) {
+    this.#timers.clear(this.#watches.get(conv)?.timer);
+    this.#watches.delete(conv);
+  }
+}
