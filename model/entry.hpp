@@ -6,6 +6,7 @@
 #pragma once
 
 #include "model/message.hpp"
+#include "model/streams/stream.hpp"
 #include "support/large_variant.hpp"
 #include "support/version_marks.hpp"
 
@@ -48,11 +49,17 @@ struct message_entry {
   std::vector<attachment> files{};
   /// Not empty: an incoming hook has posted the message, under this name.
   std::string hook{};
+  std::optional<stream_state> stream{}; // empty: it was sent at once
 
   static constexpr std::tuple added_fields{
     added_field{&message_entry::thread, 2},
-    added_field{&message_entry::files, 2},
-    added_field{&message_entry::hook, 2}};
+    added_field{&message_entry::files, 2}, added_field{&message_entry::hook, 2},
+    added_field{&message_entry::stream, 2}};
+
+  /// Its text is still in rows of its own. Apply and the store fill it in.
+  [[nodiscard]] bool is_open() const noexcept {
+    return stream && stream->status == stream_status::open;
+  }
 
   bool operator==(const message_entry&) const = default;
 };
@@ -80,6 +87,10 @@ struct edit_entry {
   /// The body that the message has now, if it still exists. Never on disk, so
   /// that a deletion has only one row to erase: apply and readers fill it in.
   std::optional<std::string> body{};
+  /// Present: this is no edit, but the close of a streamed message.
+  std::optional<stream_state> stream{};
+
+  static constexpr std::tuple added_fields{added_field{&edit_entry::stream, 2}};
 
   bool operator==(const edit_entry&) const = default;
 };
@@ -210,6 +221,12 @@ struct conv_entry {
     return as<message_entry>() != nullptr || as<tombstone_entry>() != nullptr;
   }
 
+  /// A streamed message that is not closed yet.
+  [[nodiscard]] bool is_open() const noexcept {
+    const auto* message = as<message_entry>();
+    return message != nullptr && message->is_open();
+  }
+
   /// The message that an edit, a deletion, a reaction or a pin changes. Empty
   /// for messages and notices.
   [[nodiscard]] std::optional<message_seq> target() const {
@@ -248,6 +265,7 @@ struct imported_message {
   unix_ms deleted_ms = 0; // not 0: it arrives as a tombstone
   std::vector<file_ref> files{};
   std::string hook{};
+  std::optional<stream_status> stream{}; // never `open`
 
   static constexpr std::tuple added_fields{
     added_field{&imported_message::reply_to, 2},
@@ -256,7 +274,8 @@ struct imported_message {
     added_field{&imported_message::edited_ms, 2},
     added_field{&imported_message::deleted_ms, 2},
     added_field{&imported_message::files, 2},
-    added_field{&imported_message::hook, 2}};
+    added_field{&imported_message::hook, 2},
+    added_field{&imported_message::stream, 2}};
 };
 
 } // namespace caucus

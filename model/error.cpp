@@ -58,6 +58,8 @@ constexpr std::array<entry, errc_max + 1> entries{{
   {"removal_pending", false, "Your account is being removed."},
   {"account_removed", false, "Your account was removed."},
   {"refused", false, "This message is not allowed here."},
+  {"gap", false, "Text before this offset is missing; go on from `length`."},
+  {"closed", false, "This message is closed, and takes no more text."},
 }};
 
 const entry& entry_of(errc code) noexcept {

@@ -50,13 +50,18 @@ enum class errc : std::uint8_t {
   removal_pending = 33,
   account_removed = 34,
   refused = 35, // by a conversation's check; the text is its reason
-  last = refused,
+  gap = 36,     // an append begins after the end of the text
+  closed = 37,  // the streamed message has ended
+  last = closed,
 };
 
 constexpr auto added_values(errc) {
-  return std::array{
-    added_value{errc::password_reset, 2}, added_value{errc::removal_pending, 2},
-    added_value{errc::account_removed, 2}, added_value{errc::refused, 2}};
+  return std::array{added_value{errc::password_reset, 2},
+                    added_value{errc::removal_pending, 2},
+                    added_value{errc::account_removed, 2},
+                    added_value{errc::refused, 2},
+                    added_value{errc::gap, 2},
+                    added_value{errc::closed, 2}};
 }
 
 /// Returns bad_token for one of its reasons, and any other code as it is.

@@ -176,6 +176,7 @@ struct conversation_row {
   std::uint32_t keep_messages_s = 0;
   file_id avatar{};                    // empty: none
   std::optional<conv_policy> policy{}; // read it with `policy_of`
+  std::vector<message_seq> streams{};  // the open messages, the oldest first
 
   static constexpr std::tuple added_fields{
     added_field{&conversation_row::blocked, 2},
@@ -183,7 +184,8 @@ struct conversation_row {
     added_field{&conversation_row::listed, 2},
     added_field{&conversation_row::keep_messages_s, 2},
     added_field{&conversation_row::avatar, 2},
-    added_field{&conversation_row::policy, 2}};
+    added_field{&conversation_row::policy, 2},
+    added_field{&conversation_row::streams, 2}};
 
   bool operator==(const conversation_row&) const = default;
 };

@@ -104,6 +104,12 @@ void append_frame_metrics(std::string& out, const frame_counts& counts) {
            counts.from_links},
           {"caucus_sends_delayed_total",
            "Commands that waited because of overload.", counts.sends_delayed},
+          {"caucus_stream_appends_total",
+           "Appends to streamed messages that this node has committed.",
+           counts.appends},
+          {"caucus_streams_timed_out_total",
+           "Streamed messages that this node closed for a silent writer.",
+           counts.silent_streams},
           {"caucus_sends_refused_total",
            "Commands that got rate_limited because of overload.",
            counts.sends_refused}});

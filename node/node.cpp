@@ -278,6 +278,7 @@ void node::start_all(found_on_disk found) {
   services_->push_private = settings_.push.private_addresses;
   services_->directory = settings_.access.directory;
   services_->keep_messages = settings_.keep_messages;
+  services_->stream_silence = settings_.stream_silence;
   services_->feed_ms = in_ms(std::chrono::days{settings_.feed_days});
   if (identity_.map.version != 0) // replicas need the cluster version at once
     services_->map.put(identity_.map);

@@ -11,10 +11,11 @@ namespace caucus::search {
 
 namespace {
 
-/// The text, and then the name of each file. Empty for other kinds of entries.
+/// The text, and then the name of each file. Empty for open messages, and for
+/// other kinds of entries.
 std::vector<std::string> searchable_texts(const conv_entry& entry) {
   const auto* message = entry.as<message_entry>();
-  if (message == nullptr)
+  if (message == nullptr || message->is_open())
     return {};
   std::vector texts{net::json_view::parse(message->body)["text"].text()};
   for (const auto& file : message->files)

@@ -156,6 +156,11 @@ const caf::message& client_calls::message_to_send(ticket id) {
 }
 
 void client_calls::answered(ticket id, const frame::reply& reply) {
+  // An append that has overtaken the retry of an earlier one tries again, too.
+  if (const auto* stream = std::get_if<frame::stream_reply>(&reply);
+      stream != nullptr && stream->error == errc::gap
+      && calls_.earlier(id, [](const call&) { return true; }) != nullptr)
+    return failed(id, caf::make_error(errc::unavailable));
   count_outcome(id);
   tickets next;
   finish(calls_.finish(id, true, next), &reply, {});

@@ -20,6 +20,9 @@ bool client_commands::admit(const frame::op& op) {
 }
 
 void client_commands::answer(command_ref ref, const frame::reply& reply) {
+  if (const auto* stream = std::get_if<frame::stream_reply>(&reply);
+      stream != nullptr && stream->error != errc::none)
+    return fail(ref, {stream->error, {}, 0, stream->state});
   // A page has its price even if nobody wants it.
   auto text = ref.rid || ref.is_page
                 ? net::encode_reply(ref.rid.value_or(0), reply)

@@ -202,7 +202,8 @@ void client_session::begin_session() {
       static_cast<std::uint32_t>(client_.node().keep_messages.count()),
       client_.node().max_file == 0
         ? std::nullopt
-        : std::optional{find_upload_terms(client_.node(), client_.role)}});
+        : std::optional{find_upload_terms(client_.node(), client_.role)},
+      static_cast<std::uint32_t>(client_.node().stream_silence.count())});
   if (hello->since)
     resume(*hello->since);
   released_ = std::move(hello->behind);

@@ -18,6 +18,16 @@ std::string_view field_for_services(const frame::op& op) {
     op);
 }
 
+/// In whose name a service writes. Null: the command has no such `from`.
+const user_id* find_named_author(const frame::op& op) noexcept {
+  if (const auto* send = std::get_if<frame::msg_send>(&op))
+    return &send->from;
+  if (const auto* append = std::get_if<frame::msg_append>(&op))
+    return &append->from;
+  const auto* close = std::get_if<frame::msg_close>(&op);
+  return close != nullptr ? &close->from : nullptr;
+}
+
 bool names_direct_conversation(const frame::op& op) {
   return std::visit(
     [](const auto& command) {
@@ -120,9 +130,8 @@ void write_details(const audit_fields& put, const frame::msg_import& command) {
 } // namespace
 
 const user_id& named_user(const frame::command& command) noexcept {
-  const auto* send = std::get_if<frame::msg_send>(&command.op);
-  return send != nullptr && command.as.value().empty() ? send->from
-                                                       : command.as;
+  const auto* author = find_named_author(command.op);
+  return author != nullptr && command.as.value().empty() ? *author : command.as;
 }
 
 frame::failure refusal_of_as(user_role role, const frame::command& command) {
@@ -132,8 +141,8 @@ frame::failure refusal_of_as(user_role role, const frame::command& command) {
     return {errc::forbidden, "only a service may act for other users"};
   if (frame::declaration_of(command.op).site == runs_at::session)
     return {errc::bad_request, "`as` does not fit this command"};
-  if (const auto* send = std::get_if<frame::msg_send>(&command.op);
-      send != nullptr && !send->from.value().empty())
+  if (const auto* author = find_named_author(command.op);
+      author != nullptr && !author->value().empty())
     return {errc::forbidden, "with `as`, a message cannot have another `from`"};
   return {errc::none, {}};
 }
@@ -178,8 +187,11 @@ audit_step audit_of(user_role role, const frame::command& command) {
   const bool is_own = command.as.value().empty()
                       && (declared.site == runs_at::own_user
                           || declared.site == runs_at::session);
-  const bool is_ordinary = declared.audit == audited::unless_service
-                           && field_for_services(command.op).empty();
+  // A streamed message leaves its line when it begins, and not for each word.
+  const bool is_ordinary
+    = declared.audit == audited::unless_service
+      && (field_for_services(command.op).empty()
+          || std::holds_alternative<frame::msg_append>(command.op));
   return is_own || is_ordinary ? audit_step::count : audit_step::log;
 }
 

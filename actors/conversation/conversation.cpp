@@ -2,6 +2,7 @@
 // in order, tells them, and ends when it is idle.
 #include "actors/conversation/conversation.hpp"
 
+#include "actors/conversation/append_queue.hpp"
 #include "actors/conversation/call_deadlines.hpp"
 #include "actors/conversation/check_queue.hpp"
 #include "actors/conversation/conversation_cache.hpp"
@@ -781,6 +782,8 @@ private:
       return finish_entry(made, *written, result.units);
     if (const auto* imported = result.as<import_result>())
       return finish_import(made, *imported);
+    if (const auto* closed = result.as<stream_result>())
+      return finish_append(closed->outcomes.at(0), result.units, made.promise);
     // A retry, or there was nothing to change: nobody is told.
     const auto* first = result.as<duplicate_result>();
     finish(made.promise,
@@ -795,6 +798,10 @@ private:
     if (std::holds_alternative<append_message>(made.command))
       return frame::msg_sent{conv_, entry.seq, entry.id, entry.ts,
                              made.check_reason.has_value()};
+    if constexpr (requires { entry.content; })
+      if (const auto* edit = std::get_if<edit_entry>(&entry.content);
+          edit != nullptr && edit->stream)
+        return frame::stream_reply{*edit->stream};
     return frame::entry_made{conv_, entry.seq, entry.id, entry.ts};
   }
 
@@ -857,6 +864,73 @@ private:
       send_event(
         {std::make_shared<const std::vector<user_id>>(std::move(newcomers))},
         added_event(), ordered(cached_->head()));
+  }
+
+  // -- appends ----------------------------------------------------------------
+  // They take no id and no seq. Apply decides about each one.
+
+  void on(const conv_call& call, const frame::msg_append& request,
+          reply_promise promise) {
+    start_deadline(promise);
+    appends_.add(
+      {call.user, request.seq, request.offset, request.text, call.privileged},
+      std::move(promise));
+    propose_appends();
+  }
+
+  /// While readers are behind, appends wait, and so become fewer events.
+  void propose_appends() {
+    if (!appends_.can_start() || are_appends_paused_)
+      return;
+    const std::chrono::milliseconds wait{pacer_.wait_ms(mono_now(self_))};
+    if (wait.count() == 0)
+      return commit_appends();
+    are_appends_paused_ = true;
+    self_->run_delayed(std::max(wait, limits::pacing_step), [this] {
+      are_appends_paused_ = false;
+      propose_drafts(); // first, or a fast writer would starve "Stop"
+      commit_appends();
+    });
+  }
+
+  void commit_appends() {
+    commit(append_texts{conv_, appends_.start(), services_->now()},
+           [this](const apply_result& result) { finish_appends(result); });
+  }
+
+  void finish_appends(const apply_result& result) {
+    if (result.error == errc::timeout)
+      return abandon_state();
+    const auto batch = appends_.finish();
+    if (const auto* applied = result.as<stream_result>()) {
+      const auto units = cached_->row().member_count / people_per_unit;
+      for (std::size_t i = 0; i < batch.promises.size(); ++i)
+        finish_append(applied->outcomes.at(i), units, batch.promises[i]);
+      for (const auto& event :
+           make_appended_events(conv_, batch.appends, applied->outcomes))
+        send_appended(event);
+      services_->frames.appends += batch.appends.size();
+    } else {
+      for (const auto& promise : batch.promises)
+        refuse(promise, result.error, result.reason);
+    }
+    propose_appends();
+  }
+
+  void finish_append(const stream_outcome& outcome, std::size_t units,
+                     reply_promise promise) {
+    const auto error = outcome.error;
+    if (error == errc::none || error == errc::gap || error == errc::closed)
+      finish(promise, frame::with_units(
+                        frame::stream_reply{outcome.state, error}, units));
+    else
+      refuse(promise, error, outcome.reason);
+  }
+
+  /// A reader who cannot take the event gets `heads`, and fetches the text.
+  void send_appended(const frame::appended_event& event) {
+    pacer_.count_entry(mono_now(self_));
+    send_event(cached_->readers_of(event.seq), event, ordered(cached_->head()));
   }
 
   // -- conv.create ------------------------------------------------------------
@@ -972,6 +1046,8 @@ private:
   bool leasing_ = false;
   pacer pacer_;
   bool is_paused_ = false; // a timer goes on with `drafts_`
+  append_queue<reply_promise> appends_;
+  bool are_appends_paused_ = false; // a timer goes on with `appends_`
   /// Calls that wait for a commit.
   call_deadlines<reply_promise> deadlines_;
   bool timer_armed_ = false;

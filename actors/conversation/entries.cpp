@@ -17,7 +17,8 @@ command make_command(const conv_call& call, const frame::msg_send& request) {
                         .follows = call.follows,
                         .reply_to = request.reply_to,
                         .files = request.files,
-                        .hook = request.hook};
+                        .hook = request.hook,
+                        .stream = request.stream};
 }
 
 command make_command(const conv_call& call, const frame::msg_edit& request) {
@@ -27,6 +28,14 @@ command make_command(const conv_call& call, const frame::msg_edit& request) {
                       .body = request.body,
                       .cid = request.cid,
                       .privileged = call.privileged};
+}
+
+command make_command(const conv_call& call, const frame::msg_close& request) {
+  return close_message{.conv = call.conv,
+                       .from = call.user,
+                       .target = request.seq,
+                       .status = request.status,
+                       .privileged = call.privileged};
 }
 
 command make_command(const conv_call& call, const frame::msg_delete& request) {

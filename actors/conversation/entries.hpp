@@ -8,6 +8,7 @@ namespace caucus {
 // `request` is the command of `call`. The result has no id and no time yet.
 command make_command(const conv_call& call, const frame::msg_send& request);
 command make_command(const conv_call& call, const frame::msg_edit& request);
+command make_command(const conv_call& call, const frame::msg_close& request);
 command make_command(const conv_call& call, const frame::msg_delete& request);
 command make_command(const conv_call& call, const frame::msg_react& request);
 command make_command(const conv_call& call, const frame::msg_pin& request);

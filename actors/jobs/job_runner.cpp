@@ -1,6 +1,8 @@
-// Runs the long jobs of the shards that this node leads.
+// Runs the long jobs of the shards that this node leads, and closes their
+// streamed messages if the writer is silent.
 #include "actors/jobs/job_runner.hpp"
 
+#include "actors/jobs/silence_watch.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/messaging.hpp"
@@ -31,12 +33,42 @@ private:
     if (now >= poll_at_) {
       poll_at_ = now + in_ms(limits::job_poll);
       publish();
+      close_silent_streams(now);
       for (std::uint16_t i = 0; i < limits::shard_count; ++i)
         advancing_.insert(shard_id{i});
     }
     for (const auto shard : std::exchange(advancing_, {}))
       advance(shard);
     timer_.arm(self_, poll_at_);
+  }
+
+  void close_silent_streams(mono_ms now) {
+    if (now < silence_check_at_)
+      return;
+    const auto silence = in_ms(deps_.services->stream_silence);
+    silence_check_at_ = now + silence / limits::silence_checks;
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+      for (const auto& stream : silence_watches_[i].find_silent(
+             *deps_.state, shard_id{i}, silence, now))
+        fail_stream(stream);
+  }
+
+  /// Asks this node's shard, because a follower may just not hear the writer.
+  void fail_stream(const storage::stream_item& stream) {
+    conv_call call{
+      stream.conv,
+      stream.author,
+      {},
+      frame::msg_close{stream.conv, stream.seq, stream_status::failed}};
+    call.privileged = true;
+    self_
+      ->request(deps_.services->shards.at(shard_of(stream.conv).value()),
+                caf::infinite, std::move(call))
+      .then([this](
+              const frame::reply&) { ++deps_.services->frames.silent_streams; },
+            [](const caf::error&) {
+              // Mostly another node leads. The watch reports the message again.
+            });
   }
 
   void advance(shard_id shard) {
@@ -125,6 +157,8 @@ private:
   job_runner_deps deps_;
   tick_timer timer_;
   mono_ms poll_at_ = 0;
+  mono_ms silence_check_at_ = 0;
+  std::array<silence_watch, limits::shard_count> silence_watches_{};
   std::set<shard_id> proposing_; // a step is under way
   std::set<shard_id> advancing_; // the next tick looks for another step
   /// Up to this entry, a shard needs no `start_directory`.

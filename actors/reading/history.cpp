@@ -244,6 +244,9 @@ bool history_reader::add_target(frame::history_page& page, message_seq target,
 /// Takes room for one more entry from the budget.
 bool history_reader::fits(const frame::history_page& page,
                           const conv_entry& entry, std::size_t limit) {
+  if (const auto* message = entry.as<message_entry>();
+      message != nullptr && message->is_open())
+    work_.rows += 1 + message->body.size() / limits::stream_chunk_bytes;
   return page.messages.size() + (page.changed ? page.changed->size() : 0)
            < limit
          && budget_.take(net::encoded_size(conv_.conv, entry), 1);

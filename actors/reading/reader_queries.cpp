@@ -134,6 +134,21 @@ std::vector<user_id> load_members(storage::state_store& store,
 
 namespace {
 
+/// Appends move no head, so the client may lack text of any open message that
+/// it knows. Those after the row's range come with the next page.
+void add_unfinished(history_reader& reader, frame::sync_row& row) {
+  frame::msg_get wanted{row.summary.conv.conv, row.summary.conv.streams};
+  std::erase_if(wanted.seqs, [&row](message_seq seq) {
+    return seq >= row.range.from
+           || (row.changed
+               && std::ranges::binary_search(*row.changed, seq, {},
+                                             &conv_entry::seq));
+  });
+  auto page = reader.read(wanted);
+  row.unfinished = std::move(page.messages);
+  row.more_unfinished = page.more;
+}
+
 /// Catches up from `since`, as far as it fits. Without `since` the client does
 /// not know the conversation: adds the newest messages.
 reading fill(storage::state_store& store, std::optional<message_seq> since,
@@ -149,6 +164,8 @@ reading fill(storage::state_store& store, std::optional<message_seq> since,
   row.changed = std::move(page.changed);
   row.range = *page.range;
   row.complete = !page.more;
+  if (!conv.streams.empty())
+    add_unfinished(reader, row);
   return reader.work();
 }
 
@@ -160,10 +177,12 @@ bool add_row(storage::state_store& store, const since_map& since,
              page_budget& budget, frame::conv_summary summary, sync_rows& out) {
   const auto& conv = summary.conv;
   const auto known = since.find(conv.conv);
-  if (known != since.end() && conv.head == known->second)
+  const bool has_open
+    = !conv.streams.empty() && conv.streams.back() >= conv.first_seq;
+  if (known != since.end() && conv.head == known->second && !has_open)
     return false;
   // If the client knows more than the head, an older backup was restored.
-  const bool is_known = known != since.end() && known->second < conv.head
+  const bool is_known = known != since.end() && known->second <= conv.head
                         && !is_former(conv, known->second);
   // Without its messages, but with room for all other fields.
   frame::sync_row row{.summary = {},
@@ -177,6 +196,8 @@ bool add_row(storage::state_store& store, const since_map& since,
     store, is_known ? std::optional{known->second} : std::nullopt, budget, row);
   if (row.range.size() == 0 && !row.complete && !out.rows.empty())
     return true; // no room for even one
+  if (row.more_unfinished && !out.rows.empty())
+    return true; // the next page has more room
   // A known row is cut only where the page is full.
   const bool cut = is_known && !row.complete;
   out.rows.push_back(std::move(row));

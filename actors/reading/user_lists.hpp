@@ -35,8 +35,8 @@ public:
   /// Takes what fits, in order. Answers whether there is room for more.
   bool add(sync_rows&& part) {
     for (auto& row : part.rows) {
-      const auto messages
-        = row.messages.size() + (row.changed ? row.changed->size() : 0);
+      const auto messages = row.messages.size() + row.unfinished.size()
+                            + (row.changed ? row.changed->size() : 0);
       if (!budget_.take(net::encoded_size(row), messages)) {
         page_.more = true;
         return false;

@@ -113,6 +113,8 @@ struct frame_counts {
   /// Commands that had to wait because of overload, or were refused.
   std::atomic<std::uint64_t> sends_delayed{0};
   std::atomic<std::uint64_t> sends_refused{0};
+  std::atomic<std::uint64_t> appends{0};
+  std::atomic<std::uint64_t> silent_streams{0};
 };
 
 /// What this node's disk and the file store did for uploads and downloads.
@@ -170,6 +172,7 @@ struct node_services : node_actors {
   invite_policy invites;
   directory_mode directory = directory_mode::all;
   std::chrono::seconds keep_messages{}; // 0: for ever
+  std::chrono::seconds stream_silence = limits::stream_silence;
   /// How long the event feed keeps an event. 0: there is no feed.
   unix_ms feed_ms = in_ms(std::chrono::days{limits::feed_days_default});
   /// The bytes of uploaded files. Null in most tests.

@@ -21,8 +21,8 @@ void tell_missed_heads(shard_actor::pointer self, services_ptr services,
                        const frame_origin& leadership,
                        std::function<bool()> serves);
 
-/// Conversations that got an entry or were created. Each is listed once. Plain
-/// class.
+/// Conversations that got an entry or an append, or were created. Each is
+/// listed once. Plain class.
 class changed_conversations {
 public:
   void add(const std::vector<log_entry>& entries) {
@@ -63,6 +63,8 @@ private:
       newest_ = std::max(newest_, time);
     }
   }
+
+  void add_command(const append_texts& appends) { add(appends.conv); }
 
   void add(const conv_id& conv) {
     if (!too_many() && known_.insert(conv).second)

@@ -54,6 +54,11 @@ name_bytes(const std::vector<user_id>& users) noexcept {
   return bytes;
 }
 
+/// For reading or writing the rows with this much text of an open message.
+[[nodiscard]] constexpr std::size_t chunk_units(std::size_t bytes) noexcept {
+  return bytes / limits::stream_chunk_bytes / rows_per_unit;
+}
+
 /// What was read for an answer.
 struct reading {
   std::size_t rows = 0;

@@ -60,7 +60,9 @@ enum class overlaps : std::uint8_t {
   /// Messages, marks and typing. Messages keep their order by
   /// `append_message::follows`, and the order of the rest does not matter.
   with_sends,
-  last = with_sends,
+  /// Their offsets keep appends in order.
+  with_appends,
+  last = with_appends,
 };
 
 /// When a privilege that the command uses leaves a line in the log.

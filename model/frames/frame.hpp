@@ -37,6 +37,7 @@ struct hello_ok {
   bool has_search = false;
   std::uint32_t keep_messages_s = 0; // 0: for ever
   std::optional<upload_terms> uploads{};
+  std::uint32_t stream_silence_s = 0; // 0: the server has no streams
 
   static constexpr std::tuple added_fields{
     added_field{&hello_ok::role, 2},
@@ -46,7 +47,8 @@ struct hello_ok {
     added_field{&hello_ok::may_invite, 2},
     added_field{&hello_ok::has_search, 2},
     added_field{&hello_ok::keep_messages_s, 2},
-    added_field{&hello_ok::uploads, 2}};
+    added_field{&hello_ok::uploads, 2},
+    added_field{&hello_ok::stream_silence_s, 2}};
 };
 
 /// The answer to `token.renew`.
@@ -191,6 +193,13 @@ struct sync_row {
   bool complete = false;
   seq_range range{};
   std::optional<std::vector<conv_entry>> changed{}; // as in history_page
+  /// The open messages that are in neither list, with their text so far.
+  std::vector<conv_entry> unfinished{};
+  bool more_unfinished = false; // not all of them fit
+
+  static constexpr std::tuple added_fields{
+    added_field{&sync_row::unfinished, 2},
+    added_field{&sync_row::more_unfinished, 2}};
 };
 
 struct sync_page {
@@ -265,7 +274,8 @@ using reply_content = large_variant<std::variant<
   contact_page, token_renewed, user_reply, user_page, token_made, event_page,
   import_done, reset_made, block_page, profile, profile_page, search_page,
   match_page, group_page, invite_info, invite_page, invite_accepted,
-  file_status, file_page, file_links, report_page, hook_info, hook_page>>;
+  file_status, file_page, file_links, report_page, hook_info, hook_page,
+  stream_reply>>;
 
 struct reply : reply_content {
   using reply_content::reply_content;
@@ -285,6 +295,7 @@ struct failure {
   errc code = errc::internal;
   std::string text;
   std::uint32_t retry_after_ms = 0;
+  std::optional<stream_state> stream{}; // with `gap` and `closed`
 };
 
 // -- events: server to client, `{"ev":...}` -----------------------------------
@@ -386,6 +397,6 @@ using event = large_variant<std::variant<
   entry_event, mark_event, presence_event, typing_event, conv_added_event,
   heads_event, resync_event, goaway_event, error_event, conv_removed_event,
   sync_event, presence_batch_event, user_changed_event, preferences_event,
-  block_event, profile_event, conv_expired_event>>;
+  block_event, profile_event, conv_expired_event, appended_event>>;
 
 } // namespace caucus::frame

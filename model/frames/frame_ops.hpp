@@ -18,6 +18,7 @@
 #include "model/frames/removal_ops.hpp"
 #include "model/frames/report_ops.hpp"
 #include "model/frames/search_ops.hpp"
+#include "model/frames/stream_ops.hpp"
 #include "model/ids.hpp"
 #include "model/message.hpp"
 #include "support/large_variant.hpp"
@@ -83,10 +84,11 @@ struct msg_send {
   message_seq reply_to{}; // 0: none
   std::vector<file_ref> files{};
   std::string hook{}; // INTERNAL: as in `append_message`
+  std::optional<stream_start> stream{};
 
-  static constexpr std::tuple added_fields{added_field{&msg_send::reply_to, 2},
-                                           added_field{&msg_send::files, 2},
-                                           added_field{&msg_send::hook, 2}};
+  static constexpr std::tuple added_fields{
+    added_field{&msg_send::reply_to, 2}, added_field{&msg_send::files, 2},
+    added_field{&msg_send::hook, 2}, added_field{&msg_send::stream, 2}};
 
   static constexpr declaration declared{
     "msg.send",           runs_at::conversation,  user_role::member,
@@ -94,11 +96,16 @@ struct msg_send {
     overlaps::with_sends, audited::unless_service};
 
   [[nodiscard]] quota_cost cost() const {
-    return {1 + body.size() / bytes_per_unit + mentions.size() / rows_per_unit
-              + files.size(),
-            entry_bytes(conv) + cid.size() + body.size() + hook.size()
-              + name_bytes(mentions)
-              + (reply_to == message_seq{} ? 0 : row_bytes)};
+    quota_cost price{1 + body.size() / bytes_per_unit
+                       + mentions.size() / rows_per_unit + files.size(),
+                     entry_bytes(conv) + cid.size() + body.size() + hook.size()
+                       + name_bytes(mentions)
+                       + (reply_to == message_seq{} ? 0 : row_bytes)};
+    if (stream) { // also for the entry that closes it
+      price.units += 1 + chunk_units(stream->text.size());
+      price.bytes += entry_bytes(conv) + stream->text.size();
+    }
+    return price;
   }
 
   [[nodiscard]] std::string_view field_for_services() const noexcept {
@@ -617,7 +624,7 @@ using op = large_variant<std::variant<
   profile_get, user_search, group_list, msg_search, invite_create, invite_list,
   invite_revoke, invite_accept, msg_report, report_list, report_close,
   user_remove, account_remove, file_begin, file_info, file_cancel, file_link,
-  hook_create, hook_list, hook_revoke, conv_mute>>;
+  hook_create, hook_list, hook_revoke, conv_mute, msg_append, msg_close>>;
 
 [[nodiscard]] const declaration& declaration_of(const op& command);
 [[nodiscard]] quota_cost cost_of(const op& command);

@@ -25,6 +25,27 @@ inline constexpr auto dedupe_disk_age_max = std::chrono::hours{24 * 30};
 /// clock that jumps by days does not make every `cid` old.
 inline constexpr auto log_step_max = std::chrono::minutes{1};
 
+// -- streamed messages --------------------------------------------------------
+
+/// Bytes of the whole body, as JSON. Beyond: `too_large`, and it stays open.
+inline constexpr std::size_t stream_body_bytes_max = 64 * 1024;
+/// Open messages in one conversation, and those of one author who is no
+/// service. Beyond: `too_large`.
+inline constexpr std::size_t open_streams_max = 64;
+inline constexpr std::size_t open_streams_per_author_max = 8;
+/// Text in one row of an open message. On disk: never change it.
+inline constexpr std::size_t stream_chunk_bytes = 512;
+/// Appends that one command of the log joins. Beyond: the next command.
+inline constexpr std::size_t append_batch_bytes_max = 32 * 1024;
+/// Time without an append (`--stream-silence`). Beyond: the message fails.
+inline constexpr std::chrono::seconds stream_silence = 60s;
+inline constexpr std::chrono::seconds stream_silence_max = 1h;
+/// How often in that time a node looks for silent writers.
+inline constexpr int silence_checks = 12;
+/// Open messages of one shard that a node watches at once. Beyond: they take
+/// turns, so a silent one is closed later.
+inline constexpr std::size_t watched_streams_max = 1024;
+
 // -- the sequencer and the outbox worker --------------------------------------
 
 /// Ids in one lease.

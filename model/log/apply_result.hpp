@@ -128,10 +128,19 @@ struct file_result {
   bool operator==(const file_result&) const = default;
 };
 
+struct stream_result {
+  static constexpr unsigned wire_id = 27;
+  static constexpr version_number added_in = 2;
+
+  std::vector<stream_outcome> outcomes{};
+
+  bool operator==(const stream_result&) const = default;
+};
+
 using result_content = large_variant<std::variant<
   no_result, written_rows, entry_result, duplicate_result, import_result,
   kept_result, new_user_result, grant_result, purge_result, admission_result,
-  identity_result, block_result, file_result>>;
+  identity_result, block_result, file_result, stream_result>>;
 
 /// The result of applying one command. It is the same on every replica.
 struct apply_result {

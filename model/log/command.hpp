@@ -20,6 +20,7 @@
 #include "model/log/preference_commands.hpp"
 #include "model/log/removal_commands.hpp"
 #include "model/log/report_commands.hpp"
+#include "model/log/stream_commands.hpp"
 #include "model/message.hpp"
 #include "support/large_variant.hpp"
 
@@ -158,12 +159,14 @@ struct append_message {
   std::optional<check_mark> checked{};
   /// Not empty: `from` is a `hook_author`, and this is the name to show.
   std::string hook{};
+  std::optional<stream_start> stream{};
 
   static constexpr std::tuple added_fields{
     added_field{&append_message::reply_to, 2},
     added_field{&append_message::files, 2},
     added_field{&append_message::checked, 2},
-    added_field{&append_message::hook, 2}};
+    added_field{&append_message::hook, 2},
+    added_field{&append_message::stream, 2}};
 };
 
 /// Moves a member's marks, as `advance_marks` says. Result: `written_rows` with
@@ -764,7 +767,7 @@ using command = large_variant<std::variant<
   close_reports, remove_user, start_sweep, blank_reaction, note_sweep,
   finish_sweep, expire_entries, begin_file, start_storing, finish_storing,
   cancel_file, expire_files, forget_file, charge_file, refund_file, create_hook,
-  revoke_hook, mute_member>>;
+  revoke_hook, mute_member, append_texts, close_message>>;
 
 /// Whether a replica takes the command although its disk is nearly full. These
 /// take access or data away, or replace a small row.

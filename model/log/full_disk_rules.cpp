@@ -74,6 +74,10 @@ struct full_disk_rules {
     return command.user.value().empty();
   }
 
+  // A close only moves the text, and works once for each message.
+  bool operator()(const close_message&) const { return true; }
+  bool operator()(const append_texts&) const { return false; }
+
   // Marks would fill the Raft log while a client only reads.
   bool operator()(const advance_mark&) const { return false; }
   bool operator()(const set_unread&) const { return false; }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/ids.hpp"
+#include "support/json_escape.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -15,7 +16,11 @@
 namespace caucus::net {
 
 /// Appends `text` as a JSON string, with quotes. `text` is UTF-8.
-void append_string(std::string& out, std::string_view text);
+inline void append_string(std::string& out, std::string_view text) {
+  out.push_back('"');
+  append_json_escaped(out, text);
+  out.push_back('"');
+}
 
 template <std::integral Int>
 void append_number(std::string& out, Int value) {

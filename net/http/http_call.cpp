@@ -202,6 +202,21 @@ http_response http_failure(std::string_view err) {
   return result;
 }
 
+/// Whether a row of `sync` is there only for its unfinished messages.
+bool is_only_unfinished(json_value row) noexcept {
+  std::optional<std::uint64_t> from;
+  std::optional<std::uint64_t> to;
+  bool has_unfinished = false;
+  for (json_walk walk{row}; walk.next();) {
+    has_unfinished = has_unfinished || walk.key() == "unfinished";
+    if (walk.key() == "from_seq")
+      from = json_uint(walk.value());
+    else if (walk.key() == "to_seq")
+      to = json_uint(walk.value());
+  }
+  return has_unfinished && from > to;
+}
+
 } // namespace
 
 asked_command read_http_command(const http_request& request) {
@@ -230,12 +245,14 @@ asked_command read_http_command(const http_request& request) {
   return {.command = std::move(command)};
 }
 
-bool is_empty_page(std::string_view page) noexcept {
+bool is_empty_page(std::string_view page, bool ignores_unfinished) noexcept {
   for (json_walk walk{json_root(page)}; walk.next();) {
     const auto value = walk.value();
     if (walk.key() == "conversations" || walk.key() == "gone") {
-      if (json_walk{value}.next())
-        return false;
+      for (json_walk rows{value}; rows.next();)
+        if (!ignores_unfinished || walk.key() == "gone"
+            || !is_only_unfinished(rows.value()))
+          return false;
     } else if (walk.key() == "more" && json_bool(value) != false) {
       return false;
     }
@@ -440,7 +457,8 @@ void http_call::answered(const reply_view& reply) {
 }
 
 void http_call::answered_page(std::string_view page) {
-  if (command_.wait.count() == 0 || !is_empty_page(page))
+  // An open message ends the wait only after an event, or pollers would spin.
+  if (command_.wait.count() == 0 || !is_empty_page(page, page_.empty()))
     return finish(http_json(std::string{page}));
   page_ = page;
   asking_ = false;

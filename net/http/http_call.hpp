@@ -96,7 +96,8 @@ struct asked_command {
 [[nodiscard]] asked_command read_http_command(const http_request& request);
 
 /// Whether a page of `sync` has nothing new.
-[[nodiscard]] bool is_empty_page(std::string_view page) noexcept;
+[[nodiscard]] bool is_empty_page(std::string_view page,
+                                 bool ignores_unfinished = false) noexcept;
 
 /// For the actors this object is a client's socket. It sends `hello`, then the
 /// command, and turns the reply into an HTTP response. A `sync` without changes

@@ -247,6 +247,8 @@ unsigned http_status_of(errc code) noexcept {
     case errc::node_not_found: return 404;
     case errc::user_exists:
     case errc::conflict:
+    case errc::gap:
+    case errc::closed:
     case errc::upgrade_pending:
     case errc::incompatible:
     case errc::node_taken:

@@ -14,6 +14,7 @@
 #include "net/protocol/field_reader.hpp"
 #include "net/protocol/file_fields.hpp"
 #include "net/protocol/frame_codec.hpp"
+#include "net/protocol/stream_fields.hpp"
 
 #include <algorithm>
 #include <string>
@@ -249,6 +250,19 @@ unix_ms read_deletion(field_reader& in) {
   return read_past_time(in, "deleted");
 }
 
+frame::op read_send(field_reader& in) {
+  frame::msg_send send{
+    .conv = in.conv("conv"),
+    .cid = in.text("cid", limits::cid_bytes_max),
+    .body = in.object("body", limits::body_bytes_max),
+    .mentions = in.users("mentions", limits::mentions_max, optional),
+    .from = in.has("from") ? in.user("from") : user_id{},
+    .reply_to = read_reply_to(in),
+    .files = read_file_refs(in),
+  };
+  return with_stream(in, std::move(send));
+}
+
 frame::op read_import(field_reader& in) {
   frame::msg_import result{in.conv("conv")};
   in.objects(
@@ -256,7 +270,7 @@ frame::op read_import(field_reader& in) {
       result.messages.push_back({
         .from = message.user("from"),
         .cid = message.text("cid", limits::cid_bytes_max),
-        .body = message.object("body", limits::body_bytes_max),
+        .body = message.object("body", limits::stream_body_bytes_max),
         .mentions = message.users("mentions", limits::mentions_max, optional),
         .ts = read_past_time(message, "ts"),
         .reply_to = read_reply_to(message),
@@ -267,6 +281,7 @@ frame::op read_import(field_reader& in) {
         .deleted_ms = read_deletion(message),
         .files = read_file_refs(message),
         .hook = message.display_name("hook"),
+        .stream = read_stream_end(message, "stream"),
       });
     });
   return result;
@@ -289,18 +304,8 @@ struct command_entry {
 
 // The search is linear, so the most frequent commands come first.
 constexpr command_entry commands[] = {
-  {"msg.send",
-   [](field_reader& in) -> frame::op {
-     return frame::msg_send{
-       .conv = in.conv("conv"),
-       .cid = in.text("cid", limits::cid_bytes_max),
-       .body = in.object("body", limits::body_bytes_max),
-       .mentions = in.users("mentions", limits::mentions_max, optional),
-       .from = in.has("from") ? in.user("from") : user_id{},
-       .reply_to = read_reply_to(in),
-       .files = read_file_refs(in),
-     };
-   }},
+  {"msg.send", read_send},
+  {"msg.append", read_append},
   {"mark.delivered",
    [](field_reader& in) -> frame::op {
      return frame::mark_delivered{.conv = in.conv("conv"),
@@ -387,6 +392,7 @@ constexpr command_entry commands[] = {
        .after = in.text("after", limits::conv_bytes_max, optional),
      };
    }},
+  {"msg.close", read_close},
   {"msg.edit",
    [](field_reader& in) -> frame::op {
      return frame::msg_edit{

@@ -20,8 +20,8 @@ std::string_view event_name(const message_entry&) {
 std::string_view event_name(const tombstone_entry&) {
   return "message";
 }
-std::string_view event_name(const edit_entry&) {
-  return "message.edited";
+std::string_view event_name(const edit_entry& edit) {
+  return edit.stream ? "message.closed" : "message.edited";
 }
 std::string_view event_name(const deletion_entry&) {
   return "message.deleted";
@@ -101,6 +101,8 @@ void write(json_fields& put, const message_entry& message) {
     put("hook", message.hook);
   if (message.imported)
     put("imported", true);
+  if (message.stream)
+    put("stream", to_string(message.stream->status));
   if (message.edited_ms)
     put("edited", *message.edited_ms);
   if (!message.reactions.empty())
@@ -127,6 +129,8 @@ void write(json_fields& put, const edit_entry& edit) {
   put("target", edit.target);
   if (edit.body)
     put("body", raw_json{*edit.body});
+  if (edit.stream)
+    put("stream", to_string(edit.stream->status));
 }
 
 void write(json_fields& put, const deletion_entry& deletion) {
@@ -254,6 +258,12 @@ void write_presence(json_fields& put, const frame::presence_row& row) {
   put("last_seen", row.last_seen_ms);
 }
 
+void write_stream(json_fields& put, const stream_state& stream) {
+  if (stream.status != stream_status::open)
+    put("status", to_string(stream.status));
+  put("length", stream.length);
+}
+
 void write_failure(json_fields& put, const frame::failure& failure) {
   put("code", to_string(without_reason(failure.code)));
   if (without_reason(failure.code) != failure.code)
@@ -262,6 +272,8 @@ void write_failure(json_fields& put, const frame::failure& failure) {
                                    : std::string_view{failure.text});
   put("retry", retryable(failure.code));
   put("retry_after_ms", failure.retry_after_ms);
+  if (failure.stream)
+    write_stream(put, *failure.stream);
 }
 
 /// Where the next page starts. Empty at the end of the list.
@@ -329,6 +341,13 @@ void write_sync_row(json_fields& put, const frame::sync_row& row) {
   write_entries(put, row.summary.conv.conv, row.messages);
   write_range(put, row.summary.conv.conv, row.range, row.changed);
   put("complete", row.complete);
+  if (!row.unfinished.empty())
+    put.list("unfinished", row.unfinished,
+             [&row](json_fields& put, const conv_entry& entry) {
+               write_entry(put, row.summary.conv.conv, entry, false);
+             });
+  if (row.more_unfinished)
+    put("more_unfinished", true);
 }
 
 // -- replies ------------------------------------------------------------------
@@ -370,7 +389,13 @@ void write(json_fields& put, const frame::hello_ok& reply) {
   put("session", reply.session);
   put("node", reply.node);
   put("ping_s", reply.ping_s);
-  put.object("limits", [&] { write_limits(put, reply.limits); });
+  put.object("limits", [&] {
+    write_limits(put, reply.limits);
+    if (reply.stream_silence_s != 0) {
+      put("stream_silence_s", reply.stream_silence_s);
+      put("stream_body_bytes", limits::stream_body_bytes_max);
+    }
+  });
   put("resumed", reply.resumed);
   put("token_s", reply.token_s);
   put("status", to_string(reply.status));
@@ -415,6 +440,10 @@ void write(json_fields& put, const frame::entry_made& reply) {
   put("changed", changed);
   if (changed)
     write_position(put, reply.seq, reply.id, reply.ts);
+}
+
+void write(json_fields& put, const frame::stream_reply& reply) {
+  write_stream(put, reply.state);
 }
 
 void write(json_fields& put, const frame::history_page& reply) {
@@ -703,6 +732,14 @@ void write(json_fields& put, const frame::entry_event& event) {
   write_entry(put, event.conv, event.entry, true);
 }
 
+void write(json_fields& put, const frame::appended_event& event) {
+  put("ev", "msg.appended");
+  put("conv", event.conv);
+  put("seq", event.seq);
+  put("offset", event.offset);
+  put("text", event.text);
+}
+
 void write(json_fields& put, const frame::mark_event& event) {
   put("ev", "mark");
   put("conv", event.conv);
@@ -884,8 +921,8 @@ std::string encode_failure(std::optional<std::uint64_t> rid,
 
 std::vector<std::string_view> feed_event_names() {
   auto names = event_names(entry_content{});
-  names.insert(names.end(), {"conv.added", "conv.removed", "user.changed",
-                             "mark", "typing", "presence"});
+  names.insert(names.end(), {"message.closed", "conv.added", "conv.removed",
+                             "user.changed", "mark", "typing", "presence"});
   return names;
 }
 

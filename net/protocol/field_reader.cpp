@@ -150,12 +150,16 @@ std::string field_reader::opaque(std::string_view name, std::size_t bytes_max,
   return ok() ? std::move(*result) : std::string{};
 }
 
-std::string field_reader::text(std::string_view name, std::size_t bytes_max,
-                               need how) {
-  // Mending could make two different identifiers equal, so refuse broken ones.
+void field_reader::refuse_half_characters(std::string_view name) {
   if (const auto* found = find(name);
       found != nullptr && !json_whole(found->raw))
     wrong(name, "has half a character");
+}
+
+std::string field_reader::text(std::string_view name, std::size_t bytes_max,
+                               need how) {
+  // Mending could make two different identifiers equal, so refuse broken ones.
+  refuse_half_characters(name);
   return prose(name, bytes_max, how);
 }
 

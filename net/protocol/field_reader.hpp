@@ -129,6 +129,9 @@ public:
   /// Exactly `count` bytes, decoded from base64url without padding.
   std::string base64url(std::string_view name, std::size_t count);
 
+  /// For a field whose broken characters must not become U+FFFD.
+  void refuse_half_characters(std::string_view name);
+
   /// Fails if there is a field that nobody has asked for. Call it last.
   void refuse_unknown();
 

@@ -170,6 +170,19 @@ void describe_retention(CLI::App& app, config& c) {
     ->default_str("forever");
 }
 
+void describe_streams(CLI::App& app, config& c) {
+  const auto read = [&c](const std::string& text) {
+    c.stream_silence = parse_duration(text);
+    if (c.stream_silence.count() <= 0
+        || c.stream_silence > limits::stream_silence_max)
+      refuse_option("stream-silence", text + " is no time from 1s to 1h");
+  };
+  add_read<std::string>(
+    app, "stream-silence", read,
+    "a streamed message fails after this time without an append")
+    ->default_str("60s");
+}
+
 void describe_purges(CLI::App& app, config& c) {
   const auto read = [&c](const std::string& text) {
     c.purge_interval = parse_duration(text);
@@ -228,6 +241,7 @@ void describe_options(CLI::App& app, config& c) {
   describe_purges(app, c);
   describe_uploads(app, c);
   describe_retention(app, c);
+  describe_streams(app, c);
   app
     .add_flag("--repair", c.repair,
               "repair a damaged store, list what is lost, and end")

@@ -98,6 +98,7 @@ struct config {
   std::uint64_t max_file = limits::max_file_default;     // 0: no uploads
   std::uint64_t file_quota = limits::file_quota_default; // 0: no limit
   std::chrono::seconds keep_messages{};                  // 0: for ever
+  std::chrono::seconds stream_silence = limits::stream_silence;
   bool repair = false;
   std::string log_level = "info";
   access_config access{};

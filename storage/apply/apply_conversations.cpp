@@ -222,6 +222,8 @@ struct conversation_commands : state_machine {
     start_job({.work = release_files_job{command.conv.value(), end, index_},
                .started_ms = command.now_ms});
     set_retention(conv->row, 0);
+    while (!conv->row.streams.empty())
+      erase_stream(conv->row, conv->row.streams.back());
     view_.erase(*conv);
     index_group(command.conv);
     view_.erase(keys_.unpushed(command.conv.value()));

@@ -88,6 +88,8 @@ message_entry content_of(const imported_message& message) {
                         .mentions = message.mentions,
                         .imported = true};
   content.hook = message.hook;
+  if (message.stream)
+    content.stream = stream_state{*message.stream};
   if (message.edited_ms != 0)
     content.edited_ms = message.edited_ms;
   for (const auto& reaction : message.reactions)
@@ -134,6 +136,10 @@ struct message_commands : state_machine {
           command.files, {command.conv, command.from, command.privileged});
         verdict.error != errc::none)
       return verdict;
+    if (command.stream)
+      if (auto verdict = check_new_stream(command, conv->row);
+          verdict.error != errc::none)
+        return verdict;
     view_.put(
       std::move(dedupe_key),
       dedupe_row{next_seq(conv->row.head), command.id, hash, now, command.ts});
@@ -162,7 +168,11 @@ struct message_commands : state_machine {
                  .hook = command.hook});
     if (original)
       thread_of(entry) = join_thread(conv.row, std::move(*original));
+    if (command.stream)
+      std::get<message_entry>(entry.content).stream.emplace();
     append_entry(conv, entry);
+    if (command.stream)
+      open_stream(command, conv.row, entry);
     put_event({.name = command.conv.value(),
                .seq = entry.seq,
                .at_ms = snowflake::told_time(command.id, command.ts),
@@ -172,7 +182,7 @@ struct message_commands : state_machine {
     note_mentions(command.conv, entry, command.mentions, true);
     // The pusher tells the shard of each member who can be reached.
     const bool wakes_pusher
-      = conv.row.reachable > 0
+      = conv.row.reachable > 0 && !command.stream
         && put_unpushed(conv, entry.from, previous_seq(entry.seq)) > 0;
     return {.fresh = true,
             .outbox_rows = outbox_rows + (wakes_pusher ? 1 : 0),
@@ -424,6 +434,8 @@ struct message_commands : state_machine {
       return {.error = errc::refused};
     if (!message->hook.empty())
       return refused(errc::forbidden, "nobody may edit the message of a hook");
+    if (message->is_open())
+      return refused(errc::conflict, "close the message before you edit it");
     if (message->body == command.body)
       return {};
     auto entry = entry_of(command, edit_entry{target.seq});
@@ -460,6 +472,7 @@ struct message_commands : state_machine {
       return {};
     note_mentions(command.conv, target, message->mentions, false);
     release_files(message->files);
+    erase_stream(at.conv->row, target.seq);
     auto entry = entry_of(command, deletion_entry{target.seq});
     target.content
       = tombstone_entry{message->cid, message->imported,

@@ -30,6 +30,7 @@ struct report_commands : state_machine {
     auto& message = *target.as<message_entry>();
     message.reactions.clear();
     target.seq = command.target;
+    fill_open_message(conv, target);
     view_.put(key, report_row{conv, command.target, command.from,
                               command.reason, command.now_ms, target});
     return {.fresh = true,

@@ -22,6 +22,8 @@ struct retention_commands : state_machine {
                          keys_.report(row.conv, command.first_seq, {})))
         view_.erase(std::move(key));
     row.first_seq = command.first_seq;
+    while (!row.streams.empty() && row.streams.front() < row.first_seq)
+      erase_stream(row, row.streams.front());
     std::erase_if(row.pins, [&](auto seq) { return seq < row.first_seq; });
     view_.changed(*conv);
     note_removed_text(command.now_ms);

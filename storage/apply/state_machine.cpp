@@ -20,6 +20,8 @@ apply_result state_machine::apply(const command& command, log_index index,
     return apply_to_control(command).value_or(unknown());
   auto result = apply_to_messages(command); // first, because they are frequent
   if (!result)
+    result = apply_to_streams(command);
+  if (!result)
     result = apply_to_conversation(command);
   if (!result)
     result = apply_to_retention(command);

@@ -152,6 +152,16 @@ protected:
   /// Returns whether the message had reports.
   bool erase_reports(const conv_id& conv, message_seq seq);
 
+  apply_result check_new_stream(const append_message& command,
+                                const conversation_row& conv);
+  /// Call it after `append_entry`. Gives `entry` the command's text.
+  void open_stream(const append_message& command, conversation_row& conv,
+                   conv_entry& entry);
+  /// Gives an open message its text so far, and returns the length of that.
+  std::uint32_t fill_open_message(const conv_id& conv, conv_entry& entry);
+  /// Deletes the text of the message, if it is open. The caller stores `conv`.
+  void erase_stream(conversation_row& conv, message_seq seq);
+
   /// Who wants to attach files, and where. Empty `conv`: to the own profile.
   struct file_use {
     const conv_id& conv;
@@ -201,6 +211,7 @@ private:
   using maybe_result = std::optional<apply_result>;
   maybe_result apply_to_control(const command& command);
   maybe_result apply_to_messages(const command& command);
+  maybe_result apply_to_streams(const command& command);
   maybe_result apply_to_conversation(const command& command);
   maybe_result apply_to_retention(const command& command);
   maybe_result apply_to_user(const command& command);

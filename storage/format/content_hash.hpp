@@ -10,7 +10,8 @@ namespace caucus::storage {
   if (command.checked)
     return command.checked->sent_hash;
   return message_hash(command.body, command.mentions, command.reply_to,
-                      command.files);
+                      command.files)
+         + (command.stream ? stable_hash("stream " + command.stream->text) : 0);
 }
 
 [[nodiscard]] inline std::uint64_t content_hash(const edit_message& command) {

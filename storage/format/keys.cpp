@@ -69,6 +69,13 @@ std::string data_keys::reply(const conv_id& conv, message_seq root,
   return result;
 }
 
+std::string data_keys::stream_chunk(const conv_id& conv, message_seq seq,
+                                    std::uint64_t number) const {
+  auto result = entry(data_table::stream_chunk, conv, seq);
+  append_number(result, number);
+  return result;
+}
+
 std::string shard_begin(shard_id shard) {
   std::string key;
   append_number(key, shard.value());

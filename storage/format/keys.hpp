@@ -80,6 +80,8 @@ enum class data_table : std::uint8_t {
   change = 32,
   reply = 33,
   mute = 63,
+  stream = 64,
+  stream_chunk = 65,
   // In every shard: people who use single sign-on.
   identity = 45,
   // In every shard: removed people whose rows it still has to find.
@@ -201,6 +203,11 @@ public:
   }
   std::string reply(const conv_id& conv, message_seq root,
                     message_seq seq) const;
+  std::string stream(const conv_id& conv, message_seq seq) const {
+    return entry(data_table::stream, conv, seq);
+  }
+  std::string stream_chunk(const conv_id& conv, message_seq seq,
+                           std::uint64_t number) const;
   /// `run` is explained at `deleted_row`.
   std::string deleted(const conv_id& conv, std::uint64_t run) const {
     return key(data_table::deleted, {conv.value(), {}}, run);

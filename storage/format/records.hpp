@@ -12,6 +12,7 @@
 #include "model/message.hpp"
 #include "model/token_rule.hpp"
 #include "storage/format/keys.hpp"
+#include "storage/format/stream_text.hpp"
 
 #include <algorithm>
 #include <bitset>

@@ -85,6 +85,25 @@ void scan_numbered(const rocks_handles& handles, const std::string& begin,
   handles.counts.add_read(rows, bytes);
 }
 
+/// Gives an open message its text so far. Reads share no snapshot: if rows are
+/// missing, the message may just have been closed or deleted.
+void load_open_text(const rocks_handles& handles, const data_keys& keys,
+                    const conv_id& conv, conv_entry& entry) {
+  const auto seq = entry.seq;
+  const auto read_chunk = [&](std::uint64_t number) {
+    return find_row<stream_chunk_row>(handles,
+                                      keys.stream_chunk(conv, seq, number));
+  };
+  const auto stream = find_row<stream_row>(handles, keys.stream(conv, seq));
+  if (stream
+      && insert_stream_text(*entry.as<message_entry>(), *stream, read_chunk)
+           == stream->length())
+    return;
+  auto now = find_row(handles, keys.message(conv, seq), &conv_entry::seq, seq);
+  if (now && !now->is_open())
+    entry = std::move(*now);
+}
+
 /// Reads one conversation's rows in one of the `entry_tables`.
 struct entry_scan {
   const rocks_handles& handles;
@@ -108,8 +127,17 @@ struct entry_scan {
                     decode_or_end(value, row);
                     row.seq = seq;
                     bytes += value.size();
+                    if (row.is_open())
+                      add_open_text(row);
                     return found.size() < limit && bytes <= bytes_max;
                   });
+  }
+
+  void add_open_text(conv_entry& row) {
+    bytes -= std::get<message_entry>(row.content).body.size();
+    load_open_text(handles, keys, conv, row);
+    if (const auto* message = row.as<message_entry>())
+      bytes += message->body.size();
   }
 
   /// Finds the last rows of [begin, end), ascending. Stepping back is slow,
@@ -396,8 +424,11 @@ std::optional<conv_entry> state_store::message(const conversation_row& conv,
   if (seq < conv.first_seq)
     return std::nullopt;
   return table_.stable(shard_of(conv.conv), [&](const data_keys& keys) {
-    return find_row(handles_, keys.message(conv.conv, seq), &conv_entry::seq,
-                    seq);
+    auto found
+      = find_row(handles_, keys.message(conv.conv, seq), &conv_entry::seq, seq);
+    if (found && found->is_open())
+      load_open_text(handles_, keys, conv.conv, *found);
+    return found;
   });
 }
 
@@ -424,6 +455,20 @@ std::uint64_t state_store::deleted_between(const conv_id& conv,
           = find_row<deleted_row>(handles_, keys.deleted(conv, run)))
         count += row->count(run, after, last);
     return count;
+  });
+}
+
+std::vector<stream_item> state_store::streams(shard_id shard,
+                                              std::string_view after,
+                                              std::size_t limit) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    return read_page<stream_row>(
+      handles_, keys.begin_of(data_table::stream), after, limit,
+      [](const std::string& position, const stream_row& row) {
+        return std::optional{stream_item{
+          position, conv_id{position.substr(0, position.find('\0'))},
+          message_seq{last_number_of(position)}, row.author, row.appends}};
+      });
   });
 }
 

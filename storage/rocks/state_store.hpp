@@ -39,6 +39,15 @@ struct applied_entry {
   std::vector<apply_result> results{}; // one per command of the batch
 };
 
+/// An open message.
+struct stream_item {
+  std::string position{}; // in its shard's table
+  conv_id conv{};
+  message_seq seq{};
+  user_id author{};
+  std::uint64_t appends = 0;
+};
+
 /// A conversation with a new message that its members' shards may not know yet.
 struct unpushed_item {
   conv_id conv{};
@@ -121,6 +130,10 @@ public:
   /// How many of the messages whose `ordinal` is in (after, last] were deleted.
   std::uint64_t deleted_between(const conv_id& conv, std::uint64_t after,
                                 std::uint64_t last);
+
+  /// The shard's open messages after this position.
+  std::vector<stream_item> streams(shard_id shard, std::string_view after,
+                                   std::size_t limit);
   std::optional<user_row> user(const user_id& user);
   std::optional<credentials_row> credentials(const user_id& user);
   std::optional<sweep_row> sweep(shard_id shard, const user_id& user);

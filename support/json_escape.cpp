@@ -1,11 +1,11 @@
 // Escapes strings for JSON.
-#include "net/encoding/json_writer.hpp"
+#include "support/json_escape.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
 
-namespace caucus::net {
+namespace caucus {
 
 namespace {
 
@@ -35,8 +35,7 @@ void append_escape(std::string& out, char c) {
 
 } // namespace
 
-void append_string(std::string& out, std::string_view text) {
-  out.push_back('"');
+void append_json_escaped(std::string& out, std::string_view text) {
   std::size_t start = 0;
   for (std::size_t at = 0; at < text.size(); ++at) {
     if (!is_special[static_cast<unsigned char>(text[at])])
@@ -46,7 +45,6 @@ void append_string(std::string& out, std::string_view text) {
     start = at + 1;
   }
   out.append(text.substr(start));
-  out.push_back('"');
 }
 
-} // namespace caucus::net
+} // namespace caucus

@@ -1,0 +1,46 @@
+// The commands of the log for streamed messages. `append_message` begins one.
+#pragma once
+
+#include "model/streams/stream.hpp"
+
+namespace caucus {
+
+struct text_append {
+  static constexpr version_number added_in = 2;
+
+  user_id from{};
+  message_seq target{};
+  std::uint64_t offset = 0; // in bytes of UTF-8
+  std::string text{};       // whole characters; empty: the writer is alive
+  bool privileged = false;
+};
+
+/// Adds text to open messages, and takes no `seq`. Result: `stream_result`,
+/// with an outcome for each append.
+struct append_texts {
+  static constexpr unsigned wire_id = 96;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  std::vector<text_append> appends{};
+  unix_ms now_ms = 0;
+};
+
+/// Makes an open message an ordinary one. Result: `entry_result` with an
+/// `edit_entry`, or `stream_result` if the message was closed before.
+struct close_message {
+  static constexpr unsigned wire_id = 97;
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  user_id from{};
+  message_seq target{};
+  /// Absent: `done` from the author, and `cancelled` from anybody else.
+  std::optional<stream_status> status{};
+  message_id id{};
+  unix_ms ts = 0;
+  bool privileged = false;
+  bool may_cancel = true; // `from` has that right
+};
+
+} // namespace caucus
