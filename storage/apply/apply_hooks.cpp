@@ -85,7 +85,8 @@ apply_result state_machine::check_hook(const append_message& command) {
   if (!hook.is_backed_by(at.self != nullptr ? &at.self->row : nullptr)
       || is_fenced(hook.makers))
     return refused(errc::forbidden, inactive_hook_text);
-  return {};
+  return at.refusal_to_write(right::send, time_of_entry(command))
+    .value_or(apply_result{});
 }
 
 void state_machine::erase_hooks_of(const conv_id& conv) {

@@ -124,7 +124,8 @@ struct message_commands : state_machine {
       if (auto verdict = check_hook(command); verdict.error != errc::none)
         return verdict;
     const context at{conv, sender, errc::none, command.privileged};
-    if (auto refusal = at.refusal_to_write(right::send, at_ms))
+    if (auto refusal = at.refusal_to_write(right::send, at_ms);
+        refusal && command.hook.empty())
       return std::move(*refusal);
     if (command.checked && command.checked->is_refused)
       return {.error = errc::refused};
