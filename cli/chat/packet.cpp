@@ -48,6 +48,7 @@ entry_kind entry_kind_of(const std::string& ev) {
     {"message.pinned", entry_kind::pinned},
     {"conv.member_added", entry_kind::member_added},
     {"conv.member_removed", entry_kind::member_removed},
+    {"conv.member_muted", entry_kind::member_muted},
     {"conv.updated", entry_kind::updated}};
   const auto known = kinds.find(ev);
   return known == kinds.end() ? entry_kind::other : known->second;
@@ -75,7 +76,7 @@ static void from_json(const json& in, entry& into) {
   copy("deleted", into.removed);
   CAUCUS_COPY_FIELDS(conv, seq, ts, from, cid, edited, hook, imported,
                      reactions, target, reaction, on, members, role, title,
-                     open, pinned, reply_to, files)
+                     open, pinned, reply_to, until, files)
   const auto body = in.find("body");
   if (body == in.end() || !body->is_object())
     return;

@@ -23,6 +23,7 @@ enum class entry_kind : std::uint8_t {
   pinned,
   member_added,
   member_removed,
+  member_muted,
   updated,
   other, // from a newer version
 };
@@ -61,6 +62,7 @@ struct entry {
   std::string role{}; // empty: title and open changed
   std::string title{};
   bool open = false;
+  std::int64_t until = 0; // the end of a mute; 0: it was ended
 };
 
 /// A row of `conv.list`, `conv.info` or `sync`, or a page of history.

@@ -73,6 +73,9 @@ std::string event_text(const entry& one, const name_book& book) {
       return self ? " joined" : " added " + names(one.members, book);
     case entry_kind::member_removed:
       return self ? " left" : " removed " + names(one.members, book);
+    case entry_kind::member_muted:
+      return (one.until != 0 ? " muted " : " unmuted ")
+             + names(one.members, book);
     case entry_kind::updated:
       if (!one.role.empty())
         return " made " + names(one.members, book) + ' ' + safe_text(one.role);
