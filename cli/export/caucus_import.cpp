@@ -10,6 +10,7 @@
 
 #include <filesystem>
 #include <istream>
+#include <map>
 #include <span>
 #include <unordered_map>
 
@@ -213,6 +214,9 @@ public:
     const bool is_group = !is_direct(conv_id{conv_});
     if (!is_new)
       read_stored();
+    for (const auto member : row_["members"])
+      absent_[member["first_number"].number().value_or(0)].push_back(
+        member["user"].text());
     if (!is_new && is_group)
       refuse_foreign_group();
     if (is_new)
@@ -222,6 +226,7 @@ public:
     flush();
     if (is_group)
       finish_group(info.ok());
+    put_policy();
     return is_new;
   }
 
@@ -253,6 +258,8 @@ private:
       context_.node, command("conv.members"), "members", [&](json_view member) {
         has_strangers
           |= std::ranges::count(expected, member["user"].text()) == 0;
+        for (auto& group : absent_)
+          std::erase(group.second, member["user"].text());
       });
     if (has_strangers || has_own_messages_)
       throw node_refusal{"a group with this id is in use"};
@@ -262,7 +269,7 @@ private:
     auto put = command("conv.put");
     if (!is_direct(conv_id{conv_}))
       put.set("restore", true)
-        .set("members", first_members(members({})))
+        .set("members", first_members(absent_[0]))
         .copy(row_, {"title", "open", "public", "data"});
     call_node(context_.node, put);
   }
@@ -270,7 +277,13 @@ private:
   /// Retention comes last, so that no message expires before its replies
   /// arrive.
   void finish_group(json_view before) {
-    change_members(command("conv.add"), members({}));
+    add_latecomers(UINT64_MAX);
+    change_members(command("conv.add"), absent_[0]);
+    for (const auto member : row_["members"])
+      if (const auto until = member["muted_until"].number())
+        call_node(
+          context_.node,
+          command("conv.mute").copy(member, {"user"}).set("until", *until));
     for (const std::string_view role : {"owner", "admin"})
       change_members(command("conv.update").set("role", role), members(role));
     if (!row_["avatar"].is_null() && before["avatar"].is_null())
@@ -281,6 +294,32 @@ private:
     if (!row_["keep_messages_s"].is_null())
       call_node(context_.node,
                 command("conv.update").copy(row_, {"keep_messages_s"}));
+  }
+
+  /// Adds those from whom the messages before `number` are hidden. The members
+  /// who may read everything must join before the history is hidden.
+  void add_latecomers(std::uint64_t number) {
+    for (auto i = absent_.upper_bound(0);
+         i != absent_.end() && i->first <= number; i = absent_.erase(i)) {
+      has_latecomers_ = true;
+      if (i->second.empty())
+        continue;
+      flush();
+      change_members(command("conv.add"), std::exchange(absent_[0], {}));
+      call_node(context_.node, command("conv.update").set("history", "joined"));
+      change_members(command("conv.add"), i->second);
+    }
+  }
+
+  void put_policy() {
+    auto put
+      = command("conv.put").copy(row_, {"read_only", "history", "check"});
+    if (has_latecomers_ && row_["history"].is_null())
+      put.set("history", "shared");
+    if (const auto rights = row_["right_overrides"]; !rights.is_null())
+      put.set("rights", net::raw_json{rights.raw()});
+    if (put.text() != command("conv.put").text())
+      call_node(context_.node, put);
   }
 
   void change_members(const json_object& change,
@@ -304,6 +343,7 @@ private:
   }
 
   void add(json_view message) {
+    add_latecomers(message["number"].number().value_or(0));
     if (seqs_.contains(key_of(message))) {
       ++context_.summary.messages.known;
     } else {
@@ -373,6 +413,9 @@ private:
   std::string conv_;
   std::unordered_map<std::uint64_t, std::uint64_t> keys_; // by `number`
   std::unordered_map<std::uint64_t, std::uint64_t> seqs_; // by `key_of`
+  /// Members who may still have to be added, by `first_number`, or else 0.
+  std::map<std::uint64_t, std::vector<std::string>> absent_;
+  bool has_latecomers_ = false;
   std::uint64_t read_through_ = 0;
   bool has_own_messages_ = false;  // which no import has brought
   std::vector<std::string> batch_; // not sent yet

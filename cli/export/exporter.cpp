@@ -123,7 +123,11 @@ private:
   std::optional<json_object> export_conversation(const std::string& conv,
                                                  const std::string& path) {
     auto row = json_object{}.set("conv", conv);
-    const bool has_messages = write_messages(conv, path);
+    std::vector<std::uint64_t> seqs;
+    const bool has_messages = write_messages(conv, path, seqs);
+    const auto info = call_node(node_, make_op("conv.info").set("conv", conv));
+    if (user_.empty())
+      row.copy(info.ok(), {"read_only", "history", "right_overrides", "check"});
     if (is_direct(conv_id{conv})) {
       const auto people = people_in(conv_id{conv});
       if (has_messages)
@@ -131,11 +135,10 @@ private:
           members_.insert(user.value());
       return has_messages ? std::optional{row} : std::nullopt;
     }
-    const auto members = read_members(conv);
+    const auto members = read_members(conv, seqs);
     // Somebody who has left must not learn what the group is called now.
     if (!user_.empty() && members.empty())
       return has_messages ? std::optional{row} : std::nullopt;
-    const auto info = call_node(node_, make_op("conv.info").set("conv", conv));
     row.copy(info.ok(), {"title"});
     if (user_.empty()) {
       row.copy(info.ok(), {"open", "public", "data", "keep_messages_s"});
@@ -144,22 +147,33 @@ private:
     return row.set_list("members", members);
   }
 
-  std::vector<std::string> read_members(const std::string& conv) {
+  std::vector<std::string>
+  read_members(const std::string& conv,
+               const std::vector<std::uint64_t>& seqs) {
     std::vector<std::string> members;
     read_all_rows(node_, make_op("conv.members").set("conv", conv), "members",
                   [&](json_view member) {
                     members_.insert(member["user"].text());
                     if (is_wanted(member["user"].text()))
-                      members.push_back(
-                        json_object{}.copy(member, {"user", "role"}).text());
+                      members.push_back(export_member(member, seqs).text());
                   });
     return members;
   }
 
-  /// Returns whether there are any.
-  bool write_messages(const std::string& conv, const std::string& path) {
+  static json_object export_member(json_view member,
+                                   const std::vector<std::uint64_t>& seqs) {
+    auto row = json_object{}.copy(member, {"user", "role", "muted_until"});
+    const auto first = std::ranges::lower_bound(
+      seqs, member["first_seq"].number().value_or(0));
+    if (first != seqs.begin())
+      row.set("first_number", first - seqs.begin() + 1);
+    return row;
+  }
+
+  /// Returns whether there are any. `seqs` gets those of all authors.
+  bool write_messages(const std::string& conv, const std::string& path,
+                      std::vector<std::uint64_t>& seqs) {
     json_lines_file file{folder_ / path};
-    std::vector<std::uint64_t> seqs; // of all messages so far
     std::unordered_set<std::uint64_t> cids;
     read_all_messages(node_, conv, 0, [&](json_view message) {
       seqs.push_back(message["seq"].number().value_or(0));
