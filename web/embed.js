@@ -1,11 +1,13 @@
 // Shows one conversation (`#conv=CONV`) in a frame of another site's
 // page, which gives it the user's tokens: docs/guides/embed.md.
+// The address may also have `&theme=light|dark|auto` and `&accent=%23rrggbb`.
 //
 // The messages between the two:
 //   {caucus: "ready"}          to the page: the frame needs its first token
 //   {caucus: "token_needed"}   to the page: the token is about to expire
 //   {caucus: "token", token}   the answer to both. Unasked, it changes the user
 //   {caucus: "logout"}         from the page: nobody is logged in any more
+//   {caucus: "unread", conv, count}   to the page, whenever either changes
 
 import { CaucusClient } from "./caucus.js";
 import { followDevice } from "./device.js";
@@ -14,6 +16,7 @@ import { showCard } from "./people/card.js";
 import { Store } from "./state/store.js";
 import { h } from "./ui/dom.js";
 import { userIn } from "./ui/names.js";
+import { applyTheme } from "./ui/theme.js";
 import { announcer } from "./views/announcer.js";
 import { bannerView } from "./views/banner.js";
 import { chatView } from "./views/chat.js";
@@ -137,6 +140,21 @@ function convOfAddress() {
   }
 }
 
+function applyThemeOfAddress() {
+  applyTheme(Object.fromEntries(new URLSearchParams(location.hash.slice(1))));
+}
+
+/** What the page around this frame has heard last. */
+let reported = {};
+
+function reportUnread(count) {
+  const conv = convOfAddress();
+  if (reported.conv === conv && reported.count === count)
+    return;
+  reported = { caucus: "unread", conv, count };
+  parent.postMessage(reported, "*");
+}
+
 function makeClient(token, written, signal) {
   const client = new CaucusClient({
     url: `${BASE.replace(/^http/, "ws")}/ws`, token, device: "embed",
@@ -171,6 +189,7 @@ function showConversation(token) {
     shell.classList.toggle("offline", store.connection.state !== "online");
     banner.draw();
     chat.draw();
+    reportUnread(client.conversations.get(convOfAddress())?.unread ?? 0);
   });
   followDevice(store, client, written, signal);
   addEventListener("hashchange", () => store.open(convOfAddress()),
@@ -211,6 +230,7 @@ function logOut() {
   shown?.end();
   shown?.written.forget();
   shown = null;
+  reportUnread(0);
   showText("You are logged out.");
 }
 
@@ -228,6 +248,8 @@ function takeMessage({ source, data }) {
 if (parent === window) {
   showText("This page shows a conversation inside another page.");
 } else {
+  applyThemeOfAddress();
+  addEventListener("hashchange", applyThemeOfAddress);
   addEventListener("message", takeMessage);
   question.ask("ready");
 }

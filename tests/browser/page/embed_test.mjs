@@ -112,6 +112,7 @@ describe("pages of other sites", {
     [friend, stranger] = [await Site.start(), await Site.start()];
     node = await Caucusd.start(CAUCUSD, [
       "--allow-origin", friend.origin,
+      "--allow-origin", `http://*.shop.localhost:${new URL(friend.origin).port}`,
       "--jwt-issuer", `issuer=shop,audience=chat,secret=${secret}`]);
     closed = await Caucusd.start(CAUCUSD);
     browser = await launchBrowser();
@@ -273,6 +274,42 @@ describe("pages of other sites", {
     for (const client of [...clients, cleo])
       client.close();
     await person.leave();
+  });
+
+  it("a frame on a subdomain takes its colours, and reports unread messages", async () => {
+    (await connect(node, "dan")).close();
+    const eva = await connect(node, "eva");
+    const { conv } = await eva.create({ kind: "group", members: ["dan"] });
+    const url = `${node.url}embed.html#conv=${encodeURIComponent(conv)}`;
+    friend.html = `<!doctype html><title>Shop</title><script>
+      onmessage = ({ data, source }) => data.caucus === "unread" ? window.unread = data
+        : fetchChatToken().then(token => source.postMessage({ caucus: "token", token }, "*"))
+      </script><iframe id="chat" hidden width="400" height="500"
+                       src="${url}&theme=dark&accent=%23ffd400"></iframe>`;
+    const page = await browser.newPage();
+    await page.exposeFunction("fetchChatToken", () => tokenFor("dan"));
+    await page.goto(`http://tea.shop.localhost:${new URL(friend.origin).port}`);
+    const reports = count => page.waitForFunction(([conv, count]) =>
+      window.unread?.conv === conv && window.unread.count === count, [conv, count]);
+    for (const count of [1, 2]) {
+      await eva.send(conv, { text: "See https://shop.example" });
+      await reports(count);
+    }
+    await page.locator("#chat").evaluate(chat => { chat.hidden = false; });
+    await reports(0);
+    const [, frame] = page.frames();
+    await frame.locator("#composer").fill("Thanks, `tea` is *fine*");
+    await frame.locator("#composer").press("Enter");
+    const hasColour = (...wanted) => frame.waitForFunction(([selector, colour]) =>
+      [...document.querySelectorAll(selector)].some(element =>
+        getComputedStyle(element).backgroundColor === colour), wanted);
+    await hasColour(".bubble", "rgb(255, 212, 0)");
+    await hasColour("body", "rgb(14, 17, 23)");
+    await page.locator("#chat").evaluate((chat, src) => { chat.src = src; }, url);
+    await hasColour(".bubble", "rgb(53, 82, 214)");
+    await hasColour("body", "rgb(243, 244, 248)");
+    eva.close();
+    await page.close();
   });
 
   it("the frame takes a token only from the page around it", async () => {

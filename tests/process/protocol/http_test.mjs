@@ -1,10 +1,12 @@
 // HTTP on the client port: accounts, probes, metrics, and upgrades to
 // WebSocket.
 import assert from "node:assert/strict";
+import { get } from "node:http";
 import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
 import { Node, password } from "../lib/node.mjs";
+import { until } from "../lib/wait.mjs";
 
 let node;
 
@@ -136,4 +138,16 @@ describe("an upgrade", () => {
     const c = await Client.connect(node, { headers: { origin: node.http } });
     await c.close();
   });
+});
+
+test("a refused origin leaves a line in the log, also for a frame", async (t) => {
+  for (const [path, headers] of [["/healthz", { origin: "https://shop.example" }],
+    ["/embed.html", { referer: "https://shop.example/orders/1" }]]) {
+    // A node that has logged a refusal holds the next line back.
+    const own = await Node.start();
+    t.after(() => own.remove());
+    get(own.http + path, { headers }, (answer) => answer.resume());
+    await until("the line", () => own.said.includes(
+      'msg=origin_refused reason="https://shop.example is not in --allow-origin"'));
+  }
 });
