@@ -1913,7 +1913,7 @@ components:
              token_expired, user_not_found, conv_not_found, not_member,
              message_not_found, conflict, too_large, too_many_members, forbidden,
              rate_limited, quota_exceeded, too_many_in_flight, timeout, unavailable,
-             shutting_down, internal, cursor_expired, upgrade_pending]
+             shutting_down, internal, cursor_expired, upgrade_pending, refused]
       x-enum-descriptions:
         bad_request: "The frame, a field or its type is wrong."
         unknown_op: This version has no such op.
@@ -1936,6 +1936,7 @@ components:
         unavailable: "Nothing was done. Try again, perhaps at another node."
         shutting_down: "Nothing was done. Connect again."
         internal: "An error in the node. The outcome is unknown."
+        refused: "The conversation's check has refused the message. The text is its reason."
         cursor_expired: "The cursor is older than the event feed. Begin again without it."
         upgrade_pending: "The command or a field needs a higher cluster version. Nothing was done."
     RetryMatches:
@@ -3240,6 +3241,7 @@ components:
         seq: { $ref: "#/components/schemas/Seq" }
         id: { $ref: "#/components/schemas/Id" }
         ts: { $ref: "#/components/schemas/Time" }
+        checked: { description: "A check may have replaced the body.", const: true }
     MsgSendReply:
       description: A frame with the answer to `msg.send`.
       type: object

@@ -1360,6 +1360,7 @@ paths:
                   type: array
                   maxItems: 100
                   items: { type: string, minLength: 1 }
+                check: { $ref: "#/components/schemas/Check" }
       responses: *webhook_answers
     delete:
       operationId: removeWebhook
@@ -1548,7 +1549,7 @@ components:
              user_not_found, conv_not_found, not_member, conflict, too_large,
              rate_limited, quota_exceeded, too_many_in_flight, timeout, unavailable, internal,
              shutting_down, forbidden, node_not_found, unknown_op,
-             message_not_found, too_many_members, cursor_expired, upgrade_pending]
+             message_not_found, too_many_members, cursor_expired, upgrade_pending, refused]
     Command:
       description: "A command of the WebSocket. Those that change only the session are missing."
       oneOf:
@@ -1754,6 +1755,12 @@ components:
       oneOf:
         - required: [ok]
         - required: [err]
+    Check:
+      description: The webhook gets no events. It decides about messages before they are stored.
+      type: object
+      properties:
+        timeout_ms: { type: integer, minimum: 1, maximum: 5000, default: 2000 }
+        on_failure: { type: string, enum: [refuse, allow], default: refuse }
     Webhooks:
       type: object
       required: [webhooks]
@@ -1763,13 +1770,14 @@ components:
           maxItems: 20
           items:
             type: object
-            required: [name, url, types, conversations, caught_up]
+            required: [name, url, types, conversations]
             properties:
               name: { type: string }
               url: { type: string }
               types: { type: array, items: { type: string } }
               conversations: { type: array, items: { type: string } }
-              caught_up: { description: When the webhook last had everything., type: integer }
+              check: { $ref: "#/components/schemas/Check" }
+              caught_up: { description: When the webhook last had everything. A check has none., type: integer }
               error: { description: Why the last request failed., type: string }
               secret: { description: "Signs the requests. Only a new webhook has it.", type: string, pattern: "^whsec_" }
     Cluster:

@@ -7,20 +7,23 @@ import { shortTimeOf } from "../ui/format.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
 import { nameInput, showSecret } from "./secret.js";
 
-async function removeWebhook(name, operate, list) {
-  if (!await ask({ title: `Remove the webhook “${name}”?`, button: "Remove",
-                   text: "Its address gets no more events." }))
+async function removeWebhook({ name, check }, operate, list) {
+  const text = check ? "Conversations that use this check will refuse all messages."
+    : "Its address gets no more events.";
+  if (!await ask({ title: `Remove the webhook “${name}”?`, button: "Remove", text }))
     return;
   const { webhooks } = await operate("DELETE", `webhooks/${name}`);
   list.update(() => webhooks);
 }
 
-function rowOf({ name, url, types, conversations, caught_up, error }, operate, list) {
-  const text = recordText(name, url, types.join(", ") || "all events",
+function rowOf(hook, operate, list) {
+  const { name, url, types, conversations, check, caught_up, error } = hook;
+  const text = recordText(name, url,
+    check ? "checks messages" : types.join(", ") || "all events",
     conversations.length > 0 && "only some conversations",
     caught_up > 0 && `sent up to ${shortTimeOf(caught_up)}`);
   return h("li", {}, text,
-    textButton("Remove", () => list.attempt(() => removeWebhook(name, operate, list)),
+    textButton("Remove", () => list.attempt(() => removeWebhook(hook, operate, list)),
                "quiet danger"),
     error && h("p", { class: "problem" }, error));
 }

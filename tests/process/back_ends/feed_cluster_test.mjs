@@ -4,6 +4,7 @@
 // and at least once at the webhook.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { FeedReader, makeKey, readEvents } from "../lib/feed.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
@@ -111,4 +112,32 @@ test("no event is lost through kill -9 of each node", async (t) => {
     await reader.stop().catch(() => {});
     await traffic.close();
   }
+});
+
+test("all nodes ask a check, also after the controller has died", async (t) => {
+  const checker = await WebhookReceiver.start();
+  t.after(() => checker.stop());
+  checker.decide = () => ({ action: "refuse", reason: "Closed today." });
+  const { controller } = await cluster.settled();
+  const leader = cluster.nodes.find(({ number }) => number === controller);
+  const [node] = cluster.others(leader);
+  const token = await makeKey(node, "shop");
+  const made = await askWebhooks(node, token, "PUT", "/rules",
+    { url: checker.url, check: { timeout_ms: 5000 } });
+  checker.secret = made.body.webhooks.find(({ secret }) => secret).secret;
+  const shop = await Client.open(node, { user: "shop", token });
+  t.after(() => shop.terminate());
+  await shop.ask("user.put", { user: "buyer" });
+  const convs = Array.from({ length: 12 }, (_, i) => `a:order-${i}`);
+  await Promise.all(convs.map((conv) =>
+    shop.ask("conv.put", { conv, members: ["buyer"], check: "rules" })));
+  const expectRefusals = () => Promise.all(convs.map(async (conv) => {
+    const { message } = await until("a final answer", () =>
+      shop.send(conv, "x", { as: "buyer" }).catch((error) => !error.retry && error));
+    assert.match(message, /refused: Closed today/);
+  }));
+  await expectRefusals();
+  await leader.kill();
+  await expectRefusals();
+  assert.deepEqual(checker.faults, []);
 });

@@ -9,8 +9,10 @@ import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { binary, freePort, run, tempDir } from "../lib/node.mjs";
+import { adminToken } from "../lib/token.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { parallel, until } from "../lib/wait.mjs";
+import { askWebhooks } from "../lib/webhook.mjs";
 
 const older = `${binary}-older`;
 let cluster, traffic, ann;
@@ -96,6 +98,10 @@ test("mixed nodes refuse a new command and a new field, and keep the old limit",
     assert.deepEqual(await setData(), ["upgrade_pending"]);
     assert.deepEqual(await outcomes("conv.update", { title: "new" }), ["ok"]);
     assert.equal(await registerDevices(), "too_large");
+    const [node] = cluster.nodes;
+    const check = await askWebhooks(node, adminToken(node), "PUT", "/rules",
+      { url: "https://shop.example/check", check: {} });
+    assert.equal(check.body.code, "upgrade_pending");
   });
 
 test("the upgrade cannot be finished while a node is older", async () => {

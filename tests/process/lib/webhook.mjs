@@ -30,6 +30,8 @@ export class WebhookReceiver {
   faults = [];
   /// Chooses the answer to a request.
   answer = () => 204;
+  /// For a check: (request) => its answer, a status, or a promise of either.
+  decide;
 
   static async start() {
     const receiver = new WebhookReceiver();
@@ -50,6 +52,10 @@ export class WebhookReceiver {
       this.#check(request, body);
     } catch (error) {
       this.faults.push(String(error));
+    }
+    if (this.decide) {
+      const verdict = await this.decide(JSON.parse(body));
+      return response.writeHead(Number(verdict) || 200).end(JSON.stringify(verdict));
     }
     const status = this.answer();
     this.requests.push({ id: request.headers["webhook-id"], status });

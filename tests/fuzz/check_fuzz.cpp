@@ -1,0 +1,21 @@
+// Treats any bytes as a check's answer. A replacement goes into frames as it
+// is, so it must be valid JSON within the limit.
+#include "model/limits.hpp"
+#include "net/encoding/json_reader.hpp"
+#include "net/protocol/check_codec.hpp"
+
+#include <cstdlib>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
+                                      std::size_t size) {
+  using namespace caucus;
+  const auto answer
+    = net::decode_check_answer({reinterpret_cast<const char*>(data), size});
+  const auto* verdict = std::get_if<check_verdict>(&answer);
+  if (verdict != nullptr && verdict->action == check_action::replace
+      && (!verdict->body.starts_with('{')
+          || verdict->body.size() > limits::body_bytes_max
+          || !net::json_fault(verdict->body, limits::json_depth_max).empty()))
+    std::abort();
+  return 0;
+}

@@ -1,0 +1,171 @@
+// A webhook checks messages before they are stored.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { after, before, test } from "node:test";
+import WebSocket from "ws";
+import { CaucusClient } from "../../../clients/javascript/caucus.js";
+import { addKey, backEnd, call } from "../lib/back_end.mjs";
+import { adminAt } from "../lib/caucus.mjs";
+import { Chat } from "../lib/chat.mjs";
+import { Client } from "../lib/client.mjs";
+import { Node } from "../lib/node.mjs";
+import { until } from "../lib/wait.mjs";
+import { WebhookReceiver } from "../lib/webhook.mjs";
+
+const allow = { action: "allow" };
+const refuse = { action: "refuse", reason: "No phone numbers." };
+const replace = (text) => ({ action: "replace", body: { text } });
+
+let node, key, accounts, shop, ann, bob, receiver;
+
+before(async () => {
+  node = await Node.start({ args: ["--push-private"] });
+  key = await addKey(node, "shop");
+  accounts = await node.accounts("ann", "bob");
+  [shop, ann, bob] = await Promise.all([{ user: "shop", token: key }, ...accounts]
+    .map((account) => Client.open(node, account)));
+  receiver = await WebhookReceiver.start();
+  const { text } = await adminAt(node, "webhook", "add", "rules", receiver.url,
+    "--check", "--timeout-ms", "5000");
+  [receiver.secret] = /whsec_\S+/.exec(text);
+});
+after(async () => {
+  for (const client of [shop, ann, bob]) client?.terminate();
+  await receiver?.stop();
+  await node?.remove();
+});
+
+async function makeGroup(title, check = "rules") {
+  const conv = `a:${title}`;
+  await shop.ask("conv.put", { conv, title, members: ["ann", "bob"], check });
+  return conv;
+}
+
+const textsOf = async (conv) => (await bob.ask("msg.history", { conv })).messages
+  .filter(({ body }) => body).map(({ body }) => body.text);
+const outcomeOf = (sent) => sent.then(() => "ok", (error) => error.code);
+const putCheck = (check) =>
+  backEnd(node, key)("PUT", "webhooks/rules", { url: receiver.url, check });
+
+test("a check allows, refuses or replaces sends and edits", async () => {
+  const conv = await makeGroup("verdicts");
+  const asked = [];
+  const verdicts = [allow, refuse, replace("***"), refuse, replace("edited")];
+  receiver.decide = (request) => verdicts[asked.push(request) - 1];
+  const { seq, checked } = await ann.send(conv, "harmless-text");
+  assert.equal(checked, true);
+  const body = { text: "secret-number" };
+  await assert.rejects(ann.ask("msg.send", { conv, cid: "c", body, reply_to: seq }),
+    { code: "refused", message: /: No phone numbers\.$/, retry: false });
+  await ann.ask("msg.send", { conv, cid: "c", body });
+  assert.equal(await outcomeOf(ann.ask("msg.edit", { conv, seq, body })), "refused");
+  await ann.ask("msg.edit", { conv, seq, body });
+  assert.deepEqual(await textsOf(conv), ["edited", "***"]);
+  const common = { type: "message.check", conv, from: "ann", body };
+  assert.deepEqual(asked[1], { ...common, cid: "c", reply_to: seq });
+  assert.deepEqual(asked[3], { ...common, seq });
+  assert.deepEqual(receiver.faults, []);
+  const isOnDisk = (words) => spawnSync("grep", ["-rq", words, node.data]).status === 0;
+  assert.deepEqual(["harmless-text", body.text].map(isOnDisk), [true, false]);
+});
+
+test("the retry of a stored message gets the first answer", async () => {
+  const conv = await makeGroup("retries");
+  const answers = [];
+  for (const verdict of [replace("first"), replace("second"), refuse, allow]) {
+    receiver.decide = () => verdict;
+    answers.push(await ann.send(conv, "one", { cid: "c" }));
+    assert.deepEqual(answers.at(-1), answers[0]);
+  }
+  assert.equal(await outcomeOf(ann.send(conv, "first", { cid: "c" })), "conflict");
+  assert.deepEqual(await textsOf(conv), ["first"]);
+});
+
+test("a slow check keeps the sender's order, and delays nobody else", async () => {
+  const [conv, plain] = [await makeGroup("order"), await makeGroup("plain", "")];
+  let release;
+  const held = new Promise((resolve) => { release = resolve; });
+  receiver.decide = ({ body: { text } }) => text === "0" ? held : text % 2 ? refuse : allow;
+  const texts = Array.from({ length: 30 }, (_, i) => String(i));
+  const outcomes = Promise.all(texts.map((text) => outcomeOf(ann.send(conv, text))));
+  assert.equal((await ann.send(plain, "1")).checked, undefined);
+  await bob.send(conv, "bob");
+  release(allow);
+  assert.deepEqual(await outcomes, texts.map((text) => text % 2 ? "refused" : "ok"));
+  assert.deepEqual(await textsOf(conv), ["bob", ...texts.filter((text) => text % 2 === 0)]);
+});
+
+test("only a service gets past the check", async () => {
+  const conv = await makeGroup("ways", "");
+  await shop.ask("conv.update", { conv, members: ["ann"], role: "admin" });
+  const { path } = await ann.ask("hook.create", { conv, name: "alerts" });
+  const { seq } = await ann.send(conv, "a", { stream: true });
+  await shop.ask("conv.put", { conv, check: "rules" });
+  receiver.decide = () => refuse;
+  await shop.send(conv, "own");
+  assert.deepEqual(await Promise.all([
+    shop.send(conv, "x", { as: "ann" }),
+    ann.send(conv, "x", { stream: true }),
+    ann.ask("msg.append", { conv, seq, offset: 1, text: "x" }),
+    ann.ask("conv.put", { conv, check: "" }),
+    ann.ask("conv.update", { conv, check: "" }),
+  ].map(outcomeOf)), ["refused", "forbidden", "forbidden", "forbidden", "bad_request"]);
+  const posted = await fetch(node.http + path, { method: "POST", body: '{"text":"x"}' });
+  assert.equal(posted.status, 403);
+  assert.deepEqual(await textsOf(conv), ["a", "own"]);
+});
+
+test("the sender's client shows the stored body", async (t) => {
+  const conv = await makeGroup("clients");
+  receiver.decide = ({ from }) => replace(`hidden for ${from}`);
+  const client = new CaucusClient({ url: node.ws, token: accounts[0].token, WebSocket });
+  t.after(() => client.close());
+  client.connect();
+  await new Promise((resolve) => client.on("ready", resolve));
+  await client.send(conv, { text: "555" });
+  const body = await until("the message", () => client.conversations.get(conv).last?.body);
+  assert.deepEqual(body, { text: "hidden for ann" });
+  const chat = await Chat.start(node, "cyd");
+  t.after(() => chat.kill());
+  await shop.ask("conv.add", { conv, members: ["cyd"] });
+  await chat.says(/clients/);
+  chat.line("/open clients");
+  await chat.says(/^\* in \d+ /m);
+  chat.line("555");
+  await chat.says(/hidden for cyd/);
+});
+
+test("a check survives a restart, and is listed without its secret", async () => {
+  await node.kill();
+  await node.up();
+  ann = await Client.open(node, accounts[0]);
+  receiver.decide = () => refuse;
+  await assert.rejects(ann.send("a:order", "x"), /No phone numbers/);
+  assert.deepEqual((await backEnd(node, key)("GET", "webhooks")).webhooks, [{
+    name: "rules", url: receiver.url, types: [], conversations: [],
+    check: { timeout_ms: 5000, on_failure: "refuse" } }]);
+  assert.match((await adminAt(node, "webhook", "list")).text, /check: refuse after 5000 ms/);
+  for (const fields of [{ check: { timeout_ms: 5001 } }, { check: { timeout: 1 } },
+    { check: { on_failure: "replace" } }, { check: {}, types: ["message"] }])
+    assert.equal((await call(node, key, "PUT", "webhooks/other",
+      { url: receiver.url, ...fields })).status, 400);
+});
+
+test("`on_failure` decides only if the check has not", async () => {
+  const outcomeAfter = (verdict) => {
+    receiver.decide = () => verdict;
+    return outcomeOf(ann.send("a:order", "x"));
+  };
+  for (const [on_failure, outcome] of [["refuse", "refused"], ["allow", "ok"]]) {
+    await putCheck({ on_failure, timeout_ms: 50 });
+    assert.equal(await outcomeAfter(new Promise(() => {})), outcome);
+    await putCheck({ on_failure, timeout_ms: 5000 });
+    for (const verdict of [500, "yes", { action: "maybe" }])
+      assert.equal(await outcomeAfter(verdict), outcome);
+  }
+  assert.equal(await outcomeAfter({ action: "refuse", reason: 1 }), "refused");
+  assert.equal(await outcomeAfter(replace("x".repeat(20_000))), "refused");
+  await backEnd(node, key)("DELETE", "webhooks/rules");
+  assert.equal(await outcomeAfter(allow), "refused");
+  await until("a line in the log", () => node.said.includes("check_failed webhook=rules"));
+});
