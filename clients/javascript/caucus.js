@@ -19,6 +19,7 @@
 //                 pins that the client missed do not come one by one: `changed`
 //                 then has the older messages as they are now
 //   older         `loadOlder` has extended the log of a Conversation
+//   stream        {conversation, message}: an open message has grown or ended
 //   restarted     a Conversation has dropped its entries: load them again
 //   expired       a Conversation has lost the entries before `log.firstSeq`
 //   removed       a Conversation that the user is no longer in
@@ -45,6 +46,7 @@ import { requestPersistently } from "./client/persistent.js";
 import { Rights } from "./client/rights.js";
 import { Sender } from "./client/sender.js";
 import { Status } from "./client/status.js";
+import { writeStream } from "./client/streams/stream_writer.js";
 import { randomId, realTimers } from "./client/timers.js";
 import { TokenKeeper } from "./client/token_keeper.js";
 import { Upload } from "./client/upload.js";
@@ -265,6 +267,17 @@ export class CaucusClient extends PeopleCommands {
     return promise;
   }
 
+  /** Sends one message that grows with each piece of an async iterable: strings
+   * or UTF-8 bytes. Resolves with {seq, status, length} once it is closed. If a
+   * reader stops it, `status` is "cancelled". If the iterator throws or the node
+   * refuses text, closes it as "failed" and rejects. Options: `cid`, `mentions`,
+   * `reply_to`, and `body` with fields other than `text`. */
+  async stream(conv, pieces, options = {}) {
+    checkedOptions(options, "cid", "body", "mentions", "reply_to");
+    const persist = (op, fields) => this.persist(op, fields);
+    return writeStream({ persist, timers: this.#timers }, conv, pieces, options);
+  }
+
   /** Uploads a Blob or a File for one message, or the picture, of `conv`; with
    * null, for the user's own picture. Resolves with {id, name, type, size} once
    * it is durable. Continues after lost connections, and rejects after 10 minutes
@@ -370,6 +383,8 @@ export class CaucusClient extends PeopleCommands {
       case "heads":
         this.#inbox.takeHeads(event.heads);
         return this.emit("heads", event);
+      case "msg.appended":
+        return this.#inbox.takeAppend(event);
       case "resync":
         return this.#inbox.resyncWithin(event.within_ms ?? 0);
       case "mark":

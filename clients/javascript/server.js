@@ -19,6 +19,7 @@ import { bearer, checkedFields, checkedId, checkedOptions, GROUP_SETTINGS }
 import { CaucusError } from "./client/errors.js";
 import { fetchJson } from "./client/http.js";
 import { toJson } from "./client/json.js";
+import { authorOf, writeStream } from "./client/streams/stream_writer.js";
 import { randomId, realTimers } from "./client/timers.js";
 import { fileRefsOf, Upload } from "./client/upload.js";
 
@@ -188,6 +189,27 @@ export class CaucusServer {
       checkedId(from, "from");
     return this.#ask("POST", `conversations/${part(conv)}/messages`,
                      { cid, body, mentions, from, reply_to, files: fileRefsOf(files) });
+  }
+
+  /** Sends one message that grows, like `CaucusClient.stream`. `from` is as in
+   * `send`. */
+  async stream(conv, pieces, options = {}) {
+    checkedOptions(options, "cid", "body", "mentions", "from", "reply_to");
+    const persist = (op, fields) => this.#persist(op, fields);
+    return writeStream({ persist, timers: this.#options.timers }, conv, pieces, options);
+  }
+
+  /** Adds text to an open message, at `offset` in UTF-8 bytes. Returns {length}. */
+  async append(conv, seq, offset, text, options = {}) {
+    const author = authorOf(checkedOptions(options, "from"));
+    return this.#persist("msg.append", { conv, seq, offset, text, ...author });
+  }
+
+  /** Ends an open message as "done", "cancelled" or "failed". Returns the
+   * {status, length} of the first close. */
+  async closeMessage(conv, seq, status, options = {}) {
+    const author = authorOf(checkedOptions(options, "from"));
+    return this.#persist("msg.close", { conv, seq, status, ...author });
   }
 
   /** Uploads a Blob or a File, like `CaucusClient.upload`. */

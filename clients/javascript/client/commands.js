@@ -30,6 +30,18 @@ export class Commands extends Emitter {
     return this.enter("msg.delete", { conv, seq });
   }
 
+  /** Adds text to an open message, at `offset` in UTF-8 bytes. Returns {length}.
+   * `stream` does this for you. */
+  append(conv, seq, offset, text) {
+    return this.persist("msg.append", { conv, seq, offset, text });
+  }
+
+  /** Ends an open message as "done", "cancelled" or "failed". Readers can only
+   * cancel. Returns the {status, length} of the first close. */
+  closeMessage(conv, seq, status) {
+    return this.persist("msg.close", { conv, seq, ...given({ status }) });
+  }
+
   /** Adds a reaction to a message, or removes it. */
   react(conv, seq, reaction, on = true) {
     return this.enter("msg.react",

@@ -1,6 +1,6 @@
 // What the client knows about one conversation.
 
-import { changed, isMessage } from "./entries.js";
+import { changed, isMessage, isOpen, textChangeOf } from "./entries.js";
 import { MessageLog } from "./message_log.js";
 
 const ROW_FIELDS = ["kind", "title", "peer", "creator", "created", "open",
@@ -37,6 +37,8 @@ export class Conversation {
   notify = null;
   /** The seq from which the user has marked messages as unread, or null. */
   unreadFrom = null;
+  /** seq -> message: the known open messages, also those before the run. */
+  unfinished = new Map();
   /** Unread mentions according to a row. The run may not have them. */
   #listedMentions = [];
   #user;
@@ -132,7 +134,8 @@ export class Conversation {
       this.#asOf = row.head;
     }
     if (row.last && row.last.seq >= (this.#listed?.seq ?? 0))
-      this.#listed = row.last;
+      this.#listed = isOpen(row.last) && row.last.seq === this.#listed?.seq
+        ? changed(this.#listed, row.last) : row.last;
     this.unknown = false;
     // Notices may have overtaken the first row.
     for (const [notice, me] of this.#early.splice(0))
@@ -225,9 +228,22 @@ export class Conversation {
     }
   }
 
+  /** Takes a streamed message with its newest text. */
+  takeText(message) {
+    const change = textChangeOf(message);
+    if (isOpen(message))
+      this.unfinished.set(message.seq, message);
+    else
+      this.unfinished.delete(message.seq);
+    this.log.update(change);
+    if (this.#listed?.seq === message.seq)
+      this.#listed = changed(this.#listed, change);
+  }
+
   /** Forgets the messages that the node no longer has. */
   dropBefore(firstSeq) {
     this.log.dropBefore(firstSeq);
+    this.unfinished = new Map([...this.unfinished].filter(([seq]) => seq >= firstSeq));
     this.#listedMentions = this.#listedMentions.filter(({ seq }) => seq >= firstSeq);
     if (this.#listed?.seq < firstSeq)
       this.#listed = null;
@@ -252,6 +268,7 @@ export class Conversation {
   /** Forgets all messages and marks, and starts again at `start`. */
   forget(start) {
     this.log = new MessageLog(start);
+    this.unfinished.clear();
     this.read = 0;
     this.delivered = 0;
     this.#listed = null;

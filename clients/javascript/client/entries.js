@@ -13,6 +13,16 @@ export function isChange(entry) {
   return entry.ev?.startsWith("message.") ?? false;
 }
 
+/** Whether a message is streamed, and more text may come. */
+export function isOpen(message) {
+  return message?.stream === "open" && message.deleted === undefined;
+}
+
+/** Returns a change that gives other copies of a streamed message its text. */
+export function textChangeOf({ seq, body, stream }) {
+  return { ev: "text", target: seq, body, stream };
+}
+
 const NOTICES = ["conv.member_added", "conv.member_removed", "conv.updated"];
 
 /** Whether an entry changes the group. Kinds of newer nodes are not known. */
@@ -48,6 +58,13 @@ function withReplies(message, replies) {
   return replies > (message.replies ?? 0) ? { ...message, replies } : message;
 }
 
+/** An open message never shrinks, and a closed one never opens again. */
+function withNewerText(message, { body = message.body, stream }) {
+  const isNewer = isOpen(message) && stream !== undefined
+    && (stream !== "open" || body.text.length > message.body.text.length);
+  return isNewer ? { ...message, body, stream } : message;
+}
+
 /**
  * Returns the message after a change, after a reply in the thread that it
  * starts, or after a page has brought it again.
@@ -61,15 +78,18 @@ export function changed(message, change) {
   if (message.deleted !== undefined)
     return message;
   if (isMessage(change))
-    return withReplies(change, message.replies);
+    return withReplies(withNewerText(change, message), message.replies);
   switch (change.ev) {
+    case "text":
+    case "message.closed":
+      return withNewerText(message, change);
     case "message.edited":
       // No body: the message was deleted later, and that entry comes too.
       if (change.body === undefined || change.ts < (message.edited ?? 0))
         return message;
       return { ...message, body: change.body, edited: change.ts };
     case "message.deleted": {
-      const { body, files, mentions, reactions, edited, pinned, ...rest } = message;
+      const { body, files, mentions, reactions, edited, pinned, stream, ...rest } = message;
       return { ...rest, deleted: change.ts };
     }
     case "message.reaction":

@@ -9,12 +9,16 @@ const LASTING_TEXT = /^(bad port|unknown scheme|Unexpected server response: (?!4
 /** `code` is an error code of docs/reference/protocol.md or one of the client's
  * own, for example "disconnected". */
 export class CaucusError extends Error {
-  constructor(code, text, { retry = false, retry_after_ms = 0, reason, cause } = {}) {
+  constructor(code, text, { retry = false, retry_after_ms = 0, reason, cause,
+                            length, status } = {}) {
     super(text || code, cause && { cause });
     this.name = "CaucusError";
     this.code = code;
     if (reason)
       this.reason = reason;
+    // Of a streamed message, with the codes "gap" and "closed".
+    if (length !== undefined)
+      Object.assign(this, { length, status });
     /** Whether the same request may succeed later. */
     this.retry = retry;
     this.retry_after_ms = retry_after_ms;
@@ -24,17 +28,17 @@ export class CaucusError extends Error {
     return new CaucusError(err?.code ?? "internal", err?.text, {
       retry: err?.retry === true,
       retry_after_ms: err?.retry_after_ms ?? 0,
-      reason: err?.reason,
+      reason: err?.reason, length: err?.length, status: err?.status,
     });
   }
 
   /** Reads the answer to a request over HTTP that has failed. */
   static async fromResponse(response) {
     const { status, headers } = response;
-    const { code = "unavailable", reason, detail = `The server answered ${status}.` }
-      = await response.json().catch(() => ({}));
+    const { code = "unavailable", reason, length, stream,
+            detail = `The server answered ${status}.` } = await response.json().catch(() => ({}));
     return new CaucusError(code, detail, {
-      reason,
+      reason, length, status: stream,
       retry: (status === 429 || status >= 500) && code !== "quota_exceeded",
       retry_after_ms: 1000 * (Number(headers.get("Retry-After")) || 0) });
   }

@@ -6,6 +6,7 @@ import { catchUp, knownOf, loadList, loadOlder } from "./catch_up.js";
 import { Conversation } from "./conversation.js";
 import { isMessage } from "./entries.js";
 import { Holes } from "./holes.js";
+import { StreamReader } from "./streams/stream_reader.js";
 
 const ROW_RETRY_MS = 1500;
 const RESYNC_AGAIN_MS = 4000;
@@ -27,6 +28,7 @@ export class Inbox {
   #random;
   #emit;
   #holes;
+  #streams;
   #listing = null;
   #asked = new Map();
 
@@ -37,6 +39,10 @@ export class Inbox {
     this.#timers = timers;
     this.#random = random;
     this.#emit = emit;
+    this.#streams = new StreamReader({
+      socket, timers,
+      onChange: (conversation, message) => emit("stream", { conversation, message }),
+    });
     this.#holes = new Holes({
       socket, timers, longest: longestHole,
       deliver: (one, page) => this.#takePage(one, page),
@@ -71,6 +77,9 @@ export class Inbox {
    * conversation that the client has, the user may have left: the row tells. */
   async loadAnew(connection) {
     const known = this.known();
+    // Unlike `sync`, the list does not have their text.
+    for (const one of this.conversations.values())
+      this.#streams.load(one);
     await loadList(connection, row => {
       this.#takeCheckedRow(row, known.get(row.conv));
       known.delete(row.conv);
@@ -178,6 +187,7 @@ export class Inbox {
       this.#takePage(one, row);
     else
       this.#announce(one, []);
+    this.#streams.takeRow(one, row);
     this.#emit("conversation", one);
   }
 
@@ -221,6 +231,13 @@ export class Inbox {
       this.deliver(this.ensure(conv, seq - 1), [event]);
   }
 
+  /** Takes the event `msg.appended`. */
+  takeAppend(event) {
+    const one = this.conversations.get(event.conv);
+    if (one)
+      this.#streams.takeAppend(one, event);
+  }
+
   /** An answer has named this entry. Its event may never come; then the entry
    * is loaded as a missing one. */
   noteSeq({ conv, seq }) {
@@ -235,6 +252,7 @@ export class Inbox {
       const one = this.ensure(conv, head);
       one.log.noteHead(head);
       this.#holes.lookAt(one, 0);
+      this.#streams.load(one);
     }
   }
 
@@ -310,6 +328,7 @@ export class Inbox {
 
   /** Acts on entries that have joined the run, and tells the listeners. */
   #announce(one, joined, changed = []) {
+    this.#streams.follow(one, [...changed, ...joined]);
     // Reads them again: a change may have arrived together with the message.
     const messages = joined.filter(isMessage)
       .map(({ seq }) => one.log.at(seq)).filter(Boolean);
@@ -345,6 +364,7 @@ export class Inbox {
       return []; // the operator has restored an older backup
     this.#takeFirstSeq(one, page);
     const lines = log.prepend(page);
+    this.#streams.follow(one, lines);
     this.#settle(lines.filter(isMessage));
     this.#emit("older", one);
     return lines;
@@ -369,6 +389,7 @@ export class Inbox {
 
   #restart(one, start) {
     const joined = one.restart(start);
+    this.#streams.load(one);
     for (const { cid, state, outcome } of this.#outbox.of(one.conv))
       if (state === "acked" && outcome.seq <= one.log.base)
         this.#outbox.settle(cid, outcome);

@@ -115,6 +115,12 @@ export class MessageLog {
       this.#change(entry, entry.thread);
   }
 
+  /** Applies a change that has no seq, if the run has its message. */
+  update(change) {
+    if (change.target > this.base)
+      this.#change(change);
+  }
+
   /** Applies a change to its message, or replaces a message. If the message is
    * older than the run, keeps the change: a page that was requested before it
    * may lack it. */
