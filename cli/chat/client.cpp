@@ -180,6 +180,7 @@ void client::on_closed(std::uint16_t code, const std::string& why,
     conversation.typists.clear();
   }
   rows_asked_.clear();
+  texts_wanted_.clear();
   registry_.people.clear();
   if (code == static_cast<std::uint16_t>(net::close_code::unauthorized)) {
     give_up(why);
@@ -272,6 +273,8 @@ void client::take_event(const packet& packet) {
   } else if (packet.content.seq > 0
              && (ev.starts_with("message") || ev.starts_with("conv."))) {
     take_entry(packet.content);
+  } else if (ev == "msg.appended") {
+    take_append(packet);
   } else if (ev == "mark") {
     take_mark(packet);
   } else if (ev == "presence") {
@@ -307,6 +310,14 @@ void client::take_entry(const entry& entry) {
   load_row(entry.conv);
 }
 
+void client::take_append(const packet& packet) {
+  const auto& message = packet.content;
+  auto* conversation = registry_.at(message.conv);
+  if (conversation != nullptr
+      && !conversation->log.append(message.seq, packet.offset, packet.text))
+    load_text(message.conv, message.seq);
+}
+
 void client::take_row(const row& from) {
   const auto start = from.from_seq == 0 ? from.head : from.from_seq - 1;
   auto& conversation = registry_.ensure(from.conv, start);
@@ -316,6 +327,7 @@ void client::take_row(const row& from) {
   if (conversation.read > from.read)
     owe_mark(from.conv);
   plan_fill(conversation, 0ms);
+  load_open_texts(conversation);
   // A row leaves out edits, reactions and pins. They are holes, which the
   // client fills from the log, because it shows each of them.
   deliver(conversation, from.messages);
@@ -335,6 +347,7 @@ void client::take_heads(const packet& packet) {
     if (!conversation.known())
       load_row(conv);
     conversation.log.note_head(head);
+    load_open_texts(conversation);
     plan_fill(conversation, 0ms);
   }
 }
@@ -487,6 +500,31 @@ void client::load_row(const std::string& conv) {
         else
           later(retry_delay, [this, conv] { load_row(conv); });
       });
+}
+
+void client::load_open_texts(const conversation& conversation) {
+  for (const auto& line : conversation.log.lines())
+    if (is_open(line))
+      load_text(conversation.conv(), line.seq);
+}
+
+void client::load_text(const std::string& conv, std::uint64_t seq) {
+  if (!connected() || !texts_wanted_.emplace(conv, seq).second)
+    return;
+  const auto take_text = [this, conv, seq](const packet& page) {
+    if (page.refused && page.refused->retry)
+      later(retry_delay, [this, conv, seq] { load_text(conv, seq); });
+    if (auto* still = registry_.at(conv))
+      for (const auto& message : page.messages)
+        if (is_open(message)) // or else its close brings the text
+          still->log.append(seq, 0, message.text);
+  };
+  // Each append behind a gap calls this, so one request serves many of them.
+  later(hole_grace, [this, conv, seq, take_text] {
+    texts_wanted_.erase({conv, seq});
+    ask({{"op", "msg.get"}, {"conv", conv}, {"seqs", json::array({seq})}},
+        take_text);
+  });
 }
 
 void client::plan_fill(conversation& conversation,

@@ -195,6 +195,7 @@ private:
   // -- events and rows
   void take_event(const packet& packet);
   void take_entry(const entry& entry);
+  void take_append(const packet& packet);
   void take_heads(const packet& packet);
   void take_mark(const packet& packet);
   void take_typing(const packet& packet);
@@ -214,6 +215,9 @@ private:
   void take_first_seq(conversation& conversation, std::uint64_t first_seq);
   void ask_history(const conversation& of, json command, answer then);
   void load_row(const std::string& conv);
+  /// Loads the text so far of the open messages, after appends were lost.
+  void load_open_texts(const conversation& conversation);
+  void load_text(const std::string& conv, std::uint64_t seq);
   // -- messages of the user
   void send_drafts();
   void sent(const draft& draft, const packet& answer);
@@ -228,6 +232,7 @@ private:
   chat::conversation_registry registry_;
   send_queue send_queue_;
   std::set<std::string> rows_asked_;
+  std::set<std::pair<std::string, std::uint64_t>> texts_wanted_;
   std::set<std::string> marks_owed_;
   client_state state_ = client_state::stopped;
   std::string reason_;

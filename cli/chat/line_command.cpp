@@ -28,6 +28,7 @@ constexpr known_command commands[]{
   {"reply", verb::reply, "SEQ TEXT", "answers a message, and quotes it"},
   {"edit", verb::edit, "SEQ TEXT", "gives your message another text"},
   {"delete", verb::erase, "SEQ", "takes a message away"},
+  {"stop", verb::stop, "SEQ", "stops a message that is still being written"},
   {"react", verb::react, "SEQ EMOJI", "puts a reaction on a message"},
   {"unreact", verb::unreact, "SEQ EMOJI", "takes it off"},
   {"pin", verb::pin, "SEQ", "pins a message"},

@@ -18,6 +18,7 @@ enum class verb : std::uint8_t {
   reply,
   edit,
   erase,
+  stop,
   react,
   unreact,
   pin,

@@ -10,7 +10,8 @@ namespace {
 
 bool is_change(const entry& one) noexcept {
   return one.kind == entry_kind::edited || one.kind == entry_kind::deleted
-         || one.kind == entry_kind::reaction || one.kind == entry_kind::pinned;
+         || one.kind == entry_kind::reaction || one.kind == entry_kind::pinned
+         || one.kind == entry_kind::closed;
 }
 
 void react(reaction_table& on, const entry& change) {
@@ -37,6 +38,10 @@ void apply_change(entry& message, const entry& change) {
     message.pinned = change.on;
   } else if (change.kind == entry_kind::reaction) {
     react(message.reactions, change);
+  } else if (change.kind == entry_kind::closed) {
+    if (is_open(message) && change.has_body)
+      message.text = change.text;
+    message.stream = change.stream;
   } else if (change.has_body && change.ts >= message.edited) {
     message.text = change.text;
     message.edited = change.ts;
@@ -68,6 +73,18 @@ std::vector<entry> message_log::offer(entry one) {
     base_ = lines_.front().seq - 1;
   }
   return joined;
+}
+
+bool message_log::append(std::uint64_t seq, std::uint64_t offset,
+                         std::string_view text) {
+  const auto line = std::ranges::lower_bound(lines_, seq, {}, &entry::seq);
+  if (line == lines_.end() || line->seq != seq || !is_open(*line))
+    return true;
+  if (offset > line->text.size())
+    return false;
+  line->text += text.substr(
+    std::min<std::size_t>(line->text.size() - offset, text.size()));
+  return true;
 }
 
 void message_log::keep_original(entry message) {

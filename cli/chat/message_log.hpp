@@ -53,6 +53,10 @@ public:
   /// include their edits, reactions and pins.
   void prepend(const row& page);
 
+  /// Adds the new part of `text`, which begins at the byte `offset`, to the
+  /// line of an open message. Returns false if text before it is missing.
+  bool append(std::uint64_t seq, std::uint64_t offset, std::string_view text);
+
   /// Keeps an older message that a reply quotes, and follows its changes.
   void keep_original(entry message);
 

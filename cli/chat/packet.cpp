@@ -46,6 +46,7 @@ entry_kind entry_kind_of(const std::string& ev) {
     {"message.deleted", entry_kind::deleted},
     {"message.reaction", entry_kind::reaction},
     {"message.pinned", entry_kind::pinned},
+    {"message.closed", entry_kind::closed},
     {"conv.member_added", entry_kind::member_added},
     {"conv.member_removed", entry_kind::member_removed},
     {"conv.member_muted", entry_kind::member_muted},
@@ -76,7 +77,7 @@ static void from_json(const json& in, entry& into) {
   copy("deleted", into.removed);
   CAUCUS_COPY_FIELDS(conv, seq, ts, from, cid, edited, hook, imported,
                      reactions, target, reaction, on, members, role, title,
-                     open, pinned, reply_to, until, files)
+                     open, pinned, reply_to, until, stream, files)
   const auto body = in.find("body");
   if (body == in.end() || !body->is_object())
     return;
@@ -120,6 +121,7 @@ void read_payload(const json& in, packet& into) {
   const fields copy{in};
   copy("conversations", into.rows);
   copy("members", into.people);
+  CAUCUS_COPY_FIELDS(offset, text)
   CAUCUS_COPY_FIELDS(user, status, delivered, read, messages, more, next, gone,
                      heads, within_ms, delay_ms, url, name, profiles, directory,
                      checked)

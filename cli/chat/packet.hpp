@@ -21,6 +21,7 @@ enum class entry_kind : std::uint8_t {
   deleted,
   reaction,
   pinned,
+  closed,
   member_added,
   member_removed,
   member_muted,
@@ -53,6 +54,8 @@ struct entry {
   bool pinned = false;
   reaction_table reactions{};
   std::uint64_t reply_to = 0; // 0: this is no reply
+  /// Of a streamed message and its close: open, done, cancelled or failed.
+  std::string stream{};
   // -- changes of the message `target`
   std::uint64_t target = 0;
   std::string reaction{};
@@ -64,6 +67,11 @@ struct entry {
   bool open = false;
   std::int64_t until = 0; // the end of a mute; 0: it was ended
 };
+
+/// Whether more text may come.
+[[nodiscard]] inline bool is_open(const entry& message) noexcept {
+  return message.stream == "open" && message.removed == 0;
+}
 
 /// A row of `conv.list`, `conv.info` or `sync`, or a page of history.
 struct row {
@@ -127,7 +135,10 @@ struct packet {
   std::string name{}; // of the event `profile`
   std::vector<profile> profiles{};
   std::string directory{}; // of `hello`; empty: the server has no profiles
-  bool checked = false;    // of `msg.send`
+  // -- of the event `msg.appended`
+  std::uint64_t offset = 0; // bytes
+  std::string text{};
+  bool checked = false; // of `msg.send`
 };
 
 /// Returns the objects of one frame, in order. Empty if the frame breaks the

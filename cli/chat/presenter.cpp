@@ -27,6 +27,8 @@ json command_of(const line_command& line) {
     case verb::edit:
       return {{"op", "msg.edit"}, {"seq", number}, {"body", {{"text", text}}}};
     case verb::erase: return {{"op", "msg.delete"}, {"seq", number}};
+    case verb::stop:
+      return {{"op", "msg.close"}, {"seq", number}, {"status", "cancelled"}};
     case verb::react:
     case verb::unreact:
       return {{"op", "msg.react"},

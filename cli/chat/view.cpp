@@ -45,6 +45,8 @@ std::string message_text(const entry& one, const name_book& book) {
   if (one.removed != 0)
     return book.label(one.from) + ": (deleted)";
   auto text = author_label(one, book) + ": " + safe_text(text_with_files(one));
+  if (!one.stream.empty() && one.stream != "done")
+    text += is_open(one) ? " (writing)" : " (" + safe_text(one.stream) + ')';
   if (one.edited != 0)
     text += " (edited)";
   if (one.pinned)
@@ -62,6 +64,9 @@ std::string event_text(const entry& one, const name_book& book) {
   switch (one.kind) {
     case entry_kind::edited:
       return " edited " + target
+             + (one.has_body ? ": " + safe_text(one.text) : "");
+    case entry_kind::closed:
+      return " closed " + target + " as " + safe_text(one.stream)
              + (one.has_body ? ": " + safe_text(one.text) : "");
     case entry_kind::deleted: return " deleted " + target;
     case entry_kind::reaction:
