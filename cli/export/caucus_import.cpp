@@ -362,6 +362,9 @@ private:
       = json_object{}.copy(message, {"from", "ts", "cid", "mentions", "edited",
                                      "deleted", "pinned", "hook"});
     fields.set("body", net::raw_json{choose_body(message["body"])});
+    // The writer of an open message does not come along.
+    if (const auto status = message["stream"].text(); !status.empty())
+      fields.set("stream", status == "open" ? std::string{"failed"} : status);
     fields.set_list("reactions", list_reactions(message["reactions"]));
     if (const auto number = message["reply_to"].number())
       if (const auto seq = find_seq(*number))
@@ -379,10 +382,14 @@ private:
   std::string choose_body(json_view body) {
     if (body.is_null())
       return "{}";
-    if (fits_as_body(body.raw()))
+    if (fits_as_body(body.raw(), limits::stream_body_bytes_max))
       return std::string{body.raw()};
     ++context_.summary.extras_left_out[reasons::bodies];
-    return make_bodies({.text = body["text"].text()}).front();
+    const auto text = body["text"].text();
+    const auto plain = json_object{}.set("text", text).text();
+    return fits_as_body(plain, limits::stream_body_bytes_max)
+             ? plain
+             : make_bodies({.text = text}).front();
   }
 
   /// Only the node knows the seq, so that message must arrive first.

@@ -19,10 +19,10 @@ std::string write_body(std::string_view text) {
 
 } // namespace
 
-bool fits_as_body(std::string_view body) {
+bool fits_as_body(std::string_view body, std::size_t bytes_max) {
   // The frame's list, the command, its list of messages, and the message.
   constexpr std::size_t levels_around = 4;
-  return !body.empty() && body.size() <= limits::body_bytes_max
+  return !body.empty() && body.size() <= bytes_max
          && net::json_fault(body, limits::json_depth_max - levels_around)
               .empty();
 }

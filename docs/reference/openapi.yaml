@@ -9,7 +9,7 @@ info:
   license: { name: MIT, identifier: MIT }
   description: |
     HTTP uses the same port as the WebSocket of `asyncapi.yaml`. Bodies are JSON
-    objects of at most 64 KiB.
+    objects of at most 128 KiB.
 
     Clients MUST ignore fields that they do not know, and the node does the same.
 

@@ -24,8 +24,9 @@ inline constexpr std::size_t files_min = 256;
 inline constexpr std::size_t store_files_max = 4096;
 /// TLS handshakes under way on one I/O thread. Beyond: the oldest is cut.
 inline constexpr std::size_t tls_handshakes_max = 256;
-/// Bytes of an HTTP request's body. Beyond: 413.
-inline constexpr std::size_t http_body_bytes_max = 64 * 1024;
+/// Bytes of an HTTP request's body, with room for the longest streamed message
+/// in `msg.import`. Beyond: 413.
+inline constexpr std::size_t http_body_bytes_max = 128 * 1024;
 /// Bytes of its header, with the cookies of the whole host. Beyond: 431.
 inline constexpr std::size_t http_header_bytes_max = 32 * 1024;
 /// Time for one HTTP request to arrive. Beyond: the socket is closed.

@@ -73,14 +73,14 @@ class OwnData {
     for (let page = { more: true, to_seq: 0 }; page.more;) {
       page = await this.#ask("msg.history", { conv, after: page.to_seq, limit: PAGE_MAX });
       for (const message of page.messages.filter(({ ev }) => !ev)) {
-        const { seq, cid, from, ts, body, mentions, edited, deleted } = message;
+        const { seq, cid, from, ts, body, stream, mentions, edited, deleted } = message;
         numbers.set(seq, numbers.size + 1);
         if (from !== this.#options.user)
           continue;
         const files = [];
         for (const file of message.files ?? [])
           files.push(yield* this.#file(file));
-        rows.push({ number: numbers.size, cid, from, ts, body, mentions, edited, deleted,
+        rows.push({ number: numbers.size, cid, from, ts, body, stream, mentions, edited, deleted,
                     reply_to: numbers.get(message.reply_to),
                     files: message.files && files.filter(Boolean) });
       }

@@ -191,7 +191,7 @@ TEST_CASE("invalid HTTP and oversized requests are refused, and the connection "
   const std::pair<std::string, std::string> table[]{
     {"hello\r\n\r\n", "400 "},
     {"GET / HTTP/1.1\r\nX: " + std::string(33000, 'x') + "\r\n\r\n", "431 "},
-    {"POST /api/v1/login HTTP/1.1\r\nContent-Length: 70000\r\n\r\n", "413 "},
+    {"POST /api/v1/login HTTP/1.1\r\nContent-Length: 140000\r\n\r\n", "413 "},
   };
   for (const auto& [request, status] : table) {
     session_rig rig;
@@ -291,7 +291,7 @@ TEST_CASE("a page of an allowed origin can read errors") {
   const std::pair<std::string, std::string> table[]{
     {"GET /api/v1/nothing HTTP/1.1\r\n", "404 "},
     {"GET /api/v1/sync HTTP/1.1\r\n", "401 "},
-    {"POST /api/v1/login HTTP/1.1\r\nContent-Length: 70000\r\n", "413 "}};
+    {"POST /api/v1/login HTTP/1.1\r\nContent-Length: 140000\r\n", "413 "}};
   for (const auto& [request, status] : table) {
     session_rig rig{0, app_origin()};
     rig.send_raw(request + "Host: h\r\nOrigin: https://app.example\r\n\r\n");

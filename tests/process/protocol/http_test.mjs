@@ -83,7 +83,7 @@ describe("accounts", () => {
 
   test("with too large a body are refused", async () => {
     const { status } = await register(
-      JSON.stringify({ user: "big", password, x: "y".repeat(100000) }));
+      JSON.stringify({ user: "big", password, x: "y".repeat(140000) }));
     assert.equal(status, 413);
   });
 });
