@@ -1,4 +1,4 @@
-"""Uses each command about people with a real server.
+"""Uses the commands with a real server.
 
 Usage: people.py HTTP_URL WS_URL KEY ANN_TOKEN. The users ann and bob have
 passwords. tests/process/clients/clients_test.mjs starts the server.
@@ -7,6 +7,8 @@ passwords. tests/process/clients/clients_test.mjs starts the server.
 import asyncio
 import io
 import sys
+import time
+from collections.abc import AsyncIterator
 
 from caucus_chat import CaucusClient, CaucusError, CaucusServer, account
 
@@ -78,6 +80,53 @@ async def share(ann: CaucusClient, shop: CaucusServer) -> None:
     assert removed["removal"]["messages"] == "erase"
 
 
+async def moderate(ann: CaucusClient, bob: CaucusServer) -> None:
+    conv = await ann.create([], open=True)
+    await bob.join(conv)
+    seq = (await bob.send(conv, {"text": "Tae"}))["seq"]
+    await bob.edit(conv, seq, {"text": "Tea"})
+    await ann.react(conv, seq, "+")
+    await ann.pin(conv, seq)
+    assert [(pin["body"], pin["reactions"]) async for pin in bob.pins(conv)] == [
+        ({"text": "Tea"}, {"+": ["ann"]})]
+    await ann.mute(conv, "bob", until := int(time.time() + 3600) * 1000)
+    assert [row.get("muted_until") async for row in ann.members(conv)] == [None, until]
+    await ann.update_group(conv, read_only="all", history="joined")
+    assert "send" not in (await ann.conversation(conv))["rights"]
+    await ann.update_group(conv, read_only="off")
+    hook = await ann.create_hook(conv, "Alerts")
+    assert [row["id"] async for row in ann.hooks(conv)] == [hook["id"]]
+    await ann.revoke_hook(conv, hook["id"])
+    await ann.set_role(conv, "bob", "admin")
+    await bob.leave(conv)
+
+
+async def interrupt(ann: CaucusClient, shop: CaucusServer) -> None:
+    async def ramble() -> AsyncIterator[str]:
+        while True:
+            yield "é"
+            await asyncio.sleep(0.02)
+
+    await shop.put_conversation("a:help", members=["ann"])
+    writer = asyncio.create_task(shop.stream("a:help", ramble(), author="bob"))
+    append = await anext(event async for event in ann if event["ev"] == "msg.appended")
+    end = await ann.close_message("a:help", append["seq"])
+    assert await writer == end and end["status"] == "cancelled"
+    assert "find" in ann.rights
+    await shop.put_user("ann", rights={"find": False})
+    await anext(event async for event in ann if event["ev"] == "rights.changed")
+    assert "find" not in ann.rights
+
+
+async def manage_webhooks(shop: CaucusServer) -> None:
+    for is_new in (True, False):
+        secret = await shop.put_webhook("crm", "https://crm.example", conversations=["a:no"])
+        assert bool(secret) == is_new
+    await shop.rewind_webhook("crm", int(time.time()) * 1000)
+    await shop.remove_webhook("crm")
+    assert await shop.webhooks() == []
+
+
 async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
     async with CaucusServer(http_url, key) as shop, CaucusClient(ws_url, token) as ann:
         bob = shop.as_user("bob")
@@ -87,6 +136,9 @@ async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
         assert [user["user"] async for user in shop.users("lee")] == ["ann"]
         await get_in(http_url, ann, shop)
         await share(ann, shop)
+        await moderate(ann, bob)
+        await interrupt(ann, shop)
+        await manage_webhooks(shop)
         await shop.log_out_user("bob")
     print("all worked")
 

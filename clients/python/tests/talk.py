@@ -1,12 +1,14 @@
 """Two clients talk while their server is killed again and again.
 
 Usage: talk.py URL SPEAKER_TOKEN LISTENER_TOKEN LISTENER COUNT. Prints each number
-that was sent, and at the end "all COUNT arrived". tests/process/clients/clients_test.mjs
+that was sent, "streaming" in the middle of a streamed message,
+and at the end "all COUNT arrived". tests/process/clients/clients_test.mjs
 kills the server.
 """
 
 import asyncio
 import sys
+from collections.abc import AsyncIterator
 
 from caucus_chat import CaucusClient
 
@@ -30,6 +32,29 @@ async def listen(client: CaucusClient, first: int, count: int) -> None:
             return
 
 
+async def stream(speaker: CaucusClient, listener: CaucusClient, conv: str) -> None:
+    """Fails unless the text arrives once and in order."""
+    written = read = ""
+
+    async def write() -> AsyncIterator[str]:
+        nonlocal written
+        first_hello = speaker.hello
+        yield (written := "Counting:")
+        print("streaming", flush=True)
+        while speaker.hello is first_hello:  # until the server is back
+            written += (piece := f" {len(written)}€")
+            yield piece
+            await asyncio.sleep(0.02)
+
+    writer = asyncio.create_task(speaker.stream(conv, write()))
+    async for event in listener:
+        if event["ev"] == "message.closed":
+            break
+        read += event.get("body", event).get("text", "")
+    assert event["body"]["text"] == written and written.startswith(read), read
+    assert (await writer)["status"] == "done"
+
+
 async def main(url: str, speaker_token: str, listener_token: str, listener: str,
                count: int) -> None:
     half = count // 2
@@ -41,9 +66,10 @@ async def main(url: str, speaker_token: str, listener_token: str, listener: str,
         # As if the program had started again: it continues where it was.
         async with CaucusClient(url, listener_token, since=first.since) as second:
             await listen(second, half, count)
-        await speaking
+            await speaking
+            await stream(speaker, second, conv)
         page = await speaker.history(conv, limit=1)
-        assert page["messages"][0]["seq"] == count, "a message was stored twice"
+        assert page["messages"][0]["seq"] == count + 1, "a message was stored twice"
     print(f"all {count} arrived", flush=True)
 
 

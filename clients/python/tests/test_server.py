@@ -1,18 +1,44 @@
 """The back end's part: repeated requests, the event feed, and webhooks."""
 
 import asyncio
+import contextlib
 import inspect
 import json
+import pathlib
+import re
 import unittest
 from typing import Any
 from unittest import mock
 
 import httpx
 
-from caucus_chat import (CaucusError, CaucusServer, ImportedMessage, sign_webhook,
-                         verify_webhook)
+from caucus_chat import (CaucusClient, CaucusError, CaucusServer, ImportedMessage,
+                         sign_webhook, verify_webhook)
 
 LOST = None
+RIGHTS = pathlib.Path(__file__).parents[3] / "docs/reference/rights.md"
+"""A test of the server keeps its table of commands complete."""
+RESOURCES = {
+    "PUT users/x": "user.put", "GET users/x": "user.info", "GET users": "user.list",
+    "POST users/x/token": "user.token", "PUT conversations/x": "conv.put",
+    "POST conversations/x/messages": "msg.send",
+    "GET conversations/x/messages": "msg.history", "GET events": "event.list"}
+
+
+async def call_method(method: Any, **chosen: Any) -> None:
+    """Calls a method with well-formed values for its other required arguments."""
+    samples = {"users": ["x"], "members": [], "ids": [], "since": {}, "content": b"",
+               "source": mock.MagicMock()}
+    result = method(**{
+        name: samples.get(name, "x")
+        for name, parameter in inspect.signature(method).parameters.items()
+        if parameter.default is parameter.empty} | chosen)
+    await (anext(result) if inspect.isasyncgen(result) else result)
+
+
+def methods_of(sender: object) -> list[Any]:
+    return [method for name, method in inspect.getmembers(sender, inspect.ismethod)
+            if not name.startswith("_") and name not in ("as_user", "close", "command")]
 
 
 def refusal(status: int, code: str) -> httpx.Response:
@@ -105,17 +131,36 @@ class Server(unittest.IsolatedAsyncioTestCase):
         with self.assertRaises(CaucusError):
             await self.caucus.delete_conversation("a:1")
 
+    async def test_has_a_method_for_every_command(self) -> None:
+        for method in methods_of(self.caucus):
+            self.answers = [refusal(403, "forbidden")]
+            with contextlib.suppress(CaucusError):
+                await call_method(method)
+        sent = set()
+        for request in self.asked:
+            path = request.url.path.removeprefix("/api/v1/")
+            sent.add(json.loads(request.content)["op"] if path == "commands"
+                     else RESOURCES.get(f"{request.method} {path}"))
+        # The commands of a session do not work over HTTP.
+        commands = re.findall(r"^\| `([a-z.]+)` \| (?:conversation|\w+ user|all shards) \|",
+                              RIGHTS.read_text(), re.MULTILINE)
+        self.assertEqual(sent - {None}, set(commands))
+
+    async def test_an_unknown_option_is_an_error(self) -> None:
+        for method in methods_of(self.caucus) + methods_of(CaucusClient("ws://node", "t")):
+            with self.assertRaisesRegex(TypeError, "ttl", msg=method):
+                await call_method(method, ttl=60)
+
     async def test_a_wrong_id_is_an_error_in_each_place(self) -> None:
-        good = {"user": "ann", "conv": "a:1", "body": {}, "messages": [], "seq": 1,
-                "seqs": [1], "level": "all"}
         tried = 0
-        for _, method in inspect.getmembers(self.caucus, inspect.ismethod):
-            names = good.keys() & inspect.signature(method).parameters
-            for name in names & {"user", "conv"}:
+        for method in (*methods_of(self.caucus), self.caucus.as_user):
+            for name in inspect.signature(method).parameters.keys() & {"user", "conv"}:
                 tried += 1
                 for bad in ("", ".", "..", "a/b", "%2e%2e", "a?b", "ann\n", None, 7):
+                    if bad is None and method == self.caucus.upload:
+                        continue  # an avatar
                     with self.assertRaises((TypeError, ValueError), msg=method):
-                        await method(**{one: good[one] for one in names} | {name: bad})
+                        await call_method(method, **{name: bad})
         self.assertGreaterEqual(tried, 14)
         self.assertEqual(self.asked, [])
 

@@ -6,6 +6,7 @@ import pathlib
 import unittest
 from typing import Any
 
+from caucus_chat.checks import given
 from caucus_chat.connection import Connection
 from caucus_chat.errors import CaucusError
 from caucus_chat.inbox import Inbox
@@ -54,7 +55,8 @@ class Vectors(unittest.IsolatedAsyncioTestCase):
         except CaucusError as error:
             return sent, {"err": {"code": error.code, "text": error.text,
                                   "retry": error.retry,
-                                  "retry_after_ms": round(error.retry_after * 1000)}}
+                                  "retry_after_ms": round(error.retry_after * 1000),
+                                  **given(length=error.length)}}
 
     async def test_commands(self) -> None:
         good = [one for one in vectors("commands")
@@ -77,6 +79,7 @@ class Vectors(unittest.IsolatedAsyncioTestCase):
     async def test_replies(self) -> None:
         for one in vectors("replies"):
             re = one["value"].pop("re")
+            one["value"].get("err", {}).pop("status", None)  # `close_message` tells it
             _, outcome = await self.answer(
                 "conv.info", {}, one["json"].replace(f'"re":{re}', '"re":?', 1))
             self.assertEqual(outcome, one["value"], one["name"])

@@ -1,9 +1,8 @@
 // The Python package of clients/python as people install it, also while its
 // server is killed. tests/browser has the same for the JavaScript package.
 import assert from "node:assert/strict";
-import { spawn, spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, before, describe, test } from "node:test";
@@ -17,9 +16,7 @@ const home = fileURLToPath(new URL("../../../clients/python/", import.meta.url))
 const guide = readFileSync(
   new URL("../../../docs/guides/embed.md", import.meta.url), "utf8");
 const folder = tempDir();
-const environment = fileURLToPath(
-  new URL("../node_modules/.cache/python", import.meta.url));
-const python = join(environment, "bin/python");
+let python;
 
 /// Runs a program to its end. Returns its whole output.
 function run(program, ...args) {
@@ -30,23 +27,11 @@ function run(program, ...args) {
   return output;
 }
 
-/// Installs the package into a new environment. That takes longer than the tests,
-/// so it is done again only if Python or the package has changed.
-function install() {
-  const sources = readdirSync(join(home, "src"), { recursive: true })
-    .filter((name) => /\.(py|typed)$/.test(name)).map((name) => `src/${name}`);
-  const hash = createHash("sha256").update(run("python3", "-VV"));
-  for (const name of ["pyproject.toml", "README.md", ...sources])
-    hash.update(name).update(readFileSync(join(home, name)));
-  const stamp = join(environment, hash.digest("hex"));
-  if (existsSync(stamp)) return;
-  run("python3", "-m", "venv", "--clear", environment);
-  run(python, "-m", "pip", "install", "--quiet", home);
-  writeFileSync(stamp, "");
-}
-
 describe("the Python package", () => {
-  before(install);
+  before(() => {
+    python = execFileSync(join(home, "../../scripts/deps/python.sh"),
+      { encoding: "utf8" }).trim();
+  });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
   test("passes its own tests", () => {
@@ -54,7 +39,7 @@ describe("the Python package", () => {
       /^Ran \d\d tests/m);
   });
 
-  test("has the commands about people", async (t) => {
+  test("sends its commands to a real node", async (t) => {
     const node = await Node.start();
     t.after(() => node.remove());
     const [ann] = await node.accounts("ann", "bob");
@@ -71,7 +56,7 @@ describe("the Python package", () => {
       let last;
       for await (const line of createInterface(talk.stdout)) {
         last = line;
-        if (["50", "150", "250", "350"].includes(line)) {
+        if (["50", "150", "250", "streaming"].includes(line)) {
           await node.kill();
           await node.up();
         }

@@ -9,14 +9,16 @@ from . import account
 from .client import CaucusClient
 from .errors import CaucusError
 from .server import CaucusServer
-from .types import (Ack, Attachment, Event, FileLink, FileRef, Group, ImportedMessage,
-                    Invite, MatchPage, Notify, NotifyLevel, Page, Profile, Report,
-                    Reset, SearchResult, Token, User)
+from .types import (Ack, Attachment, Check, Event, FileLink, FileRef, Group, Hook,
+                    ImportedMessage, Invite, MatchPage, Member, Notify, NotifyLevel,
+                    Page, Presence, Profile, Report, Reset, Right, Rights, SearchResult,
+                    StreamEnd, Token, UploadInfo, User, Webhook)
 from .webhook import sign_webhook, verify_webhook
 
 __all__ = [
-    "Ack", "Attachment", "CaucusClient", "CaucusError", "CaucusServer", "Event",
-    "FileLink", "FileRef", "Group", "ImportedMessage", "Invite", "MatchPage", "Notify",
-    "NotifyLevel", "Page", "Profile", "Report", "Reset", "SearchResult", "Token",
-    "User", "account", "sign_webhook", "verify_webhook",
+    "Ack", "Attachment", "CaucusClient", "CaucusError", "CaucusServer", "Check",
+    "Event", "FileLink", "FileRef", "Group", "Hook", "ImportedMessage", "Invite",
+    "MatchPage", "Member", "Notify", "NotifyLevel", "Page", "Presence", "Profile",
+    "Report", "Reset", "Right", "Rights", "SearchResult", "StreamEnd", "Token",
+    "UploadInfo", "User", "Webhook", "account", "sign_webhook", "verify_webhook",
 ]

@@ -6,6 +6,7 @@ ValueError.
 
 import re
 from collections.abc import Iterable
+from types import EllipsisType
 from typing import Any
 
 _ID = re.compile(r"(?!\.\.?\Z)[A-Za-z0-9_.@|+=~:-]+")
@@ -40,6 +41,17 @@ def checked_fields(fields: dict[str, Any]) -> dict[str, Any]:
         if name in fields:
             checked_id(fields[name], name)
     return fields
+
+
+def scope(conv: str | EllipsisType) -> dict[str, str]:
+    """Returns an optional `conv` as fields. None is an error: a missing group must
+    never mean the whole server."""
+    return {} if conv is ... else {"conv": checked_id(conv, "conv")}
+
+
+def author_field(author: str | None) -> dict[str, str]:
+    """Returns the optional field `from`, whose name is a keyword in Python."""
+    return {} if author is None else {"from": checked_id(author, "author")}
 
 
 def given(**fields: Any) -> dict[str, Any]:

@@ -6,7 +6,6 @@ import inspect
 import itertools
 import logging
 import time
-import uuid
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
 from typing import Any, Self, cast
 
@@ -15,12 +14,17 @@ from websockets.exceptions import InvalidStatus, InvalidURI, WebSocketException
 from websockets.typing import Subprotocol
 
 from .checks import checked_fields, checked_id, checked_list, given
+from .commands import cid_or_new
 from .connection import Connection
-from .errors import CaucusError, backoff, retry_wait
+from .conversations import ConversationCommands
+from .errors import CaucusError, backoff, is_removed_already, retry_wait
 from .files import Access, FileCommands
 from .inbox import Inbox
+from .messages import MessageCommands
+from .people import PeopleCommands
+from .streams import StreamCommands
 from .transport import bearer, open_http
-from .types import Ack, Event, FileRef, Page, User
+from .types import Ack, Event, FileRef, Page, Right, Rights, User
 
 _PATIENCE_S = 30.0
 """Nobody waits longer for a command, and later it may no longer be wanted."""
@@ -41,7 +45,8 @@ def _error_of(error: OSError | WebSocketException) -> CaucusError:
         isinstance(error, InvalidURI) or (status < 500 and status not in (408, 429))))
 
 
-class CaucusClient(FileCommands):
+class CaucusClient(ConversationCommands, FileCommands, MessageCommands, PeopleCommands,
+                   StreamCommands):
     """A user's connection to Caucus.
 
         async with CaucusClient("ws://127.0.0.1:8080/ws", token) as client:
@@ -52,6 +57,11 @@ class CaucusClient(FileCommands):
     The events are those of the protocol. Each entry of a conversation comes once
     and in order, however often the connection is lost. After a loss, messages
     come as they are now, with later edits.
+
+    A message with `stream: "open"` grows by the `text` of each `msg.appended`. These
+    events never overlap and leave no gap. If the message began before this client,
+    the first one has the text so far, at `offset` 0. `message.closed` has the whole
+    body, also an end that no append has brought.
 
     `token` is a text, or a function that returns one for each new connection. A
     text is valid for a limited time; then the events end with a CaucusError.
@@ -72,6 +82,7 @@ class CaucusClient(FileCommands):
                  device: str = "") -> None:
         self.user = ""  # the user's own id, once connected
         self.hello: dict[str, Any] = {}  # its last answer: `role`, `may_invite`, ...
+        self.rights: list[Right] = []  # the user's own; always up to date
         self._urls = [url] if isinstance(url, str) else list(url)
         if not self._urls:
             raise ValueError("the client needs an address")
@@ -140,34 +151,33 @@ class CaucusClient(FileCommands):
         """
         return cast(Ack, await self._ask_for_ever("msg.send", {
             "conv": checked_id(conv, "conv"),
-            "cid": uuid.uuid4().hex if cid is None else cid, "body": body,
+            "cid": cid_or_new(cid), "body": body,
             "mentions": checked_list(mentions, "mentions"),
             **given(reply_to=reply_to, files=list(files) or None)}))
 
-    async def create(self, members: Iterable[str], *, kind: str = "group",
-                     title: str = "", open: bool = False) -> str:
-        """Creates a conversation and returns its id. `kind`: direct or group."""
-        fields: dict[str, Any] = {"kind": kind,
-                                  "members": checked_list(members, "members")}
-        if kind == "group":
-            fields |= {"title": title, "open": open, "cid": uuid.uuid4().hex}
-        return cast(str, (await self.command(
-            "conv.create", repeat=True, **fields))["conv"])
-
-    async def history(self, conv: str, **options: Any) -> Page:
-        """Returns a page of messages, by default the newest. Options: before,
-        after, limit, thread, entries, seen, linearizable."""
-        return cast(Page, await self.command(
-            "msg.history", repeat=True, conv=conv, **options))
+    async def history(self, conv: str, *, before: int | None = None,
+                      after: int | None = None, limit: int | None = None,
+                      thread: int | None = None, entries: bool | None = None,
+                      seen: int | None = None, linearizable: bool | None = None) -> Page:
+        """Returns a page of messages, by default the newest."""
+        return cast(Page, await self._persist("msg.history", conv=conv, **given(
+            before=before, after=after, limit=limit, thread=thread, entries=entries,
+            seen=seen, linearizable=linearizable)))
 
     def users(self, text: str | None = None) -> AsyncIterator[User]:
         """For admins: all users, or those whose id or name matches `text`."""
         return self._rows("user.list", "users", text=text)
 
-    async def put_user(self, user: str, **fields: Any) -> User:
-        """For admins: changes a user's name, data, role or disabled. Operators
-        may also set operator."""
-        return cast(User, await self._persist("user.put", user=user, **fields))
+    async def put_user(self, user: str, *, name: str | None = None,
+                       data: dict[str, Any] | None = None, role: str | None = None,
+                       disabled: bool | None = None, operator: bool | None = None,
+                       restricted: bool | None = None,
+                       rights: Rights | None = None) -> User:
+        """For admins: changes the fields that are given. Only operators may set
+        `operator`."""
+        return cast(User, await self._persist("user.put", user=user, **given(
+            name=name, data=data, role=role, disabled=disabled, operator=operator,
+            restricted=restricted, rights=rights)))
 
     async def command(self, op: str, /, *, repeat: bool = False,
                       **fields: Any) -> dict[str, Any]:
@@ -202,6 +212,8 @@ class CaucusClient(FileCommands):
                     try:
                         return await (await self._connection()).request(op, fields)
                     except CaucusError as error:
+                        if is_removed_already(op, error, tries):
+                            return {}
                         if not (repeat and error.retry):
                             raise
                         problem = error
@@ -257,7 +269,7 @@ class CaucusClient(FileCommands):
         async with connect(url, subprotocols=[Subprotocol("caucus.v1.json")],
                            compression=None, max_size=_FRAME_BYTES_MAX,
                            close_timeout=1) as socket:
-            connection = Connection(socket, self._inbox.take)
+            connection = Connection(socket, self._take)
             reader = asyncio.create_task(connection.read())
             try:
                 await self._greet(connection)
@@ -271,6 +283,11 @@ class CaucusClient(FileCommands):
                     self._online = asyncio.get_running_loop().create_future()
                 await socket.close()  # else a cancelled task looks like an error
 
+    def _take(self, event: Event) -> None:
+        if event["ev"] == "rights.changed":
+            self.rights = event["rights"]
+        self._inbox.take(event)
+
     async def _greet(self, connection: Connection) -> None:
         hello = await connection.request("hello", {
             "token": await self._next_token(), "device": self._device,
@@ -278,6 +295,7 @@ class CaucusClient(FileCommands):
         self._refusals = 0
         self.user = hello["user"]
         self.hello = hello
+        self.rights = hello.get("rights", [])
         if self._begins_now:
             self._inbox.start_at(await self._heads(connection))
             self._begins_now = False

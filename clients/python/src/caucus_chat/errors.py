@@ -15,23 +15,26 @@ class CaucusError(Exception):
 
     `code` is an error code of the protocol, or one of the client's own, such as
     "disconnected". `retry` says whether the same request may succeed later, and
-    `retry_after` after how many seconds.
+    `retry_after` after how many seconds. For the code "refused", `text` is the reason
+    that the check gave. "gap" and "closed" have the message's `length` in bytes.
     """
 
     def __init__(self, code: str, text: str = "", *, retry: bool = False,
-                 retry_after: float = 0) -> None:
+                 retry_after: float = 0, length: int | None = None) -> None:
         super().__init__(f"{code}: {text}" if text else code)
         self.code = code
         self.text = text
         self.retry = retry
         self.retry_after = retry_after
+        self.length = length
 
     @classmethod
     def from_wire(cls, error: dict[str, Any]) -> Self:
         """Reads the `err` of a reply."""
         return cls(error["code"], error.get("text", ""),
                    retry=error.get("retry", False),
-                   retry_after=error.get("retry_after_ms", 0) / 1000)
+                   retry_after=error.get("retry_after_ms", 0) / 1000,
+                   length=error.get("length"))
 
     @classmethod
     def from_network(cls, error: BaseException, *, lasting: bool = False) -> Self:
@@ -55,6 +58,12 @@ class CaucusError(Exception):
     def disconnected(cls) -> Self:
         """The connection ended before the reply, so the outcome is unknown."""
         return cls("disconnected", "the connection was lost", retry=True)
+
+
+def is_removed_already(op: str | None, error: CaucusError, tries: int) -> bool:
+    """Whether an earlier try of a removal has worked, but its answer was lost."""
+    return (tries > 1 and op in ("conv.delete", "conv.leave", "conv.remove")
+            and error.code in ("conv_not_found", "not_member"))
 
 
 def backoff(tries: int) -> float:

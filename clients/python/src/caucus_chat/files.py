@@ -4,7 +4,6 @@ import asyncio
 import base64
 import io
 import mimetypes
-import uuid
 from abc import abstractmethod
 from collections.abc import Iterable
 from contextlib import AbstractAsyncContextManager
@@ -13,10 +12,10 @@ from typing import BinaryIO, cast
 import httpx
 
 from .checks import checked_id, checked_list, given
+from .commands import Commands, cid_or_new
 from .errors import CaucusError, retry_wait
-from .people import PeopleCommands
 from .transport import error_of, network_errors
-from .types import FileLink
+from .types import FileLink, UploadInfo
 
 _CHUNK_BYTES = 1024 * 1024
 """By default, nginx takes no larger body."""
@@ -71,7 +70,7 @@ class _Upload:
         raise error
 
 
-class FileCommands(PeopleCommands):
+class FileCommands(Commands):
     """Files of messages, and avatars."""
 
     @abstractmethod
@@ -89,7 +88,7 @@ class FileCommands(PeopleCommands):
         upload = _Upload(
             io.BytesIO(content) if isinstance(content, bytes) else content,
             given(conv=None if conv is None else checked_id(conv, "conv"),
-                  cid=uuid.uuid4().hex,
+                  cid=cid_or_new(),
                   filename=name, filetype=type or mimetypes.guess_type(name)[0]))
         tries = 0
         while True:
@@ -101,6 +100,21 @@ class FileCommands(PeopleCommands):
                 if not error.retry or tries == _FAILURES_MAX:
                     raise
                 await asyncio.sleep(retry_wait(error, tries))
+
+    async def begin_upload(self, conv: str, size: int, *, name: str,
+                           type: str | None = None) -> UploadInfo:
+        """Announces a file of `size` bytes, which a tus client then sends."""
+        return cast(UploadInfo, await self._persist(
+            "file.begin", conv=conv, size=size, name=name, cid=cid_or_new(),
+            **given(type=type)))
+
+    async def upload_info(self, file_id: str) -> UploadInfo:
+        """Says whether an upload is stored, and when it expires."""
+        return cast(UploadInfo, await self._persist("file.info", id=file_id))
+
+    async def cancel_upload(self, file_id: str) -> None:
+        """Deletes an upload that no message has."""
+        await self._persist("file.cancel", id=file_id)
 
     async def file_links(self, ids: Iterable[str]) -> list[FileLink]:
         """Returns signed addresses of up to 100 files. Leaves out those that the

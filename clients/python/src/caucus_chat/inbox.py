@@ -1,6 +1,7 @@
 """Puts events into order: each entry of a conversation once, without holes."""
 
 import asyncio
+import math
 import random
 from collections.abc import Awaitable, Callable
 from typing import Any
@@ -27,6 +28,8 @@ class Inbox:
                  since: dict[str, int]) -> None:
         self.since = since  # the newest `seq` that the program has, by `conv`
         self._seen = dict(since)  # also of events that wait in `_ready`
+        # The bytes of each open message that were passed on, by `conv` and `seq`.
+        self._lengths: dict[tuple[str, int], int] = {}
         self._ask = ask
         self._raw: asyncio.Queue[Event | None] = asyncio.Queue()  # None: catch up
         self._ready: asyncio.Queue[Event | Exception] = asyncio.Queue()
@@ -39,7 +42,7 @@ class Inbox:
         if isinstance(event, Exception):
             self._ready.put_nowait(event)
             raise event
-        if "seq" in event:
+        if "seq" in event and event["ev"] != "msg.appended":
             self.since[event["conv"]] = event["seq"]
         elif event["ev"] == "conv.removed":
             self.since.pop(event["conv"], None)
@@ -87,6 +90,9 @@ class Inbox:
 
     async def _sort(self, event: Event) -> None:
         conv = event.get("conv", "")
+        if event["ev"] == "msg.appended":
+            await self._take_append(event)
+            return
         if "seq" in event:
             if conv not in self._seen:
                 await self._begin(conv, event["seq"] - 1)
@@ -117,6 +123,7 @@ class Inbox:
         while self._ready.qsize() >= _READY_MAX:
             self._has_room.clear()
             await self._has_room.wait()
+        self._track_open_messages(event)
         self._ready.put_nowait(event)
 
     async def _put_entry(self, entry: Event) -> None:
@@ -178,3 +185,59 @@ class Inbox:
                 break  # a row leaves out edits, reactions and pins: read the log
             await self._put_entry(entry)
         await self._fill(conv, head)
+        await self._take_unfinished(conv, row)
+
+    # -- open messages ---------------------------------------------------------
+
+    async def _take_unfinished(self, conv: str, row: dict[str, Any]) -> None:
+        known = {key[1] for key in self._lengths if key[0] == conv}
+        bodies = {message["seq"]: message["body"]
+                  for name in ("messages", "changed", "unfinished")
+                  for message in row.get(name, ()) if message.get("stream") == "open"}
+        for seq, body in bodies.items():
+            if seq in known:
+                await self._put_text(conv, seq, 0, body["text"])
+            else:  # its close may have been passed on since the row was read
+                await self._load_text(conv, seq)
+        if row.get("more_unfinished"):
+            for seq in sorted(known - bodies.keys()):
+                await self._load_text(conv, seq)
+
+    def _track_open_messages(self, event: Event) -> None:
+        name, conv = event["ev"], event.get("conv", "")
+        if name == "message" and event.get("stream") == "open":
+            self._lengths[conv, event["seq"]] = len(event["body"]["text"].encode())
+        elif name in ("message.closed", "message.deleted"):
+            self._lengths.pop((conv, event["target"]), None)
+        elif name in ("conv.removed", "conv.expired"):
+            first_seq = event.get("first_seq", math.inf)
+            self._lengths = {key: length for key, length in self._lengths.items()
+                             if key[0] != conv or key[1] >= first_seq}
+
+    async def _take_append(self, event: Event) -> None:
+        conv, seq = event["conv"], event["seq"]
+        if conv not in self._seen:
+            await self._begin(conv, seq - 1)
+        await self._fill(conv, seq)
+        if event["offset"] > self._lengths.get((conv, seq), -1):
+            await self._load_text(conv, seq)
+        if event["offset"] <= self._lengths.get((conv, seq), -1):
+            await self._put_text(conv, seq, event["offset"], event["text"])
+
+    async def _load_text(self, conv: str, seq: int) -> None:
+        try:
+            page = await self._ask("msg.get", {
+                "conv": conv, "seqs": [seq], "seen": self._seen[conv]})
+        except CaucusError:  # the user is no longer in it
+            return
+        for message in page["messages"]:
+            if message.get("stream") == "open":
+                await self._put_text(conv, seq, 0, message["body"]["text"])
+
+    async def _put_text(self, conv: str, seq: int, offset: int, text: str) -> None:
+        """Passes on the part of the text that is new."""
+        length = self._lengths.setdefault((conv, seq), 0)
+        if new := text.encode()[length - offset:]:
+            self._lengths[conv, seq] += len(new)
+            await self._put({"ev": "msg.appended", "conv": conv, "seq": seq,
+                             "offset": length, "text": new.decode()})

@@ -1,40 +1,17 @@
 """The commands about people that `CaucusClient` and `CaucusServer` share."""
 
-import uuid
-from abc import ABC, abstractmethod
 from collections.abc import AsyncIterator, Iterable
 from types import EllipsisType
-from typing import Any, cast
+from typing import Literal, cast
 
-from .checks import checked_id, checked_list, given
-from .types import (Event, Group, Invite, MatchPage, NotifyLevel, Profile, RemovalMode,
-                    Report, Reset, SearchResult, User)
-
-_BATCH = 100
-"""Caucus takes so many users or messages in one command."""
+from .checks import checked_id, checked_list, given, scope
+from .commands import BATCH, Commands, cid_or_new
+from .types import (Group, Invite, Presence, Profile, RemovalMode, Report, Reset,
+                    SearchResult, Status, User)
 
 
-def _scope(conv: str | EllipsisType) -> dict[str, str]:
-    """None is an error: a missing group must never mean the whole server."""
-    return {} if conv is ... else {"conv": checked_id(conv, "conv")}
-
-
-class PeopleCommands(ABC):
-    """Profiles, the directory, blocks, invite links, reports and accounts."""
-
-    @abstractmethod
-    async def _persist(self, op: str, /, **fields: Any) -> Any:
-        """Sends a command until it has an answer. Returns its `ok`."""
-
-    async def _rows(self, op: str, name: str, /, **fields: Any) -> AsyncIterator[Any]:
-        """The rows of all pages. A page may be empty and still have a `next`."""
-        after = None
-        while True:
-            page = await self._persist(op, **given(**fields, after=after))
-            for row in page[name]:
-                yield row
-            if not (after := page.get("next")):
-                return
+class PeopleCommands(Commands):
+    """Profiles, the directory, contacts, blocks, invite links, reports and accounts."""
 
     # -- profiles and the directory --------------------------------------------
 
@@ -54,8 +31,8 @@ class PeopleCommands(ABC):
         """Returns the profiles of those users who exist."""
         ids = checked_list(users, "users")
         found: list[Profile] = []
-        for start in range(0, len(ids), _BATCH):
-            page = await self._persist("profile.get", users=ids[start:start + _BATCH])
+        for start in range(0, len(ids), BATCH):
+            page = await self._persist("profile.get", users=ids[start:start + BATCH])
             found += page["profiles"]
         return found
 
@@ -65,45 +42,44 @@ class PeopleCommands(ABC):
         """Finds people by the beginning of their id, or of a word of their name.
         With `conv`, only its members."""
         return cast(SearchResult, await self._persist(
-            "user.search", **_scope(conv), **given(text=text, limit=limit)))
+            "user.search", **scope(conv), **given(text=text, limit=limit)))
 
     def groups(self, text: str | None = None, *,
                all: bool = False) -> AsyncIterator[Group]:
         """The open groups. Admins may ask for `all` groups."""
         return self._rows("group.list", "groups", text=text, all=all)
 
-    # -- conversations ---------------------------------------------------------
+    # -- presence and pushes ---------------------------------------------------
 
-    async def get_messages(self, conv: str, seqs: Iterable[int]) -> list[Event]:
-        """Returns these messages as they are now, for example to quote them."""
-        rest = list(dict.fromkeys(seqs))
-        found: list[Event] = []
-        while rest:
-            page = await self._persist("msg.get", conv=conv, seqs=rest[:_BATCH])
-            found += page["messages"]
-            rest = rest[rest.index(found[-1]["seq"]) + 1 if page["more"] else _BATCH:]
-        return found
+    async def set_status(self, status: Status) -> None:
+        """Sets how others see the user while the user is connected."""
+        await self._persist("presence.set", status=status)
 
-    async def search_messages(self, text: str, *, conv: str | EllipsisType = ...,
-                              author: str | None = None, before: str | None = None,
-                              limit: int | None = None) -> MatchPage:
-        """Finds messages in the user's conversations, the newest first."""
-        return cast(MatchPage, await self._persist(
-            "msg.search", text=text, **_scope(conv),
-            **given(before=before, limit=limit, **{"from": author})))
+    async def add_contact(self, user: str) -> Presence:
+        """Follows a person's presence, and returns it."""
+        return cast(Presence, await self._persist("contact.add", user=user))
 
-    async def update_group(self, conv: str, **fields: Any) -> None:
-        """Changes a group's title, open, data, avatar or keep_messages_s."""
-        await self._persist("conv.update", conv=conv, **fields)
+    async def remove_contact(self, user: str) -> None:
+        """Removes a contact."""
+        await self._persist("contact.remove", user=user)
 
-    async def set_notify(self, conv: str, level: NotifyLevel, *,
-                         until: int | None = None) -> None:
-        """Sets which messages notify the user. `until` is in ms since 1970."""
-        await self._persist("conv.notify", conv=conv, level=level, **given(until=until))
+    def contacts(self) -> AsyncIterator[Presence]:
+        """The user's contacts."""
+        return self._rows("contact.list", "contacts")
 
-    async def mark_unread(self, conv: str, seq: int) -> None:
-        """Counts the messages from `seq` on as unread. Nobody else sees that."""
-        await self._persist("mark.unread", conv=conv, seq=seq)
+    async def register_push(self, device: str,
+                            kind: Literal["webhook", "webpush", "fcm", "apns"], *,
+                            url: str | None = None, secret: str | None = None,
+                            p256dh: str | None = None, auth: str | None = None,
+                            token: str | None = None) -> None:
+        """Says how to reach the user while offline. "webhook" needs `url` and
+        `secret`; "webpush" `url`, `p256dh` and `auth`; the others `token`."""
+        await self._persist("push.register", device=device, kind=kind, **given(
+            url=url, secret=secret, p256dh=p256dh, auth=auth, token=token))
+
+    async def unregister_push(self, device: str) -> None:
+        """Ends the pushes to a device."""
+        await self._persist("push.unregister", device=device)
 
     # -- blocks and reports ----------------------------------------------------
 
@@ -132,12 +108,12 @@ class PeopleCommands(ABC):
         """Makes a link to the server, or to the group `conv`. The same `cid`
         gives the same link."""
         return cast(Invite, await self._persist(
-            "invite.create", cid=uuid.uuid4().hex if cid is None else cid,
-            **_scope(conv), **given(expires_s=expires_s, max_uses=max_uses)))
+            "invite.create", cid=cid_or_new(cid),
+            **scope(conv), **given(expires_s=expires_s, max_uses=max_uses)))
 
     def invites(self, *, conv: str | EllipsisType = ...) -> AsyncIterator[Invite]:
         """The user's own links. Admins and services get all."""
-        return self._rows("invite.list", "invites", **_scope(conv))
+        return self._rows("invite.list", "invites", **scope(conv))
 
     async def revoke_invite(self, invite_id: str) -> None:
         """Ends a link."""

@@ -13,20 +13,26 @@ import inspect
 import itertools
 import math
 import time
-import uuid
-from collections.abc import AsyncIterator, Callable, Iterable
+from collections.abc import AsyncIterator, Callable, Iterable, Mapping
 from typing import Any, Self, cast
 
 import httpx
 
-from .checks import checked_fields, checked_id, checked_list, given
-from .errors import CaucusError, retry_wait
+from .checks import author_field, checked_fields, checked_id, checked_list, given
+from .commands import cid_or_new
+from .conversations import ConversationCommands
+from .errors import CaucusError, is_removed_already, retry_wait
 from .files import Access, FileCommands
+from .messages import MessageCommands
+from .people import PeopleCommands
+from .streams import StreamCommands
 from .transport import WAIT_S, bearer, open_http, path_of, send_request
-from .types import Ack, Event, FileRef, ImportedMessage, Page, Token, User
+from .types import (Ack, Check, Event, FileRef, History, ImportedMessage, Page, ReadOnly,
+                    Rights, Token, User, Webhook)
 
 
-class CaucusServer(FileCommands):
+class CaucusServer(ConversationCommands, FileCommands, MessageCommands, PeopleCommands,
+                   StreamCommands):
     """A Caucus server, as the back end of a product uses it.
 
         async with CaucusServer("http://127.0.0.1:8080", key) as caucus:
@@ -68,12 +74,18 @@ class CaucusServer(FileCommands):
                        role: str | None = None,
                        disabled: bool | None = None,
                        password_hash: str | None = None,
-                       origin: str | None = None) -> User:
-        """Creates a user, or changes the fields that are given."""
+                       origin: str | None = None, restricted: bool | None = None,
+                       rights: Rights | None = None) -> User:
+        """Creates a user, or changes the fields that are given.
+
+        A new user without `origin` is `restricted`: they may only talk in the
+        conversations that you put them into, unless `rights` allows more.
+        """
         return cast(User, await self._ask(
             "PUT", path_of("users", user),
             given(name=name, data=data, role=role, disabled=disabled,
-                  password_hash=password_hash, origin=origin)))
+                  password_hash=password_hash, origin=origin, restricted=restricted,
+                  rights=rights)))
 
     async def user(self, user: str) -> User:
         """Returns a user."""
@@ -100,30 +112,31 @@ class CaucusServer(FileCommands):
     async def put_conversation(self, conv: str, *, title: str | None = None,
                                members: Iterable[str] | None = None,
                                open: bool | None = None, public: bool | None = None,
-                               data: dict[str, Any] | None = None) -> None:
+                               data: dict[str, Any] | None = None,
+                               rights: Rights | None = None,
+                               read_only: ReadOnly | None = None,
+                               history: History | None = None,
+                               check: str | None = None) -> None:
         """Creates the group with this id, such as "a:order-17", or changes the
         fields that are given. Nobody is removed. If a new group is `public`,
-        everybody can find and join it while it is open."""
+        everybody can find and join it while it is open. `check` names the webhook
+        that sees each message before it is stored; "" is none."""
         people = None if members is None else checked_list(members, "members")
         await self._ask("PUT", path_of("conversations", conv),
                         given(title=title, members=people, open=open, public=public,
-                              data=data))
-
-    async def conversation(self, conv: str) -> dict[str, Any]:
-        """Returns the row of a conversation, as `conv.info` does."""
-        return await self._ask("GET", path_of("conversations", conv))
+                              data=data, rights=rights, read_only=read_only,
+                              history=history, check=check))
 
     async def delete_conversation(self, conv: str) -> None:
         """Deletes the conversation with all its messages."""
-        await self._ask("DELETE", path_of("conversations", conv))
+        await self._persist("conv.delete", conv=conv)
 
-    async def add_member(self, conv: str, user: str) -> None:
-        """Adds a user to a group."""
-        await self._ask("PUT", path_of("conversations", conv, "members", user))
-
-    async def remove_member(self, conv: str, user: str) -> None:
-        """Removes a user from a group."""
-        await self._ask("DELETE", path_of("conversations", conv, "members", user))
+    async def sync(self, since: Mapping[str, int], *,
+                   after: str | None = None) -> dict[str, Any]:
+        """Returns a page of the user's conversations that have news. `since` has
+        the newest `seq` that you know, by `conv`. Pass `next` as `after`."""
+        return cast(dict[str, Any], await self._persist(
+            "sync", since=dict(since), **given(after=after)))
 
     # -- messages --------------------------------------------------------------
 
@@ -137,11 +150,10 @@ class CaucusServer(FileCommands):
         Caucus stores only one message for each. With `author`, the message is
         in the name of that user, who need not be a member.
         """
-        named = {} if author is None else {"from": checked_id(author, "author")}
         return cast(Ack, await self._ask(
             "POST", path_of("conversations", conv, "messages"),
-            {"cid": uuid.uuid4().hex if cid is None else cid, "body": body,
-             "mentions": checked_list(mentions, "mentions"), **named,
+            {"cid": cid_or_new(cid), "body": body,
+             "mentions": checked_list(mentions, "mentions"), **author_field(author),
              **given(reply_to=reply_to, files=list(files) or None)}))
 
     async def messages(self, conv: str, *, before: int | None = None,
@@ -205,6 +217,39 @@ class CaucusServer(FileCommands):
                 await keep(page["next"])
             after = page["next"]
 
+    # -- webhooks --------------------------------------------------------------
+
+    async def put_webhook(self, name: str, url: str, *, types: Iterable[str] = (),
+                          conversations: Iterable[str] = (),
+                          check: Check | None = None) -> str | None:
+        """Creates or changes a webhook. It gets the feed's events, or with `check`
+        the messages of conversations that name it.
+
+        Returns the secret for `verify_webhook`, or None if the webhook existed.
+        Tries only once, because only the first answer has the secret.
+        """
+        answer = await self._try("PUT", path_of("webhooks", name), given(
+            url=url, check=check, types=checked_list(types, "types") or None,
+            conversations=checked_list(conversations, "conversations") or None))
+        [webhook] = [row for row in answer["webhooks"] if row["name"] == name]
+        return cast(str | None, webhook.get("secret"))
+
+    async def webhooks(self) -> list[Webhook]:
+        """Returns all webhooks."""
+        return cast(list[Webhook], (await self._ask("GET", "webhooks"))["webhooks"])
+
+    async def rewind_webhook(self, name: str, to: int) -> None:
+        """Sends all events since `to` again, which is in ms since 1970."""
+        await self._ask("POST", path_of("webhooks", name, "rewind"), {"to": to})
+
+    async def remove_webhook(self, name: str) -> None:
+        """Removes a webhook, if it exists."""
+        try:
+            await self._ask("DELETE", path_of("webhooks", name))
+        except CaucusError as error:
+            if error.code != "user_not_found":
+                raise
+
     # -- requests --------------------------------------------------------------
 
     @contextlib.asynccontextmanager
@@ -223,10 +268,8 @@ class CaucusServer(FileCommands):
             try:
                 return await self._try(method, path, fields or {})
             except CaucusError as error:
-                # An earlier attempt has deleted it, but its answer was lost.
-                if (method == "DELETE" and tries > 1
-                        and error.code in ("conv_not_found", "not_member")):
-                    return {}
+                if is_removed_already((fields or {}).get("op"), error, tries):
+                    return {"ok": {}}
                 wait = retry_wait(error, tries)
                 if not error.retry or time.monotonic() + wait > end:
                     raise

@@ -37,13 +37,14 @@ def error_of(response: httpx.Response) -> CaucusError:
         problem = response.json()
         code, text = problem["code"], problem.get("detail", "")
     except (ValueError, TypeError, KeyError):
+        problem = {}
         code, text = "unavailable", f"the server answered {response.status_code}"
     wait = response.headers.get("Retry-After", "")
     return CaucusError(
         code, text,
         retry=(response.status_code == 429 or response.status_code >= 500)
         and code != "quota_exceeded",
-        retry_after=float(wait) if wait.isdecimal() else 0)
+        retry_after=float(wait) if wait.isdecimal() else 0, length=problem.get("length"))
 
 
 @contextmanager

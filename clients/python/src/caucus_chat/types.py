@@ -4,6 +4,17 @@ from typing import Any, Literal, NotRequired, TypedDict
 
 NotifyLevel = Literal["all", "mentions", "nothing"]
 RemovalMode = Literal["keep", "erase"]
+MemberRole = Literal["owner", "admin", "member"]
+Status = Literal["online", "away", "busy", "invisible"]
+StreamStatus = Literal["done", "cancelled", "failed"]
+ReadOnly = Literal["off", "members", "all"]
+"""Who may not write: with "members", the group's admins still may."""
+History = Literal["shared", "joined"]
+"""With "joined", new members cannot read what came before them."""
+Right = Literal["start", "find", "profile", "account", "send", "invite", "leave", "edit",
+                "delete", "react", "pin", "upload", "custom", "stream", "cancel"]
+Rights = dict[Right, bool | None]
+"""Changes of rights: True allows, False forbids, None returns to the default."""
 
 
 class Notify(TypedDict):
@@ -92,11 +103,22 @@ Event = TypedDict("Event", {
     "unread_from": int,
     "unread": int,
     "head": int,
+    "stream": Literal["open"] | StreamStatus,
+    "offset": int,
+    "text": str,
+    "rights": list[Right],
+    "read_only": ReadOnly,
+    "history": History,
+    "check": str,
+    "right_overrides": dict[Right, bool],
+    "hook": str,
+    "kind": str,
     "cursor": str,
 }, total=False)
 """Something that happened. `ev` names it, and says which fields it has: see the
 events in docs/reference/protocol.md. Those with a `seq` are entries of a
-conversation, such as `message`. Events of the feed have a `cursor`."""
+conversation, such as `message`; only `msg.appended` names an older one. Events
+of the feed have a `cursor`."""
 
 
 class ImportedReaction(TypedDict):
@@ -118,6 +140,8 @@ ImportedMessage = TypedDict("ImportedMessage", {
     "files": NotRequired[list[FileRef]],
     "edited": NotRequired[int],
     "deleted": NotRequired[int],
+    "stream": NotRequired[StreamStatus],
+    "hook": NotRequired[str],
 })
 """A message from another system. `ts`: when it was written, in ms since 1970."""
 
@@ -129,6 +153,7 @@ class Ack(TypedDict):
     seq: int
     id: str
     ts: int
+    checked: NotRequired[bool]  # a check may have replaced the body
 
 
 class Page(TypedDict):
@@ -184,6 +209,8 @@ class User(TypedDict):
     created: int
     last_seen: int
     data: NotRequired[dict[str, Any]]
+    restricted: NotRequired[bool]
+    right_overrides: NotRequired[dict[Right, bool]]
     is_new: NotRequired[bool]
     removal: NotRequired[Removal]
 
@@ -248,3 +275,68 @@ class Report(TypedDict):
     reason: NotRequired[str]
     ts: int
     message: Event
+
+
+class Presence(TypedDict):
+    """`last_seen` is in ms since 1970, or 0 for somebody who was never online."""
+
+    user: str
+    status: Status | Literal["offline"]
+    last_seen: int
+
+
+class Member(Presence):
+    """A member of a conversation. `delivered` and `read` are a `seq`."""
+
+    role: MemberRole
+    delivered: int
+    read: int
+    muted_until: NotRequired[int]
+
+
+class UploadInfo(TypedDict):
+    """An upload. Unless a message has it, it is deleted at `expires` (ms)."""
+
+    id: str
+    user: str
+    size: int
+    stored: bool
+    expires: NotRequired[int]
+
+
+class StreamEnd(TypedDict):
+    """A closed message. `length` counts the UTF-8 bytes of its text."""
+
+    seq: int
+    status: StreamStatus
+    length: int
+
+
+class Hook(TypedDict):
+    """An incoming hook. Whoever knows its `path` can post to the group."""
+
+    id: str
+    name: str
+    creator: str
+    created: int
+    active: bool
+    path: NotRequired[str]  # only for its creator
+
+
+class Check(TypedDict, total=False):
+    """How long a message waits for its check, and what no answer means."""
+
+    timeout_ms: int
+    on_failure: Literal["allow", "refuse"]
+
+
+class Webhook(TypedDict):
+    """`caught_up`: when it last had all events (ms). `error`: of its last request."""
+
+    name: str
+    url: str
+    types: list[str]
+    conversations: list[str]
+    caught_up: NotRequired[int]
+    check: NotRequired[Check]
+    error: NotRequired[str]

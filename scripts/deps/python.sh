@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# Installs the Python package, and what the marketplace needs, into a virtual
+# environment. Prints the path of its Python. Installing takes longer than the tests
+# that use it, so it is done again only if Python or a package has changed.
+set -euo pipefail
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
+environment="$root/build/python"
+requirements="$root/examples/marketplace/requirements.txt"
+cd "$root/clients/python"
+exec 9<.
+flock 9 # tests run side by side
+
+want="$(python3 -VV | cat - pyproject.toml README.md src/*/*.py "$requirements" | sha256sum)"
+if [ "$(cat "$environment/.installed" 2>/dev/null)" != "$want" ]; then
+  python3 -m venv --clear "$environment" >&2
+  "$environment/bin/pip" install --quiet --disable-pip-version-check --no-compile . -r "$requirements" >&2
+  printf '%s' "$want" >"$environment/.installed"
+fi
+echo "$environment/bin/python"
