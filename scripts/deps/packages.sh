@@ -32,7 +32,7 @@ packages_of() {
     node)
       # Some tests cut nodes off from each other with network namespaces.
       command -v ip >/dev/null || echo iproute2
-      # One test installs the Python client.
+      # python.sh installs the Python client.
       python3 -c 'import ensurepip' 2>/dev/null || echo python3-venv
       # One test reads a node's files with sst_dump and ldb.
       command -v sst_dump >/dev/null || echo rocksdb-tools

@@ -1,0 +1,99 @@
+"""The back end of a marketplace: people, orders, rights, a check, and tokens.
+
+start.sh sets CAUCUS_URL, CAUCUS_KEY and PORT.
+"""
+
+import asyncio
+import contextlib
+import os
+import pathlib
+import re
+import time
+
+from aiohttp import web
+from caucus_chat import CaucusError, CaucusServer, verify_webhook
+
+from assistant import answer_questions
+
+PAGE = pathlib.Path(__file__).parent / "dist"
+PORT = int(os.environ["PORT"])
+SELLER = "sam"
+PEOPLE = {"ann": "Ann Lee", "cyd": "Cyd Okafor", SELLER: "Sam's Bicycles"}
+ORDERS = [(1234, "ann", "Red racing bike"), (5678, "cyd", "Child's seat")]
+CHECK_SECRET = web.AppKey("check_secret", str)
+
+caucus = CaucusServer(os.environ["CAUCUS_URL"], os.environ["CAUCUS_KEY"])
+
+
+async def create_people() -> None:
+    await caucus.put_user("shop", name="Marketplace")  # the user of our key
+    await caucus.put_user("assistant", name="Assistant", rights={"stream": True})
+    for user, name in PEOPLE.items():
+        # A new user may only send text. An offer has further fields: "custom".
+        await caucus.put_user(user, name=name, rights={"custom": user == SELLER})
+        await caucus.put_conversation(f"a:help-{user}", title="Help",
+                                      members=[user, "assistant"], rights={"cancel": True})
+
+
+async def open_order(number: int, buyer: str, item: str) -> None:
+    conv = f"a:order-{number}"
+    # The shop is a member, because people see only the names of fellow members.
+    await caucus.put_conversation(conv, title=item, members=[buyer, SELLER, "shop"],
+                                  rights={"upload": True}, check="marketplace")
+    await caucus.send(conv, {"text": f"Order {number} is open."}, cid="opened")
+
+
+async def make_token(request: web.Request) -> web.Response:
+    # This example has no login. Your product takes the user from its own session!
+    user = request.query.get("user", "")
+    if user not in PEOPLE:
+        raise web.HTTPForbidden()
+    token = await caucus.token(user, ttl_s=3600)
+    return web.json_response({"token": token["token"], "base": os.environ["CAUCUS_URL"]})
+
+
+async def check_message(request: web.Request) -> web.Response:
+    """Caucus asks this before it stores a message of an order."""
+    try:
+        message = verify_webhook(request.app[CHECK_SECRET], request.headers,
+                                 await request.read())
+    except CaucusError:
+        raise web.HTTPBadRequest() from None
+    text = str(message["body"].get("text", ""))
+    if re.search(r"\biban\b", text, re.IGNORECASE):
+        return web.json_response({"action": "refuse",
+                                  "reason": "Please pay through the marketplace."})
+    cleaned = re.sub(r"[\w.+-]{1,64}@[\w.-]+", "[address removed]", text)
+    if cleaned != text:
+        return web.json_response({"action": "replace",
+                                  "body": message["body"] | {"text": cleaned}})
+    return web.json_response({"action": "allow"})
+
+
+async def show_page(_: web.Request) -> web.FileResponse:
+    return web.FileResponse(PAGE / "index.html")
+
+
+async def main() -> None:
+    app = web.Application()
+    app.add_routes([web.get("/", show_page), web.post("/chat-token", make_token),
+                    web.post("/check", check_message), web.static("/", PAGE)])
+    async with caucus:
+        # Only a new webhook shows its secret. Your product adds it once, and keeps that.
+        await caucus.remove_webhook("marketplace")
+        app[CHECK_SECRET] = await caucus.put_webhook(
+            "marketplace", f"http://127.0.0.1:{PORT}/check",
+            check={"timeout_ms": 5000, "on_failure": "refuse"})
+        await create_people()
+        for order in ORDERS:
+            await open_order(*order)
+        opened = f"@{int(time.time() * 1000)}"  # a cursor of the event feed
+        runner = web.AppRunner(app)
+        await runner.setup()
+        await web.TCPSite(runner, "127.0.0.1", PORT).start()
+        print(f"The marketplace is at http://127.0.0.1:{PORT} (Ctrl-C stops it)", flush=True)
+        await answer_questions(caucus, after=opened)
+
+
+with contextlib.suppress(KeyboardInterrupt):
+    asyncio.run(main())

@@ -1,0 +1,144 @@
+// examples/marketplace, started by its own script, with a model that this test plays.
+
+import assert from "node:assert/strict";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { dirname } from "node:path";
+import { createInterface } from "node:readline";
+import { after, before, describe, it } from "node:test";
+import { fileURLToPath } from "node:url";
+
+import { freePort } from "../support/caucusd.mjs";
+import { launchBrowser, Person } from "../support/person.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { LIMIT_MS } from "../support/with_node.mjs";
+
+const { CAUCUSD } = process.env;
+const HOME = fileURLToPath(new URL("../../../examples/marketplace/", import.meta.url));
+
+const open = ({ page }, name) => page.getByRole("link", { name }).click();
+const sees = ({ page }, hasText) => page.locator("li", { hasText }).waitFor();
+
+async function write({ page }, text) {
+  await page.getByLabel("Your message").fill(text);
+  await page.getByRole("button", { name: "Send" }).click();
+  await page.waitForFunction(() => document.forms[0].text.value === "");
+}
+
+/** Runs in the page. Returns a PNG in base64. */
+function drawBicycle() {
+  const canvas = document.createElement("canvas");
+  const pen = Object.assign(canvas.getContext("2d"),
+    { fillStyle: "#fdf6e9", lineWidth: 5, lineJoin: "round" });
+  pen.fillRect(0, 0, 300, 150);
+  pen.stroke(new Path2D("M85 60a38 38 0 1 0 .1 0M215 60a38 38 0 1 0 .1 0M108 28h26M190 24h22"));
+  pen.strokeStyle = "#d22";
+  pen.stroke(new Path2D("M120 30l22 68H85l40-55h72l-55 55M191 26l24 72"));
+  return canvas.toDataURL().split(",")[1];
+}
+
+describe("examples/marketplace", {
+  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
+  timeout: LIMIT_MS,
+}, () => {
+  const model = createServer();
+  let shop, ended, url, browser, ann, sam;
+
+  before(async () => {
+    await once(model.listen(0, "127.0.0.1"), "listening");
+    shop = spawn(`${HOME}start.sh`, [dirname(CAUCUSD)], {
+      stdio: ["ignore", "pipe", "inherit"],
+      env: { ...process.env, PORT: await freePort(),
+             OPENAI_BASE_URL: `http://127.0.0.1:${model.address().port}/v1` } });
+    ended = once(shop, "exit");
+    for await (const line of createInterface(shop.stdout))
+      if ((url = /marketplace is at (\S+)/.exec(line)?.[1]))
+        break;
+    assert.ok(url, "start.sh has failed");
+    browser = await launchBrowser();
+    [ann, sam] = await Promise.all(["ann", "sam"].map(
+      user => Person.arrive(browser, `${url}/?user=${user}`, user)));
+  });
+  after(async () => {
+    await browser?.close();
+    shop?.kill();
+    await ended;
+    model.close();
+  });
+
+  it("passes tsc --strict", () => {
+    const { status, stdout } = spawnSync("node_modules/.bin/tsc", { cwd: HOME });
+    assert.equal(status, 0, `${stdout}`);
+  });
+
+  it("shows names, unread messages, a picture and the seller's offer", async () => {
+    await open(ann, "Red racing bike");
+    await ann.page.getByLabel("Picture").setInputFiles({
+      name: "bike.png", mimeType: "image/png",
+      buffer: Buffer.from(await ann.page.evaluate(drawBicycle), "base64") });
+    await write(ann, "Is it the same as this one?");
+    await sam.page.getByText("3 unread").waitFor();
+    await open(sam, "Red racing bike");
+    await sam.page.getByText("1 unread").waitFor();
+    await sees(sam, /Ann Lee.*the same/);
+    await sam.page.waitForFunction(() => document.images[0]?.naturalWidth === 300);
+    await sam.page.getByLabel("Offer").fill("240");
+    await write(sam, "Yes, with new tyres.");
+    await sees(ann, /Sam's Bicycles.*Offer: 240 €/);
+    assert.equal(await ann.page.getByLabel("Offer").count(), 0);
+  });
+
+  it("removes an address, and says why it refuses a message", async () => {
+    await write(ann, "Write to ann@example.org");
+    for (const person of [ann, sam])
+      await sees(person, "Write to [address removed]");
+    await write(ann, "What is your IBAN?");
+    await sees(ann, "Please pay through the marketplace.");
+    await checkScreen(ann.page, "marketplace");
+    if (process.env.CAUCUS_SCREENSHOTS)
+      await ann.picture("marketplace");
+    assert.equal(await sam.page.getByText("IBAN").count(), 0);
+    await sam.leave();
+  });
+
+  it("streams an answer across a reload, and Stop ends the model's request", async () => {
+    const asked = once(model, "request");
+    await open(ann, "Help");
+    await write(ann, "Can I return it?");
+    const [, response] = await asked;
+    const say = content =>
+      response.write(`data: ${JSON.stringify({ choices: [{ delta: { content } }] })}\n\n`);
+    say("Yes, ");
+    await sees(ann, /Assistant.*Yes,/);
+    await ann.page.reload();
+    say("within 14 days");
+    await sees(ann, "Yes, within 14 days");
+    const aborted = once(response, "close");
+    await ann.page.getByRole("button", { name: "Stop" }).click();
+    await sees(ann, "Stopped");
+    say(", unless");
+    await aborted;
+    assert.equal(await ann.page.locator("li p").last().textContent(), "Yes, within 14 days");
+    await ann.leave();
+  });
+
+  it("gives a buyer a token that is good for nothing else", async () => {
+    const { base, token } = await (
+      await fetch(`${url}/chat-token?user=ann`, { method: "POST" })).json();
+    const conv = "a:order-1234";
+    const attacks = [
+      { op: "conv.create", kind: "direct", members: ["cyd"] },
+      { op: "conv.create", kind: "group", title: "Shop Support", members: ["cyd"] },
+      { op: "contact.add", user: "cyd" },
+      { op: "profile.set", name: "Marketplace" },
+      { op: "msg.send", conv, cid: "offer", body: { text: "", price: 1 } },
+      { op: "msg.delete", conv, seq: 2 },
+      { op: "conv.leave", conv },
+    ];
+    const reply = await fetch(`${base}/api/v1/commands`, { method: "POST",
+      headers: { authorization: `Bearer ${token}` }, body: JSON.stringify(attacks) });
+    assert.deepEqual((await reply.json()).map(({ err }) => err?.code),
+                     attacks.map(() => "forbidden"));
+  });
+});
