@@ -180,8 +180,11 @@ export function signWebhook(
   secret: string, message: { id: string; timestamp: number | string },
   body: string | Uint8Array): Promise<string>;
 /** Returns the content, or throws a CaucusError `bad_signature`. For a check, call
- * `verifyWebhook<CheckRequest>`. A missing secret is a TypeError. */
+ * `verifyCheck`. A missing secret is a TypeError. */
 export function verifyWebhook<Content = WebhookEvents>(
   secret: string | undefined,
   headers: Headers | Record<string, string | string[] | undefined>,
   body: string | Uint8Array, nowMs?: number): Promise<NoInfer<Content>>;
+/** The same for the request of a check. */
+export function verifyCheck<B = Body>(...request: Parameters<typeof verifyWebhook>):
+  Promise<CheckRequest<B>>;

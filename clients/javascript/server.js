@@ -24,7 +24,8 @@ import { randomId, realTimers } from "./client/timers.js";
 import { fileRefsOf, Upload } from "./client/upload.js";
 
 export { CaucusError };
-export { signWebhook, verifyWebhook } from "./webhook.js";
+// `verifyCheck` differs only in the type of its result.
+export { signWebhook, verifyWebhook, verifyWebhook as verifyCheck } from "./webhook.js";
 
 const PATIENCE_MS = 30_000;
 /** How long a request for events waits for the next one; Caucus allows no more. */

@@ -1,5 +1,5 @@
 // docs/guides/embed.md exactly as printed there: its key, its back end, its event
-// feed and its webhook in JavaScript, and its page in Chromium.
+// feed, its webhooks and its stream in JavaScript, and its page in Chromium.
 // tests/process/clients/clients_test.mjs runs the Python files.
 //
 // CAUCUSD is the path of the program.
@@ -32,12 +32,13 @@ describe("docs/guides/embed.md", {
   const secrets = {}; // the guide's environment variables
   let port; // of the shop
   let hookPort;
+  let checkPort;
   let node;
   let browser;
 
   /** Replaces the ports of the guide by those of this test. */
-  const hereAndNow = text => text.replaceAll("8080", node.port)
-    .replaceAll("3000", port).replaceAll("3001", hookPort);
+  const hereAndNow = text => text.replace(/8080|300[012]/g, old =>
+    ({ 8080: node.port, 3000: port, 3001: hookPort, 3002: checkPort })[old]);
 
   /** Runs a command of the guide that sets this variable. */
   function set(name) {
@@ -73,6 +74,7 @@ describe("docs/guides/embed.md", {
   before(async () => {
     port = await freePort();
     hookPort = await freePort();
+    checkPort = await freePort();
     node = await Caucusd.start(CAUCUSD, [
       "--allow-origin", `http://localhost:${port}`, "--push-private"]);
     browser = await launchBrowser();
@@ -127,6 +129,22 @@ describe("docs/guides/embed.md", {
     await ann.page.locator("li").first().waitFor();
     assert.deepEqual(await ann.page.locator("li").allTextContents(),
                      ["shop: 300 km to go", "ann: Thank you!"]);
+    await ann.leave();
+  });
+
+  it("has a check that refuses a message, and an answer that is streamed", async () => {
+    set("CHECK_SECRET");
+    assert.equal((await run("check.mjs").next()).value, "checking");
+    const ann = await Person.arrive(browser, `http://localhost:${port}/chat.html`,
+                                    "ann");
+    await ann.page.locator("li").first().waitFor();
+    const alerted = ann.page.waitForEvent("dialog")
+      .then(dialog => dialog.dismiss().then(() => dialog.message()));
+    await ann.page.locator("input").fill("Your IBAN?");
+    await ann.page.locator("input").press("Enter");
+    assert.match(await alerted, /Please pay through the shop/);
+    assert.equal((await run("answer.mjs").next()).value, "done");
+    await ann.page.getByText("shop: It arrives on Friday.").waitFor();
     await ann.leave();
   });
 });
