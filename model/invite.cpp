@@ -1,6 +1,8 @@
 // Decides whether an invite link works.
 #include "model/invite.hpp"
 
+#include "model/rights/user_rights.hpp"
+
 #include <algorithm>
 
 namespace caucus {
@@ -13,6 +15,7 @@ bool leads_into_group(const invite_row& link, const invite_facts& facts) {
     return false;
   return link.privileged
          || (facts.creator != nullptr
+             && !policy_of(*facts.group).rights.denied.has(right::invite)
              && (facts.group->open
                  || facts.creator->role != member_role::member));
 }
@@ -71,6 +74,12 @@ bool invite_policy::may_register(user_role role) const noexcept {
 bool invite_policy::allows(const invite_row& link,
                            const user_row& creator) const noexcept {
   if (creator.disabled)
+    return false;
+  // A group may give the right to somebody who lacks it by default.
+  if (const auto rights = rights_of_user(creator, no_rights);
+      rights
+      && (link.has_group() ? rights->overrides.denied.has(right::invite)
+                           : !own_rights(rights).has(right::invite)))
     return false;
   return link.has_group()
            ? !link.privileged || creator.role != user_role::member

@@ -264,11 +264,18 @@ struct user_row {
   /// Present: the row only keeps the id from being given out again.
   std::optional<user_removal> removal{};
   file_id avatar{}; // empty: none
+  /// Has only the right `send` by default, and is not in the directory.
+  bool restricted = false;
+  std::optional<right_overrides> rights{};
 
   static constexpr std::tuple added_fields{
     added_field{&user_row::is_operator, 2},
-    added_field{&user_row::last_reset, 2}, added_field{&user_row::about, 2},
-    added_field{&user_row::removal, 2}, added_field{&user_row::avatar, 2}};
+    added_field{&user_row::last_reset, 2},
+    added_field{&user_row::about, 2},
+    added_field{&user_row::removal, 2},
+    added_field{&user_row::avatar, 2},
+    added_field{&user_row::restricted, 2},
+    added_field{&user_row::rights, 2}};
 
   bool operator==(const user_row&) const = default;
 };

@@ -277,6 +277,9 @@ void node::start_all(found_on_disk found) {
     = {settings_.access.mode(), settings_.access.members_invite};
   services_->push_private = settings_.push.private_addresses;
   services_->directory = settings_.access.directory;
+  services_->denied_rights = settings_.access.denied_rights;
+  services_->restricts_provider_users
+    = settings_.access.restricts_provider_users;
   services_->keep_messages = settings_.keep_messages;
   services_->stream_silence = settings_.stream_silence;
   services_->feed_ms = in_ms(std::chrono::days{settings_.feed_days});

@@ -27,6 +27,9 @@ void client_calls::call_conversation(command_ref ref, const person& by,
   auto key = conv.value();
   conv_call call{std::move(conv), by.user, client_.session, std::move(op)};
   call.hidden = by.hidden;
+  call.rights = by.rights;
+  if (by.rights)
+    client_.note_recent(call.conv);
   call.privileged = by.role == user_role::service || by.needs_role;
   if (ref.is_page)
     call.by = cancellation();
@@ -36,12 +39,18 @@ void client_calls::call_conversation(command_ref ref, const person& by,
 
 void client_calls::call_user(command_ref ref, const user_id& user, frame::op op,
                              continuation then) {
+  call_own_user(ref, {user}, std::move(op), std::move(then));
+}
+
+void client_calls::call_own_user(command_ref ref, const person& by,
+                                 frame::op op, continuation then) {
   const bool is_page = frame::declaration_of(op).is_paged;
-  user_call call{user, client_.session, std::move(op)};
+  user_call call{by.user, client_.session, std::move(op)};
   call.makers = client_.makers;
+  call.hides_strangers = !by.may_find();
   if (is_page)
     call.by = cancellation();
-  begin(user.value(),
+  begin(by.user.value(),
         {caf::make_message(std::move(call)), ref, std::move(then)});
 }
 

@@ -53,6 +53,10 @@ public:
   void call_user(command_ref ref, const user_id& user, frame::op op,
                  continuation then = {});
 
+  /// Sends a command to the shard of `by`, with that person's rights.
+  void call_own_user(command_ref ref, const person& by, frame::op op,
+                     continuation then = {});
+
   /// Reads a page of a list across shards. Sets `user` and `by` of the request.
   void call_list(command_ref ref, read_list request, continuation then = {});
 

@@ -2,6 +2,9 @@
 #include "actors/client/client_context.hpp"
 
 #include "actors/client/rights.hpp"
+#include "model/limits/directory.hpp"
+
+#include <algorithm>
 
 namespace caucus {
 
@@ -11,6 +14,15 @@ void client_context::push(std::string text) {
                net::traffic::control,
                {},
                {}});
+}
+
+void client_context::note_recent(const conv_id& conv) {
+  if (conv.value().empty() || own_rights(rights).has(right::find)
+      || std::ranges::count(recent, conv) > 0)
+    return;
+  if (recent.size() == limits::recent_conversations_max)
+    recent.erase(recent.begin());
+  recent.push_back(conv);
 }
 
 void client_context::close(net::close_code code) {

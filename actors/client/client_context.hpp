@@ -33,6 +33,9 @@ struct client_context {
 
   void close(net::close_code code);
 
+  /// Adds `conv` to `recent`.
+  void note_recent(const conv_id& conv);
+
   /// Writes a line about this session to the audit log.
   void audit(const frame::op& op, const user_id& as) const;
 
@@ -56,6 +59,10 @@ struct client_context {
   rate_bucket bucket{};      // commands of this connection
   user_quotas::pass quota{}; // empty before hello
   std::minstd_rand rng{fresh_seed()};
+  std::optional<user_rights> rights{};
+  /// Only without `find`: the conversations that were used last. The user's own
+  /// list gets a new conversation a moment after the client has heard of it.
+  std::vector<conv_id> recent{};
   user_role role = user_role::member;
   presence_status status = presence_status::online; // the user's, as chosen
   bool is_operator = false;                         // never true for a program

@@ -60,7 +60,8 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   client_.login_ms = claims.login_ms;
   client_.role = claims.role;
   client_.makers = std::move(claims.keys);
-  client_.is_operator = false; // a failed `hello` may have set it
+  client_.is_operator = false; // a failed `hello` may have set these
+  client_.rights.reset();
   client_.has_key = claims.role != user_role::member;
   hello_ = std::make_unique<pending_hello>(
     pending_hello{.ref = ref,
@@ -128,6 +129,11 @@ void client_session::learn_user_row(const frame::reply& reply) {
     client_.status = own->row.chosen;
     client_.role = own->row.role;
     client_.is_operator = own->row.is_operator;
+    const auto before = std::exchange(
+      client_.rights, rights_of_user(own->row, client_.node().denied_rights));
+    if (!hello_ && before != client_.rights)
+      client_.push(
+        net::encode_event(frame::rights_event{own_rights(client_.rights)}));
     client_.makers = client_.role == user_role::member
                        ? key_list{}
                        : keys_behind_rights(own->row.grants);
@@ -189,24 +195,38 @@ void client_session::begin_session() {
                                 client_.node().node, false,
                                 hello->quiet || client_.is_program()},
                      connection_actor{client_.self});
-  constexpr auto ping_s = in_ms(limits::ping_interval) / 1000;
-  commands_.answer(
-    hello->ref,
-    frame::hello_ok{
-      client_.user, client_.session, client_.node().node,
-      static_cast<std::uint32_t>(ping_s), hello->since.has_value(),
-      set_expiry(hello->expires_ms), client_.services->limits, client_.status,
-      client_.role, client_.is_operator, hello->last_reset,
-      client_.node().directory, client_.node().invites.may_invite(client_.role),
-      client_.node().has_search(),
-      static_cast<std::uint32_t>(client_.node().keep_messages.count()),
-      client_.node().max_file == 0
-        ? std::nullopt
-        : std::optional{find_upload_terms(client_.node(), client_.role)},
-      static_cast<std::uint32_t>(client_.node().stream_silence.count())});
+  commands_.answer(hello->ref, make_welcome(*hello));
   if (hello->since)
     resume(*hello->since);
   released_ = std::move(hello->behind);
+}
+
+frame::hello_ok client_session::make_welcome(const pending_hello& hello) {
+  constexpr auto ping_s = in_ms(limits::ping_interval) / 1000;
+  frame::hello_ok welcome{
+    client_.user,
+    client_.session,
+    client_.node().node,
+    static_cast<std::uint32_t>(ping_s),
+    hello.since.has_value(),
+    set_expiry(hello.expires_ms),
+    client_.services->limits,
+    client_.status,
+    client_.role,
+    client_.is_operator,
+    hello.last_reset,
+    client_.node().directory,
+    client_.node().invites.may_invite(client_.role),
+    client_.node().has_search(),
+    static_cast<std::uint32_t>(client_.node().keep_messages.count()),
+    client_.node().max_file == 0
+      ? std::nullopt
+      : std::optional{find_upload_terms(client_.node(), client_.role)},
+    static_cast<std::uint32_t>(client_.node().stream_silence.count())};
+  const auto rights = own_rights(client_.rights);
+  welcome.rights = rights;
+  welcome.may_invite &= rights.has(right::invite);
+  return welcome;
 }
 
 /// Refuses the `hello`, unless the cause is a new user of an external issuer or
@@ -243,7 +263,8 @@ void client_session::create_external_user() {
                         .name = user.value(),
                         .now_ms = client_.node().now(),
                         .issuer = client_.token.issuer,
-                        .claims = true};
+                        .claims = true,
+                        .restricted = client_.node().restricts_provider_users};
   propose_command(
     client_.self, client_.node(), shard_of(user), row,
     [this](const apply_result& made) {
@@ -341,9 +362,9 @@ void client_session::on_revoke(const revoke_sessions& revocation) {
   const bool stays = revocation.rule.may_allow(client_.token)
                      && (!renewal_ || revocation.rule.may_allow(*renewal_));
   if (!client_.closing && !stays)
-    client_.close(net::close_code::unauthorized);
-  else if (client_.role != user_role::member)
-    recheck_token(); // the user may have lost the role
+    return client_.close(net::close_code::unauthorized);
+  awaits_rights_ = !client_.has_key;
+  recheck_token();
 }
 
 void client_session::recheck_token() {
@@ -352,13 +373,19 @@ void client_session::recheck_token() {
     return;
   client_calls::call check{
     caf::make_message(check_token{client_.user, client_.token}), {}};
-  check.then = [this](const frame::reply* reply, const caf::error& why) {
+  check.then = [this, number = ++rechecks_](const frame::reply* reply,
+                                            const caf::error& why) {
+    if (number != rechecks_)
+      return;
+    const bool was_awaited = std::exchange(awaits_rights_, false);
     const auto code = without_reason(to_errc(why));
     if (reply != nullptr) {
       learn_user_row(*reply);
     } else if (code == errc::bad_token || code == errc::forbidden) {
       (void)client_.services->tokens->refuse(code);
       client_.close(net::close_code::unauthorized);
+    } else if (was_awaited) {
+      client_.close(net::close_code::internal); // its rights are unknown
     } // after any other error, the next change of leader repeats the check
   };
   calls_.begin({}, std::move(check));

@@ -24,14 +24,17 @@ public:
   /// Replaces the session's token by a newer one of the same user.
   void on_renew(command_ref ref, const frame::token_renew& request);
 
-  /// Closes the connection if its token was revoked. Otherwise checks that an
-  /// admin or a service still has its role.
+  /// Closes the connection if its token was revoked. Otherwise reads the
+  /// user's role and rights again.
   void on_revoke(const revoke_sessions& revocation);
 
   /// Asks the user's shard again for the token's validity and the user's role.
   /// Call it when the shard has a new leader: this node may have missed a
   /// revocation.
   void recheck_token();
+
+  /// Whether the rights may have changed. No command may start in the meantime.
+  [[nodiscard]] bool awaits_rights() const noexcept { return awaits_rights_; }
 
   /// While a `hello` is being checked, queues any other command, or refuses it
   /// if the queue is full. Returns false if the caller must run `command`.
@@ -52,6 +55,7 @@ private:
   bool admit_user();
   bool store_first_status();
   void begin_session();
+  frame::hello_ok make_welcome(const pending_hello& hello);
   void on_hello_check_failed(errc why, std::string text = {});
   void create_external_user();
   void turn_away(command_ref ref, errc why, std::string text = {});
@@ -64,6 +68,8 @@ private:
   std::vector<frame::command> released_;
   std::unique_ptr<pending_hello> hello_; // set: a hello is being checked
   std::unique_ptr<token_facts> renewal_; // a newer token that is being checked
+  std::uint32_t rechecks_ = 0; // only the answer to the newest one counts
+  bool awaits_rights_ = false;
 };
 
 } // namespace caucus

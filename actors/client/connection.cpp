@@ -94,6 +94,8 @@ private:
     if (delivery.own != presence_status::offline)
       client_.status = delivery.own;
     heard_.note(delivery.outgoing);
+    if (client_.rights)
+      client_.note_recent(delivery.outgoing.conv);
     if (client_.out)
       client_.out->push(delivery.outgoing);
   }
@@ -122,6 +124,9 @@ private:
   /// The parts only record what has become due. This does it, and must end the
   /// handling of each message that has changed a part.
   void advance() {
+    if (watched_ && !own_rights(client_.rights).has(right::find))
+      client_.self->send(client_.services->relay, set_watched({}),
+                         connection_actor{client_.self});
     while (client_.out
            && (send_due_calls() || start_next_command() || run_released())) {
     }
@@ -181,7 +186,9 @@ private:
   }
 
   bool start_next_command() {
-    auto next = client_.closing ? std::nullopt : commands_.order().next();
+    auto next = client_.closing || session_.awaits_rights()
+                  ? std::nullopt
+                  : commands_.order().next();
     if (next)
       start(next->first, next->second);
     return next.has_value();
@@ -377,6 +384,8 @@ private:
           waiting.refusal = {errc::forbidden, "this user is disabled"};
         } else {
           waiting.by.role = found->row.role;
+          waiting.by.rights
+            = rights_of_user(found->row, client_.node().denied_rights);
           waiting.by.hidden = found->row.chosen == presence_status::invisible;
         }
         commands_.order().release(id);
@@ -393,8 +402,10 @@ private:
       return look_up(id, waiting.looks_up_for, by.user);
     const auto& declared = frame::declaration_of(command.op);
     const command_ref ref{command.rid, id, declared.is_paged};
-    if (command.as.value().empty())
+    if (command.as.value().empty()) {
       by.role = client_.role;
+      by.rights = client_.rights;
+    }
     if (by.user == client_.user)
       by.hidden = client_.status == presence_status::invisible;
     by.needs_role = declared.sender != user_role::member;
@@ -421,6 +432,9 @@ private:
       return {errc::rate_limited,
               {},
               static_cast<std::uint32_t>(commands_.in_debt_until() - now)};
+    if (auto why = refusal_by_rights(waiting.by, waiting.command.op);
+        why.code != errc::none)
+      return why;
     return refusal_by_role(waiting.by.role, waiting.command.op);
   }
 
@@ -442,7 +456,7 @@ private:
     } else {
       static_assert(site == runs_at::own_user,
                     "this command needs a handler in the connection");
-      calls_.call_user(ref, by.user, std::move(request));
+      calls_.call_own_user(ref, by, std::move(request));
     }
   }
 

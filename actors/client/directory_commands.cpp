@@ -1,6 +1,7 @@
 // Decides whom and what a client may find, and asks for that list.
 #include "actors/client/directory_commands.hpp"
 
+#include "actors/client/command_chain.hpp"
 #include "model/limits/directory.hpp"
 #include "model/limits/search.hpp"
 
@@ -19,10 +20,29 @@ bool use_directory_privilege(command_parts parts, const person& by,
 
 } // namespace
 
-void run_in_connection(command_parts parts, command_ref ref, const person&,
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
                        frame::profile_get request) {
+  request.recent = parts.client.recent;
+  if (!by.may_find())
+    return parts.calls.call_user(ref, by.user, std::move(request));
   parts.calls.call_list(
     ref, {.query = profiles_query{sorted_unique(request.users)}});
+}
+
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::block_add request) {
+  if (by.may_find())
+    return parts.calls.call_user(ref, by.user, std::move(request));
+  const auto on_fellows = [parts, ref, by, request](const frame::reply& reply) {
+    if (std::get<frame::profile_page>(reply).profiles.empty())
+      parts.commands.fail(
+        ref, {errc::user_not_found, "no such user: " + request.user.value()});
+    else
+      parts.calls.call_user(ref, by.user, request);
+  };
+  parts.calls.call_user(ref, by.user,
+                        frame::profile_get{{request.user}, parts.client.recent},
+                        command_chain{parts, ref, by}.on_success(on_fellows));
 }
 
 void run_in_connection(command_parts parts, command_ref ref, const person& by,
@@ -31,11 +51,16 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
   const bool has_conv = !request.conv.value().empty();
   if (request.limit == 0)
     request.limit = limits::search_page_default;
+  // Whoever merely registers must not find a product's customers.
+  const bool with_restricted
+    = mode != directory_mode::all || by.role == user_role::service
+      || (by.rights && by.rights->overrides.allowed.has(right::find));
   if (!has_conv
       && (mode == directory_mode::all
           || use_directory_privilege(parts, by, request)))
     parts.calls.call_list(
-      ref, {.query = people_query{request.text}, .limit = request.limit});
+      ref, {.query = people_query{request.text, {}, with_restricted},
+            .limit = request.limit});
   else if (has_conv || mode == directory_mode::shared)
     parts.calls.call_user(ref, by.user, std::move(request));
   else

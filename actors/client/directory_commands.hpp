@@ -10,6 +10,11 @@ namespace caucus {
 void run_in_connection(command_parts parts, command_ref ref, const person& by,
                        frame::profile_get request);
 
+/// Without `find`, only a fellow member can be blocked: the end of a block
+/// tells each of the two whether the other is online.
+void run_in_connection(command_parts parts, command_ref ref, const person& by,
+                       frame::block_add request);
+
 void run_in_connection(command_parts parts, command_ref ref, const person& by,
                        frame::user_search request);
 

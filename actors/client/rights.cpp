@@ -1,6 +1,7 @@
 // Decides whether a role may send a command, and what the audit log says.
 #include "actors/client/rights.hpp"
 
+#include "model/rights/needed_rights.hpp"
 #include "support/host_port.hpp"
 
 namespace caucus {
@@ -59,11 +60,33 @@ struct audit_fields {
       names.append(names.empty() ? "" : ",").append(user.value());
     (*this)(key, std::string_view{names});
   }
+  void operator()(std::string_view key, right_set rights) const {
+    std::string names;
+    for (const auto name : rights.names())
+      names.append(names.empty() ? "" : ",").append(name);
+    (*this)(key, std::string_view{names});
+  }
   void operator()(std::string_view key, std::optional<bool> flag) const {
     if (flag)
       (*this)(key, std::string_view{*flag ? "true" : "false"});
   }
 };
+
+void write_patch(const audit_fields& put, const right_patch& patch) {
+  put("allow", patch.allowed);
+  put("deny", patch.denied);
+  put("default", patch.cleared);
+}
+
+void write_patch(const audit_fields& put, const policy_patch& patch) {
+  write_patch(put, patch.rights);
+  if (patch.read_only)
+    put("read_only", to_string(*patch.read_only));
+  if (patch.history)
+    put("history", to_string(*patch.history));
+  if (patch.check)
+    put("check", std::string_view{patch.check->empty() ? "removed" : "set"});
+}
 
 /// Whom and what a command concerns. Fields with these names mean the same in
 /// every command.
@@ -85,6 +108,8 @@ void write_targets(const audit_fields& put, const Command& command) {
     put("messages", to_string(command.mode));
   if constexpr (requires { command.open; })
     put("open", std::optional<bool>{command.open});
+  if constexpr (requires { command.policy; })
+    write_patch(put, command.policy.value_or(policy_patch{}));
 }
 
 /// What else decides about rights.
@@ -103,6 +128,9 @@ void write_details(const audit_fields& put, const frame::user_put& command) {
     put("new_role", to_string(*command.role));
   put("disabled", command.disabled);
   put("operator", command.is_operator);
+  put("restricted", command.restricted);
+  if (command.rights)
+    write_patch(put, *command.rights);
   if (const auto& hash = command.password_hash)
     put("password", std::string_view{hash->empty() ? "removed" : "set"});
 }
@@ -162,6 +190,15 @@ frame::failure refusal_by_role(user_role role, const frame::op& op) {
     return {errc::forbidden,
             "only services may do that to a direct conversation"};
   return {errc::none, {}};
+}
+
+frame::failure refusal_by_rights(const person& by, const frame::op& op) {
+  const auto missing
+    = by.rights ? rights_needed_by(op, by.user).own - own_rights(by.rights)
+                : no_rights;
+  if (missing.empty())
+    return {errc::none, {}};
+  return {errc::forbidden, describe_missing(missing)};
 }
 
 frame::failure refusal_by_version(version_number cluster_version,

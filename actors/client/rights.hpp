@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/frames/frame.hpp"
+#include "model/rights/user_rights.hpp"
 #include "model/version.hpp"
 
 #include <string>
@@ -17,6 +18,11 @@ struct person {
   /// The command is only for admins and services, so it runs with their rights
   /// at once. Other commands of an admin run with those of a member first.
   bool needs_role = false;
+  std::optional<user_rights> rights{};
+
+  [[nodiscard]] bool may_find() const {
+    return own_rights(rights).has(right::find);
+  }
 };
 
 /// The user in whose name a service sends the command, by `as` or by `from`.
@@ -31,6 +37,10 @@ struct person {
 /// What the user must be in the conversation is checked there.
 [[nodiscard]] frame::failure refusal_by_role(user_role role,
                                              const frame::op& op);
+
+/// Why the user's own named rights forbid the command, or errc::none.
+[[nodiscard]] frame::failure refusal_by_rights(const person& by,
+                                               const frame::op& op);
 
 /// Why the command must wait for a higher cluster version, or errc::none.
 [[nodiscard]] frame::failure refusal_by_version(version_number cluster_version,

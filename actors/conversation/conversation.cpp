@@ -8,6 +8,7 @@
 #include "actors/conversation/conversation_cache.hpp"
 #include "actors/conversation/entries.hpp"
 #include "actors/conversation/id_pool.hpp"
+#include "actors/conversation/missing_rights.hpp"
 #include "actors/conversation/pacer.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
@@ -198,6 +199,10 @@ private:
       unpaid_ = 0; // no member must pay for an outsider
       return refuse(promise, errc::conv_not_found);
     }
+    if (const auto missing
+        = cached_ ? find_missing_rights(cached_->row(), call) : no_rights;
+        !missing.empty())
+      return refuse(promise, errc::forbidden, describe_missing(missing));
     std::visit([&](const auto& request) { on(call, request, promise); },
                call.op);
   }
@@ -214,6 +219,15 @@ private:
         "this command needs a `make_command`, or an overload of `on`");
       refuse(promise, errc::bad_request);
     }
+  }
+
+  void on(const conv_call& call, const frame::msg_close& request,
+          reply_promise promise) {
+    auto command = make_command(call, request);
+    std::get<close_message>(command).may_cancel
+      = rights_in(cached_->row(), call.rights, call.privileged)
+          .has(right::cancel);
+    check_and_add(call, std::move(command), std::move(promise));
   }
 
   /// Only a member's call gets here. The relays do the rest.
@@ -512,6 +526,18 @@ private:
                  ephemeral("typing", call.user), call.user);
   }
 
+  /// The rights with which a command of the caller could succeed now.
+  [[nodiscard]] right_set usable_rights(const conv_call& call) const {
+    const auto& row = cached_->row();
+    const auto* member = cached_->member(call.user);
+    if (call.privileged || member == nullptr)
+      return conversation_rights - rights_beyond_role(row, member_role::owner);
+    return rights_in(row, call.rights, false) - personal_rights
+           - rights_beyond_role(row, member->role)
+           - withheld_rights(row, member->role, member->muted_until_ms,
+                             services_->now());
+  }
+
   /// The unread counts come from the tables, so a reader builds the answer.
   void on(const conv_call& call, const frame::conv_info&,
           reply_promise promise) {
@@ -519,11 +545,13 @@ private:
       .conv = conv_, .kind = cached_->row().kind, .since_ms = services_->now()};
     ask(services_->reader(),
         read_summaries{call.user, {membership}, {}, call.privileged}, promise,
-        [this, promise](std::vector<frame::conv_summary>& rows) {
+        [this, promise,
+         rights = usable_rights(call)](std::vector<frame::conv_summary>& rows) {
           if (rows.empty())
-            refuse(promise, errc::conv_not_found); // the user has left
-          else
-            finish(promise, std::move(rows.front()));
+            return refuse(promise, errc::conv_not_found); // the user has left
+          if (services_->cluster_version() >= user_rights::added_in)
+            rows.front().rights = rights;
+          finish(promise, std::move(rows.front()));
         });
   }
 

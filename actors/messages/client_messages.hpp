@@ -7,6 +7,7 @@
 #include "model/frames/frame.hpp"
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
+#include "model/rights/user_rights.hpp"
 #include "model/token_rule.hpp"
 #include "net/http/http_service.hpp"
 #include "net/session/frame_sink.hpp"
@@ -37,6 +38,9 @@ struct conv_call {
   /// be a member.
   bool privileged = false;
   std::optional<message_key> follows{}; // as in `append_message`
+  std::optional<user_rights> rights{};
+
+  static constexpr std::tuple added_fields{added_field{&conv_call::rights, 2}};
 };
 
 /// A client's command about its own user. Routed by `user`. Ops: presence_set,
@@ -49,6 +53,11 @@ struct user_call {
   frame::op op;
   cancel_token by{};
   key_list makers{}; // the keys behind the sender
+  /// The answer must not tell whether another user exists.
+  bool hides_strangers = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&user_call::hides_strangers, 2}};
 };
 
 /// A session of `user` on `node` began or ended. Routed by `user`.
@@ -78,7 +87,7 @@ struct check_token {
 };
 
 /// Some of the user's tokens were revoked. Sessions end if `rule` does not
-/// allow their token.
+/// allow their token. The others read the user's role and rights again.
 struct revoke_sessions {
   user_id user;
   token_rule rule;

@@ -39,6 +39,10 @@ struct people_query {
 
   std::string text{};
   std::optional<std::vector<user_id>> among{}; // sorted; absent: everybody
+  bool with_restricted = false;                // `among` always includes them
+
+  static constexpr std::tuple added_fields{
+    added_field{&people_query::with_restricted, 2}};
 };
 
 /// The profiles of these users, by id.

@@ -122,9 +122,18 @@ std::vector<user_id> load_members(storage::state_store& store,
     const auto row = store.conversation(conv);
     if (!row || !is_wanted(*row))
       continue;
+    const auto& among = query.among;
+    if (!among.empty() && among.size() < row->member_count) {
+      members += among.size();
+      for (const auto& user : among)
+        if (store.member(conv, user))
+          found.insert(user);
+      continue;
+    }
     members += row->member_count;
     for (auto& one : store.members(conv, "", limits::members_max))
-      if (found.size() < query.limit())
+      if (found.size() < query.limit()
+          && (among.empty() || std::ranges::binary_search(among, one.user)))
         found.insert(std::move(one.user));
   }
   return {found.begin(), found.end()};

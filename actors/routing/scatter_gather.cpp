@@ -109,7 +109,7 @@ scatter_gather::ask(const read_members& query) {
   return scatter<std::vector<user_id>, std::vector<user_id>>(
     query.convs,
     [&](auto part) {
-      return read_members{std::move(part), query.member};
+      return read_members{std::move(part), query.member, query.among};
     },
     [limit = query.limit()](const auto&, auto found) {
       return merge_members(std::move(found), limit);

@@ -171,6 +171,8 @@ struct node_services : node_actors {
   bool push_private = false;
   invite_policy invites;
   directory_mode directory = directory_mode::all;
+  right_set denied_rights{}; // by default
+  bool restricts_provider_users = false;
   std::chrono::seconds keep_messages{}; // 0: for ever
   std::chrono::seconds stream_silence = limits::stream_silence;
   /// How long the event feed keeps an event. 0: there is no feed.

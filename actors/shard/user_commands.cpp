@@ -1,6 +1,7 @@
 // Answers the commands about one user, in the user's shard.
 #include "actors/shard/user_commands.hpp"
 
+#include "actors/reading/lists/fellow_profiles.hpp"
 #include "actors/reading/lists/people_search.hpp"
 #include "actors/reading/user_lists.hpp"
 #include "actors/runtime/actor_clock.hpp"
@@ -79,12 +80,17 @@ void user_commands::with_presence(
 
 /// Calls `then` if `contact` is another user. Otherwise refuses the call.
 caf::result<frame::reply>
-user_commands::check_contact(const user_id& user, const user_id& contact,
+user_commands::check_contact(const user_call& call, const user_id& contact,
                              std::function<void(answer)> then) {
-  if (contact == user)
+  if (contact == call.user)
     return caf::make_error(errc::bad_request,
                            std::string{"nobody is their own contact"});
   auto to = self_->make_response_promise<frame::reply>();
+  if (call.hides_strangers) { // only removals, which then change nothing
+
+    then(to);
+    return to;
+  }
   self_
     ->request(services_->router, caf::infinite,
               find_users{.users = {contact}, .kind = conv_kind::direct})
@@ -125,7 +131,7 @@ void user_commands::commit_and_confirm(const user_id& user,
 caf::result<frame::reply> user_commands::on(const user_call& call,
                                             const frame::contact_add& request) {
   const add_contact add{call.user, request.user};
-  return check_contact(add.user, add.contact, [this, add](answer to) {
+  return check_contact(call, add.contact, [this, add](answer to) {
     commit(add.user, add, to, [this, add, to](const apply_result&) {
       with_presence(add.user, {add.contact}, to,
                     [user = add.contact](auto rows) {
@@ -139,7 +145,7 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
 caf::result<frame::reply>
 user_commands::on(const user_call& call, const frame::contact_remove& request) {
   const remove_contact remove{call.user, request.user};
-  return check_contact(remove.user, remove.contact, [this, remove](answer to) {
+  return check_contact(call, remove.contact, [this, remove](answer to) {
     commit_and_confirm(remove.user, remove, to);
   });
 }
@@ -213,19 +219,20 @@ user_commands::on(const user_call& call, const frame::presence_watch& request) {
 
 caf::result<frame::reply> user_commands::on(const user_call& call,
                                             const frame::block_add& request) {
-  return change_block({call.user, request.user, true});
+  return change_block(call, {call.user, request.user, true});
 }
 
 caf::result<frame::reply>
 user_commands::on(const user_call& call, const frame::block_remove& request) {
-  return change_block({call.user, request.user, false});
+  return change_block(call, {call.user, request.user, false});
 }
 
-caf::result<frame::reply> user_commands::change_block(const set_block& change) {
+caf::result<frame::reply> user_commands::change_block(const user_call& call,
+                                                      const set_block& change) {
   if (change.user == change.blocked)
     return caf::make_error(errc::bad_request,
                            std::string{"you cannot block yourself"});
-  return check_contact(change.user, change.blocked, [this, change](answer to) {
+  return check_contact(call, change.blocked, [this, change](answer to) {
     commit(change.user, change, to,
            [this, change, to](const apply_result& result) {
              finish_block(change, result, to);
@@ -320,6 +327,11 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
 }
 
 caf::result<frame::reply> user_commands::on(const user_call& call,
+                                            const frame::profile_get& request) {
+  return read_fellow_profiles(self_, services_, call, request);
+}
+
+caf::result<frame::reply> user_commands::on(const user_call& call,
                                             const frame::msg_search& request) {
   return search_own_messages(self_, services_, call, request);
 }
@@ -391,12 +403,16 @@ caf::result<frame::reply> user_commands::on(const user_call& call,
                    .makers = call.makers};
   command.is_operator = request.is_operator;
   command.by_operator = request.by_operator;
+  command.restricted = request.restricted;
+  command.rights = request.rights;
+  command.by_service = request.by_service;
   if (command.name && command.name->empty())
     command.name = user.value(); // as for those who register themselves
   // Relays keep the last rule for sessions that begin later, so they must
   // also hear that a user may log in again. Sessions ask for the user's role.
   const bool rights = request.disabled || request.role || request.password_hash
-                      || request.is_operator;
+                      || request.is_operator || request.restricted
+                      || request.rights;
   propose_put(command, [this, user, rights, to](const apply_result& result) {
     // A command without an answer may still have been committed. A retry that
     // changes nothing ends the sessions too. New users have none.

@@ -41,6 +41,7 @@ private:
   outcome on(const user_call& call, const frame::push_register& request);
   outcome on(const user_call& call, const frame::push_unregister& request);
   outcome on(const user_call& call, const frame::profile_set& request);
+  outcome on(const user_call& call, const frame::profile_get& request);
   outcome on(const user_call& call, const frame::user_search& request);
   outcome on(const user_call& call, const frame::msg_search& request);
   outcome on(const user_call& call, const frame::user_info& request);
@@ -52,7 +53,7 @@ private:
   outcome on(const user_call& call, const frame::account_remove& request);
 
   outcome remove_person(remove_user removal);
-  outcome change_block(const set_block& change);
+  outcome change_block(const user_call& call, const set_block& change);
   void finish_block(const set_block& change, const apply_result& result,
                     answer to);
   void with_presence(const user_id& viewer, std::vector<user_id> users,
@@ -62,7 +63,7 @@ private:
               std::function<void(const apply_result&)> then);
   void commit_and_confirm(const user_id& user, const command& command,
                           answer to);
-  outcome check_contact(const user_id& user, const user_id& contact,
+  outcome check_contact(const user_call& call, const user_id& contact,
                         std::function<void(answer)> then);
   void propose_put(const put_user& command,
                    std::function<void(const apply_result&)> then);

@@ -92,9 +92,11 @@ public:
                     foreign)
         + "If it is the same person, add --existing-user NAME."};
     for_each_unused([this](json_view row) {
-      call_node(context_.node, make_op("user.put")
-                                 .set("origin", origin_of(row))
-                                 .copy(row, {"user", "name", "role", "data"}));
+      call_node(context_.node,
+                make_op("user.put")
+                  .set("origin", origin_of(row))
+                  .copy(row, {"user", "name", "role", "data", "restricted"}));
+      lend_rights(row, R"({"profile":true,"find":true})");
       fill_profile(row);
       if (row["disabled"].is_true() || row["removed"].is_true())
         call_node(
@@ -104,6 +106,9 @@ public:
     for_each_unused([this](json_view row) {
       add_relations("contact.add", row, row["contacts"]);
       add_relations("block.add", row, row["blocks"]);
+      lend_rights(row, R"({"profile":null,"find":null})");
+      if (!row["right_overrides"].is_null())
+        put_rights(row, row["right_overrides"].raw());
     });
   }
 
@@ -156,6 +161,19 @@ private:
                                  + reason.what()};
       }
     });
+  }
+
+  void put_rights(json_view row, std::string_view patch) {
+    call_node(context_.node, make_op("user.put")
+                               .copy(row, {"user"})
+                               .set("rights", net::raw_json{patch}));
+  }
+
+  /// The import sets these fields with `as`, so the user needs the rights.
+  void lend_rights(json_view row, std::string_view patch) {
+    for (const auto* name : {"about", "avatar", "contacts", "blocks"})
+      if (!row[name].is_null())
+        return put_rights(row, patch);
   }
 
   void fill_profile(json_view row) {

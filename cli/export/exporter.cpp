@@ -225,7 +225,8 @@ private:
     auto row = json_object{}.set("user", user);
     if (!account["removal"].is_null())
       return row.set("removed", true);
-    row.copy(account, {"name", "about", "role", "disabled", "data"});
+    row.copy(account, {"name", "about", "role", "disabled", "data",
+                       "restricted", "right_overrides"});
     if (!user_.empty())
       row.copy(account, {"created", "last_seen"});
     else if (!account["origin"].is_null())

@@ -26,10 +26,15 @@ struct user_put {
   std::string origin{};
   std::optional<bool> is_operator{}; // true also gives the role admin
   bool by_operator = false;          // INTERNAL: the connection sets it
+  std::optional<bool> restricted{};
+  std::optional<right_patch> rights{};
+  bool by_service = false; // INTERNAL: the connection sets it
 
   static constexpr std::tuple added_fields{
     added_field{&user_put::is_operator, 2},
-    added_field{&user_put::by_operator, 2}};
+    added_field{&user_put::by_operator, 2},
+    added_field{&user_put::restricted, 2}, added_field{&user_put::rights, 2},
+    added_field{&user_put::by_service, 2}};
 
   static constexpr declaration declared{
     "user.put",     runs_at::named_user, user_role::admin, needs::nothing,

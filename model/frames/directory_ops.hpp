@@ -32,6 +32,11 @@ struct profile_get {
   static constexpr version_number added_in = 2;
 
   std::vector<user_id> users{};
+  /// INTERNAL: where to look first for the fellows of a user without `find`.
+  std::vector<conv_id> recent{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&profile_get::recent, 2}};
 
   static constexpr declaration declared{
     "profile.get",        runs_at::all_shards,    user_role::member,

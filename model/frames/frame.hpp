@@ -38,6 +38,7 @@ struct hello_ok {
   std::uint32_t keep_messages_s = 0; // 0: for ever
   std::optional<upload_terms> uploads{};
   std::uint32_t stream_silence_s = 0; // 0: the server has no streams
+  std::optional<right_set> rights{};
 
   static constexpr std::tuple added_fields{
     added_field{&hello_ok::role, 2},
@@ -48,7 +49,8 @@ struct hello_ok {
     added_field{&hello_ok::has_search, 2},
     added_field{&hello_ok::keep_messages_s, 2},
     added_field{&hello_ok::uploads, 2},
-    added_field{&hello_ok::stream_silence_s, 2}};
+    added_field{&hello_ok::stream_silence_s, 2},
+    added_field{&hello_ok::rights, 2}};
 };
 
 /// The answer to `token.renew`.
@@ -127,12 +129,14 @@ struct conv_summary {
   message_seq unread_from{}; // 0: none. Else `unread` counts from here
   author_list mentioned_by{};
   unix_ms muted_until_ms = 0;
+  std::optional<right_set> rights{}; // only in `conv.info`
 
   static constexpr std::tuple added_fields{
     added_field{&conv_summary::notify, 2},
     added_field{&conv_summary::unread_from, 2},
     added_field{&conv_summary::mentioned_by, 2},
-    added_field{&conv_summary::muted_until_ms, 2}};
+    added_field{&conv_summary::muted_until_ms, 2},
+    added_field{&conv_summary::rights, 2}};
 };
 
 struct conv_page {
@@ -361,6 +365,11 @@ struct user_changed_event {
   user_row row;
 };
 
+/// The session's own rights, after they have changed.
+struct rights_event {
+  right_set rights;
+};
+
 struct heads_event {
   std::vector<std::pair<conv_id, message_seq>> heads;
 };
@@ -393,10 +402,11 @@ struct conv_expired_event {
   message_seq first_seq;
 };
 
-using event = large_variant<std::variant<
-  entry_event, mark_event, presence_event, typing_event, conv_added_event,
-  heads_event, resync_event, goaway_event, error_event, conv_removed_event,
-  sync_event, presence_batch_event, user_changed_event, preferences_event,
-  block_event, profile_event, conv_expired_event, appended_event>>;
+using event = large_variant<
+  std::variant<entry_event, mark_event, rights_event, presence_event,
+               typing_event, conv_added_event, heads_event, resync_event,
+               goaway_event, error_event, conv_removed_event, sync_event,
+               presence_batch_event, user_changed_event, preferences_event,
+               block_event, profile_event, conv_expired_event, appended_event>>;
 
 } // namespace caucus::frame

@@ -22,6 +22,12 @@ inline constexpr std::size_t search_page_default = 20;
 /// The sender's conversations that `--directory shared` looks into. Beyond:
 /// people in further ones are not found.
 inline constexpr std::size_t shared_conversations_max = 2000;
+/// Without the right `find`, `profile.get` looks into the conversations that
+/// the connection has used last, and then into pages of
+/// `shared_conversations_max`. Beyond: people in further ones have no profile
+/// until one of those is used.
+inline constexpr std::size_t recent_conversations_max = 16;
+inline constexpr std::size_t fellow_pages_max = 5;
 
 /// Keys that one node looks at for a page of a list. Beyond: the page ends,
 /// even if it is empty.

@@ -46,11 +46,13 @@ struct create_user {
   unix_ms invited_ms = 0; // when the invitation was made; 0: there is none
   /// The setup link makes this user an operator. Never together with `claims`.
   bool uses_setup = false;
-  key_list makers{}; // behind the invite link that lets the user in
+  key_list makers{};       // behind the invite link that lets the user in
+  bool restricted = false; // only for a new account
 
   static constexpr std::tuple added_fields{
     added_field{&create_user::uses_setup, 2},
-    added_field{&create_user::makers, 2}};
+    added_field{&create_user::makers, 2},
+    added_field{&create_user::restricted, 2}};
 };
 
 /// Creates a user, or changes the fields that are set, in the user's shard.
@@ -75,10 +77,16 @@ struct put_user {
   std::optional<bool> is_operator{};
   /// Only then may the command make an operator, or change one's access.
   bool by_operator = false;
+  std::optional<bool> restricted{};
+  std::optional<right_patch> rights{};
+  /// Then a new person without an `origin` is restricted by default.
+  bool by_service = false;
 
   static constexpr std::tuple added_fields{
     added_field{&put_user::is_operator, 2},
-    added_field{&put_user::by_operator, 2}};
+    added_field{&put_user::by_operator, 2},
+    added_field{&put_user::restricted, 2}, added_field{&put_user::rights, 2},
+    added_field{&put_user::by_service, 2}};
 };
 
 /// Moves `last_seen_ms` forward, in the user's shard, or back by more than a
@@ -467,6 +475,10 @@ struct sign_on {
   bool creates = false; // the account, if there is none
   bool claims = false;  // as in `create_user`
   unix_ms now_ms = 0;
+  bool restricted = false; // only for a new account
+
+  static constexpr std::tuple added_fields{
+    added_field{&sign_on::restricted, 2}};
 };
 
 /// Records the account of an identity, unless it has one. An empty `user` only

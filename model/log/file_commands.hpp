@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/files/file.hpp"
+#include "model/rights/user_rights.hpp"
 
 namespace caucus {
 
@@ -18,6 +19,9 @@ struct begin_file {
 
   file_row file{};
   bool privileged = false;
+  std::optional<user_rights> rights{};
+
+  static constexpr std::tuple added_fields{added_field{&begin_file::rights, 2}};
 };
 
 /// Must be committed before each put, so that no object lacks its row.

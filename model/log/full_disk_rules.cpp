@@ -117,10 +117,14 @@ struct full_disk_rules {
   bool operator()(const put_user& command) const {
     // A back end that copies its users sends their roles with their profiles.
     const bool has_profile = command.name || command.data;
+    const bool takes_rights
+      = command.restricted == true
+        || (command.rights
+            && !(command.rights->denied | command.rights->cleared).empty());
     return command.disabled == true
            || (!has_profile
                && (command.role == user_role::member || command.password_hash
-                   || command.is_operator == false));
+                   || command.is_operator == false || takes_rights));
   }
 };
 

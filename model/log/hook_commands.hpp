@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/hooks/hook.hpp"
+#include "model/rights/user_rights.hpp"
 
 namespace caucus {
 
@@ -13,6 +14,10 @@ struct create_hook {
   static constexpr version_number added_in = 2;
 
   hook_row hook{};
+  std::optional<user_rights> rights{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&create_hook::rights, 2}};
 };
 
 /// Deletes the hook, if the group has it. `from` must be one of its admins.

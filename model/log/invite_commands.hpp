@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/invite.hpp"
+#include "model/rights/user_rights.hpp"
 
 namespace caucus {
 
@@ -16,6 +17,10 @@ struct create_invite {
   static constexpr version_number added_in = 2;
 
   invite_row link{};
+  std::optional<user_rights> rights{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&create_invite::rights, 2}};
 };
 
 /// `forbidden`: `from` is neither the creator nor an admin of the group.

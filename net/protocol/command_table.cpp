@@ -186,6 +186,10 @@ frame::op read_user(field_reader& in) {
       "role", {user_role::member, user_role::admin, user_role::service});
   if (in.has("disabled"))
     result.disabled = in.flag("disabled");
+  if (in.has("restricted"))
+    result.restricted = in.flag("restricted");
+  if (in.has("rights"))
+    result.rights = in.rights("rights", all_rights);
   if (in.has("operator"))
     result.is_operator = in.flag("operator");
   if (in.has("password_hash"))

@@ -325,6 +325,8 @@ void write(json_fields& put, const frame::conv_summary& row) {
   put("created", row.conv.created_ms);
   write_retention(put, row.conv.keep_messages_s);
   write_policy(put, row.conv.policy);
+  if (row.rights)
+    put("rights", row.rights->names());
   write_avatar(put, row.conv.avatar);
   write_data(put, row.conv.data);
 }
@@ -403,6 +405,8 @@ void write(json_fields& put, const frame::hello_ok& reply) {
     put("directory", to_string(*reply.directory));
   put("role", to_string(reply.role));
   put("may_invite", reply.may_invite);
+  if (reply.rights)
+    put("rights", reply.rights->names());
   write_retention(put, reply.keep_messages_s);
   if (reply.uploads)
     put.object("uploads", [&] { write(put, *reply.uploads); });
@@ -604,6 +608,10 @@ void write_user(json_fields& put, const user_row& row) {
     put("operator", true);
   put("disabled", row.disabled);
   put("claimed", !row.unclaimed);
+  if (row.restricted)
+    put("restricted", true);
+  if (row.rights)
+    write_overrides(put, *row.rights);
   if (!row.origin.empty())
     put("origin", row.origin);
   put("created", row.created_ms);
@@ -754,6 +762,11 @@ void write(json_fields& put, const frame::preferences_event& event) {
   write_preferences(put, event.notify, event.unread_from);
   put("unread", event.unread);
   put("head", event.head);
+}
+
+void write(json_fields& put, const frame::rights_event& event) {
+  put("ev", "rights.changed");
+  put("rights", event.rights.names());
 }
 
 void write(json_fields& put, const frame::block_event& event) {

@@ -296,6 +296,29 @@ void describe_sign_on(CLI::App& app, access_config& c) {
                         "provider; see docs/guides/single_sign_on.md");
 }
 
+void describe_rights(CLI::App& app, access_config& c) {
+  const auto deny = [&c](const texts& names) {
+    for (const auto& name : names)
+      if (const auto denied = find_right(name))
+        c.denied_rights = c.denied_rights | *denied;
+  };
+  const auto names = all_rights.names();
+  add_read<texts>(app, "deny", deny,
+                  "rights that members lack by default, such as edit,delete; "
+                  "see docs/reference/rights.md")
+    ->delimiter(',')
+    ->check(CLI::IsMember(texts(names.begin(), names.end())));
+  add_read<std::string>(
+    app, "provider-users",
+    [&c](const std::string& text) {
+      c.restricts_provider_users = text == "restricted";
+    },
+    "new users of --jwt-issuer and --oidc: ordinary, or restricted to the "
+    "conversations that they are put into")
+    ->check(CLI::IsMember(texts{"ordinary", "restricted"}))
+    ->default_str("ordinary");
+}
+
 void describe_directory(CLI::App& app, access_config& c) {
   const auto read = [&c](const std::string& text) {
     using enum directory_mode;
@@ -331,6 +354,7 @@ void describe_access(CLI::App& app, access_config& c) {
     "can be repeated; see docs/guides/accounts.md");
   describe_sign_on(app, c);
   describe_directory(app, c);
+  describe_rights(app, c);
   constexpr auto& modes = registration_names;
   const auto registering = [&c](const std::string& text) {
     c.registering = static_cast<registration>(

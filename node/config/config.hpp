@@ -57,6 +57,8 @@ struct access_config {
   std::optional<registration> registering{}; // not set: `mode` decides
   bool members_invite = false;
   directory_mode directory = directory_mode::all;
+  right_set denied_rights{}; // by default
+  bool restricts_provider_users = false;
 
   /// With external issuers, only they create accounts, unless told otherwise.
   [[nodiscard]] registration mode() const {

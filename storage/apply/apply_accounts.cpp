@@ -63,6 +63,15 @@ struct account_rows {
     drop_reset_link();
   }
 
+  void change_rights(const put_user& command) {
+    row.restricted = command.restricted.value_or(row.restricted);
+    if (command.rights)
+      row.rights
+        = patched(row.rights.value_or(right_overrides{}), *command.rights);
+    if (row.rights == right_overrides{})
+      row.rights.reset();
+  }
+
   void set_disabled(bool disabled) {
     row.disabled = login.tokens.disabled = disabled;
     erase_grants(row.grants, grant_kind::enabled);
@@ -149,7 +158,8 @@ struct account_commands : state_machine {
     if (!load(user, account))
       account.row = {.name = command.name,
                      .created_ms = command.now_ms,
-                     .role = command.role};
+                     .role = command.role,
+                     .restricted = command.restricted};
     else if (!account.is_open_to(command))
       return {.error = errc::user_exists};
     else if (command.name != user.value()) // else the user has chosen no name
@@ -224,6 +234,7 @@ struct account_commands : state_machine {
       account.login.tokens.issuer = key_issuer(); // its key can come later
     } else {
       account.row.unclaimed = true;
+      account.row.restricted = command.by_service && command.origin.empty();
     }
     return account;
   }
@@ -270,6 +281,7 @@ struct account_commands : state_machine {
     };
     row.name = command.name.value_or(row.name);
     row.data = command.data.value_or(row.data);
+    account.change_rights(command);
     const bool has_new_hash = hash && *hash != account.login.password_hash;
     if (has_new_hash || (command.disabled == true && !row.disabled))
       account.end_all_tokens(now);
@@ -457,7 +469,8 @@ struct account_commands : state_machine {
       create_user{.user = user,
                   .name = command.name.empty() ? user.value() : command.name,
                   .now_ms = command.now_ms,
-                  .claims = command.claims});
+                  .claims = command.claims,
+                  .restricted = command.restricted});
     if (account_rows account; result.fresh && load(user, account)) {
       account.login.identity = command.identity;
       store(user, account);

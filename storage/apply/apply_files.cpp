@@ -124,6 +124,9 @@ struct file_commands : state_machine {
       if (at.error != errc::none
           && (at.conv == nullptr || !may_write_first(at.conv->row, file.owner)))
         return {.error = at.error};
+      if (!rights_in(at.conv->row, command.rights, command.privileged)
+             .has(right::upload))
+        return refused(errc::forbidden, describe_missing(right::upload));
       const auto now_ms = file.expires_ms - in_ms(limits::upload_lifetime);
       if (auto refusal = at.refusal_to_write(right::upload, now_ms))
         return std::move(*refusal);

@@ -41,6 +41,11 @@ struct hook_commands : state_machine {
     const auto at = find_context(hook.conv, hook.creator, hook.privileged);
     if (auto verdict = check_admin(at); verdict.error != errc::none)
       return verdict;
+    if (const auto missing
+        = right_set{right::send, right::invite}
+          - rights_in(at.conv->row, command.rights, hook.privileged);
+        !missing.empty())
+      return refused(errc::forbidden, describe_missing(missing));
     if (is_fenced(hook.makers))
       return refused(errc::forbidden,
                      "this access came from a service key that is revoked");

@@ -55,6 +55,9 @@ struct invite_commands : state_machine {
         return {.error = at.error};
       if (!at.is_group())
         return refused(errc::forbidden, "that works only in a group");
+      if (!rights_in(at.conv->row, command.rights, link.privileged)
+             .has(right::invite))
+        return refused(errc::forbidden, describe_missing(right::invite));
       if (!at.is_admin() && !at.conv->row.open)
         return refused(
           errc::forbidden,

@@ -26,7 +26,8 @@ std::string join_term(std::span<const std::string> words) {
 } // namespace
 
 listing_row listing_of(const user_row& user) {
-  const bool is_shown = !user.disabled && user.role != user_role::service;
+  const bool is_shown
+    = !user.disabled && user.role != user_role::service && !user.restricted;
   return {is_shown ? directory_section::people : directory_section::other_users,
           user.name};
 }

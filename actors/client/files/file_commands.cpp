@@ -59,6 +59,30 @@ void answer_with_links(const command_chain& chain,
   chain.answer(reply);
 }
 
+/// The picture of a profile is for those who may read the profile.
+void answer_without_strangers(const command_chain& chain,
+                              const frame::file_page& page) {
+  frame::profile_get owners{.recent = chain.parts.client.recent};
+  for (const auto& row : page.files)
+    if (row.file.conv.value().empty())
+      owners.users.push_back(row.file.owner);
+  if (chain.by.may_find() || owners.users.empty())
+    return answer_with_links(chain, page);
+  const auto on_fellows = [chain, page](const frame::reply& reply) {
+    const auto& fellows = std::get<frame::profile_page>(reply).profiles;
+    auto visible = page;
+    std::erase_if(visible.files, [&](const frame::file_status& row) {
+      return row.file.conv.value().empty()
+             && std::ranges::count(fellows, row.file.owner,
+                                   &frame::profile::user)
+                  == 0;
+    });
+    answer_with_links(chain, visible);
+  };
+  chain.parts.calls.call_user(chain.ref, chain.by.user, std::move(owners),
+                              chain.on_success(on_fellows));
+}
+
 } // namespace
 
 frame::upload_terms find_upload_terms(const node_services& node,
@@ -94,8 +118,8 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
                       .cid = request.cid};
   chain.commit(
     shard, request.conv, request,
-    [file](bool privileged) {
-      return begin_file{file, privileged};
+    [file, rights = by.rights](bool privileged) {
+      return begin_file{file, privileged, rights};
     },
     [chain, quota = terms.quota](const frame::reply& reply) {
       charge_upload(chain, std::get<frame::file_status>(reply).file, quota);
@@ -128,8 +152,8 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
   const command_chain chain{parts, ref, by};
   parts.calls.call_list(ref, {files_query{std::move(request.ids), by.user}},
                         chain.on_success([chain](const frame::reply& reply) {
-                          answer_with_links(chain,
-                                            std::get<frame::file_page>(reply));
+                          answer_without_strangers(
+                            chain, std::get<frame::file_page>(reply));
                         }));
 }
 

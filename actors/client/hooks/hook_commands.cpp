@@ -59,8 +59,8 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
                   .makers = chain.parts.client.makers};
     // A member's session may belong to whoever made the member's login.
     merge_keys(hook.makers, keys_behind_login(creator.grants, hook.created_ms));
-    const auto make = [hook](bool privileged) {
-      create_hook command{hook};
+    const auto make = [hook, rights = chain.by.rights](bool privileged) {
+      create_hook command{hook, rights};
       command.hook.privileged = privileged;
       return command;
     };

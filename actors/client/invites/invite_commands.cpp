@@ -50,8 +50,8 @@ void store_link(const invite_chain& chain, const frame::invite_create& request,
     link.expires_ms = link.created_ms + unix_ms{request.expires_s} * 1000;
   link.code
     = auth::make_invite_code(*client.services->tokens, link, request.cid);
-  const auto make = [link](bool privileged) {
-    create_invite command{link};
+  const auto make = [link, rights = chain.by.rights](bool privileged) {
+    create_invite command{link, rights};
     command.link.privileged = privileged;
     return command;
   };

@@ -38,7 +38,9 @@ struct sign_on_flow {
                           .name = net::make_display_name(person.name),
                           .creates = true,
                           .claims = user == person.vouched_id,
-                          .now_ms = steps->services().now()};
+                          .now_ms = steps->services().now(),
+                          .restricted
+                          = steps->services().restricts_provider_users};
     steps->commit_in(
       shard_of(user), command,
       [*this, user, next = choice + 1](const apply_result& result) {

@@ -105,6 +105,8 @@ std::optional<user_row> load_row(list_source source,
 list_ranges ranges_of(const people_query& query) {
   if (query.among)
     return {};
+  if (query.with_restricted)
+    return matching_user_terms(query.text);
   return {matching_terms(directory_section::people, query.text)};
 }
 
@@ -129,7 +131,8 @@ std::optional<frame::profile> load_row(list_source source,
     = query.among && query.text.empty()
         ? source.store.user(user_id{position})
         : load_row(source, matching_users_query{query.text}, position);
-  if (!user || user->disabled)
+  if (!user || user->disabled
+      || (query.with_restricted && user->role == user_role::service))
     return std::nullopt;
   return frame::profile_of(*user);
 }

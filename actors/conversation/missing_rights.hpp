@@ -1,0 +1,33 @@
+// Checks the named rights of a command in its conversation.
+#pragma once
+
+#include "actors/messages/client_messages.hpp"
+#include "model/rights/needed_rights.hpp"
+#include "net/encoding/json_reader.hpp"
+
+namespace caucus {
+
+/// Whether a valid JSON object has anything but one string `text`.
+[[nodiscard]] inline bool is_custom_body(std::string_view body) {
+  std::size_t fields = 0;
+  for (net::json_walk walk{net::json_root(body)}; walk.next();)
+    if (++fields > 1 || !net::json_key_is(walk.key(), "text")
+        || walk.value().kind != net::json_kind::string)
+      return true;
+  return false;
+}
+
+/// Empty: the command may run, if the caller's role allows it.
+[[nodiscard]] inline right_set find_missing_rights(const conversation_row& conv,
+                                                   const conv_call& call) {
+  if (!conv.policy && !call.rights)
+    return {};
+  const auto held = rights_in(conv, call.rights, call.privileged);
+  const auto needed = rights_needed_by(call.op, call.user);
+  const bool lacks_custom = !held.has(right::custom) && !needed.body.empty()
+                            && is_custom_body(needed.body);
+  return (needed.in_conversation - held)
+         | (lacks_custom ? right::custom : no_rights);
+}
+
+} // namespace caucus

@@ -1,0 +1,42 @@
+// Combines the defaults with the overrides of a user and of a conversation.
+#include "model/rights/user_rights.hpp"
+
+namespace caucus {
+
+std::optional<user_rights> rights_of_user(const user_row& user,
+                                          right_set denied) {
+  const user_rights rights{user.restricted ? (all_rights - right::send) | denied
+                                           : denied,
+                           user.rights.value_or(right_overrides{})};
+  if (user.role != user_role::member || rights == user_rights{})
+    return std::nullopt;
+  return rights;
+}
+
+right_set own_rights(const std::optional<user_rights>& user) {
+  if (!user)
+    return all_rights;
+  return ((all_rights - user->withheld) | user->overrides.allowed)
+         - user->overrides.denied;
+}
+
+right_set rights_in(const conversation_row& conv,
+                    const std::optional<user_rights>& user, bool privileged) {
+  if (privileged)
+    return all_rights;
+  const auto& policy = policy_of(conv);
+  // Readers would see a stream's text before any check could.
+  const auto unchecked = policy.check.empty() ? no_rights : right::stream;
+  return (own_rights(user) | policy.rights.allowed) - policy.rights.denied
+         - (user ? user->overrides.denied : no_rights) - unchecked;
+}
+
+right_set rights_beyond_role(const conversation_row& conv, member_role role) {
+  if (conv.kind == conv_kind::direct)
+    return {right::invite, right::leave};
+  if (role == member_role::member && !conv.open)
+    return {right::invite, right::pin};
+  return {};
+}
+
+} // namespace caucus
