@@ -22,7 +22,8 @@ export function avatarField(store, { conv, face, findId, save }) {
   const element = h("div", { class: "avatar-field" },
                     face, choose, remove, input, problem.element);
   return keepDrawn(element, store, () => {
-    choose.hidden = !knowsUploads(store.client);
+    choose.hidden = !knowsUploads(store.client)
+      || (conv !== null && !store.mayHere("upload"));
     remove.hidden = !findId();
     element.hidden = choose.hidden && remove.hidden;
   });

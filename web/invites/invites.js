@@ -26,7 +26,8 @@ export function isJoinable(group) {
 export function mayInviteTo(group, client) {
   const { kind, role, open } = group;
   return kind === "group" && (role !== "member" || open) && parent === window
-    && isJoinable(group) && client.knows("invite.create");
+    && isJoinable(group) && client.knows("invite.create")
+    && (group.rights ?? client.rights).includes("invite");
 }
 
 function targetOf(invite) {

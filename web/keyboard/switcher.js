@@ -52,7 +52,7 @@ export class Switcher {
     const begins = one => textOf(one).startsWith(wanted);
     const found = store.sorted().filter(one => textOf(one).includes(wanted))
       .sort((a, b) => begins(b) - begins(a)).slice(0, ROWS_MAX);
-    const people = !text ? [] : this.#search.find(text, {
+    const people = !text || !store.may("start") ? [] : this.#search.find(text, {
       limit: ROWS_MAX, skip: user => found.some(({ peer }) => peer === user) });
     return [
       ...found.map(one => ({

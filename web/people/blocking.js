@@ -41,24 +41,6 @@ export function showBlocked(store) {
   });
 }
 
-/** Stands in for the composer if the other person is blocked or was removed.
- * Returns {element, draw}. */
-export function blockedBar(store) {
-  const text = h("span");
-  const unblock = textButton("Unblock",
-    () => store.attempt(() => store.blocks.remove(store.current.peer)));
-  const element = h("div", { class: "blocked-bar", hidden: true }, text, unblock);
-  function draw() {
-    const { peer } = store.current;
-    const { removed = false } = store.profiles.get(peer);
-    element.hidden = !removed && !store.blocks.has(peer);
-    unblock.hidden = removed;
-    text.textContent = removed ? "This account no longer exists."
-      : element.hidden ? "" : `You have blocked ${store.titleOf(store.current)}.`;
-  }
-  return { element, draw };
-}
-
 export function reportMessage(store, message) {
   const reason = h("input", { maxlength: REASON_MAX, autocomplete: "off",
                               autofocus: true, dir: "auto" });

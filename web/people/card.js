@@ -63,9 +63,9 @@ export function showCard(store, user, onTalk) {
   const about = h("p", { class: "person-about", dir: "auto" });
   const dialog = showDialog(title, facts, about, problem,
     h("div", { class: "card-buttons" }, isOwn
-      ? onTalk && client.knows("profile.set")
+      ? onTalk && client.knows("profile.set") && store.may("profile")
         && textButton("Edit profile", () => editProfile(store))
-      : [onTalk && talk, client.knows("block.add") && block]));
+      : [onTalk && store.may("start") && talk, client.knows("block.add") && block]));
   let drawn;
   profiles.reload(user);
   drawWhileOpen(dialog, store, () => {

@@ -22,7 +22,7 @@ export function foundPeople(store, { onTalk, redraw }) {
 
   function draw(text, conversations) {
     const skip = user => conversations.some(({ peer }) => peer === user);
-    const users = text ? search.find(text, { skip }) : [];
+    const users = text && store.may("start") ? search.find(text, { skip }) : [];
     element.hidden = users.length === 0;
     reconcile(element, users.map(rowOf));
   }

@@ -10,7 +10,7 @@ import { PagedList, recordText } from "../ui/paged_list.js";
 const PAGE = 10;
 
 function listsGroups(client) {
-  return client.hello.directory === "all";
+  return client.hello.directory === "all" && client.rights.includes("find");
 }
 
 /** The label of the switch that makes a group open. */

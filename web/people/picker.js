@@ -151,7 +151,8 @@ export class PeoplePicker {
     reconcile(this.#chips, rowsOf(this.users, user => this.#chipOf(user)));
     reconcile(this.#list, rowsOf(this.#suggested, user => this.#optionOf(user)));
     this.#list.hidden = this.#suggested.length === 0;
-    input.placeholder = client.hello.directory === "all" ? "Search by name"
+    input.placeholder = client.hello.directory === "all"
+      && this.#store.may("find") ? "Search by name"
       : "Name or exact username";
     input.ariaExpanded = String(!this.#list.hidden);
     input.removeAttribute("aria-activedescendant");

@@ -63,7 +63,8 @@ export class PeopleSearch {
       return;
     const query = this.#query = { text, conv, at };
     const { directory } = this.#store.client.hello;
-    const knowsMore = conv ? this.#store.hasMoreMembers(conv) : directory !== "off";
+    const knowsMore = conv ? this.#store.hasMoreMembers(conv)
+      : directory !== "off" && this.#store.may("find");
     clearTimeout(this.#timer);
     if (directory && knowsMore && text.length <= TEXT_MAX)
       this.#timer = setTimeout(() => this.#ask(query), TYPING_PAUSE_MS);

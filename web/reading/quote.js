@@ -11,7 +11,8 @@ export function quoteOf(seq, store) {
   const original = store.reading.messageAt(seq);
   if (!original)
     return { from: "", name: "Earlier message",
-             text: original === null ? "Message deleted" : "Loading…" };
+             text: seq < store.current?.log.firstSeq ? "Not available"
+               : original === null ? "Message deleted" : "Loading…" };
   const { from } = original;
   const files = store.blocks.folds(original) ? [] : original.files;
   return { from, name: store.profiles.nameOf(from), text: store.summaryOf(original),

@@ -6,6 +6,14 @@ import { typingText } from "../ui/format.js";
 import { MessageList } from "../views/message_list.js";
 import { JumpButtons } from "./jump_buttons.js";
 
+/** The text above the oldest line that the user can read. */
+function startText(first, { current: { log }, me }) {
+  if (log.firstSeq <= 1)
+    return first ? "The beginning of the conversation" : "No messages yet. Say hello.";
+  return first?.ev === "conv.member_added" && first.members.includes(me)
+    ? "You cannot see messages from before you joined" : "Older messages were removed";
+}
+
 export class Timeline {
   #store;
   #list;
@@ -55,8 +63,7 @@ export class Timeline {
       lines, hasNewer, isLoading: isLoading && hasOlder,
       base: hasOlder ? base : 0, readUpTo: store.dividerOf(one.conv),
       pending: store.client.outbox.of(one.conv),
-      start: hasOlder ? "" : one.log.firstSeq > 1 ? "Older messages were removed"
-        : lines.length > 0 ? "The beginning of the conversation" : "No messages yet. Say hello.",
+      start: hasOlder ? "" : startText(lines[0], store),
     });
     this.#scrollToTarget(lines);
     this.#scrollOnce(one);

@@ -27,7 +27,7 @@ export class People extends Emitter {
   links;
   groupWatch;
   #client;
-  /** conv -> {rows: Map user -> {role, delivered, read}, next?} */
+  /** conv -> {rows: Map user -> {role, delivered, read, mutedUntil?}, next?} */
   #members = new Map();
   #stale = new Set();
   #loadingMembers = new Set();
@@ -45,7 +45,9 @@ export class People extends Emitter {
       client, { onRow, onChange: () => this.changed() });
     this.groupWatch = new GroupWatch(client, {
       onStarted: conv => this.#onWatchStarted(conv), timers: realTimers });
-    client.on("ready", () => this.contacts.load().catch(() => {}));
+    for (const name of ["ready", "rights.changed"])
+      client.on(name, () => this.may("find") && this.contacts.load().catch(() => {}));
+    client.on("rights", () => this.changed());
     client.on("entries", event => this.#onEntries(event));
     client.on("mark", event => this.#onMark(event));
     client.on("presence", onRow);
@@ -67,6 +69,11 @@ export class People extends Emitter {
 
   get me() {
     return this.#client.me;
+  }
+
+  /** Whether the user has a right that needs no conversation, such as "start". */
+  may(right) {
+    return !this.me || this.#client.rights.includes(right);
   }
 
   /** The title of a group, or the name of the other person. */
@@ -91,7 +98,7 @@ export class People extends Emitter {
       : this.presence.get(user);
   }
 
-  /** Map user -> {role, delivered, read}; undefined until it is loaded. */
+  /** Map user -> {role, delivered, read, mutedUntil?}; undefined until it is loaded. */
   membersOf(conv) {
     return this.#members.get(conv)?.rows;
   }
@@ -158,11 +165,11 @@ export class People extends Emitter {
 
   #takePage(conv, page, before) {
     const rows = this.membersOf(conv);
-    for (const { user, role, delivered, read, status, last_seen }
+    for (const { user, role, delivered, read, status, last_seen, muted_until }
          of page.members) {
       const known = before?.get(user);
       rows.set(user, {
-        role,
+        role, ...muted_until && { mutedUntil: muted_until },
         delivered: Math.max(delivered ?? 0, known?.delivered ?? 0),
         read: Math.max(read ?? 0, known?.read ?? 0),
       });
@@ -223,7 +230,7 @@ export class People extends Emitter {
     this.#onMark({ conv, user: from, delivered: seq, read: seq });
   }
 
-  #onPeople(conv, { ev, members, role, seq }) {
+  #onPeople(conv, { ev, members, role, seq, until }) {
     const known = this.#members.get(conv);
     if (!known || !members)
       return;
@@ -233,7 +240,7 @@ export class People extends Emitter {
       else if (ev === "conv.member_added")
         known.rows.set(user, { role: "member", delivered: seq, read: seq });
       else if (known.rows.has(user))
-        known.rows.get(user).role = role;
+        Object.assign(known.rows.get(user), role ? { role } : { mutedUntil: until });
     // Only a page of members says whether a new member is online.
     if (ev === "conv.member_added" && known.next === undefined)
       this.#stale.add(conv);

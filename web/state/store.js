@@ -23,6 +23,8 @@ export class Store extends People {
   #dividers = new Map();
   #loading = new Set();
   #prepared = new Set();
+  /** The conversations whose rights the client keeps up to date. */
+  #withRights = new WeakSet();
   #reacting = new Set();
   #leaving = null;
   /** The `unreadFrom` that the open conversation had when it was opened. */
@@ -61,6 +63,19 @@ export class Store extends People {
 
   get current() {
     return this.client.conversations.get(this.openConv) ?? null;
+  }
+
+  /** Whether the user has a right in the open conversation. Until the node has
+   * answered, the user's own rights are the best guess. */
+  mayHere(right) {
+    return this.current?.rights?.includes(right) ?? this.may(right);
+  }
+
+  /** An edit needs the composer, and keeps the other fields of the body. */
+  mayEdit({ from, body, stream }) {
+    return from === this.me && body !== undefined && stream !== "open"
+      && this.mayHere("send") && this.mayHere("edit")
+      && (this.mayHere("custom") || Object.keys(body).every(key => key === "text"));
   }
 
   /** The unread messages that notify. */
@@ -213,7 +228,7 @@ export class Store extends People {
   /** Whether the user may pin messages of the open conversation. */
   get mayPin() {
     const { kind, role, open } = this.current;
-    return kind === "direct" || role !== "member" || open;
+    return this.mayHere("pin") && (kind === "direct" || role !== "member" || open);
   }
 
   togglePin({ conv, seq }) {
@@ -254,6 +269,10 @@ export class Store extends People {
       this.#prepared.add(one.conv);
     this.reading.loadTarget();
     this.loadMembers(one.conv).catch(() => {});
+    if (this.client.hello.rights && !this.#withRights.has(one)) {
+      this.#withRights.add(one);
+      this.client.loadRights(one.conv).catch(() => {}); // the client tries again
+    }
   }
 
   #onRestarted(one) {

@@ -1,10 +1,14 @@
 // Describes changes to a group in words. Plain functions.
 
-import { durationText, listNames } from "./format.js";
+import { durationText, listNames, shortTimeOf } from "./format.js";
 
 const ROLES = { owner: "an owner", admin: "an admin", member: "a member" };
 /** For several people. */
 const ROLES_OF_MANY = { owner: "owners", admin: "admins", member: "members" };
+const WRITERS = { off: "everyone can write", members: "only admins can write",
+                  all: "nobody can write" };
+const HISTORY = { shared: "people who join see all messages",
+                  joined: "people who join see only new messages" };
 
 function namesOf(users, from, me, nameOf) {
   const you = from === me ? "yourself" : "you";
@@ -18,6 +22,16 @@ function peopleText({ ev, from, members }, who, me, nameOf) {
     return `${who} ${added ? "joined" : "left"}`;
   return `${who} ${added ? "added" : "removed"} `
     + namesOf(members, from, me, nameOf);
+}
+
+/** Null if the entry has changed no rule about what members may do. */
+function policyText(entry, who, earlier) {
+  const differs = name => JSON.stringify(entry[name]) !== JSON.stringify(earlier?.[name]);
+  const rules = [differs("read_only") && WRITERS[entry.read_only ?? "off"],
+                 differs("history") && HISTORY[entry.history ?? "shared"]].filter(Boolean);
+  if (rules.length > 0)
+    return `${who} changed the settings: ${rules.join(", and ")}`;
+  return ["right_overrides", "check"].some(differs) ? `${who} changed the settings` : null;
 }
 
 /** An entry has the new title and openness, but not what has changed. The entry
@@ -41,12 +55,17 @@ function groupText({ title, open, keep_messages_s }, who, earlier) {
 /** `earlier`: the previous entry with title and openness, if it is known. */
 export function noticeText(entry, me, earlier, nameOf = id => id) {
   const who = entry.from === me ? "You" : nameOf(entry.from);
+  if (entry.ev === "conv.member_muted") {
+    const whom = namesOf(entry.members, entry.from, me, nameOf);
+    return entry.until ? `${who} muted ${whom} until ${shortTimeOf(entry.until)}`
+      : `${who} unmuted ${whom}`;
+  }
   if (entry.ev !== "conv.updated")
     return peopleText(entry, who, me, nameOf);
   if (entry.avatar !== undefined)
     return `${who} ${entry.avatar ? "changed" : "removed"} the group's picture`;
   if (entry.role === undefined)
-    return groupText(entry, who, earlier);
+    return policyText(entry, who, earlier) ?? groupText(entry, who, earlier);
   const { role, members } = entry;
   return `${who} made ${namesOf(members, entry.from, me, nameOf)} `
     + (members.length > 1 ? ROLES_OF_MANY : ROLES)[role];

@@ -2,10 +2,11 @@
 // messages, the composer, and the open thread.
 
 import { aloneBar } from "../invites/first_steps.js";
-import { blockedBar } from "../people/blocking.js";
+import { blockedBar } from "../moderation/blocked_bar.js";
 import { ThreadPanel } from "../reading/thread_panel.js";
 import { Timeline } from "../reading/timeline.js";
 import { avatarOf } from "../ui/avatar.js";
+import { textButton } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
 import { membersText, presenceText, typingText } from "../ui/format.js";
 import { logo } from "../ui/logo.js";
@@ -28,13 +29,11 @@ function subtitleOf(one, store) {
   return { text: online > 0 ? `${count}, ${online} online` : count };
 }
 
-function emptyView(onNew) {
+function emptyView(startButton) {
   return h("div", { class: "empty" },
     logo(72),
     h("h2", {}, "Your conversations"),
-    h("p", {}, "Pick one on the left, or start a new one."),
-    h("button", { type: "button", class: "primary", onClick: onNew },
-      "New conversation"));
+    h("p", {}, "Pick one on the left."), startButton);
 }
 
 /** Returns {element, draw, redrawDraft(key)}. */
@@ -64,7 +63,8 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
       people),
     alone.element, pins.element, list.element, composer.element, blocked.element);
   composer.acceptFilesIn(chat);
-  const empty = emptyView(onNew);
+  const start = textButton("New conversation", onNew, "primary");
+  const empty = emptyView(start);
   const missing = missingView(store, onBack);
   const element = h("div", { class: "main" }, empty, missing.element, chat,
                     thread.element);
@@ -82,7 +82,8 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
       subtitle.textContent = text;
     subtitle.classList.toggle("live", live === true);
     people.hidden = one.kind === "direct";
-    contact.hidden = one.kind !== "direct" || !store.contacts.loaded;
+    contact.hidden = one.kind !== "direct" || !store.contacts.loaded
+      || !store.may("find");
     contact.ariaPressed = String(store.contacts.has(one.peer));
   }
 
@@ -90,6 +91,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     const one = store.current;
     chat.hidden = !one;
     empty.hidden = store.openConv !== null;
+    start.hidden = !store.may("start");
     missing.draw(one === null ? store.openConv : null);
     thread.draw();
     if (!one)

@@ -124,13 +124,14 @@ export class Composer {
   /** Returns whether the user can add files, or shows why not. */
   #checkUploads() {
     const problem = this.#edited ? "An edit cannot add files."
+      : !this.#store.mayHere("upload") ? "You cannot send files here."
       : knowsUploads(this.#store.client) ? "" : "This server takes no files.";
     this.problem.textContent = problem;
     return !problem;
   }
 
   #addFiles(files) {
-    const isHidden = this.element.offsetParent === null; // by a block
+    const isHidden = this.element.offsetParent === null; // by `blockedBar`
     if (isHidden || !this.#checkUploads())
       return;
     this.#store.attempt(() => this.#tray.add(files));
@@ -148,7 +149,8 @@ export class Composer {
   /** Opens a conversation, or a thread of it. Each has a draft of its own. */
   open(conv, thread) {
     const draftKey = thread ? `${conv}/${thread}` : conv;
-    this.attachButton.hidden = !knowsUploads(this.#store.client);
+    this.attachButton.hidden = !knowsUploads(this.#store.client)
+      || !this.#store.mayHere("upload");
     if (draftKey === this.#draftKey)
       return this.#drawReply();
     this.#stopTyping();
@@ -247,10 +249,9 @@ export class Composer {
   }
 
   #editLast() {
-    const { me, current, reading } = this.#store;
+    const { current, reading } = this.#store;
     const { lines } = this.#thread ? reading.replies : current.log;
-    const last = lines.findLast(line => isMessage(line)
-      && line.from === me && line.deleted === undefined);
+    const last = lines.findLast(line => isMessage(line) && this.#store.mayEdit(line));
     if (last)
       this.edit(last);
     return last !== undefined;

@@ -120,6 +120,8 @@ export class ContactsDialog {
   }
 
   async #talk(user) {
+    if (!this.#store.may("start"))
+      return this.#store.showPerson(user);
     await this.#attempt(async () => {
       const one = await this.#store.client.create({ kind: "direct",
                                                     members: [user] });

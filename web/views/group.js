@@ -3,6 +3,7 @@
 
 import { avatarField } from "../files/avatar_field.js";
 import { isJoinable, mayInviteTo, showInvites } from "../invites/invites.js";
+import { groupPolicy } from "../moderation/group_policy.js";
 import { openText } from "../people/open_groups.js";
 import { PeoplePicker } from "../people/picker.js";
 import { ask } from "../ui/ask.js";
@@ -50,6 +51,9 @@ export class GroupDialog {
     this.more = h("button", { type: "button", class: "quiet", onClick: () =>
       this.#attempt(() => this.#store.loadMoreMembers(this.#conv)),
     }, "Show more");
+    this.leaveButton = h("button", {
+      type: "button", class: "quiet danger leave", onClick: () => this.#leave(),
+    }, icon("logout"), "Leave group");
   }
 
   #buildFacts() {
@@ -72,9 +76,11 @@ export class GroupDialog {
       showInvites(this.#store, this.#store.current),
     }, icon("link"), "Invite with a link");
     this.retention = groupRetention(this.#store.client, what => this.#change(what));
+    this.policy = groupPolicy(this.#store.client, fields => this.#change(fields));
     this.picture = h("div");
     this.facts = h("div", { class: "facts" }, this.picture, this.titleForm,
-                   this.openRow, this.retention.element, this.link);
+                   this.openRow, this.policy.element,
+                   this.retention.element, this.link);
   }
 
   open() {
@@ -89,10 +95,7 @@ export class GroupDialog {
     this.problem.textContent = "";
     this.heading.textContent = nameOf(one);
     this.#dialog = showDialog(this.heading, this.facts, this.addForm, this.problem,
-      this.count, this.#members.element, this.more,
-      h("button", { type: "button", class: "quiet danger leave",
-                    onClick: () => this.#leave() },
-        icon("logout"), "Leave group"));
+      this.count, this.#members.element, this.more, this.leaveButton);
     this.#dialog.classList.add("group-dialog");
     this.#draw();
   }
@@ -110,15 +113,17 @@ export class GroupDialog {
     if (document.activeElement !== this.title && !this.titleForm.matches(
       ":focus-within"))
       this.title.value = one.title;
-    this.openRow.hidden = !governs;
+    this.openRow.hidden = !governs || !(one.open || this.#store.mayHere("invite"));
     if (this.#choice?.seq <= one.log.seen)
       this.#choice = null;
     this.openBox.checked = this.#choice?.open ?? one.open;
     this.openText.textContent = isJoinable(one) ? openText(this.#store.client)
       : "Every member can add people";
     this.retention.draw(one);
+    this.policy.draw(one);
     this.link.hidden = !mayInviteTo(one, this.#store.client);
-    this.addForm.hidden = !governs && !one.open;
+    this.addForm.hidden = !(governs || one.open) || !this.#store.mayHere("invite");
+    this.leaveButton.hidden = !this.#store.mayHere("leave");
     this.people.draw();
     this.count.textContent = membersText(one.members);
     this.#members.draw(one);
@@ -169,8 +174,9 @@ export class GroupDialog {
     const one = this.#store.current;
     const wanted = await ask({
       title: `Leave “${nameOf(one)}”?`, button: "Leave",
-      text: one.open && isJoinable(one) ? "You can join again at any time."
-        : "You can only come back if someone in the group invites you.",
+      text: (one.open && isJoinable(one) ? "You can join again at any time."
+        : "You can only come back if someone in the group invites you.")
+        + (one.history === "joined" ? " You will not see the earlier messages again." : ""),
     });
     if (!wanted)
       return;

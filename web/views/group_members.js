@@ -1,16 +1,17 @@
 // The members of a group as rows: their presence, their roles, and
 // what the user may change.
 
+import { muteButton } from "../moderation/mute_button.js";
 import { personAvatar } from "../ui/avatar.js";
 import { ask } from "../ui/ask.js";
 import { h, iconButton, reconcile } from "../ui/dom.js";
-import { presenceText } from "../ui/format.js";
+import { presenceText, shortTimeOf } from "../ui/format.js";
 
 const ROLES = { owner: "Owner", admin: "Admin", member: "Member" };
 
-/** Whether a member with the role `mine` may remove one with the role `other`.
- * The rules are in docs/reference/protocol.md. */
-function mayRemove(mine, other) {
+/** Whether a member with the role `mine` may mute or remove one with the role
+ * `other`. The rules are in docs/reference/protocol.md. */
+function outranks(mine, other) {
   return mine === "owner" || (mine === "admin" && other === "member");
 }
 
@@ -42,11 +43,15 @@ export function groupMembers(store, attempt) {
       await attempt(() => store.client.remove(conv, [user]));
   }
 
-  function rowOf({ conv, role: mine }, user, role) {
+  function rowOf({ conv, role: mine }, user, { role, mutedUntil }) {
     const name = store.profiles.nameOf(user);
     const own = user === store.me;
     const presence = store.presenceOf(user);
-    const text = presenceText(presence, store.client.nodeTime());
+    const isMuted = mutedUntil > store.client.nodeTime();
+    const text = isMuted ? `Muted until ${shortTimeOf(mutedUntil)}`
+      : presenceText(presence, store.client.nodeTime());
+    const governs = !own && outranks(mine, role);
+    const mute = until => attempt(() => store.client.mute(conv, user, until));
     const build = () => h("li", { "data-user": user },
       h("button", { type: "button", class: "talk",
                     onClick: () => store.showPerson(user) },
@@ -58,8 +63,9 @@ export function groupMembers(store, attempt) {
         ? rolePicker(name, role, (wanted, picker) =>
           give(conv, user, wanted, picker, role))
         : role !== "member" && h("span", { class: "role" }, ROLES[role]),
-      !own && mayRemove(mine, role)
-        && iconButton("close", `Remove ${name}`, () => remove(conv, user)));
+      governs && store.client.knows("conv.mute")
+        && muteButton(store.client, { name, isMuted, mute }),
+      governs && iconButton("close", `Remove ${name}`, () => remove(conv, user)));
     return { key: user, build,
              version: [name, role, mine, presence?.status, text].join("\n") };
   }
@@ -67,7 +73,7 @@ export function groupMembers(store, attempt) {
   function draw(one) {
     const members = [...store.membersOf(one.conv) ?? []];
     reconcile(element, members.map(
-      ([user, { role }]) => rowOf(one, user, role)));
+      ([user, member]) => rowOf(one, user, member)));
   }
 
   return { element, draw };

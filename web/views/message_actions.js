@@ -68,12 +68,15 @@ export class MessageActions {
       return;
     const own = message.from === this.#store.me;
     const { kind, role } = this.#store.current;
-    this.reply.hidden = !this.#store.client.knows("msg.get");
-    this.edit.hidden = !own;
+    this.react.hidden = !this.#store.mayHere("react");
+    this.reply.hidden = !this.#store.client.knows("msg.get")
+      || !this.#store.mayHere("send");
+    this.edit.hidden = !this.#store.mayEdit(message);
     this.pin.hidden = !this.#store.mayPin;
     this.pin.title = this.#store.pins.has(message.seq) ? "Unpin" : "Pin";
     this.pin.ariaLabel = this.pin.title;
-    this.erase.hidden = !own && !(kind === "group" && role !== "member");
+    this.erase.hidden = !this.#store.mayHere("delete")
+      || !(own || (kind === "group" && role !== "member"));
     this.#position();
   }
 
@@ -89,7 +92,7 @@ export class MessageActions {
   }
 
   focus() {
-    this.react.focus();
+    this.element.querySelector("button:not([hidden])").focus();
   }
 
   /** Beside the bubble if there is room, otherwise over its upper edge. */

@@ -95,6 +95,7 @@ function reactions(message, { store, me, actions }) {
     all.map(([reaction, users]) => h("button", {
       // Not reached by Tab: from the keyboard, use the palette.
       type: "button", class: "reaction", tabindex: -1,
+      disabled: !store.mayHere("react"),
       "aria-pressed": String(users.includes(me)),
       "aria-label": `${reaction} ${users.length}: ${reactorsOf(users, store)}`,
       title: reactorsOf(users, store),
@@ -183,5 +184,6 @@ export function keyedRow(row, context) {
   };
   return { key, build, version: versionOf(row, ticks)
     + peopleVersionOf(message, context.store)
+    + (message.reactions ? context.store.mayHere("react") : "")
     + quoteVersionOf(message, context) };
 }

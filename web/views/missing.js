@@ -25,7 +25,7 @@ export function missingView(store, onBack) {
     // The node does not tell strangers whether a group is open, or even exists.
     // They can only try to join. That never works for groups that a product has
     // named.
-    const mayJoin = /^(?![da]:)./.test(conv ?? "");
+    const mayJoin = store.may("start") && /^(?![da]:)./.test(conv ?? "");
     title.textContent = isLoaded ? "You are not in this conversation"
       : "Loading…";
     text.textContent = !isLoaded ? ""

@@ -110,6 +110,7 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
     type: "button", class: "menu-item", role: "menuitemradio",
     "data-status": status, onClick: () => select(status),
   }, h("span", { class: `dot still ${status}` }), label, icon("check")));
+  const profile = item("person", "Your profile", () => editProfile(store));
   const admin = item("people", "Administration", () => location.assign(ADMIN_URL));
   const invite = item("link", "Invite people", () => showInvites(store));
   const download = item("download", "Download my data", () => showExport(store));
@@ -122,7 +123,7 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
     onToggle: ({ newState }) => newState === "open" && options.find(
       option => option.ariaChecked === "true")?.focus(),
   }, options, h("hr"),
-  item("person", "Your profile", () => editProfile(store)), invite, admin,
+  profile, invite, admin,
   item("block", "Blocked people", () => showBlocked(store)),
   switches.map(({ element }) => element),
   !isTouchScreen() && item("keyboard", "Keyboard shortcuts", showKeys),
@@ -141,9 +142,10 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   function draw() {
     const { status } = store.client;
     download.hidden = !store.client.knows("file.link");
-    remove.hidden = !store.client.knows("account.remove");
+    remove.hidden = !store.client.knows("account.remove") || !store.may("account");
+    profile.hidden = !store.may("profile");
     admin.hidden = store.client.hello.role !== "admin";
-    invite.hidden = !store.client.hello.may_invite;
+    invite.hidden = !store.client.hello.may_invite || !store.may("invite");
     const online = store.connection.state === "online";
     const shown = online ? status : "offline";
     const ownName = store.profiles.bareNameOf(user);
@@ -175,19 +177,22 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
     filter.value = "";
     onTalk(conversation);
   } });
+  const contacts = iconButton("contacts", "Contacts", onContacts);
+  const start = iconButton("compose", "New conversation", onNew,
+                           { id: "new-conversation" });
   const steps = firstSteps(store, onNew);
   const empty = h("div", { class: "list-empty" });
   const element = h("section", { class: "sidebar", "aria-label": "Caucus" },
     h("header", { class: "sidebar-head" }, account.button, account.menu,
-      iconButton("contacts", "Contacts", onContacts),
-      iconButton("compose", "New conversation", onNew,
-                 { id: "new-conversation" })),
+      contacts, start),
     h("div", { class: "filter-box" }, icon("search"), filter),
     h("nav", { class: "list", "aria-label": "Conversations" }, list,
       people.element, empty, results.element, steps.element));
 
   function draw() {
     account.draw();
+    contacts.hidden = !store.may("find");
+    start.hidden = !store.may("start");
     const wanted = foldName(filter.value);
     const now = store.client.nodeTime();
     const shown = store.sorted().filter(one => !wanted
@@ -200,6 +205,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
       || [people, results, steps].some(part => !part.element.hidden);
     empty.textContent = wanted && store.me
       ? "No names found. This server does not search in messages."
+      : start.hidden ? "No conversations yet."
       : store.me ? "No conversations yet. Start one with the button above."
       : store.connection.state === "waiting"
         ? "Your conversations appear when the connection is back." : "Loading…";

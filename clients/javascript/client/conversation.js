@@ -206,6 +206,8 @@ export class Conversation {
         if (entry.role === undefined)
           Object.assign(this, { title: entry.title, open: entry.open,
                                 keepMessagesS: entry.keep_messages_s ?? 0,
+                                readOnly: entry.read_only ?? "off",
+                                history: entry.history ?? "shared",
                                 data: entry.data ?? this.data });
         else if (entry.members.includes(me))
           this.role = entry.role;

@@ -23,7 +23,8 @@ export function textChangeOf({ seq, body, stream }) {
   return { ev: "text", target: seq, body, stream };
 }
 
-const NOTICES = ["conv.member_added", "conv.member_removed", "conv.updated"];
+const NOTICES = ["conv.member_added", "conv.member_removed", "conv.member_muted",
+                 "conv.updated"];
 
 /** Whether an entry changes the group. Kinds of newer nodes are not known. */
 export function isNotice(entry) {

@@ -1,0 +1,39 @@
+// Takes the place of the composer, and says why the user cannot write.
+
+import { textButton } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+import { shortTimeOf } from "../ui/format.js";
+
+/** "" if the user can write in the open conversation. */
+function findReason(store) {
+  const { peer, readOnly, role, mutedUntil } = store.current;
+  if (store.profiles.get(peer).removed)
+    return "This account no longer exists.";
+  if (store.blocks.has(peer))
+    return `You have blocked ${store.titleOf(store.current)}.`;
+  if (store.mayHere("send"))
+    return "";
+  if (readOnly === "all" || (readOnly === "members" && peer))
+    return "This conversation is read-only.";
+  if (readOnly === "members" && role === "member")
+    return "Only admins can write here.";
+  return mutedUntil ? `You are muted until ${shortTimeOf(mutedUntil)}.`
+    : "You cannot write here.";
+}
+
+/** Returns {element, draw}. */
+export function blockedBar(store) {
+  const text = h("span", { role: "status" });
+  const unblock = textButton("Unblock",
+    () => store.attempt(() => store.blocks.remove(store.current.peer)));
+  const element = h("div", { class: "blocked-bar", hidden: true }, text, unblock);
+  function draw() {
+    const { peer } = store.current;
+    const reason = findReason(store);
+    element.hidden = !reason;
+    unblock.hidden = !store.blocks.has(peer) || store.profiles.isRemoved(peer);
+    if (text.textContent !== reason) // a screen reader would repeat it
+      text.textContent = reason;
+  }
+  return { element, draw };
+}

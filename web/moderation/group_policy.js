@@ -1,0 +1,28 @@
+// Who may write in a group, and what new members can read. Admins choose both.
+
+import { field } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+
+/** Returns {element, draw(conversation)}. `change(fields)` updates the group. */
+export function groupPolicy(client, change) {
+  function selectFor(name, choices) {
+    const select = h("select", { onChange: () => change({ [name]: select.value }) },
+      Object.entries(choices).map(([value, text]) => h("option", { value }, text)));
+    return select;
+  }
+  const writers = selectFor("read_only",
+    { off: "Everyone", members: "Only admins", all: "Nobody" });
+  const history = selectFor("history",
+    { shared: "All messages", joined: "Only new messages" });
+  const element = h("div", { class: "group-policy" },
+    field("Who can write", writers), field("People who join see", history));
+
+  function draw(group) {
+    element.hidden = group.role === "member" || !client.knows("conv.mute");
+    // Setting the same value would move the selection of an open list.
+    for (const [select, value] of [[writers, group.readOnly], [history, group.history]])
+      if (select.value !== value)
+        select.value = value;
+  }
+  return { element, draw };
+}
