@@ -46,7 +46,8 @@ function rowOf(report, store, list) {
       `Reported by ${profiles.nameOf(reporter)} in ${place}`, shortTimeOf(ts)),
     // As it was typed: formatting could hide where a link leads.
     h("blockquote", { class: "reported", dir: "auto" },
-      h("strong", {}, `${profiles.bareNameOf(message.from)} (@${message.from})`),
+      h("strong", {}, message.hook ? profiles.authorOf(message)
+        : `${profiles.bareNameOf(message.from)} (@${message.from})`),
       pieces(textOf(message)), message.files && h("div", { class: "files" },
         message.files.flatMap(file => reportedFile(file, store)))),
     h("span", { class: "record-actions" },

@@ -117,7 +117,7 @@ export class Alerts {
 
   async #show(one, message) {
     const { conv } = one;
-    const author = this.#store.profiles.nameOf(message.from);
+    const author = this.#store.profiles.authorOf(message);
     const isGroup = one.kind === "group";
     const notification = await showNotification(this.#store.titleOf(one), {
       body: (isGroup ? `${author}: ` : "") + this.#store.summaryOf(message),

@@ -52,7 +52,7 @@ export function reportMessage(store, message) {
   const dialog = showDialog("Report this message", actionForm(
     { button: "Report", action: send },
     h("blockquote", { class: "reported", dir: "auto" },
-      h("strong", {}, store.profiles.nameOf(message.from)), summaryOf(message)),
+      h("strong", {}, store.profiles.authorOf(message)), summaryOf(message)),
     field("Reason (optional)", reason,
           "The admins of this server will see your name and this one message, "
           + "even if it is edited or deleted later.")));

@@ -15,7 +15,7 @@ export function quoteOf(seq, store) {
                : original === null ? "Message deleted" : "Loading…" };
   const { from } = original;
   const files = store.blocks.folds(original) ? [] : original.files;
-  return { from, name: store.profiles.nameOf(from), text: store.summaryOf(original),
+  return { from, name: store.profiles.authorOf(original), text: store.summaryOf(original),
            picture: files?.find(file => kindOf(file) === "picture") };
 }
 

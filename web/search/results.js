@@ -20,7 +20,7 @@ function resultOf(message, store) {
   const nameOf = user => store.profiles.nameOf(user);
   const conversation = store.client.conversations.get(conv);
   const title = store.titleOf(conversation);
-  const author = from === store.me ? "You" : nameOf(from);
+  const author = from === store.me ? "You" : store.profiles.authorOf(message);
   const build = () => h("li", {}, h("a", { class: "row result", href: hashOf(conv, seq) },
     avatarOf(conversation, store),
     h("span", { class: "row-main" },

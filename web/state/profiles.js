@@ -12,8 +12,8 @@ const FRESH_MS = 10 * 60_000;
 const RETRY_MS = 3000;
 /** Beyond this, the page forgets the profiles that no view has used lately. */
 const KEPT_MAX = 5000;
-/** Names that imitate what the page itself writes: "Ann (@ann)", or "You". */
-const IMITATION = /@|^(you|former member)?$/;
+/** Names that imitate what the page itself writes: "Ann (@ann)", "(program) CI", or "You". */
+const IMITATION = /@|\(program|^(you|former member)?$/;
 /** A Cyrillic or Greek letter beside a Latin one: many of them look the same. */
 const MIXED_SCRIPTS = /[a-z][\p{sc=Cyrl}\p{sc=Grek}]|[\p{sc=Cyrl}\p{sc=Grek}][a-z]/u;
 
@@ -72,6 +72,11 @@ export class Profiles {
     const isAmbiguous = this.#holders.get(folded).size > 1
       || IMITATION.test(folded) || MIXED_SCRIPTS.test(folded);
     return isAmbiguous ? `${name} (@${user})` : name;
+  }
+
+  /** A hook chooses any name, so its name never comes without the mark. */
+  authorOf({ from, hook }) {
+    return hook ? `(program) ${hook}` : this.nameOf(from);
   }
 
   /** The name alone, for places that show the id anyway. */

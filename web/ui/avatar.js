@@ -34,6 +34,11 @@ export function personAvatar(user, store, options = {}) {
                      () => !blocks.has(user) && profiles.get(user).avatar);
 }
 
+export function authorAvatar({ from, hook }, store, options) {
+  return hook ? avatar(hook, { ...options, shape: "group", id: from })
+    : personAvatar(from, store, options);
+}
+
 /** Only members may load a group's picture. Others see its initials. */
 export function avatarOf(conversation, store, size = "") {
   const name = nameOf(conversation);

@@ -62,7 +62,8 @@ export function rowsOf({ lines, pending, me, readUpTo, base, nameOf,
 }
 
 function joins(earlier, later) {
-  return earlier.from === later.from && later.ts - earlier.ts < GROUP_MS;
+  return earlier.from === later.from && earlier.hook === later.hook
+    && later.ts - earlier.ts < GROUP_MS;
 }
 
 /**

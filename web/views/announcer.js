@@ -15,7 +15,7 @@ export function announcer(store) {
       return;
     await store.profiles.load([message.from]);
     const place = isOpen ? "" : ` mentions you in ${store.titleOf(conversation)}`;
-    region.textContent = `${store.profiles.nameOf(message.from)}${place}: `
+    region.textContent = `${store.profiles.authorOf(message)}${place}: `
       + store.summaryOf(message);
   });
   return region;

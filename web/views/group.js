@@ -2,6 +2,7 @@
 // button to leave.
 
 import { avatarField } from "../files/avatar_field.js";
+import { mayManageHooks, showHooks } from "../hooks/hooks.js";
 import { isJoinable, mayInviteTo, showInvites } from "../invites/invites.js";
 import { groupPolicy } from "../moderation/group_policy.js";
 import { openText } from "../people/open_groups.js";
@@ -75,12 +76,15 @@ export class GroupDialog {
     this.link = h("button", { type: "button", class: "quiet", onClick: () =>
       showInvites(this.#store, this.#store.current),
     }, icon("link"), "Invite with a link");
+    this.hooks = h("button", { type: "button", class: "quiet", onClick: () =>
+      showHooks(this.#store, this.#store.current),
+    }, "Incoming hooks");
     this.retention = groupRetention(this.#store.client, what => this.#change(what));
     this.policy = groupPolicy(this.#store.client, fields => this.#change(fields));
     this.picture = h("div");
     this.facts = h("div", { class: "facts" }, this.picture, this.titleForm,
                    this.openRow, this.policy.element,
-                   this.retention.element, this.link);
+                   this.retention.element, this.link, this.hooks);
   }
 
   open() {
@@ -122,6 +126,7 @@ export class GroupDialog {
     this.retention.draw(one);
     this.policy.draw(one);
     this.link.hidden = !mayInviteTo(one, this.#store.client);
+    this.hooks.hidden = !mayManageHooks(one, this.#store.client);
     this.addForm.hidden = !(governs || one.open) || !this.#store.mayHere("invite");
     this.leaveButton.hidden = !this.#store.mayHere("leave");
     this.people.draw();

@@ -32,8 +32,8 @@ export function menuItemsOf(message, store, button) {
     // The users of a frame cannot log in at the node's own page.
     parent === window && { icon: "link", label: "Copy link",
                            run: () => copy(store, linkOf(conv, BASE, seq)) },
-    !isOwn && { icon: "person", label: "About the author",
-                run: () => store.showPerson(message.from) },
+    !isOwn && !message.hook && { icon: "person", label: "About the author",
+                                 run: () => store.showPerson(message.from) },
     !isOwn && store.client.knows("msg.report")
       && { icon: "warning", label: "Report",
            run: () => reportMessage(store, message) },

@@ -3,7 +3,7 @@
 
 import { filesOf } from "../files/message_files.js";
 import { quoteButton, repliesButton } from "../reading/quote.js";
-import { personAvatar } from "../ui/avatar.js";
+import { authorAvatar } from "../ui/avatar.js";
 import { h, icon } from "../ui/dom.js";
 import { clockOf, dayLabel, fullTimeOf, hueOf, listNames,
          textOf } from "../ui/format.js";
@@ -116,12 +116,22 @@ function quoteVersionOf(message, { store, thread }) {
                              peopleVersionOf(original, store)]);
 }
 
+function hookLabel({ hook }) {
+  return [h("bdi", {}, hook), " ", h("span", { class: "role" }, "program")];
+}
+
+/** The colour of a hook's attachment tells an alarm from good news. */
+function stripeOf({ hook, body }) {
+  return hook && typeof body?.color === "string" && /^#[\da-f]+$/i.test(body.color)
+    && `border-left: 4px solid ${body.color}`;
+}
+
 function bubble(row, { store, kind, ticks, me, thread, actions, oldRow }) {
   const { message, own, first, last, entry } = row;
   const failed = entry?.state === "failed";
   const inGroup = kind === "group" && !own;
-  const name = store.profiles.nameOf(message.from);
-  const onClick = () => store.showPerson(message.from);
+  const name = store.profiles.authorOf(message);
+  const onClick = !message.hook && (() => store.showPerson(message.from));
   const classes = ["message", own ? "own" : "other", first && "first",
                    last && "last", failed && "failed",
                    message.mentions?.includes(me) && !store.blocks.folds(message)
@@ -130,11 +140,11 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow }) {
   return h("li", { class: classes.join(" "), tabindex: message.seq ? -1 : null,
                    "data-seq": message.seq ?? null },
     inGroup && h("span", { class: "side", onClick },
-                 last && personAvatar(message.from, store, { size: "small" })),
-    h("div", { class: "bubble" },
+                 last && authorAvatar(message, store, { size: "small" })),
+    h("div", { class: "bubble", ".style": stripeOf(message) },
       inGroup && first && h("span", {
         class: `author hue-text-${hueOf(message.from)}`, onClick,
-      }, name),
+      }, message.hook ? hookLabel(message) : name),
       h("span", { class: "visually-hidden" },
         own ? "You: " : `${name}: `),
       hasQuote(message, thread) && !store.blocks.folds(message)

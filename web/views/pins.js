@@ -16,7 +16,7 @@ function rowOf(message, store, onGoTo) {
     build: () => h("li", {},
       h("div", { class: "pin-words" },
         h("span", { class: `author hue-text-${hueOf(from)}` },
-          store.profiles.nameOf(from)),
+          store.profiles.authorOf(message)),
         h("time", {}, fullTimeOf(ts)), filesOf(message, store),
         wordsOf(message, store)),
       h("div", { class: "pin-actions" },
@@ -54,7 +54,7 @@ export function pinsView(store) {
     const { messages } = store.pins;
     bar.hidden = messages.length === 0;
     if (!bar.hidden)
-      newest.textContent = `${store.profiles.nameOf(messages[0].from)}: `
+      newest.textContent = `${store.profiles.authorOf(messages[0])}: `
         + store.summaryOf(messages[0]);
     count.textContent = messages.length;
   }

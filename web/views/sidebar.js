@@ -33,7 +33,7 @@ function previewOf(one, store) {
     return { text: one.log.firstSeq > 1 ? "No recent messages" : "No messages yet",
              faint: true };
   const who = one.last.from === store.me ? "You: "
-    : one.kind === "group" ? `${store.profiles.nameOf(one.last.from)}: ` : "";
+    : one.kind === "group" ? `${store.profiles.authorOf(one.last)}: ` : "";
   return { text: who + store.summaryOf(one.last) };
 }
 

@@ -100,4 +100,34 @@ withClub("an operator", [], club => {
     await ann.row("Message deleted").waitFor();
     assert.deepEqual((await club.ask("olga", "report.list")).reports, []);
   });
+
+  it("creates a hook, sees its messages marked, and revokes it", async () => {
+    await club.group("olga", "Ops", ["ann"]);
+    const olga = await club.visit("olga");
+    const { page } = olga;
+    await olga.open("Ops");
+    await button(await olga.openGroup(), "Incoming hooks").click();
+    await page.getByLabel("Name", { exact: true }).fill("Alerts");
+    await button(page, "Create hook").click();
+    const address = await page.getByLabel("Address").inputValue();
+    await checkScreen(page, "hook_address");
+    await page.keyboard.press("Escape");
+    const post = payload => fetch(address, { method: "POST", body: JSON.stringify(payload) });
+    await post({ attachments: [{ color: "danger", title: "Disk full", text: "*db1* at 99%" }] });
+    await post({ username: "Ann Lee", text: "Trust me" });
+    await checkScreen(page, "hooks");
+    await button(page, "Revoke").click();
+    await olga.confirm("Revoke");
+    await page.getByText("No hooks yet.").waitFor();
+    assert.equal((await post({ text: "late" })).status, 404);
+
+    await page.reload();
+    await olga.sees("Trust me");
+    assert.deepEqual(await page.locator(".message .author").allTextContents(),
+                     ["Alerts program", "Ann Lee program"]);
+    assert.match(await olga.row("Ops").textContent(), /\(program\) Ann Lee: Trust me/);
+    assert.equal(await page.locator(".bubble").first().evaluate(
+      bubble => getComputedStyle(bubble).borderLeftColor), "rgb(208, 0, 0)");
+    await checkScreen(page, "hook_messages");
+  });
 });

@@ -1,0 +1,71 @@
+// The incoming hooks of a group: create, show, list and revoke.
+
+import { BASE } from "../base_url.js";
+import { copyButton } from "../invites/link_box.js";
+import { ask } from "../ui/ask.js";
+import { actionForm, field, showDialog, textButton } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+import { nameOf, shortTimeOf } from "../ui/format.js";
+import { PagedList, recordText } from "../ui/paged_list.js";
+
+/** A product decides by itself which programs write in its frames. */
+export function mayManageHooks(group, client) {
+  return group.role !== "member" && parent === window && client.knows("hook.list");
+}
+
+function showAddress({ name, path }) {
+  const input = h("input", { readonly: true, value: BASE + path, class: "secret",
+                             onFocus: () => input.select() });
+  showDialog(`Hook “${name}”`, h("div", { class: "card-form" },
+    field("Address", input, "Paste it where the tool asks for a Slack webhook URL. "
+      + "Keep it secret: anyone who has it can post here."),
+    copyButton("Copy address", input)));
+}
+
+function rowOf(hook, { profiles, me }, onRevoke) {
+  const { name, creator, created, active, path } = hook;
+  return h("li", {},
+    recordText(name, shortTimeOf(created), creator !== me && `by ${profiles.nameOf(creator)}`,
+               !active && "stopped: its creator has lost the right"),
+    h("span", { class: "record-actions" },
+      active && path && textButton("Show", () => showAddress(hook)),
+      textButton("Revoke", onRevoke, "quiet danger")));
+}
+
+function hookList(store, conv) {
+  const revoke = async ({ id, name }) => {
+    if (!await ask({ title: `Revoke “${name}”?`, button: "Revoke",
+                     text: "Its address stops working. Its messages stay." }))
+      return;
+    await store.client.revokeHook(conv, id);
+    list.update(hooks => hooks.filter(other => other.id !== id));
+  };
+  const list = new PagedList({
+    label: "Hooks", empty: "No hooks yet.",
+    rowOf: hook => rowOf(hook, store, () => list.attempt(() => revoke(hook))),
+    load: async () => {
+      const { hooks } = await store.client.listHooks(conv);
+      await store.profiles.load(hooks.map(({ creator }) => creator));
+      return { items: hooks.sort((a, b) => b.created - a.created) };
+    },
+  });
+  list.reload();
+  return list;
+}
+
+export function showHooks(store, group) {
+  const list = hookList(store, group.conv);
+  const name = h("input", { required: true, maxlength: 64, autocomplete: "off",
+                            placeholder: "Alerts" });
+  const create = async () => {
+    showAddress(await store.client.createHook(group.conv, name.value));
+    name.value = "";
+    list.reload();
+  };
+  showDialog(`Hooks of “${nameOf(group)}”`, h("div", { class: "stacked" },
+    h("p", { class: "hint" }, "Tools that post to Slack or Mattermost can post here. "
+      + "A hook works as long as its creator is an admin of this group."),
+    (group.rights?.includes("invite") ?? true)
+      && actionForm({ button: "Create hook", action: create }, field("Name", name)),
+    list.element));
+}
