@@ -60,7 +60,7 @@ fi
 [ -x "${CAUCUSD:-}" ] || fail "CAUCUSD=${CAUCUSD:-}: there is no such program; run: ./dev build quick"
 CAUCUSD="$(realpath "$CAUCUSD")"
 export CAUCUSD
-PATH="$caucus_cache/haproxy/usr/sbin:$PATH" # see deps/haproxy.sh
+PATH="$caucus_cache/haproxy/usr/sbin:$caucus_cache/prometheus-alertmanager/usr/bin:$PATH" # see deps/servers.sh
 use_node
 [ $# -gt 0 ] || set -- process browser
 for choice in "$@"; do

@@ -337,7 +337,7 @@ private:
       notice.from_name = author.name;
     if (const auto* last = at.last ? at.last->as<message_entry>() : nullptr;
         last != nullptr && !last->hook.empty() && at.last->from == author.user)
-      notice.from_name = last->hook + " (program)";
+      notice.from_name = "(program) " + last->hook;
     for (const auto& device : deps_.state->devices_of(key.user))
       if (job->wants(device.device)) {
         job->asked();

@@ -38,7 +38,7 @@ std::string text_with_files(const entry& message) {
 
 std::string author_label(const entry& message, const name_book& book) {
   return message.hook.empty() ? book.label(message.from)
-                              : "[program] " + safe_text(message.hook);
+                              : "(program) " + safe_text(message.hook);
 }
 
 std::string message_text(const entry& one, const name_book& book) {

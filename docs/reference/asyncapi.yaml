@@ -147,6 +147,12 @@ channels:
       reply.invite.list: { $ref: "#/components/messages/reply.invite.list" }
       command.invite.revoke: { $ref: "#/components/messages/command.invite.revoke" }
       reply.invite.revoke: { $ref: "#/components/messages/reply.invite.revoke" }
+      command.hook.create: { $ref: "#/components/messages/command.hook.create" }
+      reply.hook.create: { $ref: "#/components/messages/reply.hook.create" }
+      command.hook.list: { $ref: "#/components/messages/command.hook.list" }
+      reply.hook.list: { $ref: "#/components/messages/reply.hook.list" }
+      command.hook.revoke: { $ref: "#/components/messages/command.hook.revoke" }
+      reply.hook.revoke: { $ref: "#/components/messages/reply.hook.revoke" }
       command.invite.accept: { $ref: "#/components/messages/command.invite.accept" }
       reply.invite.accept: { $ref: "#/components/messages/reply.invite.accept" }
       command.msg.report: { $ref: "#/components/messages/command.msg.report" }
@@ -651,6 +657,39 @@ operations:
       channel: { $ref: "#/channels/client" }
       messages:
         - { $ref: "#/channels/client/messages/reply.invite.revoke" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  hook.create:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Creates an incoming hook
+    messages:
+      - { $ref: "#/channels/client/messages/command.hook.create" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.hook.create" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  hook.list:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Reads the incoming hooks of a group
+    messages:
+      - { $ref: "#/channels/client/messages/command.hook.list" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.hook.list" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  hook.revoke:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Revokes an incoming hook
+    messages:
+      - { $ref: "#/channels/client/messages/command.hook.revoke" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.hook.revoke" }
         - { $ref: "#/channels/client/messages/reply.error" }
   invite.accept:
     action: receive
@@ -1375,6 +1414,36 @@ components:
       title: The answer to invite.revoke
       correlationId: { $ref: "#/components/correlationIds/re" }
       payload: { $ref: "#/components/schemas/InviteRevokeReply" }
+    command.hook.create:
+      name: hook.create
+      title: Creates an incoming hook
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/HookCreateCommand" }
+    reply.hook.create:
+      name: ok of hook.create
+      title: The answer to hook.create
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/HookCreateReply" }
+    command.hook.list:
+      name: hook.list
+      title: Reads the incoming hooks of a group
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/HookListCommand" }
+    reply.hook.list:
+      name: ok of hook.list
+      title: The answer to hook.list
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/HookListReply" }
+    command.hook.revoke:
+      name: hook.revoke
+      title: Revokes an incoming hook
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/HookRevokeCommand" }
+    reply.hook.revoke:
+      name: ok of hook.revoke
+      title: The answer to hook.revoke
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/HookRevokeReply" }
     command.invite.accept:
       name: invite.accept
       title: Joins the group of an invite link
@@ -2037,6 +2106,7 @@ components:
         deleted: { $ref: "#/components/schemas/Time" }
         reactions: { $ref: "#/components/schemas/Reactions" }
         pinned: { const: true }
+        hook: { $ref: "#/components/schemas/HookName" }
         matches: { $ref: "#/components/schemas/Matches" }
       allOf:
         - $ref: "#/components/schemas/BodyOrDeleted"
@@ -2327,6 +2397,9 @@ components:
         - $ref: "#/components/schemas/InviteCreateCommand"
         - $ref: "#/components/schemas/InviteListCommand"
         - $ref: "#/components/schemas/InviteRevokeCommand"
+        - $ref: "#/components/schemas/HookCreateCommand"
+        - $ref: "#/components/schemas/HookListCommand"
+        - $ref: "#/components/schemas/HookRevokeCommand"
         - $ref: "#/components/schemas/InviteAcceptCommand"
         - $ref: "#/components/schemas/MsgReportCommand"
         - $ref: "#/components/schemas/ReportListCommand"
@@ -2808,6 +2881,35 @@ components:
         rid: { $ref: "#/components/schemas/Rid" }
         as: { $ref: "#/components/schemas/As" }
         id: { $ref: "#/components/schemas/InviteId" }
+    HookCreateCommand:
+      description: Creates an incoming hook
+      type: object
+      required: [op, conv, name]
+      properties:
+        op: { const: hook.create }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        name: { type: string, minLength: 1, description: "At most 64 characters. Unique in the group, so a retry gets the same hook." }
+    HookListCommand:
+      description: Reads the incoming hooks of a group
+      type: object
+      required: [op, conv]
+      properties:
+        op: { const: hook.list }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+    HookRevokeCommand:
+      description: Revokes an incoming hook
+      type: object
+      required: [op, conv, id]
+      properties:
+        op: { const: hook.revoke }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        id: { type: string, minLength: 1, maxLength: 64 }
     InviteAcceptCommand:
       description: Joins the group of an invite link
       type: object
@@ -3165,6 +3267,7 @@ components:
         files: { $ref: "#/components/schemas/FileRefs" }
         reply_to: { $ref: "#/components/schemas/Seq" }
         pinned: { type: boolean }
+        hook: { $ref: "#/components/schemas/HookName" }
         reactions:
           type: array
           minItems: 1
@@ -3616,6 +3719,26 @@ components:
         max_uses: { $ref: "#/components/schemas/Count" }
         uses: { $ref: "#/components/schemas/Count" }
         state: { $ref: "#/components/schemas/InviteState" }
+    HookName:
+      description: An incoming hook has posted the message, under this name. Show it as a program.
+      type: string
+    Hook:
+      description: An incoming hook.
+      type: object
+      required: [id, name, creator, created, active]
+      properties:
+        id: { type: string }
+        name: { type: string }
+        path: { type: string, description: "`/hooks/TOKEN`. Only the creator gets it." }
+        creator: { $ref: "#/components/schemas/User" }
+        created: { $ref: "#/components/schemas/Time" }
+        active: { type: boolean, description: False if the creator has lost the right to it. }
+    HookListResult:
+      description: The answer to `hook.list`.
+      type: object
+      required: [hooks]
+      properties:
+        hooks: { type: array, maxItems: 20, items: { $ref: "#/components/schemas/Hook" } }
     InviteListResult:
       description: The answer to `invite.list`.
       type: object
@@ -3663,6 +3786,27 @@ components:
         ok: { $ref: "#/components/schemas/InviteListResult" }
     InviteRevokeReply:
       description: A frame with the answer to `invite.revoke`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Nothing" }
+    HookCreateReply:
+      description: A frame with the answer to `hook.create`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/Hook" }
+    HookListReply:
+      description: A frame with the answer to `hook.list`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/HookListResult" }
+    HookRevokeReply:
+      description: A frame with the answer to `hook.revoke`.
       type: object
       required: [re, ok]
       properties:
@@ -4000,6 +4144,7 @@ components:
         deleted: { $ref: "#/components/schemas/Time" }
         reactions: { $ref: "#/components/schemas/Reactions" }
         pinned: { const: true }
+        hook: { $ref: "#/components/schemas/HookName" }
       allOf:
         - $ref: "#/components/schemas/BodyOrDeleted"
     MessageEditedEvent:

@@ -27,6 +27,7 @@ tags:
   - { name: files, description: "Uploads by tus 1.0.0, and downloads." }
   - { name: back ends, description: "These need a key from `caucus admin key add`. An admin's key may use only some: see rights.md." }
   - { name: webhooks, description: "These need a service key, or an operator's token." }
+  - { name: hooks, description: For tools that post to Slack or Mattermost. }
   - { name: operators, description: "These need an operator's token, from `caucus admin token`. Those about the cluster and its nodes also take an admin's key." }
   - { name: probes, description: For load balancers and Prometheus. }
 paths:
@@ -211,6 +212,40 @@ paths:
                   members: { type: integer }
                   may_register: { type: boolean, description: The link creates accounts. }
         "404": { $ref: "#/components/responses/Problem" }
+        "429": { $ref: "#/components/responses/TryAgain" }
+        "500": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
+  /hooks/{token}:
+    parameters:
+      - { name: token, in: path, required: true, schema: { type: string } }
+    post:
+      operationId: postToHook
+      tags: [hooks]
+      summary: Posts a message in Slack's format, and answers `ok`
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                text: { type: string }
+                username: { type: string }
+                blocks: { type: array }
+                attachments: { type: array }
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              required: [payload]
+              properties:
+                payload: { type: string, description: The same JSON. }
+      responses:
+        "200": { $ref: "#/components/responses/Text" }
+        "400": { $ref: "#/components/responses/Problem" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "404": { $ref: "#/components/responses/Problem" }
+        "413": { $ref: "#/components/responses/Problem" }
         "429": { $ref: "#/components/responses/TryAgain" }
         "500": { $ref: "#/components/responses/Problem" }
         "503": { $ref: "#/components/responses/TryAgain" }
@@ -1587,6 +1622,9 @@ components:
         - $ref: "asyncapi.yaml#/components/schemas/InviteCreateCommand"
         - $ref: "asyncapi.yaml#/components/schemas/InviteListCommand"
         - $ref: "asyncapi.yaml#/components/schemas/InviteRevokeCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/HookCreateCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/HookListCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/HookRevokeCommand"
         - $ref: "asyncapi.yaml#/components/schemas/InviteAcceptCommand"
         - $ref: "asyncapi.yaml#/components/schemas/MsgReportCommand"
         - $ref: "asyncapi.yaml#/components/schemas/ReportListCommand"
@@ -1650,6 +1688,9 @@ components:
           invite.create: "asyncapi.yaml#/components/schemas/InviteCreateCommand"
           invite.list: "asyncapi.yaml#/components/schemas/InviteListCommand"
           invite.revoke: "asyncapi.yaml#/components/schemas/InviteRevokeCommand"
+          hook.create: "asyncapi.yaml#/components/schemas/HookCreateCommand"
+          hook.list: "asyncapi.yaml#/components/schemas/HookListCommand"
+          hook.revoke: "asyncapi.yaml#/components/schemas/HookRevokeCommand"
           invite.accept: "asyncapi.yaml#/components/schemas/InviteAcceptCommand"
           msg.report: "asyncapi.yaml#/components/schemas/MsgReportCommand"
           report.list: "asyncapi.yaml#/components/schemas/ReportListCommand"

@@ -314,7 +314,8 @@ private:
         result += read_tag(markup.substr(1, end - 1));
         markup.remove_prefix(end + 1);
       } else {
-        result += markup.front();
+        if (!markup.starts_with("\r\n"))
+          result += markup.front();
         markup.remove_prefix(1);
       }
     }
@@ -341,7 +342,7 @@ private:
       return '#' + (name.empty() ? fallback : name);
     }
     if (target.starts_with('!')) // `!here`, a group of people, or a date
-      return label.empty() ? '@' + id : label;
+      return label.empty() || label == id ? '@' + id : label;
     return write_link(target, label);
   }
 

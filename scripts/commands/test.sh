@@ -56,7 +56,7 @@ for choice in "$@"; do
   fi
   case "${choice%%/*}" in
     unit) with_unit=1 ;;
-    process) node_tests+=("$choice") words+=(node redis haproxy) ;;
+    process) node_tests+=("$choice") words+=(node redis servers) ;;
     browser) node_tests+=("$choice") words+=(node browser redis) ;;
     *) fail "unknown kind of test '$choice'; use unit, process, browser or a file, and put --sanitize or --plain first" ;;
   esac

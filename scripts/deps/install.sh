@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Installs the dependencies that this machine lacks; a second run is instant.
-# Usage: install.sh [format|node|browser|redis|haproxy|tsan]...
+# Usage: install.sh [format|node|browser|redis|servers|tsan]...
 # Always installs the compiler and the libraries. The words add tools: for ./dev
-# check, for process tests, for browser tests, for ./dev simple, for the test of
-# the proxy, and a CAF for the thread sanitizer.
+# check, for process tests, for browser tests, for ./dev simple, for the tests of
+# the proxy and of hooks, and a CAF for the thread sanitizer.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
@@ -12,7 +12,7 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/deps/packages.sh"
 . "$root/scripts/deps/caf.sh"
 . "$root/scripts/deps/craft.sh"
-. "$root/scripts/deps/haproxy.sh"
+. "$root/scripts/deps/servers.sh"
 
 check_system() {
   [ -r /etc/os-release ] || fail "Caucus can only be built on Debian 12 or 13; this system has no /etc/os-release. Use a Debian container"
@@ -24,13 +24,13 @@ check_system() {
 }
 
 main() {
-  local word groups=(build) variants=("") with_haproxy=
+  local word groups=(build) variants=("") with_servers=
   for word in "$@"; do
     case "$word" in
       format | node | browser | redis) groups+=("$word") ;;
-      haproxy) with_haproxy=1 ;;
+      servers) with_servers=1 ;;
       tsan) variants+=(tsan) ;;
-      *) fail "install.sh: unknown word '$word'; use format, node, browser, redis, haproxy or tsan" ;;
+      *) fail "install.sh: unknown word '$word'; use format, node, browser, redis, servers or tsan" ;;
     esac
   done
   check_system
@@ -51,7 +51,7 @@ main() {
   done | {
     install_packages "${groups[@]}" </dev/null
     install_craft </dev/null
-    [ -z "$with_haproxy" ] || install_haproxy </dev/null
+    [ -z "$with_servers" ] || install_servers </dev/null
     cat
   }
 }

@@ -36,6 +36,8 @@ packages_of() {
       python3 -c 'import ensurepip' 2>/dev/null || echo python3-venv
       # One test reads a node's files with sst_dump and ldb.
       command -v sst_dump >/dev/null || echo rocksdb-tools
+      # One test lets it post to an incoming hook.
+      echo apprise
       ;;
     browser)
       # Without a font, Chromium draws text as empty boxes.

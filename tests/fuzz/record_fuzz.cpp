@@ -46,6 +46,7 @@ void read_rows(std::string_view value) {
   read_row<dedupe_row>(value);
   read_row<outbox_row>(value);
   read_row<user_row>(value);
+  read_row<hook_row>(value);
   read_row<invite_row>(value);
   read_row<file_row>(value);
   read_row<report_row>(value);

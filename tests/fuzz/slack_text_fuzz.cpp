@@ -1,5 +1,7 @@
-// Treats any bytes as a message in Slack's format. The text must be UTF-8.
+// Treats any bytes as a message in Slack's format, and as a post to a hook. The
+// text must be UTF-8.
 #include "net/encoding/utf8.hpp"
+#include "net/http/hook_payload.hpp"
 #include "net/slack/slack_text.hpp"
 
 #include <cstddef>
@@ -13,5 +15,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   const std::string_view json{reinterpret_cast<const char*>(data), size};
   if (!valid_utf8(read_slack_message(json_view::parse(json)).text))
     std::abort();
+  const auto payload = read_hook_payload(json);
+  for (const auto& body : payload.bodies)
+    if (!valid_utf8(body) || body.size() > caucus::limits::body_bytes_max)
+      std::abort();
   return 0;
 }

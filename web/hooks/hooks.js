@@ -65,7 +65,7 @@ export function showHooks(store, group) {
   showDialog(`Hooks of “${nameOf(group)}”`, h("div", { class: "stacked" },
     h("p", { class: "hint" }, "Tools that post to Slack or Mattermost can post here. "
       + "A hook works as long as its creator is an admin of this group."),
-    (group.rights?.includes("invite") ?? true)
+    store.mayHere("invite") && store.mayHere("send")
       && actionForm({ button: "Create hook", action: create }, field("Name", name)),
     list.element));
 }

@@ -299,6 +299,22 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::hook_create& request) const {
+    return {{"op", "hook.create"},
+            {"conv", request.conv.value()},
+            {"name", request.name}};
+  }
+
+  json operator()(const frame::hook_list& request) const {
+    return {{"op", "hook.list"}, {"conv", request.conv.value()}};
+  }
+
+  json operator()(const frame::hook_revoke& request) const {
+    return {{"op", "hook.revoke"},
+            {"conv", request.conv.value()},
+            {"id", request.id}};
+  }
+
   json operator()(const frame::invite_list& request) const {
     json result{{"op", "invite.list"}};
     put(result, "conv", request.conv.value());

@@ -48,6 +48,7 @@ entry_content message_content(const json& from) {
                        .body = from.at("body").dump(),
                        .imported = imported,
                        .pinned = from.value("pinned", false)};
+  result.hook = text(from, "hook");
   if (from.contains("thread") || from.contains("replies"))
     result.thread
       = thread_place{seq(from, "reply_to"), seq(from, "thread"),
@@ -307,6 +308,16 @@ frame::hello_ok hello_ok(const json& from) {
           last_reset(from)};
 }
 
+frame::hook_info hook(const json& from) {
+  return {{.token = from.contains("path")
+                      ? text(from, "path").substr(hooks_prefix.size())
+                      : text(from, "id"),
+           .name = text(from, "name"),
+           .creator = user(from, "creator"),
+           .created_ms = from.at("created")},
+          from.value("active", false)};
+}
+
 frame::invite_info invite(const json& from) {
   return {{.code = text(from, from.contains("code") ? "code" : "id"),
            .conv = conv_id{text(from, "conv")},
@@ -319,8 +330,12 @@ frame::invite_info invite(const json& from) {
           text(from, "title")};
 }
 
-std::optional<frame::reply> invite_or_report_reply(const std::string& op,
-                                                   const json& from) {
+std::optional<frame::reply> hosting_reply(const std::string& op,
+                                          const json& from) {
+  if (op == "hook.create")
+    return hook(from);
+  if (op == "hook.list")
+    return frame::hook_page{{hook(from.at("hooks").at(0))}};
   if (op == "invite.create")
     return invite(from);
   if (op == "invite.list")
@@ -425,7 +440,7 @@ std::optional<frame::reply> backend_reply(const std::string& op,
     return event_page(from);
   if (op == "msg.import")
     return frame::import_done{conv(from), from.at("added")};
-  return invite_or_report_reply(op, from);
+  return hosting_reply(op, from);
 }
 
 frame::reply reply_of(const std::string& op, const json& from) {

@@ -61,6 +61,8 @@ async function fillGroup() {
   await ask("ann", "msg.pin", { conv, seq });
   for (const reaction of ["👍", "\"x\""]) await ask("bob", "msg.react", { conv, seq, reaction });
   await send("bob", conv, "nice", { reply_to: seq });
+  const { path } = await ask("ann", "hook.create", { conv, name: "CI" });
+  await fetch(old.node.http + path, { method: "POST", body: '{"text":"green"}' });
   await fetch(`${old.node.http}/api/v1/conversations/${conv}/messages`, { method: "POST",
     headers: { authorization: `Bearer ${old.key}` }, body: `{"cid":"c","body":{\n"n":12345678901234567890}}` });
   return conv;
@@ -85,7 +87,7 @@ before(async () => {
   await old.service.ask("user.put", { user: "cyd", disabled: true });
   await old.service.ask("user.remove", { user: "dan", messages: "keep" });
   await until("Dan to leave", async () => (await old.service.ask("conv.info", { conv: tea })).members === 4);
-  await expectRun(exportOf(old, "first", "--all"), 0, /5 users, 116 messages and 4 files, in 4 conv/);
+  await expectRun(exportOf(old, "first", "--all"), 0, /5 users, 117 messages and 4 files, in 4 conv/);
 });
 after(async () => {
   await Promise.all([old?.remove(), fresh?.remove()]);
@@ -111,7 +113,7 @@ test("export, import and export again give the same bytes, also after a failed i
   await expectRun(importWithoutFilm(t), 1, /new: 5 users and 113 messages.*status 413/s);
   await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 3 messages/);
   await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 0 messages/);
-  await expectRun(exportOf(fresh, "second", "--all"), 0, /116 messages/);
+  await expectRun(exportOf(fresh, "second", "--all"), 0, /117 messages/);
   assert.deepEqual(contentOf("second"), contentOf("first"));
   const seenAt = async (server) => (await messagesAt(server, tea)).map(
     ({ seq, id, imported, reply_to, thread, files, ...rest }) => [rest, files?.map(({ id, ...file }) => file)]);

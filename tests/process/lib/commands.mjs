@@ -16,6 +16,7 @@ export const forgetful = { user: "forgetful", password_hash };
 /// - `strangers`: users who are not in it
 /// - `user`: the user whom a back end manages
 /// - `link`: an invite link to the group, if the case `needsLink`
+/// - `hook`: an incoming hook of the group, if the case `needsHook`
 /// - `file`: the id of an upload of the sender, if the case `needsFile`
 /// - `token`: a valid one of the sender
 /// - `text`, `data`, `crowd`, `since`: optional, to make the command large
@@ -81,6 +82,9 @@ const cases = {
   "block.list": { fields: () => ({}) },
   "conv.notify": { fields: ({ conv }) => ({ conv, level: "mentions" }) },
   "mark.unread": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "mark.read" },
+  "hook.create": { fields: ({ conv }) => ({ conv, name: "CI" }) },
+  "hook.list": { fields: ({ conv }) => ({ conv }) },
+  "hook.revoke": { fields: ({ conv, hook }) => ({ conv, id: hook?.id ?? "none" }), needsHook: true },
   "invite.create": { fields: ({ conv, cid }) => ({ conv, cid }) },
   "invite.list": { fields: () => ({}) },
   "invite.revoke": { fields: ({ link }) => ({ id: link?.id }), needsLink: true },

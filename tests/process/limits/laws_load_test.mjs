@@ -65,7 +65,7 @@ before(async () => {
 after(() => cluster.remove());
 
 /// Makes a scene in which the command has as much to do as it can.
-async function prepare({ op, needsLink, needsFile, undo, effect, site }) {
+async function prepare({ op, needsLink, needsHook, needsFile, undo, effect, site }) {
   const conv = op === "conv.delete" ? await newHall() : hub;
   const scene = { conv, text, data, crowd, since, strangers, user: "whale",
     members: longNames.slice(0, 25), token: tokens.whale,
@@ -84,6 +84,7 @@ async function prepare({ op, needsLink, needsFile, undo, effect, site }) {
   }
   if (needsLink) // by another owner, so that it outlasts the whale's leaving
     scene.link = await shop.ask("invite.create", { conv, as: crowd[0] });
+  if (needsHook) scene.hook = await shop.ask("hook.create", { conv, name: "Old" });
   if (needsFile) scene.file = (await whale.ask("file.begin", { conv, size: 1 })).id;
   if (undo) await run(commandNamed(undo), scene);
   whale.events = [];

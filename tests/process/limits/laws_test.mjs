@@ -54,8 +54,10 @@ async function newScene({ open = false, author = "author" } = {}) {
   return { conv, seq, user, members: ["victim"], strangers: ["guest"], cid: "c1" };
 }
 
-/// Gives the scene an invite link by `as`, if one of the commands needs it.
+/// Gives the scene a hook, or an invite link by `as`, if one of the commands needs it.
 async function withLink(scene, list, as = "owner") {
+  if (list.some(({ needsHook }) => needsHook))
+    scene = { ...scene, hook: await shop.ask("hook.create", { conv: scene.conv, name: "Old" }) };
   if (!list.some(({ needsLink }) => needsLink)) return scene;
   await shop.ask("conv.join", { conv: scene.conv, as });
   return { ...scene, link: await shop.ask("invite.create", { conv: scene.conv, as }) };
@@ -214,7 +216,7 @@ test("laws 3 and 7: keys, webhooks and backups are not for admins, and leave a l
 
 /// Leaves out what differs between two scenes with the same history.
 const comparable = (value, { conv, user }) => JSON.parse(JSON.stringify(value,
-  (key, part) => /^(id|ts|created|last_seen|edited|deleted|status|token|code|expires|expires_ms|token_s)$/
+  (key, part) => /^(id|ts|created|last_seen|edited|deleted|status|token|code|path|expires|expires_ms|token_s)$/
     .test(key) ? undefined : part)
   .replaceAll(conv, "CONV").replaceAll(user, "USER").replace(/g:\w{20,}/g, "NEW"));
 

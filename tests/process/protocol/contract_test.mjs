@@ -157,9 +157,9 @@ describe("docs/reference/asyncapi.yaml", () => {
 describe("docs/reference/openapi.yaml", () => {
   test("has the routes of the node", () => {
     const files = ["net/http/http_router.cpp", "net/http/http_router.hpp",
-      "net/http/invite_preview.hpp", "net/http/http_message.hpp",
+      "net/http/invite_preview.hpp", "net/http/http_message.hpp", "model/hooks/hook.hpp",
       "net/http/sign_on_request.hpp", "net/http/http_call.cpp"];
-    const texts = found(/"(\/(?:api\/v1\/[a-z/{}]+|healthz|readyz|metrics))"/g,
+    const texts = found(/"(\/(?:api\/v1\/[a-z/{}]+|hooks\/|healthz|readyz|metrics))"/g,
       ...files);
     const prefixes = texts.filter((text) => text.endsWith("/"));
     const paths = Object.keys(openapi.doc.paths);

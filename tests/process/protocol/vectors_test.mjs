@@ -65,7 +65,7 @@ describe("the examples in tests/vectors", () => {
 
   test("are rejected with a field too many, too few or of the wrong type", () => {
     const free = new Set(["body", "data", "heads", "reactions"]); // objects with any keys
-    const optional = new Set(["mentions", "edited", "reactions", "last",
+    const optional = new Set(["mentions", "hook", "edited", "reactions", "last",
       "next", "gone", "url", "members", "body", "presence", "data", "is_new",
       "cursor", "imported", "origin", "changed", "pinned", "notify", "until", "then",
       "unread_from", "mentioned", "reply_to", "thread", "reply_number", "replies", "removal"]);
@@ -74,6 +74,7 @@ describe("the examples in tests/vectors", () => {
       "hello": ["role", "may_invite", "operator", "password_reset", "by"],
       "invite.create": ofInvites, "invite.list": ofInvites, "invite.accept": ["conv"],
       "user.remove": ["removal"], "account.remove": ["removal"],
+      "hook.create": ["path"],
       "msg.search": ["incomplete"],
       "file.begin": ["expires"], "file.info": ["expires"],
       "msg.get": ["files", "width", "height", "preview"],

@@ -83,6 +83,7 @@ std::vector<conv_entry> all_entries() {
 
 std::vector<sample> samples_about_people() {
   return {
+    {encode(hook_row{.token = "token", .name = "CI"}), readable<hook_row>},
     {encode(invite_row{.code = "c0de", .reservations = {{user_id{"bob"}, 3}}}),
      readable<invite_row>},
     {encode(file_row{.size = 9, .name = "cat.png"}), readable<file_row>},

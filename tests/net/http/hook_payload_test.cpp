@@ -1,0 +1,89 @@
+// Tests what incoming hooks make of the requests of other programs.
+#include "net/encoding/json_view.hpp"
+#include "net/http/hook_payload.hpp"
+
+#include <doctest/doctest.h>
+
+namespace hook_payload_test {
+
+using namespace caucus;
+using namespace caucus::net;
+
+namespace {
+
+std::string posted(std::string_view request, std::string_view field = "text") {
+  std::string result;
+  const auto payload = read_hook_payload(request);
+  for (const auto& body : payload.bodies) {
+    CHECK(body.size() <= limits::body_bytes_max);
+    result += json_view::parse(body)[field].text();
+  }
+  return result;
+}
+
+} // namespace
+
+TEST_CASE("a hook takes JSON and forms, also those of careless scripts") {
+  for (const auto* request :
+       {R"({"text":"R&D\n9%","x":"&payload="})", "{\"text\":\"R&D\r\n9%\"}\n",
+        "a=b&payload=%7B%22text%22%3A+%22R%26D%5Cn9%25%22%7D",
+        R"(payload={"text":"R&D\n9%"})",
+        "--b\r\nContent-Disposition: form-data; name=\"payload\"\r\n\r\n"
+        "{\"text\":\"R&D\\n9%\"}\r\n--b--\r\n",
+        "--b\r\nContent-Disposition: form-data; name=\"text\"\r\n\r\n"
+        "R&D\n9%\r\n--b--\r\n"})
+    CHECK(posted(request) == "R&D\n9%");
+}
+
+TEST_CASE("a hook refuses a request without text, or with deep JSON") {
+  for (const auto* request :
+       {"", "hi", "[]", "{}", "payload=", "--", R"({"text":" "})",
+        R"({"text":"a","b":[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]})"})
+    CHECK_FALSE(read_hook_payload(request).fault.empty());
+}
+
+TEST_CASE("a hook takes the attachment of Grafana") {
+  const auto* request = R"({"channel":"","username":"Grafana","attachments":[{
+    "title":"[FIRING:1] Disk","title_link":"https://g.example/list",
+    "text":"**Firing**","fallback":"[FIRING:1] Disk","footer":"Grafana v11",
+    "color":"#D63232","ts":1764000000,"pretext":"<!channel|channel> <@ann>"}]})";
+  CHECK(posted(request)
+        == "@channel @ann\n[FIRING:1] Disk "
+           "(https://g.example/list)\n**Firing**\nGrafana v11");
+  CHECK(posted(request, "color") == "#D63232");
+  CHECK(read_hook_payload(request).username == "Grafana");
+  CHECK(read_hook_payload(request).mentions == std::vector{user_id{"ann"}});
+}
+
+TEST_CASE("a hook takes the form of GitLab") {
+  const auto* request
+    = R"(payload={"username":"","fallback":"","text":"Ann+pushed",
+    "attachments":[{"text":"%3Chttps://l.example/1%7C1f%3E:+Fix","color":"%23345"}]})";
+  CHECK(posted(request) == "Ann pushed\n[1f](https://l.example/1): Fix");
+  CHECK(posted(request, "color") == "#345");
+}
+
+TEST_CASE("a hook takes Uptime Kuma's blocks inside an attachment") {
+  const auto* request
+    = R"({"text":"Alert","attachments":[{"color":"red;x","blocks":[
+    {"type":"header","text":{"type":"plain_text","text":"Shop"}},
+    {"type":"section","fields":[{"type":"mrkdwn","text":"*Message*\nDown"}]},
+    {"type":"actions","elements":[{"type":"button","url":"https://k.example",
+      "text":{"type":"plain_text","text":"Visit"}}]}]}]})";
+  CHECK(posted(request)
+        == "Alert\nShop\n**Message**\nDown\n[Visit](https://k.example)");
+  CHECK(posted(request, "color").empty());
+}
+
+TEST_CASE("a hook tells Mattermost's Markdown from Slack's formatting") {
+  CHECK(posted(R"({"text":"## A\n*b*"})") == "## A\n*b*");
+  CHECK(posted(R"({"text":"```sh\nls\n```"})") == "```sh\nls\n```");
+  CHECK(posted(R"({"text":"*a*\n```\n# b\n```"})") == "**a**\n```\n# b\n```");
+}
+
+TEST_CASE("a hook splits a long text") {
+  const std::string text(40'000, 'x');
+  CHECK(posted(R"({"text":")" + text + "\"}") == text);
+}
+
+} // namespace hook_payload_test
