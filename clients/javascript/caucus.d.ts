@@ -5,7 +5,7 @@ import type { Ack, Body, CaucusError, Change, ClosedStatus, ConversationInfo, Da
               Empty, Entered, ErrorCode, FileLink, FileRef, Hello, Hook, Invite, Line,
               ListedGroup, MatchPage, Member, MemberRole, Message, MessageQuery,
               Moderation, Notify, NotifyLevel, Page, Paging, Presence, Profile, Report,
-              Right, Status, StreamOptions, StreamResult, Token, UploadOptions,
+              Right, Status, StreamOptions, StreamResult, TextSource, Token, UploadOptions,
               UploadedFile, User } from "./types.js";
 
 export type { Answer, Commands, Fields, Op } from "./commands.js";
@@ -83,6 +83,8 @@ export interface Conversation<B = Body> {
   /** `ms`: a time of the node, such as `client.nodeTime()`. */
   levelAt(ms: number): NotifyLevel;
   readonly last: Message<B> | null;
+  /** The streamed messages that are still open, by their seq. */
+  readonly unfinished: ReadonlyMap<number, Message<B>>;
   readonly activeAt: number;
   /** The loaded part of the log. */
   readonly log: { readonly lines: readonly Line<B>[]; readonly base: number;
@@ -99,7 +101,7 @@ export interface ClientEvents<B = Body> {
   messages: { conversation: Conversation<B>; messages: Message<B>[] };
   entries: { conversation: Conversation<B>; entries: (Message<B> | Change<B>)[];
              changed: Message<B>[] };
-  appended: { conversation: Conversation<B>; message: Message<B>; text: string };
+  stream: { conversation: Conversation<B>; message: Message<B> };
   older: Conversation<B>;
   /** Without `conv`: the user's own. */
   rights: { conv?: string; rights: readonly Right[] };
@@ -148,8 +150,10 @@ export class CaucusClient<B extends object = Body> {
 
   send(conv: string, body: B, mentions?: string[],
        options?: { reply_to?: number; files?: FileRef[] }): Promise<Ack>;
-  stream(conv: string, pieces: AsyncIterable<string> | Iterable<string>,
+  stream(conv: string, pieces: TextSource,
          options?: StreamOptions<B>): Promise<StreamResult>;
+  append(conv: string, seq: number, offset: number, text: string):
+    Promise<Answer<"msg.append">>;
   closeMessage(conv: string, seq: number, status?: ClosedStatus):
     Promise<Answer<"msg.close">>;
   upload(conv: string | null, file: Blob, options?: UploadOptions): Promise<UploadedFile>;

@@ -46,15 +46,15 @@ export interface Commands<B = Body> {
   typing: [InConv & { on: boolean }, Empty];
 
   "conv.create": [{ kind: "direct" | "group"; members: string[]; title?: string;
-                    open?: boolean; cid?: string; data?: Data },
+                    open?: boolean; cid?: string; data?: Data | null },
                   InConv & { created: boolean }];
   "conv.put": [InConv & Moderation & {
                  title?: string; members?: string[]; open?: boolean; public?: boolean;
-                 data?: Data; restore?: boolean; rights?: RightsPatch; check?: string },
+                 data?: Data | null; restore?: boolean; rights?: RightsPatch; check?: string },
                InConv & { created: boolean }];
   "conv.update": [InConv & Moderation & {
                     title?: string; open?: boolean; keep_messages_s?: number; avatar?: string;
-                    data?: Data; members?: string[]; role?: MemberRole }, Entered];
+                    data?: Data | null; members?: string[]; role?: MemberRole }, Entered];
   "conv.delete": [InConv, Empty];
   "conv.info": [InConv, ConversationInfo];
   "conv.list": [Paging, Paged<"conversations", ConversationRow & { last?: Message<B> }>];
@@ -93,7 +93,7 @@ export interface Commands<B = Body> {
   "profile.get": [{ users: string[] }, { profiles: Profile[] }];
   "account.remove": [Removal, User];
 
-  "user.put": [OfUser & { name?: string; data?: Data; role?: UserRole; disabled?: boolean;
+  "user.put": [OfUser & { name?: string; data?: Data | null; role?: UserRole; disabled?: boolean;
                           operator?: boolean; password_hash?: string; origin?: string;
                           restricted?: boolean; rights?: RightsPatch }, User];
   "user.info": [OfUser, User];

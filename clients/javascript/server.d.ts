@@ -5,7 +5,7 @@ import type { Ack, Body, CaucusError, ClosedStatus, ConversationInfo, Empty, Ent
               EventName, FeedEvent, FileLink, Hook, ImportedMessage, Invite, MatchPage,
               MemberRole, Message, MessageQuery, NotifyLevel, Page, Paging, Presence,
               Profile, PushDevice, Removal, Report, Status, StoredEvent, StreamOptions,
-              StreamResult, SyncPage, Token, UploadOptions, UploadState, UploadedFile,
+              StreamResult, SyncPage, TextSource, Token, UploadOptions, UploadState, UploadedFile,
               User } from "./types.js";
 
 export type { Answer, Commands, Fields, Op } from "./commands.js";
@@ -42,9 +42,13 @@ export interface Webhook extends WebhookOptions {
   secret?: string;
 }
 
+/** Lets a receiver read `conv`, `from` and `body` before it has looked at `ev`. */
+type WithMessageFields<Event> = Event extends unknown
+  ? Event & { [Name in Exclude<"conv" | "from" | "body", keyof Event>]?: undefined } : never;
+
 /** What a webhook gets. A `truncated` event lacks its objects and lists. */
 export interface WebhookEvents<B = Body> {
-  events: (StoredEvent<B> & { truncated?: true })[];
+  events: (WithMessageFields<StoredEvent<B>> & { truncated?: true })[];
 }
 
 /** What a check gets. A new message has `cid`, and an edit has `seq`. */
@@ -93,11 +97,13 @@ export class CaucusServer<B extends object = Body> {
 
   send(conv: string, body: B,
        options?: Partial<Options<"msg.send", "conv" | "body">>): Promise<Ack>;
-  stream(conv: string, pieces: AsyncIterable<string> | Iterable<string>,
-         options?: StreamOptions<B> & { cid?: string; from?: string }):
+  stream(conv: string, pieces: TextSource,
+         options?: StreamOptions<B> & { from?: string }):
     Promise<StreamResult>;
-  closeMessage(conv: string, seq: number, status?: ClosedStatus):
-    Promise<Answer<"msg.close">>;
+  append(conv: string, seq: number, offset: number, text: string,
+         options?: { from?: string }): Promise<Answer<"msg.append">>;
+  closeMessage(conv: string, seq: number, status?: ClosedStatus,
+               options?: { from?: string }): Promise<Answer<"msg.close">>;
   edit(conv: string, seq: number, body: B): Promise<Entered>;
   deleteMessage(conv: string, seq: number): Promise<Entered>;
   react(conv: string, seq: number, reaction: string, on?: boolean): Promise<Entered>;

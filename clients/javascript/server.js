@@ -182,14 +182,15 @@ export class CaucusServer {
   /** Sends a message. Returns {conv, seq, id, ts} once it is on disk. If your
    * program may repeat the call after a crash, choose the `cid`: Caucus stores
    * only one message for each. `from` writes in the name of a user, who need
-   * not be a member. `files`: results of `upload`. */
+   * not be a member. `files`: results of `upload`. `stream: true` leaves the message
+   * open for `append`. */
   async send(conv, body, options = {}) {
-    const { cid = randomId(), mentions, from, reply_to, files }
-      = checkedOptions(options, "cid", "mentions", "from", "reply_to", "files");
+    const { cid = randomId(), mentions, from, reply_to, files, stream }
+      = checkedOptions(options, "cid", "mentions", "from", "reply_to", "files", "stream");
     if ("from" in options) // a missing user must not mean the service
       checkedId(from, "from");
     return this.#ask("POST", `conversations/${part(conv)}/messages`,
-                     { cid, body, mentions, from, reply_to, files: fileRefsOf(files) });
+                     { cid, body, mentions, from, reply_to, stream, files: fileRefsOf(files) });
   }
 
   /** Sends one message that grows, like `CaucusClient.stream`. `from` is as in

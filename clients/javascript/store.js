@@ -7,12 +7,12 @@
 
 import { checkedOptions } from "./client/checks.js";
 import { Emitter } from "./client/emitter.js";
-import { detailsOf, nextSnapshot, summaryOf } from "./client/snapshots.js";
 import { realTimers } from "./client/timers.js";
-import { Watches } from "./client/watches.js";
+import { detailsOf, nextSnapshot, summaryOf } from "./store/snapshots.js";
+import { Watches } from "./store/watches.js";
 
 /** The events of the client that may change a snapshot. */
-const CHANGES = ["state", "ready", "rights", "conversation", "entries", "appended",
+const CHANGES = ["state", "ready", "rights", "conversation", "entries", "stream",
                  "older", "restarted", "expired", "removed", "outbox"];
 /** A conversation with fewer lines loads a page when a view shows it. */
 const FIRST_LINES = 50;

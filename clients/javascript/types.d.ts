@@ -145,12 +145,15 @@ export interface ImportedMessage<B = Body> extends Pick<Message,
   stream?: ClosedStatus;
 }
 
+/** Pieces of a text, as strings or as UTF-8. A piece may end within a character. */
+export type TextSource = AsyncIterable<string | Uint8Array> | Iterable<string | Uint8Array>;
+
 export interface StreamOptions<B = Body> {
-  /** The body with which the message begins. */
-  body?: B;
+  /** The other fields of the body. */
+  body?: B extends unknown ? Omit<B, "text"> : never;
   mentions?: string[];
   reply_to?: number;
-  signal?: AbortSignal;
+  cid?: string;
 }
 
 export interface StreamResult {
@@ -287,7 +290,8 @@ export interface ConversationInfo extends ConversationRow {
 
 export interface SyncPage<B = Body> {
   conversations: (ConversationRow & Omit<Page<B>, "more">
-                  & { complete: boolean; unfinished?: Message<B>[] })[];
+                  & { complete: boolean; unfinished?: Message<B>[];
+                      more_unfinished?: true })[];
   more: boolean;
   next?: string;
   gone?: string[];

@@ -1,6 +1,6 @@
 // Makes immutable copies of the client's state. store.d.ts describes their fields.
 
-import { isMessage } from "./entries.js";
+import { isMessage } from "../client/entries.js";
 
 const SUMMARY_FIELDS = [
   "conv", "kind", "title", "avatar", "peer", "open", "role", "members", "created", "data",

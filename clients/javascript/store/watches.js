@@ -1,7 +1,7 @@
 // The keys that views are showing. Loads each one while the client is online, and
 // again after a temporary failure.
 
-import { retryWaitMs } from "./backoff.js";
+import { retryWaitMs } from "../client/backoff.js";
 
 export class Watches {
   #options;
