@@ -59,11 +59,12 @@ describe("the package caucus-chat", () => {
 
   it("installs, and imports in node", () => {
     const names = execFileSync(process.execPath, ["--input-type=module", "-e", `
-      const modules = [await import("caucus-chat"), await import("caucus-chat/server")];
+      const modules = [await import("caucus-chat"), await import("caucus-chat/server"),
+                       await import("caucus-chat/store")];
       console.log(modules.flatMap(Object.keys).join(" "));`],
       { cwd: project, encoding: "utf8" }).trim().split(" ");
     for (const name of ["CaucusClient", "CaucusError", "CaucusServer", "login",
-                        "verifyWebhook"])
+                        "CaucusStore", "verifyWebhook"])
       assert.ok(names.includes(name), name);
   });
 

@@ -1,16 +1,28 @@
-// The commands about people in the JavaScript class for back ends, with a real node.
+// The JavaScript class for back ends has a method for each command, and a real node accepts it.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { CaucusServer } from "../../../clients/javascript/server.js";
 import { addKey } from "../lib/back_end.mjs";
 import { Node } from "../lib/node.mjs";
 
-test("CaucusServer has the commands about people", async (t) => {
-  const node = await Node.start();
-  t.after(() => node.remove());
-  await node.accounts("ann", "bob");
-  const shop = new CaucusServer({ url: node.http, key: await addKey(node, "shop") });
-  const [ann, bob, conv] = [shop.asUser("ann"), shop.asUser("bob"), "a:tea"];
+const conv = "a:tea";
+const SESSION_OPS = ["hello", "token.renew", "presence.watch", "presence.unwatch"];
+/// The commands that have a request of their own. Its ids are left out.
+const RESOURCES = {
+  "PUT users/": "user.put", "GET users/": "user.info", "GET users": "user.list",
+  "POST users//token": "user.token", "GET events": "event.list",
+  "PUT conversations/": "conv.put", "GET conversations/": "conv.info", "DELETE conversations/": "conv.delete",
+  "PUT conversations//members/": "conv.add", "DELETE conversations//members/": "conv.remove",
+  "POST conversations//messages": "msg.send", "GET conversations//messages": "msg.history",
+};
+
+function opOf(url, { method, body }) {
+  const path = new URL(url).pathname.split("/").slice(3).map((part, i) => (i % 2 ? "" : part)).join("/");
+  return path === "commands" ? JSON.parse(body).op : RESOURCES[`${method} ${path}`];
+}
+
+async function usePeople({ shop, ann, bob }) {
   const profile = await ann.setProfile({ name: "Ann Lee" });
   assert.deepEqual((await bob.profiles(["ann"])).profiles, [profile]);
   assert.deepEqual((await bob.searchUsers({ text: "lee" })).profiles, [profile]);
@@ -38,7 +50,87 @@ test("CaucusServer has the commands about people", async (t) => {
   await bob.block("ann");
   assert.deepEqual((await bob.blocks()).users, ["ann"]);
   await bob.unblock("ann");
+}
+
+async function useMessages({ shop, ann, bob }) {
+  const { seq, status } = await ann.stream(conv, ["Green", " or", " black?"]);
+  assert.equal(status, "done");
+  await ann.edit(conv, seq, { text: "Green?" });
+  await bob.react(conv, seq, "+1");
+  await shop.pin(conv, seq);
+  const [{ body, reactions }] = (await bob.pins(conv)).messages;
+  assert.deepEqual([body, reactions], [{ text: "Green?" }, { "+1": ["bob"] }]);
+  await bob.typing(conv, true);
+  await bob.markDelivered(conv, seq);
+  await bob.markRead(conv, seq);
+  assert.equal((await ann.conversations()).conversations[0].conv, conv);
+  assert.equal((await ann.sync()).conversations[0].conv, conv);
+  assert.deepEqual((await bob.searchMessages({ text: "coffee" })).messages, []);
+  assert((await ann.deleteMessage(conv, seq)).changed);
+
+  const { id } = await ann.beginUpload({ conv, size: 3, name: "menu.txt" });
+  assert.equal((await ann.uploadInfo(id)).stored, false);
+  await ann.cancelUpload(id);
+  assert.deepEqual((await ann.fileLinks([id])).links, []);
+  await shop.putConversation("a:old", { members: ["ann"] });
+  assert.equal(await shop.importMessages("a:old", [{ from: "ann", ts: Date.now() - 1000, cid: "1", body }]), 1);
+}
+
+async function useGroups({ shop, ann, bob }) {
+  const { conv } = await ann.create({ kind: "group", members: [], title: "Cake" });
+  await ann.update(conv, { open: true, history: "joined" });
+  await bob.join(conv);
+  await ann.mute(conv, "bob", Date.now() + 3_600_000);
+  await assert.rejects(bob.send(conv, { text: "Hi" }), { code: "forbidden" });
+  await bob.leave(conv);
+  await ann.addMember(conv, "bob");
+  await ann.setRole(conv, ["bob"], "admin");
+  assert.deepEqual((await ann.members(conv)).members.map(({ role }) => role), ["owner", "admin"]);
+  await ann.removeMember(conv, "bob");
+  const { id, path } = await ann.createHook(conv, "Oven");
+  assert.equal((await ann.listHooks(conv)).hooks[0].path, path);
+  await ann.revokeHook(conv, id);
+  await shop.deleteConversation(conv);
+}
+
+async function useWebhooks({ shop, bob }) {
+  const url = "https://shop.invalid/";
+  assert.match((await shop.putWebhook("crm", { url, types: ["conv.removed"] })).secret, /^whsec_/);
+  await shop.rewindWebhook("crm", Date.now());
+  await shop.deleteWebhook("crm");
+  assert.deepEqual((await shop.webhooks()).webhooks, []);
+  assert.equal((await shop.events({ after: "@0", types: ["message"] }).next()).value.ev, "message");
+  await bob.registerPush({ device: "shop", kind: "webhook", url, secret: "16 characters or more" });
+  await bob.unregisterPush("shop");
+}
+
+async function useAccounts({ shop, bob }) {
+  await shop.putUser("cat", { rights: { upload: true } });
+  assert.equal((await shop.user("cat")).restricted, true);
+  assert.equal((await shop.token("cat")).user, "cat");
+  await bob.setStatus("busy");
+  await bob.addContact("ann");
+  assert.equal((await bob.contacts()).contacts[0].user, "ann");
+  await bob.removeContact("ann");
+  await bob.removeAccount({ messages: "keep" });
   assert((await shop.createReset("ann")).code);
   await shop.logOutUser("ann");
   assert.equal((await shop.removeUser("ann", { messages: "keep" })).removal.messages, "keep");
+}
+
+test("CaucusServer has a method for each command", async (t) => {
+  const node = await Node.start();
+  t.after(() => node.remove());
+  await node.accounts("ann", "bob");
+  const covered = new Set(SESSION_OPS);
+  const shop = new CaucusServer({ url: node.http, key: await addKey(node, "shop"), fetch(url, request) {
+    covered.add(opOf(url, request));
+    return fetch(url, request);
+  } });
+  for (const use of [usePeople, useMessages, useGroups, useWebhooks, useAccounts])
+    await use({ shop, ann: shop.asUser("ann"), bob: shop.asUser("bob") });
+
+  const ops = readFileSync(new URL("../../../docs/reference/asyncapi.yaml", import.meta.url), "utf8")
+    .match(/(?<=^ +command\.)[\w.]+/gm);
+  assert.deepEqual(ops.filter((op) => !covered.has(op)), []);
 });

@@ -1,0 +1,157 @@
+// Immutable snapshots, and the React hooks over them.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { describe, it } from "node:test";
+
+import { parseHTML } from "linkedom";
+import { act, createElement, StrictMode } from "react";
+import { createRoot } from "react-dom/client";
+
+import { CaucusStore } from "../../../clients/javascript/store.js";
+import { connected, LONG_MS, oneConversation } from "../support/client.mjs";
+import { settled } from "../support/fake_timers.mjs";
+
+async function withStore(count = 2) {
+  const node = oneConversation(count);
+  node.addConversation("other", 1);
+  const { client, timers } = await connected(node);
+  const store = new CaucusStore(client, { timers });
+  store.watchConversation("c");
+  await settled();
+  return { node, client, timers, store };
+}
+
+/** Lets the node answer `op` with what `reply(command)` returns. */
+function answer(node, op, reply) {
+  node.intercept = (command, socket) => {
+    if (command.op === op)
+      socket.say({ re: command.rid, ...reply(command) });
+    return command.op === op;
+  };
+}
+
+const capitals = ({ users }) =>
+  ({ ok: { profiles: users.map(user => ({ user, name: user.toUpperCase(), about: "" })) } });
+
+describe("a snapshot", () => {
+  it("never changes, and the next one shares what is the same", async () => {
+    const { node, store } = await withStore();
+    const [before, other] = [store.conversation("c"), store.conversation("other")];
+    const copy = structuredClone(before);
+    node.tellEntry(node.conversations.get("c").edit("ben", 2, "new"));
+    const after = store.conversation("c");
+    assert.deepEqual(before, copy);
+    assert.equal(after.messages[1].body.text, "new");
+    assert.equal(after.messages[0], before.messages[0]);
+    assert.equal(after.unsent, before.unsent);
+    assert.equal(store.conversation("other"), other);
+    assert.throws(() => { after.messages[0].body.text = ""; }, TypeError);
+  });
+
+  it("has the first page, and then older ones", async () => {
+    const { client, store } = await withStore(60);
+    assert.equal(store.conversation("c").messages.length, 50);
+    await client.loadOlder("c");
+    const { messages, hasOlder } = store.conversation("c");
+    assert.deepEqual([messages.length, hasOlder], [60, false]);
+  });
+
+  it("shows a sent message exactly once at all times", async () => {
+    const { client, store } = await withStore(0);
+    const counts = new Set();
+    store.subscribe(() => {
+      const { unsent, messages } = store.conversation("c");
+      counts.add(`${unsent.length} unsent, ${messages.length} stored`);
+    });
+    await client.send("c", { text: "hi" });
+    await settled();
+    assert.deepEqual([...counts], ["1 unsent, 0 stored", "0 unsent, 1 stored"]);
+  });
+
+  it("says why a message was refused", async () => {
+    const { node, client, store } = await withStore();
+    answer(node, "msg.send", () => ({ err: { code: "refused", text: "No links." } }));
+    await assert.rejects(client.send("c", { text: "hi" }));
+    assert.equal(store.conversation("c").unsent[0].error.message, "No links.");
+  });
+
+  it("follows a streamed message", async () => {
+    const { node, store } = await withStore(0);
+    node.tellEntry(node.conversations.get("c").put(
+      "ben", { cid: "1", body: { text: "a" }, stream: "open" }));
+    const before = store.conversation("c");
+    node.tell({ ev: "msg.appended", conv: "c", seq: 1, offset: 1, text: "b" });
+    assert.deepEqual([before, store.conversation("c")]
+      .map(({ messages }) => messages[0].body.text), ["a", "ab"]);
+  });
+
+  it("is null before the user is added, and after the user is removed", async () => {
+    const { node, store } = await withStore();
+    store.watchConversation("late");
+    await settled();
+    assert.equal(store.conversation("late"), null);
+    node.addConversation("late", 3, { rights: ["send"] });
+    node.tell({ ev: "conv.added", conv: "late" });
+    await settled();
+    const { messages, rights } = store.conversation("late");
+    assert.deepEqual([messages.length, rights, store.unreadTotal()], [3, ["send"], 6]);
+    node.tell({ ev: "conv.removed", conv: "late" });
+    assert.deepEqual([store.conversation("late"), store.unreadTotal()], [null, 3]);
+  });
+
+  it("gets all names with one request, and retries it", async () => {
+    const { node, timers, store } = await withStore();
+    answer(node, "profile.get", () => ({ err: { code: "unavailable", retry: true } }));
+    ["ben", "cat"].forEach(user => store.watchProfile(user));
+    await settled();
+    assert.equal(store.profile("cat").name, "cat");
+    answer(node, "profile.get", capitals);
+    await timers.advance(LONG_MS);
+    assert.deepEqual([store.profile("cat").name, node.count("profile.get")], ["CAT", 2]);
+  });
+});
+
+/** The package's folder has no React, so this gives it that of the tests. */
+function importHooks() {
+  const url = new URL("../../../clients/javascript/react.js", import.meta.url);
+  const code = readFileSync(url, "utf8")
+    .replace('"react"', `"${import.meta.resolve("react")}"`)
+    .replace("./store.js", new URL("store.js", url));
+  return import(`data:text/javascript,${encodeURIComponent(code)}`);
+}
+
+it("a React hook renders again when its result changes, and only then", async () => {
+  const { CaucusProvider, useConversation, useInbox, useProfile, useUnreadTotal }
+    = await importHooks();
+  const { window, document } = parseHTML("<main></main>");
+  Object.assign(globalThis, { window, IS_REACT_ACT_ENVIRONMENT: true });
+  const node = oneConversation(1);
+  node.addConversation("other", 0);
+  answer(node, "profile.get", capitals);
+  const { client } = await connected(node);
+  let renders = 0;
+  const Badge = () => `${useUnreadTotal()} in ${useInbox().length}, `;
+  function Chat() {
+    ++renders;
+    const message = useConversation("c").messages.at(-1);
+    return `${useProfile(message?.from)?.name}: ${message?.body.text}`;
+  }
+  const main = document.querySelector("main");
+  const textAfter = async change => {
+    await act(async () => change());
+    await act(settled);
+    return main.textContent;
+  };
+
+  assert.equal(await textAfter(() => createRoot(main).render(createElement(
+    StrictMode, null, createElement(CaucusProvider, { client }, createElement(Badge),
+                                    createElement(Chat))))), "1 in 2, BEN: text 1");
+  assert.equal(node.count("msg.history"), 1);
+  assert.equal(await textAfter(() => node.tellEntry(node.append("c", "cat", "hi"))),
+               "2 in 2, CAT: hi");
+  renders = 0;
+  assert.equal(await textAfter(() => node.tellEntry(node.append("other", "ben", "ho"))),
+               "3 in 2, CAT: hi");
+  assert.equal(renders, 0);
+});

@@ -1,0 +1,48 @@
+// What the types must accept, and what they must refuse. It is compiled, never run.
+
+import { type Body, CaucusClient, CaucusError } from "caucus-chat";
+import { CaucusProvider, useConversation, useInbox } from "caucus-chat/react";
+import { CaucusServer, type CheckRequest, verifyWebhook } from "caucus-chat/server";
+
+interface Offer { price?: number }
+type ShopBody = Body<Offer>;
+
+const server = new CaucusServer<ShopBody>({ url: "", key: process.env.CAUCUS_KEY });
+const client = new CaucusClient<ShopBody>({ url: "", ...await server.token("ann") });
+
+client.on("messages", ({ messages }) => messages[0].body?.price?.toFixed());
+// @ts-expect-error: a price is a number
+client.send("a:1", { price: "1" });
+// @ts-expect-error: the body has no such field
+server.asUser("ann").send("a:1", { prize: 1 });
+// @ts-expect-error: the option is `ttl_s`
+server.token("ann", { ttl: 60 });
+// @ts-expect-error: there is no such right
+server.putUser("ann", { rights: { fly: true } });
+
+(await client.request("conv.list")).conversations[0].last?.body?.price?.toFixed();
+// @ts-expect-error: the command needs fields
+client.request("conv.info");
+// @ts-expect-error: the answer has no such field
+(await server.command("mark.read", { conv: "a:1", seq: 1 })).seq;
+
+for await (const { reaction } of server.events({ types: ["message.reaction"] }))
+  reaction.trim();
+for await (const event of server.events())
+  if (event.ev === "user.changed")
+    event.name.trim();
+(await verifyWebhook<CheckRequest<ShopBody>>("", {}, "")).body.price?.toFixed();
+
+for (const entry of client.outbox.all())
+  if (entry.state === "failed")
+    entry.outcome satisfies CaucusError;
+// @ts-expect-error: there is no such code
+new CaucusError("refused").code === "denied";
+
+function Price() {
+  // @ts-expect-error: a snapshot cannot change
+  useInbox().pop();
+  return <p>{useConversation<ShopBody>("a:1")?.messages[0].body?.price?.toFixed()}</p>;
+}
+
+export const page = <CaucusProvider client={client}><Price /></CaucusProvider>;

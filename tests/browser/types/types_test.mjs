@@ -1,0 +1,122 @@
+// The package's types under `tsc --strict`: they fit the guides, the protocol and
+// the package's own code. All cases share one run of the compiler.
+
+import assert from "node:assert/strict";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
+         writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { after, before, describe, it } from "node:test";
+import { fileURLToPath } from "node:url";
+
+import ts from "typescript";
+
+import * as front from "../../../clients/javascript/caucus.js";
+import { CaucusServer } from "../../../clients/javascript/server.js";
+import { contractProgram } from "./contract.mjs";
+
+const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
+const read = path => readFileSync(join(ROOT, path), "utf8");
+
+/** What a few lines in a guide may use without making it. */
+const GIVEN = `
+declare const caucus: import("caucus-chat/server").CaucusServer;
+declare const client: import("caucus-chat").CaucusClient;
+declare const conv: string, token: string;
+declare const readFile: typeof import("node:fs/promises").readFile;
+`;
+
+/** Returns [file name, code] for each script in a page of the docs that uses the package. */
+function examplesOf(path) {
+  return [...read(path).matchAll(/^```([jt]sx?|html)\n(.*?)^```/gms)]
+    .map(([, language, code]) => language !== "html" ? code
+      : /<script type="module">(.*?import .*?)<\/script>/s.exec(code)?.[1])
+    .filter(code => /caucus-chat|\b(caucus|client)\.\w/.test(code)).map((code, index) => [
+      `guide_${path.replace(/\W/g, "_")}_${index}.tsx`,
+      code.replace(/"\S*\/caucus\.js"/, '"caucus-chat"')]);
+}
+
+function compile(project) {
+  const pages = ["README.md", "clients/javascript/README.md",
+    ...readdirSync(join(ROOT, "docs/guides")).map(name => `docs/guides/${name}`)];
+  const files = new Map([...pages.flatMap(examplesOf), ["given.d.ts", GIVEN],
+                         ["program.tsx", read("tests/browser/types/program.tsx")],
+                         ["contract.ts", contractProgram()]]);
+  cpSync(join(ROOT, "clients/javascript"), join(project, "node_modules/caucus-chat"),
+         { recursive: true });
+  const types = join(project, "node_modules/@types");
+  symlinkSync(join(ROOT, "tests/browser/node_modules/@types"), types);
+  files.forEach((code, name) => writeFileSync(join(project, name), code));
+  const { options } = ts.convertCompilerOptionsFromJson({
+    strict: true, noEmit: true, target: "es2023", module: "esnext", jsx: "react-jsx",
+    moduleResolution: "bundler", moduleDetection: "force", typeRoots: [types],
+    types: ["node"] }, project);
+  return ts.createProgram([...files.keys()].map(name => join(project, name)), options);
+}
+
+/** Returns {name, position, options} for each of these functions that takes options. */
+function optionsOf(checker, functions) {
+  return functions.flatMap(({ name, parameters = [] }) => {
+    const position = parameters.findIndex(({ type }) =>
+      /^(\{|Options<|Fields<|Partial<|Paging|Removal|PushDevice|\w+(Options|Query))/
+        .test(type.getText()));
+    if (position < 0 || !name)
+      return [];
+    const type = checker.getTypeFromTypeNode(parameters[position].type);
+    const options = (type.isUnion() ? type.types : [type])
+      .flatMap(member => member.getProperties()).map(property => property.name);
+    return { name: name.text, position, options: new Set(options) };
+  });
+}
+
+describe("the types of the package", () => {
+  const project = mkdtempSync(join(tmpdir(), "caucus-types-"));
+  let program;
+  before(() => { program = compile(project); });
+  after(() => rmSync(project, { recursive: true }));
+
+  const filesLike = pattern =>
+    program.getSourceFiles().filter(({ fileName }) => pattern.test(fileName));
+
+  function assertCompiles(pattern) {
+    assert.notEqual(filesLike(pattern).length, 0);
+    const errors = filesLike(pattern).flatMap(file => [
+      ...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)]);
+    assert.ok(errors.length === 0, errors.map(({ file, start, messageText }) => {
+      const { line } = file.getLineAndCharacterOfPosition(start);
+      return `${basename(file.fileName)}: ${file.text.split("\n")[line].trim()}\n  ${
+        ts.flattenDiagnosticMessageText(messageText, " ")}`;
+    }).join("\n"));
+  }
+
+  it("accept the lines of the guides", () => assertCompiles(/\/guide_\w+\.tsx$/));
+
+  it("follow a product's body, and refuse mistakes", () =>
+    assertCompiles(/\/program\.tsx$|\/node_modules\/caucus-chat\/\w+\.d\.ts$/));
+
+  it("have each command, field, event and error of the protocol", () =>
+    assertCompiles(/\/contract\.ts$/));
+
+  it("have the options that the code accepts, and it refuses all others", async () => {
+    const [client, server] = [/caucus-chat\/caucus\.d/, /caucus-chat\/server\.d/]
+      .map(pattern => filesLike(pattern)[0].statements);
+    const methodsOf = statements => statements.find(ts.isClassDeclaration).members;
+    assert.throws(() => new front.CaucusClient({ url: "ws://n", token: "t", roam: false }),
+                  /unknown option roam/);
+    for (const [owner, functions] of [
+      [front, client.filter(ts.isFunctionDeclaration)],
+      [new front.CaucusClient({ url: "ws://n", token: "t" }), methodsOf(client)],
+      [new CaucusServer({ url: "http://n", key: "k", patienceMs: 0 }), methodsOf(server)]]) {
+      const found = optionsOf(program.getTypeChecker(), functions);
+      assert.ok(found.length >= 10);
+      for (const { name, position, options } of found) {
+        const call = async () =>
+          (await owner[name](...Array(position).fill("a"), { misspelt: 1 })).next();
+        const { message } = await call().catch(error => error);
+        assert.match(message, /^unknown option misspelt/, name);
+        const known = message.split("known: ")[1].replace("token, user, expires_ms", "token");
+        assert.deepEqual([name, new Set(known.split(", "))], [name, options]);
+      }
+    }
+  });
+});
