@@ -80,7 +80,11 @@ channels:
       command.msg.react: { $ref: "#/components/messages/command.msg.react" }
       reply.msg.react: { $ref: "#/components/messages/reply.msg.react" }
       command.msg.pin: { $ref: "#/components/messages/command.msg.pin" }
+      command.msg.append: { $ref: "#/components/messages/command.msg.append" }
+      command.msg.close: { $ref: "#/components/messages/command.msg.close" }
       reply.msg.pin: { $ref: "#/components/messages/reply.msg.pin" }
+      reply.msg.append: { $ref: "#/components/messages/reply.msg.append" }
+      reply.msg.close: { $ref: "#/components/messages/reply.msg.close" }
       command.msg.history: { $ref: "#/components/messages/command.msg.history" }
       reply.msg.history: { $ref: "#/components/messages/reply.msg.history" }
       command.mark.delivered: { $ref: "#/components/messages/command.mark.delivered" }
@@ -206,6 +210,7 @@ channels:
       reply.error: { $ref: "#/components/messages/reply.error" }
       event.message: { $ref: "#/components/messages/event.message" }
       event.message.edited: { $ref: "#/components/messages/event.message.edited" }
+      event.message.closed: { $ref: "#/components/messages/event.message.closed" }
       event.message.deleted: { $ref: "#/components/messages/event.message.deleted" }
       event.message.reaction: { $ref: "#/components/messages/event.message.reaction" }
       event.message.pinned: { $ref: "#/components/messages/event.message.pinned" }
@@ -221,6 +226,7 @@ channels:
       event.typing: { $ref: "#/components/messages/event.typing" }
       event.conv.added: { $ref: "#/components/messages/event.conv.added" }
       event.conv.expired: { $ref: "#/components/messages/event.conv.expired" }
+      event.msg.appended: { $ref: "#/components/messages/event.msg.appended" }
       event.conv.removed: { $ref: "#/components/messages/event.conv.removed" }
       event.user.changed: { $ref: "#/components/messages/event.user.changed" }
       event.heads: { $ref: "#/components/messages/event.heads" }
@@ -294,6 +300,28 @@ operations:
       channel: { $ref: "#/channels/client" }
       messages:
         - { $ref: "#/channels/client/messages/reply.msg.pin" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  msg.append:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Adds text to an open message
+    messages:
+      - { $ref: "#/channels/client/messages/command.msg.append" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.msg.append" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  msg.close:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Ends a streamed message
+    messages:
+      - { $ref: "#/channels/client/messages/command.msg.close" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.msg.close" }
         - { $ref: "#/channels/client/messages/reply.error" }
   msg.history:
     action: receive
@@ -973,6 +1001,7 @@ operations:
     messages:
       - { $ref: "#/channels/client/messages/event.message" }
       - { $ref: "#/channels/client/messages/event.message.edited" }
+      - { $ref: "#/channels/client/messages/event.message.closed" }
       - { $ref: "#/channels/client/messages/event.message.deleted" }
       - { $ref: "#/channels/client/messages/event.message.reaction" }
       - { $ref: "#/channels/client/messages/event.message.pinned" }
@@ -988,6 +1017,7 @@ operations:
       - { $ref: "#/channels/client/messages/event.typing" }
       - { $ref: "#/channels/client/messages/event.conv.added" }
       - { $ref: "#/channels/client/messages/event.conv.expired" }
+      - { $ref: "#/channels/client/messages/event.msg.appended" }
       - { $ref: "#/channels/client/messages/event.conv.removed" }
       - { $ref: "#/channels/client/messages/event.user.changed" }
       - { $ref: "#/channels/client/messages/event.heads" }
@@ -1072,11 +1102,33 @@ components:
       summary: "Owners and admins may do this; in an open or direct conversation every member."
       correlationId: { $ref: "#/components/correlationIds/rid" }
       payload: { $ref: "#/components/schemas/MsgPinCommand" }
+    command.msg.append:
+      name: msg.append
+      title: Adds text to an open message
+      summary: "`offset` counts bytes of UTF-8. A repeat changes nothing."
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/MsgAppendCommand" }
+    command.msg.close:
+      name: msg.close
+      title: Ends a streamed message
+      summary: "The first close wins. A reader may only cancel."
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/MsgCloseCommand" }
     reply.msg.pin:
       name: ok of msg.pin
       title: The answer to msg.pin
       correlationId: { $ref: "#/components/correlationIds/re" }
       payload: { $ref: "#/components/schemas/MsgPinReply" }
+    reply.msg.append:
+      name: ok of msg.append
+      title: The answer to msg.append
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/MsgAppendReply" }
+    reply.msg.close:
+      name: ok of msg.close
+      title: The answer to msg.close
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/MsgCloseReply" }
     command.msg.history:
       name: msg.history
       title: Reads a page of messages
@@ -1721,6 +1773,11 @@ components:
       title: A message was edited
       summary: "`body` is the message's body now. It is absent if the message was deleted since."
       payload: { $ref: "#/components/schemas/MessageEditedEvent" }
+    event.message.closed:
+      name: message.closed
+      title: A streamed message has ended
+      summary: "`body` is the message's body now. It is absent if the message was deleted since."
+      payload: { $ref: "#/components/schemas/MessageClosedEvent" }
     event.message.deleted:
       name: message.deleted
       title: A message was deleted
@@ -1790,6 +1847,11 @@ components:
       title: Old entries were removed
       summary: May get lost. Rows and pages have `first_seq` too.
       payload: { $ref: "#/components/schemas/ConvExpiredEvent" }
+    event.msg.appended:
+      name: msg.appended
+      title: An open message has grown
+      summary: Only the new text. After a gap in the offsets, call `msg.get`.
+      payload: { $ref: "#/components/schemas/MsgAppendedEvent" }
     event.conv.removed:
       name: conv.removed
       title: The caller is no longer in a conversation
@@ -1915,7 +1977,7 @@ components:
       maxLength: 64
       pattern: "^[^\\u0000-\\u001f\\u007f]*$"
     Body:
-      description: Any object of at most 16 KiB. The node keeps it byte for byte.
+      description: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node keeps it byte for byte.
       type: object
       additionalProperties: true
     Reaction:
@@ -1982,7 +2044,8 @@ components:
              token_expired, user_not_found, conv_not_found, not_member,
              message_not_found, conflict, too_large, too_many_members, forbidden,
              rate_limited, quota_exceeded, too_many_in_flight, timeout, unavailable,
-             shutting_down, internal, cursor_expired, upgrade_pending, refused]
+             shutting_down, internal, refused, gap, closed, cursor_expired,
+             upgrade_pending]
       x-enum-descriptions:
         bad_request: "The frame, a field or its type is wrong."
         unknown_op: This version has no such op.
@@ -2006,10 +2069,17 @@ components:
         shutting_down: "Nothing was done. Connect again."
         internal: "An error in the node. The outcome is unknown."
         refused: "The conversation's check has refused the message. The text is its reason."
+        gap: "The append begins after the end of the text. Go on from `length`."
+        closed: "The streamed message has ended, with this `status` and `length`."
         cursor_expired: "The cursor is older than the event feed. Begin again without it."
         upgrade_pending: "The command or a field needs a higher cluster version. Nothing was done."
     RetryMatches:
-      description: "`retry` follows from the code."
+      description: "`retry` and the further fields follow from the code."
+      allOf:
+        - if: { required: [code], properties: { code: { enum: [gap, closed] } } }
+          then: { required: [length] }
+        - if: { required: [code], properties: { code: { const: closed } } }
+          then: { required: [status] }
       if:
         required: [code]
         properties:
@@ -2031,6 +2101,8 @@ components:
         text: { type: string, minLength: 1, description: For people and logs. }
         retry: { type: boolean, description: The same command may succeed later. }
         retry_after_ms: { $ref: "#/components/schemas/Count" }
+        length: { $ref: "#/components/schemas/Count" }
+        status: { $ref: "#/components/schemas/StreamEnd" }
       allOf:
         - $ref: "#/components/schemas/RetryMatches"
 
@@ -2042,6 +2114,7 @@ components:
       oneOf:
         - $ref: "#/components/schemas/Message"
         - $ref: "#/components/schemas/MessageEditedEvent"
+        - $ref: "#/components/schemas/MessageClosedEvent"
         - $ref: "#/components/schemas/MessageDeletedEvent"
         - $ref: "#/components/schemas/MessageReactionEvent"
         - $ref: "#/components/schemas/MessagePinnedEvent"
@@ -2106,6 +2179,7 @@ components:
         deleted: { $ref: "#/components/schemas/Time" }
         reactions: { $ref: "#/components/schemas/Reactions" }
         pinned: { const: true }
+        stream: { type: string, enum: [open, done, cancelled, failed] }
         hook: { $ref: "#/components/schemas/HookName" }
         matches: { $ref: "#/components/schemas/Matches" }
       allOf:
@@ -2238,6 +2312,8 @@ components:
         from_seq: { $ref: "#/components/schemas/Seq" }
         to_seq: { $ref: "#/components/schemas/Head" }
         complete: { type: boolean }
+        unfinished: { type: array, items: { $ref: "#/components/schemas/Message" } }
+        more_unfinished: { const: true }
       allOf:
         - $ref: "#/components/schemas/DirectOrGroup"
     MemberRow:
@@ -2333,6 +2409,8 @@ components:
         frame_bytes: { $ref: "#/components/schemas/Count" }
         frame_commands: { $ref: "#/components/schemas/Count" }
         body_bytes: { $ref: "#/components/schemas/Count" }
+        stream_body_bytes: { $ref: "#/components/schemas/Count" }
+        stream_silence_s: { $ref: "#/components/schemas/Count" }
         cid_bytes: { $ref: "#/components/schemas/Count" }
         title_bytes: { $ref: "#/components/schemas/Count" }
         mentions: { $ref: "#/components/schemas/Count" }
@@ -2366,6 +2444,8 @@ components:
         - $ref: "#/components/schemas/MsgDeleteCommand"
         - $ref: "#/components/schemas/MsgReactCommand"
         - $ref: "#/components/schemas/MsgPinCommand"
+        - $ref: "#/components/schemas/MsgAppendCommand"
+        - $ref: "#/components/schemas/MsgCloseCommand"
         - $ref: "#/components/schemas/MsgHistoryCommand"
         - $ref: "#/components/schemas/MarkDeliveredCommand"
         - $ref: "#/components/schemas/MarkReadCommand"
@@ -2465,6 +2545,7 @@ components:
         files: { $ref: "#/components/schemas/FileRefs" }
         from: { $ref: "#/components/schemas/Author" }
         reply_to: { $ref: "#/components/schemas/Seq" }
+        stream: { type: boolean, default: false }
     MsgEditCommand:
       description: Replaces a message's body
       type: object
@@ -2511,6 +2592,31 @@ components:
         conv: { $ref: "#/components/schemas/Conv" }
         seq: { $ref: "#/components/schemas/Seq" }
         on: { type: boolean, default: true }
+    MsgAppendCommand:
+      description: Adds text to an open message
+      type: object
+      required: [op, conv, seq, offset, text]
+      properties:
+        op: { const: msg.append }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        seq: { $ref: "#/components/schemas/Seq" }
+        offset: { $ref: "#/components/schemas/Count" }
+        text: { type: string, maxLength: 16384 }
+        from: { $ref: "#/components/schemas/Author" }
+    MsgCloseCommand:
+      description: Ends a streamed message
+      type: object
+      required: [op, conv, seq]
+      properties:
+        op: { const: msg.close }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        seq: { $ref: "#/components/schemas/Seq" }
+        status: { $ref: "#/components/schemas/StreamEnd" }
+        from: { $ref: "#/components/schemas/Author" }
     MsgHistoryCommand:
       description: Reads a page of the log
       type: object
@@ -3267,6 +3373,7 @@ components:
         files: { $ref: "#/components/schemas/FileRefs" }
         reply_to: { $ref: "#/components/schemas/Seq" }
         pinned: { type: boolean }
+        stream: { $ref: "#/components/schemas/StreamEnd" }
         hook: { $ref: "#/components/schemas/HookName" }
         reactions:
           type: array
@@ -3373,6 +3480,18 @@ components:
       properties:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/EntryMade" }
+    StreamEnd: { type: string, enum: [done, cancelled, failed] }
+    StreamLength:
+      type: object
+      required: [length]
+      properties:
+        length: { $ref: "#/components/schemas/Count" }
+    StreamClosed:
+      type: object
+      required: [status, length]
+      properties:
+        status: { $ref: "#/components/schemas/StreamEnd" }
+        length: { $ref: "#/components/schemas/Count" }
     MsgPinReply:
       description: A frame with the answer to `msg.pin`.
       type: object
@@ -3380,6 +3499,20 @@ components:
       properties:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/EntryMade" }
+    MsgAppendReply:
+      description: A frame with the answer to `msg.append`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/StreamLength" }
+    MsgCloseReply:
+      description: A frame with the answer to `msg.close`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/StreamClosed" }
     MsgHistoryResult:
       description: The answer to `msg.history`. It covers the entries from `from_seq` to `to_seq`.
       type: object
@@ -4097,6 +4230,7 @@ components:
       oneOf:
         - $ref: "#/components/schemas/MessageEvent"
         - $ref: "#/components/schemas/MessageEditedEvent"
+        - $ref: "#/components/schemas/MessageClosedEvent"
         - $ref: "#/components/schemas/MessageDeletedEvent"
         - $ref: "#/components/schemas/MessageReactionEvent"
         - $ref: "#/components/schemas/MessagePinnedEvent"
@@ -4112,6 +4246,7 @@ components:
         - $ref: "#/components/schemas/TypingEvent"
         - $ref: "#/components/schemas/ConvAddedEvent"
         - $ref: "#/components/schemas/ConvExpiredEvent"
+        - $ref: "#/components/schemas/MsgAppendedEvent"
         - $ref: "#/components/schemas/ConvRemovedEvent"
         - $ref: "#/components/schemas/UserChangedEvent"
         - $ref: "#/components/schemas/HeadsEvent"
@@ -4144,6 +4279,7 @@ components:
         deleted: { $ref: "#/components/schemas/Time" }
         reactions: { $ref: "#/components/schemas/Reactions" }
         pinned: { const: true }
+        stream: { type: string, enum: [open, done, cancelled, failed] }
         hook: { $ref: "#/components/schemas/HookName" }
       allOf:
         - $ref: "#/components/schemas/BodyOrDeleted"
@@ -4161,6 +4297,21 @@ components:
         from: { $ref: "#/components/schemas/User" }
         target: { $ref: "#/components/schemas/Seq" }
         body: { $ref: "#/components/schemas/Body" }
+    MessageClosedEvent:
+      description: A streamed message has ended
+      type: object
+      required: [ev, conv, seq, id, ts, from, target, stream]
+      properties:
+        ev: { const: message.closed }
+        cursor: { $ref: "#/components/schemas/Cursor" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        seq: { $ref: "#/components/schemas/Seq" }
+        id: { $ref: "#/components/schemas/Id" }
+        ts: { $ref: "#/components/schemas/Time" }
+        from: { $ref: "#/components/schemas/User" }
+        target: { $ref: "#/components/schemas/Seq" }
+        body: { $ref: "#/components/schemas/Body" }
+        stream: { $ref: "#/components/schemas/StreamEnd" }
     MessageDeletedEvent:
       description: A message was deleted
       type: object
@@ -4356,6 +4507,16 @@ components:
         ev: { const: conv.expired }
         conv: { $ref: "#/components/schemas/Conv" }
         first_seq: { type: integer, minimum: 2 }
+    MsgAppendedEvent:
+      description: An open message has grown
+      type: object
+      required: [ev, conv, seq, offset, text]
+      properties:
+        ev: { const: msg.appended }
+        conv: { $ref: "#/components/schemas/Conv" }
+        seq: { $ref: "#/components/schemas/Seq" }
+        offset: { $ref: "#/components/schemas/Count" }
+        text: { type: string, minLength: 1 }
     ConvRemovedEvent:
       description: The caller is no longer in a conversation
       type: object
@@ -4443,5 +4604,7 @@ components:
         text: { type: string, minLength: 1 }
         retry: { type: boolean }
         retry_after_ms: { $ref: "#/components/schemas/Count" }
+        length: { $ref: "#/components/schemas/Count" }
+        status: { $ref: "#/components/schemas/StreamEnd" }
       allOf:
         - $ref: "#/components/schemas/RetryMatches"

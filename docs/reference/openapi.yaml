@@ -908,6 +908,7 @@ paths:
                 files: { $ref: "asyncapi.yaml#/components/schemas/FileRefs" }
                 from: { $ref: "asyncapi.yaml#/components/schemas/Author" }
                 reply_to: { $ref: "asyncapi.yaml#/components/schemas/Seq" }
+                stream: { type: boolean }
       responses:
         "200":
           description: "The same as the command's answer."
@@ -1584,7 +1585,8 @@ components:
              user_not_found, conv_not_found, not_member, conflict, too_large,
              rate_limited, quota_exceeded, too_many_in_flight, timeout, unavailable, internal,
              shutting_down, forbidden, node_not_found, unknown_op,
-             message_not_found, too_many_members, cursor_expired, upgrade_pending, refused]
+             message_not_found, too_many_members, cursor_expired, upgrade_pending,
+             gap, closed, refused]
     Command:
       description: "A command of the WebSocket. Those that change only the session are missing."
       oneOf:
@@ -1593,6 +1595,8 @@ components:
         - $ref: "asyncapi.yaml#/components/schemas/MsgDeleteCommand"
         - $ref: "asyncapi.yaml#/components/schemas/MsgReactCommand"
         - $ref: "asyncapi.yaml#/components/schemas/MsgPinCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/MsgAppendCommand"
+        - $ref: "asyncapi.yaml#/components/schemas/MsgCloseCommand"
         - $ref: "asyncapi.yaml#/components/schemas/MsgHistoryCommand"
         - $ref: "asyncapi.yaml#/components/schemas/MarkDeliveredCommand"
         - $ref: "asyncapi.yaml#/components/schemas/MarkReadCommand"
@@ -1659,6 +1663,8 @@ components:
           msg.delete: "asyncapi.yaml#/components/schemas/MsgDeleteCommand"
           msg.react: "asyncapi.yaml#/components/schemas/MsgReactCommand"
           msg.pin: "asyncapi.yaml#/components/schemas/MsgPinCommand"
+          msg.append: "asyncapi.yaml#/components/schemas/MsgAppendCommand"
+          msg.close: "asyncapi.yaml#/components/schemas/MsgCloseCommand"
           msg.history: "asyncapi.yaml#/components/schemas/MsgHistoryCommand"
           mark.delivered: "asyncapi.yaml#/components/schemas/MarkDeliveredCommand"
           mark.read: "asyncapi.yaml#/components/schemas/MarkReadCommand"
@@ -1722,6 +1728,7 @@ components:
       oneOf:
         - $ref: "asyncapi.yaml#/components/schemas/MessageEvent"
         - $ref: "asyncapi.yaml#/components/schemas/MessageEditedEvent"
+        - $ref: "asyncapi.yaml#/components/schemas/MessageClosedEvent"
         - $ref: "asyncapi.yaml#/components/schemas/MessageDeletedEvent"
         - $ref: "asyncapi.yaml#/components/schemas/MessageReactionEvent"
         - $ref: "asyncapi.yaml#/components/schemas/MessagePinnedEvent"
@@ -1737,11 +1744,13 @@ components:
         - $ref: "asyncapi.yaml#/components/schemas/TypingEvent"
         - $ref: "asyncapi.yaml#/components/schemas/ConvAddedEvent"
         - $ref: "asyncapi.yaml#/components/schemas/ConvExpiredEvent"
+        - $ref: "asyncapi.yaml#/components/schemas/MsgAppendedEvent"
         - $ref: "asyncapi.yaml#/components/schemas/ConvRemovedEvent"
         - $ref: "asyncapi.yaml#/components/schemas/UserChangedEvent"
         - $ref: "asyncapi.yaml#/components/schemas/HeadsEvent"
         - $ref: "asyncapi.yaml#/components/schemas/SyncEvent"
         - $ref: "asyncapi.yaml#/components/schemas/ResyncEvent"
+        - $ref: "asyncapi.yaml#/components/schemas/RightsChangedEvent"
         - $ref: "asyncapi.yaml#/components/schemas/GoawayEvent"
         - $ref: "asyncapi.yaml#/components/schemas/ErrorEvent"
       discriminator:
@@ -1749,6 +1758,7 @@ components:
         mapping:
           message: "asyncapi.yaml#/components/schemas/MessageEvent"
           message.edited: "asyncapi.yaml#/components/schemas/MessageEditedEvent"
+          message.closed: "asyncapi.yaml#/components/schemas/MessageClosedEvent"
           message.deleted: "asyncapi.yaml#/components/schemas/MessageDeletedEvent"
           message.reaction: "asyncapi.yaml#/components/schemas/MessageReactionEvent"
           message.pinned: "asyncapi.yaml#/components/schemas/MessagePinnedEvent"
@@ -1764,11 +1774,13 @@ components:
           typing: "asyncapi.yaml#/components/schemas/TypingEvent"
           conv.added: "asyncapi.yaml#/components/schemas/ConvAddedEvent"
           conv.expired: "asyncapi.yaml#/components/schemas/ConvExpiredEvent"
+          msg.appended: "asyncapi.yaml#/components/schemas/MsgAppendedEvent"
           conv.removed: "asyncapi.yaml#/components/schemas/ConvRemovedEvent"
           user.changed: "asyncapi.yaml#/components/schemas/UserChangedEvent"
           heads: "asyncapi.yaml#/components/schemas/HeadsEvent"
           sync: "asyncapi.yaml#/components/schemas/SyncEvent"
           resync: "asyncapi.yaml#/components/schemas/ResyncEvent"
+          rights.changed: "asyncapi.yaml#/components/schemas/RightsChangedEvent"
           goaway: "asyncapi.yaml#/components/schemas/GoawayEvent"
           error: "asyncapi.yaml#/components/schemas/ErrorEvent"
     EventPage:

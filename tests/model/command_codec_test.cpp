@@ -55,6 +55,9 @@ std::vector<command> commands_about_people(const user_id& ann,
     forget_file{file_id{"1f"}, log_index{4}},
     charge_file{ann, file_id{"1f"}, 9, 10},
     refund_file{ann, file_id{"1f"}},
+    append_texts{conv, {{ann, message_seq{4}, 3, "word", true}}, 5},
+    close_message{conv, ann, message_seq{4}, stream_status::failed,
+                  message_id{2}},
   };
 }
 
@@ -159,7 +162,7 @@ TEST_CASE("a batch keeps its order and can be empty") {
   REQUIRE(back);
   REQUIRE(back->size() == commands.size());
   for (std::size_t i = 0; i < commands.size(); ++i)
-    CHECK((*back)[i].index() == i);
+    CHECK((*back)[i].index() == commands[i].index());
   auto nothing = decode_batch(encode_batch({}));
   REQUIRE(nothing);
   CHECK(nothing->empty());

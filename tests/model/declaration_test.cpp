@@ -29,7 +29,7 @@ std::string row_of(const declaration& command) {
             command.rank),
     name_in({"reads", "signals", "stores", "takes away"}, command.does),
     command.is_paged ? "yes" : "",
-    name_in({"", "reads", "sends"}, command.overlap),
+    name_in({"", "reads", "sends", "appends"}, command.overlap),
     name_in({"logged", "counted"}, command.audit)};
   auto row = "| `" + std::string{command.name} + "` |";
   for (const auto cell : cells)

@@ -48,6 +48,11 @@ struct meaning {
     if (!request.from.value().empty())
       result["from"] = request.from.value();
     put(result, "reply_to", request.reply_to.value());
+    if (const auto& stream = request.stream) {
+      result["stream"] = true;
+      result["body"]
+        = std::string{request.body}.insert(stream->text_at, stream->text);
+    }
     for (const auto& file : request.files)
       result["files"].push_back({{"id", file.id.value()},
                                  {"width", file.width},
@@ -129,6 +134,20 @@ struct meaning {
                 {"reaction", request.text},
                 {"on", request.on}};
     put(result, "cid", request.cid);
+    return result;
+  }
+
+  json operator()(const frame::msg_append& request) const {
+    auto result = common(request);
+    result["offset"] = request.offset;
+    result["text"] = request.text;
+    return result;
+  }
+
+  json operator()(const frame::msg_close& request) const {
+    auto result = common(request);
+    if (request.status)
+      result["status"] = to_string(*request.status);
     return result;
   }
 

@@ -40,6 +40,13 @@ std::string data(const json& from) {
   return from.contains("data") ? from["data"].dump() : std::string{};
 }
 
+stream_state stream(const json& from, const char* name) {
+  return {from.contains(name)
+            ? named(from, name, {stream_status::done, stream_status::cancelled})
+            : stream_status::open,
+          from.value("length", 0U)};
+}
+
 entry_content message_content(const json& from) {
   const bool imported = from.value("imported", false);
   if (from.contains("deleted"))
@@ -75,6 +82,8 @@ entry_content content(const json& from) {
     return edit_entry{target, from["body"].dump()};
   if (ev == "message.edited")
     return edit_entry{target};
+  if (ev == "message.closed")
+    return edit_entry{target, from["body"].dump(), stream(from, "stream")};
   if (ev == "message.deleted")
     return deletion_entry{target};
   if (ev == "message.reaction")
@@ -178,7 +187,9 @@ frame::failure failure(const json& from) {
   errc code = errc::none;
   CHECK(from_string(text(from, "code"), code));
   return {code, text(from, "text"),
-          static_cast<std::uint32_t>(number(from, "retry_after_ms"))};
+          static_cast<std::uint32_t>(number(from, "retry_after_ms")),
+          from.contains("length") ? std::optional{stream(from, "status")}
+                                  : std::nullopt};
 }
 
 frame::presence_row presence(const json& from) {
@@ -237,6 +248,9 @@ frame::event event_of(const json& from) {
                              seq(from, "delivered"), seq(from, "read")};
   if (ev == "conv.expired")
     return frame::conv_expired_event{conv(from), seq(from, "first_seq")};
+  if (ev == "msg.appended")
+    return frame::appended_event{conv(from), seq(from), number(from, "offset"),
+                                 text(from, "text")};
   if (ev == "block")
     return frame::block_event{user(from, "user"), from.at("on")};
   if (ev == "conv.preferences")
@@ -453,6 +467,8 @@ frame::reply reply_of(const std::string& op, const json& from) {
   if (op == "token.renew")
     return frame::token_renewed{
       static_cast<std::uint32_t>(number(from, "token_s"))};
+  if (op == "msg.append" || op == "msg.close")
+    return frame::stream_reply{stream(from, "status")};
   if (op == "msg.send")
     return frame::msg_sent{conv(from), seq(from), id(from)};
   if (op == "msg.history" || op == "msg.get" || op == "conv.pins")

@@ -26,6 +26,7 @@ export const forgetful = { user: "forgetful", password_hash };
 /// - `fields(scene)`: the command
 /// - `takesAway(scene)`: another form of it, which must work on a full disk
 /// - `undo`: the case that lets the command change something again
+/// - `needsStream`: the message `seq` must be open
 /// - `cannotRepeat`: why the protocol does not promise that a repeat is harmless
 /// - `removes`: it removes a person, so laws_removal_test.mjs tests it
 const cases = {
@@ -36,6 +37,9 @@ const cases = {
     body: text(s) }) },
   "msg.edit": { fields: (s) => ({ conv: s.conv, seq: s.seq,
     cid: s.cid ? `edit-${s.cid}` : randomUUID(), body: { ...text(s), v: s.cid ?? Date.now() } }) },
+  "msg.append": { needsStream: true, fields: (s) => ({ conv: s.conv, seq: s.seq,
+    offset: (s.text ?? "first").length, ...text(s) }) },
+  "msg.close": { needsStream: true, fields: ({ conv, seq }) => ({ conv, seq }) },
   "msg.delete": { fields: ({ conv, seq }) => ({ conv, seq }) },
   "msg.react": { fields: ({ conv, seq }) => ({ conv, seq, reaction: "ok" }),
     takesAway: ({ conv, seq, newCid }) =>

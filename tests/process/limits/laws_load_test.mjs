@@ -65,7 +65,7 @@ before(async () => {
 after(() => cluster.remove());
 
 /// Makes a scene in which the command has as much to do as it can.
-async function prepare({ op, needsLink, needsHook, needsFile, undo, effect, site }) {
+async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo, effect, site }) {
   const conv = op === "conv.delete" ? await newHall() : hub;
   const scene = { conv, text, data, crowd, since, strangers, user: "whale",
     members: longNames.slice(0, 25), token: tokens.whale,
@@ -75,6 +75,10 @@ async function prepare({ op, needsLink, needsHook, needsFile, undo, effect, site
   if (op === "presence.set") await whale.ask(op, { status: "online" });
   if (site === "conversation" && effect !== "reads")
     scene.seq = (await sendLarge(conv)).seq;
+  if (needsStream) scene.seq = (await whale.send(conv, text, { stream: true })).seq;
+  if (op === "msg.close")
+    for (const n of [1, 2, 3])
+      await whale.ask("msg.append", { conv, seq: scene.seq, offset: n * text.length, text });
   if (op === "msg.react")
     await parallel(range(475, (i) => i), 100, (i) => shop.ask(op, { conv, seq: scene.seq,
       as: scene.members[i % 25], reaction: `${Math.floor(i / 25)}`.padEnd(48, "r") }));

@@ -41,16 +41,16 @@ before(async () => {
 after(() => node?.remove());
 
 /// A new scene for lib/commands.mjs, whose message is by `author`.
-async function newScene({ open = false, author = "author" } = {}) {
+async function newScene({ open = false, author = "author", stream } = {}) {
   const user = `user-${++count}`;
   const [{ conv }] = await Promise.all([shop.ask("conv.create", { kind: "group", open,
     members: ["member", "author", "admin", "owner", "heir", "victim"] }),
-  shop.ask("user.put", { user })]);
+  shop.ask("user.put", { user, restricted: false })]);
   const [, , , { seq }] = await Promise.all([
     shop.ask("conv.update", { conv, members: ["owner", "heir"], role: "owner" }),
     shop.ask("conv.update", { conv, members: ["admin"], role: "admin" }),
     shop.ask("conv.leave", { conv }),
-    shop.send(conv, "first", { cid: "first", ...(author !== "shop" && { as: author }) })]);
+    shop.send(conv, "first", { cid: "first", stream, ...(author !== "shop" && { as: author }) })]);
   return { conv, seq, user, members: ["victim"], strangers: ["guest"], cid: "c1" };
 }
 
@@ -134,7 +134,8 @@ for (const command of commands)
     + "of a privilege leaves a line", async () => {
     for (const open of command.rank.includes("open") ? [false, true] : [false]) {
       const scenes = await parallel(senders, 8, async (sender) =>
-        withFile(await withLink(await newScene({ open }), [command]), [command], sender));
+        withFile(await withLink(await newScene({ open, stream: command.needsStream }),
+          [command]), [command], sender));
       const lines = await audited(() => parallel([...senders.keys()], 4, async (i) => {
         const { by, as } = senders[i];
         const { error } = await outcome(clients[by].ask(command.op,
@@ -227,7 +228,8 @@ async function play(list, { together }) {
   const isAboutUser = list[0].site.endsWith("user") || list[0].op === "conv.create";
   const by = isAboutUser || list.some(({ sender }) => sender !== "everybody")
     ? "shop" : "owner";
-  const plain = { ...await newScene({ open: true, author: by }), token: tokens[by] };
+  const stream = list.some(({ needsStream }) => needsStream);
+  const plain = { ...await newScene({ open: true, author: by, stream }), token: tokens[by] };
   const uploader = { by, as: isAboutUser ? plain.user : undefined };
   const scene = await withLink(await withFile(plain, list, uploader), list,
     list.some(({ op }) => op === "invite.revoke") ? plain.user : "owner");
@@ -323,7 +325,8 @@ test("law 5: sending a command twice stores the same as sending it once", async 
 test("law 6: whatever takes access or data away works on a full disk", async () => {
   const sender = ({ sender }) => sender === "everybody" ? clients.owner : shop;
   const scenes = await parallel(commands, 4, async (command) => {
-    const scene = await withLink(await newScene({ open: true, author: "owner" }),
+    const scene = await withLink(await newScene({ open: true, author: "owner",
+      stream: command.needsStream }),
       [command], "heir");
     if (command.op === "invite.accept") // a member would store nothing
       await clients.owner.ask("conv.leave", { conv: scene.conv });

@@ -25,14 +25,14 @@ function part(file, from, to) {
 }
 
 /// The fields of each command in net/protocol/command_table.cpp, those included that a
-/// function above the table or in file_fields.cpp reads.
+/// function above the table or in a *_fields.cpp reads.
 const fieldsOf = (() => {
-  const [functions, table] = ["file_fields", "command_table"]
+  const [functions, table] = ["file_fields", "stream_fields", "command_table"]
     .map((name) => readText(`net/protocol/${name}.cpp`)).join("").split("command_entry commands[]");
   const bodies = new Map([...functions.matchAll(/ (\w+)\(field_reader& in.*?^\}/gms)]
     .map(([body, name]) => [name, body]));
   const names = (code) => [
-    ...[...code.matchAll(/\bin\.\w+\(\s*"(\w+)"/g)].map(([, name]) => name),
+    ...[...code.matchAll(/\bin(?:\.\w+\(|,)\s*"(\w+)"/g)].map(([, name]) => name),
     ...[...code.matchAll(/(read_\w+(?=<|$)|\w+(?=\(in[,)]))/g)]
       .flatMap(([, name]) => names(bodies.get(name))),
   ];
@@ -64,7 +64,7 @@ describe("docs/reference/asyncapi.yaml", () => {
 
   test("has the events of the node", () => {
     const written = found(/put\("ev", "([a-z._]+)"\)/g, "net/protocol/encode_frame.cpp");
-    const entries = found(/event_name\(const \w+&\) \{\s+return "([a-z._]+)"/g,
+    const entries = found(/"(?<=event_name\(const [^;]*)([a-z._]+)"/g,
       "net/protocol/encode_frame.cpp");
     assert.deepEqual(named("event"),
       [...new Set([...written, ...entries])].toSorted());
@@ -100,7 +100,7 @@ describe("docs/reference/asyncapi.yaml", () => {
     assert.deepEqual(Object.keys(described), codes);
     for (const [code, retry] of overSocket) {
       const err = (retry) => serverFault({ re: 1,
-        err: { code, text: "x", retry, retry_after_ms: 0 } });
+        err: { code, text: "x", retry, retry_after_ms: 0, length: 0, status: "done" } });
       assert.equal(err(retry), null);
       assert.notEqual(err(!retry), null);
     }

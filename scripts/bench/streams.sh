@@ -1,0 +1,10 @@
+#!/usr/bin/env bash
+# Measures 1,000 streamed messages of 30 appends a second on one node.
+#
+# Usage: streams.sh [BUILD_DIR]
+set -euo pipefail
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
+. "$root/scripts/lib.sh"
+. "$root/scripts/bench/javascript.sh"
+
+run_benchmark streams 1000 20
