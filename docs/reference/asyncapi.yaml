@@ -219,6 +219,7 @@ channels:
       event.conv.updated: { $ref: "#/components/messages/event.conv.updated" }
       event.mark: { $ref: "#/components/messages/event.mark" }
       event.block: { $ref: "#/components/messages/event.block" }
+      event.rights.changed: { $ref: "#/components/messages/event.rights.changed" }
       event.conv.preferences: { $ref: "#/components/messages/event.conv.preferences" }
       event.presence: { $ref: "#/components/messages/event.presence" }
       event.presence.batch: { $ref: "#/components/messages/event.presence.batch" }
@@ -1010,6 +1011,7 @@ operations:
       - { $ref: "#/channels/client/messages/event.conv.updated" }
       - { $ref: "#/channels/client/messages/event.mark" }
       - { $ref: "#/channels/client/messages/event.block" }
+      - { $ref: "#/channels/client/messages/event.rights.changed" }
       - { $ref: "#/channels/client/messages/event.conv.preferences" }
       - { $ref: "#/channels/client/messages/event.presence" }
       - { $ref: "#/channels/client/messages/event.presence.batch" }
@@ -1813,6 +1815,10 @@ components:
       name: block
       title: The user has started or ended a block
       payload: { $ref: "#/components/schemas/BlockEvent" }
+    event.rights.changed:
+      name: rights.changed
+      title: The user's rights have changed
+      payload: { $ref: "#/components/schemas/RightsChangedEvent" }
     event.conv.preferences:
       name: conv.preferences
       title: The user's own level or unread mark has changed
@@ -2214,6 +2220,36 @@ components:
       else: { not: { anyOf: [{ required: [seq] }, { required: [id] }, { required: [ts] }] } }
 
     # -- rows of lists -------------------------------------------------------
+    Right:
+      description: A named right. See rights.md.
+      enum: [start, find, profile, account, send, invite, leave, edit, delete, react, pin, upload, custom, stream, cancel]
+    Rights:
+      description: The rights that the caller has now.
+      type: array
+      items: { $ref: "#/components/schemas/Right" }
+    RightOverrides:
+      description: The rights that a back end has given or taken.
+      type: object
+      propertyNames: { $ref: "#/components/schemas/Right" }
+      additionalProperties: { type: boolean }
+    RightPatch:
+      description: "Gives or takes rights; `null` restores the default. A conversation cannot set `start`, `find`, `profile` or `account`."
+      type: object
+      propertyNames: { $ref: "#/components/schemas/Right" }
+      additionalProperties: { enum: [true, false, null] }
+    Restricted:
+      description: "The user has only the right `send` by default, and is not in the directory."
+      type: boolean
+    ReadOnly:
+      description: Who cannot write. Services always can.
+      enum: ["off", members, all]
+    HistoryMode:
+      description: Whether new members can read earlier messages.
+      enum: [shared, joined]
+    CheckName:
+      description: The webhook that checks messages. Empty removes it.
+      type: string
+      maxLength: 64
     KeepMessages:
       description: Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit.
       type: integer
@@ -2235,6 +2271,11 @@ components:
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean, description: "Everyone who knows the group's id may join." }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        read_only: { $ref: "#/components/schemas/ReadOnly" }
+        history: { $ref: "#/components/schemas/HistoryMode" }
+        right_overrides: { $ref: "#/components/schemas/RightOverrides" }
+        check: { $ref: "#/components/schemas/CheckName" }
+        rights: { $ref: "#/components/schemas/Rights" }
         avatar: { $ref: "#/components/schemas/Avatar" }
         public: { const: true, description: "As in `conv.put`." }
         role: { $ref: "#/components/schemas/Role" }
@@ -2262,6 +2303,10 @@ components:
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        read_only: { $ref: "#/components/schemas/ReadOnly" }
+        history: { $ref: "#/components/schemas/HistoryMode" }
+        right_overrides: { $ref: "#/components/schemas/RightOverrides" }
+        check: { $ref: "#/components/schemas/CheckName" }
         avatar: { $ref: "#/components/schemas/Avatar" }
         public: { const: true }
         role: { $ref: "#/components/schemas/Role" }
@@ -2293,6 +2338,10 @@ components:
         peer: { $ref: "#/components/schemas/User" }
         open: { type: boolean }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        read_only: { $ref: "#/components/schemas/ReadOnly" }
+        history: { $ref: "#/components/schemas/HistoryMode" }
+        right_overrides: { $ref: "#/components/schemas/RightOverrides" }
+        check: { $ref: "#/components/schemas/CheckName" }
         avatar: { $ref: "#/components/schemas/Avatar" }
         public: { const: true }
         role: { $ref: "#/components/schemas/Role" }
@@ -2384,6 +2433,8 @@ components:
         disabled: { type: boolean, description: The user cannot log in. }
         operator: { const: true, description: This admin is also an operator. }
         claimed: { type: boolean, description: The account has been given a way to log in. }
+        restricted: { $ref: "#/components/schemas/Restricted" }
+        right_overrides: { $ref: "#/components/schemas/RightOverrides" }
         removal: { $ref: "#/components/schemas/Removal" }
         origin: { $ref: "#/components/schemas/Origin" }
         created: { $ref: "#/components/schemas/Time" }
@@ -2762,13 +2813,15 @@ components:
         title: { $ref: "#/components/schemas/Title" }
         open: { type: boolean }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        read_only: { $ref: "#/components/schemas/ReadOnly" }
+        history: { $ref: "#/components/schemas/HistoryMode" }
         avatar: { $ref: "#/components/schemas/Avatar" }
         data: { $ref: "#/components/schemas/NewData" }
         members: { $ref: "#/components/schemas/PeopleChange" }
         role: { $ref: "#/components/schemas/Role" }
       if: { required: [role] }
-      then: { required: [members], not: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }, { required: [avatar] }] } }
-      else: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }, { required: [avatar] }], not: { required: [members] } }
+      then: { required: [members], not: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }, { required: [avatar] }, { required: [read_only] }, { required: [history] }] } }
+      else: { anyOf: [{ required: [title] }, { required: [open] }, { required: [data] }, { required: [keep_messages_s] }, { required: [avatar] }, { required: [read_only] }, { required: [history] }], not: { required: [members] } }
     ConvListCommand:
       description: Reads a page of the caller's conversations
       type: object
@@ -3072,6 +3125,8 @@ components:
         disabled: { type: boolean, description: The user cannot log in. }
         operator: { type: boolean, description: "Only operators may set it. True also gives the role admin." }
         password_hash: { $ref: "#/components/schemas/PasswordHash" }
+        restricted: { $ref: "#/components/schemas/Restricted" }
+        rights: { $ref: "#/components/schemas/RightPatch" }
         origin: { $ref: "#/components/schemas/Origin" }
     UserInfoCommand:
       description: "Returns one user"
@@ -3327,6 +3382,10 @@ components:
         public: { type: boolean, description: "Only for a new group: everybody can find and join it while it is open." }
         data: { $ref: "#/components/schemas/NewData" }
         restore: { type: boolean, description: "Also creates a group with an id `g:...` from an export. Only for services." }
+        read_only: { $ref: "#/components/schemas/ReadOnly" }
+        history: { $ref: "#/components/schemas/HistoryMode" }
+        rights: { $ref: "#/components/schemas/RightPatch" }
+        check: { $ref: "#/components/schemas/CheckName" }
     ConvDeleteCommand:
       description: "Deletes a conversation with all its messages"
       type: object
@@ -3407,6 +3466,7 @@ components:
         search: { const: true, description: "`msg.search` works." }
         may_invite: { type: boolean, description: The user may invite people to the server. }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        rights: { $ref: "#/components/schemas/Rights" }
         uploads: { $ref: "#/components/schemas/UploadTerms" }
         password_reset:
           description: A reset link has replaced the password in the last 30 days. Show it to the user.
@@ -4239,6 +4299,7 @@ components:
         - $ref: "#/components/schemas/ConvUpdatedEvent"
         - $ref: "#/components/schemas/MarkEvent"
         - $ref: "#/components/schemas/BlockEvent"
+        - $ref: "#/components/schemas/RightsChangedEvent"
         - $ref: "#/components/schemas/ConvPreferencesEvent"
         - $ref: "#/components/schemas/PresenceEvent"
         - $ref: "#/components/schemas/PresenceBatchEvent"
@@ -4395,6 +4456,10 @@ components:
         title: { $ref: "#/components/schemas/Title" }
         open: { type: boolean }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        read_only: { $ref: "#/components/schemas/ReadOnly" }
+        history: { $ref: "#/components/schemas/HistoryMode" }
+        right_overrides: { $ref: "#/components/schemas/RightOverrides" }
+        check: { $ref: "#/components/schemas/CheckName" }
         avatar: { $ref: "#/components/schemas/Avatar" }
         data: { $ref: "#/components/schemas/Data" }
         members: { $ref: "#/components/schemas/SomeUsers" }
@@ -4421,6 +4486,13 @@ components:
         ev: { const: block }
         user: { $ref: "#/components/schemas/User" }
         on: { type: boolean }
+    RightsChangedEvent:
+      description: The user's rights have changed
+      type: object
+      required: [ev, rights]
+      properties:
+        ev: { const: rights.changed }
+        rights: { $ref: "#/components/schemas/Rights" }
     ConvPreferencesEvent:
       description: The user's own level or unread mark has changed
       type: object
@@ -4493,6 +4565,10 @@ components:
         data: { $ref: "#/components/schemas/Data" }
         open: { type: boolean }
         keep_messages_s: { $ref: "#/components/schemas/KeepMessages" }
+        read_only: { $ref: "#/components/schemas/ReadOnly" }
+        history: { $ref: "#/components/schemas/HistoryMode" }
+        right_overrides: { $ref: "#/components/schemas/RightOverrides" }
+        check: { $ref: "#/components/schemas/CheckName" }
         avatar: { $ref: "#/components/schemas/Avatar" }
         public: { const: true }
         members: { $ref: "#/components/schemas/SomeUsers" }
@@ -4540,6 +4616,8 @@ components:
         disabled: { type: boolean }
         operator: { const: true, description: This admin is also an operator. }
         claimed: { type: boolean, description: The account has been given a way to log in. }
+        restricted: { $ref: "#/components/schemas/Restricted" }
+        right_overrides: { $ref: "#/components/schemas/RightOverrides" }
         removal: { $ref: "#/components/schemas/Removal" }
         origin: { $ref: "#/components/schemas/Origin" }
         created: { $ref: "#/components/schemas/Time" }

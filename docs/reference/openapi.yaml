@@ -645,6 +645,8 @@ paths:
                 disabled: { type: boolean }
                 operator: { type: boolean }
                 password_hash: { $ref: "asyncapi.yaml#/components/schemas/PasswordHash" }
+                restricted: { $ref: "asyncapi.yaml#/components/schemas/Restricted" }
+                rights: { $ref: "asyncapi.yaml#/components/schemas/RightPatch" }
                 origin: { $ref: "asyncapi.yaml#/components/schemas/Origin" }
       responses:
         "200":
@@ -733,6 +735,10 @@ paths:
                   items: { $ref: "#/components/schemas/User" }
                 open: { type: boolean }
                 public: { type: boolean, description: "Only for a new group: everybody can find and join it while it is open." }
+                rights: { $ref: "asyncapi.yaml#/components/schemas/RightPatch" }
+                check: { $ref: "asyncapi.yaml#/components/schemas/CheckName" }
+                read_only: { $ref: "asyncapi.yaml#/components/schemas/ReadOnly" }
+                history: { $ref: "asyncapi.yaml#/components/schemas/HistoryMode" }
                 data: { $ref: "asyncapi.yaml#/components/schemas/NewData" }
       responses:
         "200":

@@ -425,6 +425,14 @@ struct meaning {
     put_set(result, "operator", request.is_operator);
     put_set(result, "password_hash", request.password_hash);
     put(result, "origin", request.origin);
+    put_set(result, "restricted", request.restricted);
+    const auto patch = request.rights.value_or(right_patch{});
+    for (const auto name : patch.allowed.names())
+      result["rights"][std::string{name}] = true;
+    for (const auto name : patch.denied.names())
+      result["rights"][std::string{name}] = false;
+    for (const auto name : patch.cleared.names())
+      result["rights"][std::string{name}] = nullptr;
     if (request.role)
       result["role"] = to_string(*request.role);
     return result;

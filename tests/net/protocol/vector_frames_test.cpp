@@ -251,6 +251,12 @@ frame::event event_of(const json& from) {
   if (ev == "msg.appended")
     return frame::appended_event{conv(from), seq(from), number(from, "offset"),
                                  text(from, "text")};
+  if (ev == "rights.changed") {
+    frame::rights_event event;
+    for (const auto& name : from.at("rights"))
+      event.rights = event.rights | find_right(name.get<std::string>()).value();
+    return event;
+  }
   if (ev == "block")
     return frame::block_event{user(from, "user"), from.at("on")};
   if (ev == "conv.preferences")

@@ -35,7 +35,7 @@ before(async () => {
   shop = await until("the key", () =>
     Client.open(nodes.all, { user: "shop", token: key }).catch(() => null));
   await parallel([...Object.keys(names), ...crowd], 50, (user) => shop.ask("user.put",
-    { user, name: names[user], disabled: user === "gone", role: user === "boss" ? "admin" : "member" }));
+    { user, restricted: false, name: names[user], disabled: user === "gone", role: user === "boss" ? "admin" : "member" }));
   [ann, boss] = await Promise.all([connect("ann", nodes.all), connect("boss", nodes.off)]);
   hall = await create("Great Hall", { members: ["zoe7", "gone", ...crowd] });
   const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["boss"] });

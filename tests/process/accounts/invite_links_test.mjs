@@ -15,7 +15,7 @@ let node, other, shop, root, ann, bob;
 const codes = [];
 
 async function person(user, fields = {}, at = other) {
-  await shop.ask("user.put", { user, ...fields });
+  await shop.ask("user.put", { user, restricted: false, ...fields });
   return Client.open(at, await shop.ask("user.token", { user }));
 }
 
@@ -106,7 +106,7 @@ test("with --invites members, a member's link creates accounts", async (t) => {
   const club = await Node.start({ args: [...args, "--invites", "members"] });
   t.after(() => club.remove());
   const key = await Client.open(club, { user: "shop", token: await addKey(club, "shop") });
-  await key.ask("user.put", { user: "ann" });
+  await key.ask("user.put", { user: "ann", restricted: false });
   assert.equal((await register("bob", await link(key, { as: "ann" }), club)).status, 201);
 });
 
@@ -170,7 +170,7 @@ test("commands about a group need not wait for the answer to invite.accept", asy
 
 test("revoking a key ends its links, and the logins that came from them", async () => {
   const thief = await Client.open(node, { user: "crm", token: await addKey(node, "crm") });
-  await thief.ask("user.put", { user: "puppet" });
+  await thief.ask("user.put", { user: "puppet", restricted: false });
   const puppet = await Client.open(node, await thief.ask("user.token", { user: "puppet" }));
   const links = [await link(thief), await link(puppet, { conv: await group(puppet) })];
   assert.equal((await register("mallory", links[0])).status, 201);

@@ -21,7 +21,7 @@ before(async () => {
   node = await Node.start({ args: ["--max-file", "2MB", "--file-quota", "3M"] });
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
   [ann, bob, eve, root] = await Promise.all(["ann", "bob", "eve", "root"].map(async (user) => {
-    await shop.ask("user.put", { user, role: user === "root" ? "admin" : "member" });
+    await shop.ask("user.put", { user, restricted: false, role: user === "root" ? "admin" : "member" });
     tokens[user] = (await shop.ask("user.token", { user })).token;
     return Client.open(node, { user, token: tokens[user] });
   }));

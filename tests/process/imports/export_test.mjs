@@ -72,7 +72,7 @@ before(async () => {
   [old, fresh] = await Promise.all([Importer.start(), Importer.start()]);
   await addKey(old.node, "bot");
   for (const user of ["ann", "bob", "cyd", "dan"])
-    await old.service.ask("user.put", { user, name: user.toUpperCase(), data: { user } });
+    await old.service.ask("user.put", { user, restricted: false, name: user.toUpperCase(), data: { user } });
   await ask("ann", "profile.set", { about: "tea", avatar: await uploadOfAnn("face") });
   tea = await fillGroup();
   for (const conv of ["d:ann:bob", "d:ann:cyd", "d:cyd:dan"]) await old.service.ask("conv.put", { conv });
@@ -84,6 +84,7 @@ before(async () => {
   await ask("ann", "contact.add", { user: "cyd" });
   await ask("ann", "block.add", { user: "bob" });
   await old.service.ask("user.put", { user: "bob", role: "admin" });
+  await old.service.ask("user.put", { user: "ann", restricted: true, rights: { find: false, pin: true } });
   await old.service.ask("user.put", { user: "cyd", disabled: true });
   await old.service.ask("user.remove", { user: "dan", messages: "keep" });
   await until("Dan to leave", async () => (await old.service.ask("conv.info", { conv: tea })).members === 4);
@@ -118,6 +119,8 @@ test("export, import and export again give the same bytes, also after a failed i
   const seenAt = async (server) => (await messagesAt(server, tea)).map(
     ({ seq, id, imported, reply_to, thread, files, ...rest }) => [rest, files?.map(({ id, ...file }) => file)]);
   assert.deepEqual(await seenAt(fresh), await seenAt(old));
+  const { restricted, right_overrides } = await fresh.service.ask("user.info", { user: "ann" });
+  assert.deepEqual([restricted, right_overrides], [true, { find: false, pin: true }]);
   assert.equal(statSync(join(dir, "first")).mode & 0o777, 0o700);
   await addKey(fresh.node, "bot");
 });

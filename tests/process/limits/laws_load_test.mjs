@@ -47,7 +47,7 @@ before(async () => {
   tokens.shop = await addKey(node, "shop");
   shop = await Client.open(node, { user: "shop", token: tokens.shop });
   await parallel(["whale", ...crowd, ...longNames], 100,
-    (user) => shop.ask("user.put", { user, data }));
+    (user) => shop.ask("user.put", { user, restricted: false, data }));
   await shop.ask("user.put", forgetful);
   tokens.whale = (await shop.ask("user.token", { user: "whale" })).token;
   await connect(node);

@@ -37,7 +37,7 @@ for (const command of removals)
     const user = await newUser();
     const counters = () => node.counters("work_units", "rows_written");
     const earlier = await counters();
-    const rename = () => outcome(shop.ask("user.put", { user, name: "New" }));
+    const rename = () => outcome(shop.ask("user.put", { user, restricted: false, name: "New" }));
     const [first, answer, last] = await Promise.all([rename(), remove(command, user), rename()]);
     assert.deepEqual([first.name, answer.name, last.error], ["New", "", "conflict"]);
     assert(JSON.stringify(answer).length < 1024);

@@ -32,7 +32,7 @@ before(async () => {
   tokens.helpdesk = await addKey(node, "helpdesk", "admin");
   await connect();
   for (const user of [...people, "heir", "victim", "guest"])
-    await shop.ask("user.put", { user, role: user === "root" ? "admin" : "member" });
+    await shop.ask("user.put", { user, restricted: false, role: user === "root" ? "admin" : "member" });
   await shop.ask("user.put", forgetful);
   for (const user of people)
     tokens[user] = (await shop.ask("user.token", { user })).token;

@@ -11,7 +11,7 @@ const conv = "d:ann:bob";
 let node, shop, root, ann, bob;
 
 async function person(user, role) {
-  await shop.ask("user.put", { user, role });
+  await shop.ask("user.put", { user, restricted: false, role });
   return Client.open(node, await shop.ask("user.token", { user }));
 }
 

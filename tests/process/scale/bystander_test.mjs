@@ -37,7 +37,7 @@ function foreignId(prefix, fits = () => true) {
 
 async function createUser(prefix, fits) {
   const user = foreignId(prefix, fits);
-  await service("PUT", `users/${user}`, {});
+  await service("PUT", `users/${user}`, { restricted: false });
   return user;
 }
 
