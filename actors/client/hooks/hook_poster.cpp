@@ -88,8 +88,10 @@ private:
       .mentions = std::exchange(payload_.mentions, {}),
       .hook = payload_.username.empty() ? hook_.name : payload_.username};
     pay(message.cost());
-    ask(conv_call{hook_.conv, hook_author(hook_.id()), {}, std::move(message)},
-        &hook_post_state::on_sent);
+    conv_call call{hook_.conv, hook_author(hook_.id()), {}, std::move(message)};
+    call.rights = rights_of_user(
+      creator_, services_->clients.node_services->denied_rights);
+    ask(std::move(call), &hook_post_state::on_sent);
   }
 
   void on_sent(const frame::reply& reply) {
