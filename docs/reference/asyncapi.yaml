@@ -105,6 +105,8 @@ channels:
       reply.conv.join: { $ref: "#/components/messages/reply.conv.join" }
       command.conv.leave: { $ref: "#/components/messages/command.conv.leave" }
       reply.conv.leave: { $ref: "#/components/messages/reply.conv.leave" }
+      command.conv.mute: { $ref: "#/components/messages/command.conv.mute" }
+      reply.conv.mute: { $ref: "#/components/messages/reply.conv.mute" }
       command.conv.add: { $ref: "#/components/messages/command.conv.add" }
       reply.conv.add: { $ref: "#/components/messages/reply.conv.add" }
       command.conv.remove: { $ref: "#/components/messages/command.conv.remove" }
@@ -216,6 +218,7 @@ channels:
       event.message.pinned: { $ref: "#/components/messages/event.message.pinned" }
       event.conv.member_added: { $ref: "#/components/messages/event.conv.member_added" }
       event.conv.member_removed: { $ref: "#/components/messages/event.conv.member_removed" }
+      event.conv.member_muted: { $ref: "#/components/messages/event.conv.member_muted" }
       event.conv.updated: { $ref: "#/components/messages/event.conv.updated" }
       event.mark: { $ref: "#/components/messages/event.mark" }
       event.block: { $ref: "#/components/messages/event.block" }
@@ -433,6 +436,17 @@ operations:
       channel: { $ref: "#/channels/client" }
       messages:
         - { $ref: "#/channels/client/messages/reply.conv.leave" }
+        - { $ref: "#/channels/client/messages/reply.error" }
+  conv.mute:
+    action: receive
+    channel: { $ref: "#/channels/client" }
+    summary: Keeps a member from writing for a time
+    messages:
+      - { $ref: "#/channels/client/messages/command.conv.mute" }
+    reply:
+      channel: { $ref: "#/channels/client" }
+      messages:
+        - { $ref: "#/channels/client/messages/reply.conv.mute" }
         - { $ref: "#/channels/client/messages/reply.error" }
   conv.add:
     action: receive
@@ -1008,6 +1022,7 @@ operations:
       - { $ref: "#/channels/client/messages/event.message.pinned" }
       - { $ref: "#/channels/client/messages/event.conv.member_added" }
       - { $ref: "#/channels/client/messages/event.conv.member_removed" }
+      - { $ref: "#/channels/client/messages/event.conv.member_muted" }
       - { $ref: "#/channels/client/messages/event.conv.updated" }
       - { $ref: "#/channels/client/messages/event.mark" }
       - { $ref: "#/channels/client/messages/event.block" }
@@ -1239,6 +1254,17 @@ components:
       title: The answer to conv.leave
       correlationId: { $ref: "#/components/correlationIds/re" }
       payload: { $ref: "#/components/schemas/ConvLeaveReply" }
+    command.conv.mute:
+      name: conv.mute
+      title: Keeps a member from writing for a time
+      summary: Admins may mute members. Owners may mute everybody else.
+      correlationId: { $ref: "#/components/correlationIds/rid" }
+      payload: { $ref: "#/components/schemas/ConvMuteCommand" }
+    reply.conv.mute:
+      name: ok of conv.mute
+      title: The answer to conv.mute
+      correlationId: { $ref: "#/components/correlationIds/re" }
+      payload: { $ref: "#/components/schemas/ConvMuteReply" }
     command.conv.add:
       name: conv.add
       title: Adds people to a group
@@ -1802,6 +1828,10 @@ components:
       title: Members were removed
       summary: The removed people get this event too.
       payload: { $ref: "#/components/schemas/ConvMemberRemovedEvent" }
+    event.conv.member_muted:
+      name: conv.member_muted
+      title: A member was muted or unmuted
+      payload: { $ref: "#/components/schemas/ConvMemberMutedEvent" }
     event.conv.updated:
       name: conv.updated
       title: "The group has changed, or its members' roles"
@@ -2126,6 +2156,7 @@ components:
         - $ref: "#/components/schemas/MessagePinnedEvent"
         - $ref: "#/components/schemas/ConvMemberAddedEvent"
         - $ref: "#/components/schemas/ConvMemberRemovedEvent"
+        - $ref: "#/components/schemas/ConvMemberMutedEvent"
         - $ref: "#/components/schemas/ConvUpdatedEvent"
     Entries:
       description: Messages as they are now, and notices, in rising seq. With `entries`, also edits, deletions, reactions and pins.
@@ -2287,6 +2318,7 @@ components:
         notify: { $ref: "#/components/schemas/Notify" }
         unread_from: { $ref: "#/components/schemas/Seq" }
         mentioned: { $ref: "#/components/schemas/Mentioned" }
+        muted_until: { $ref: "#/components/schemas/Time" }
         members: { $ref: "#/components/schemas/Count" }
         created: { $ref: "#/components/schemas/Time" }
         data: { $ref: "#/components/schemas/Data" }
@@ -2318,6 +2350,7 @@ components:
         notify: { $ref: "#/components/schemas/Notify" }
         unread_from: { $ref: "#/components/schemas/Seq" }
         mentioned: { $ref: "#/components/schemas/Mentioned" }
+        muted_until: { $ref: "#/components/schemas/Time" }
         members: { $ref: "#/components/schemas/Count" }
         created: { $ref: "#/components/schemas/Time" }
         data: { $ref: "#/components/schemas/Data" }
@@ -2353,6 +2386,7 @@ components:
         notify: { $ref: "#/components/schemas/Notify" }
         unread_from: { $ref: "#/components/schemas/Seq" }
         mentioned: { $ref: "#/components/schemas/Mentioned" }
+        muted_until: { $ref: "#/components/schemas/Time" }
         members: { $ref: "#/components/schemas/Count" }
         created: { $ref: "#/components/schemas/Time" }
         data: { $ref: "#/components/schemas/Data" }
@@ -2373,6 +2407,8 @@ components:
         role: { $ref: "#/components/schemas/Role" }
         delivered: { $ref: "#/components/schemas/Head" }
         read: { $ref: "#/components/schemas/Head" }
+        muted_until: { $ref: "#/components/schemas/Time" }
+        first_seq: { $ref: "#/components/schemas/FirstSeq" }
         status: { $ref: "#/components/schemas/Status" }
         last_seen: { $ref: "#/components/schemas/LastSeen" }
     PresenceRow:
@@ -2507,6 +2543,7 @@ components:
         - $ref: "#/components/schemas/ConvPinsCommand"
         - $ref: "#/components/schemas/ConvJoinCommand"
         - $ref: "#/components/schemas/ConvLeaveCommand"
+        - $ref: "#/components/schemas/ConvMuteCommand"
         - $ref: "#/components/schemas/ConvAddCommand"
         - $ref: "#/components/schemas/ConvRemoveCommand"
         - $ref: "#/components/schemas/ConvUpdateCommand"
@@ -2781,6 +2818,17 @@ components:
         rid: { $ref: "#/components/schemas/Rid" }
         as: { $ref: "#/components/schemas/As" }
         conv: { $ref: "#/components/schemas/Conv" }
+    ConvMuteCommand:
+      description: Keeps a member from writing for a time
+      type: object
+      required: [op, conv, user, until]
+      properties:
+        op: { const: conv.mute }
+        rid: { $ref: "#/components/schemas/Rid" }
+        as: { $ref: "#/components/schemas/As" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        user: { $ref: "#/components/schemas/User" }
+        until: { type: integer, minimum: 0, description: "The end of the mute, in ms since 1970. 0 ends it now." }
     ConvAddCommand:
       description: Adds people to a group
       type: object
@@ -3686,6 +3734,13 @@ components:
       properties:
         re: { $ref: "#/components/schemas/Rid" }
         ok: { $ref: "#/components/schemas/EntryMade" }
+    ConvMuteReply:
+      description: A frame with the answer to `conv.mute`.
+      type: object
+      required: [re, ok]
+      properties:
+        re: { $ref: "#/components/schemas/Rid" }
+        ok: { $ref: "#/components/schemas/EntryMade" }
     ConvAddReply:
       description: A frame with the answer to `conv.add`.
       type: object
@@ -4296,6 +4351,7 @@ components:
         - $ref: "#/components/schemas/MessagePinnedEvent"
         - $ref: "#/components/schemas/ConvMemberAddedEvent"
         - $ref: "#/components/schemas/ConvMemberRemovedEvent"
+        - $ref: "#/components/schemas/ConvMemberMutedEvent"
         - $ref: "#/components/schemas/ConvUpdatedEvent"
         - $ref: "#/components/schemas/MarkEvent"
         - $ref: "#/components/schemas/BlockEvent"
@@ -4441,6 +4497,20 @@ components:
         ts: { $ref: "#/components/schemas/Time" }
         from: { $ref: "#/components/schemas/User" }
         members: { $ref: "#/components/schemas/SomeUsers" }
+    ConvMemberMutedEvent:
+      description: A member was muted or unmuted
+      type: object
+      required: [ev, conv, seq, id, ts, from, members, until]
+      properties:
+        ev: { const: conv.member_muted }
+        cursor: { $ref: "#/components/schemas/Cursor" }
+        conv: { $ref: "#/components/schemas/Conv" }
+        seq: { $ref: "#/components/schemas/Seq" }
+        id: { $ref: "#/components/schemas/Id" }
+        ts: { $ref: "#/components/schemas/Time" }
+        from: { $ref: "#/components/schemas/User" }
+        members: { $ref: "#/components/schemas/SomeUsers" }
+        until: { type: integer, minimum: 0, description: "The end of the mute, in ms since 1970. 0 ends it now." }
     ConvUpdatedEvent:
       description: "The group has changed, or its members' roles"
       type: object

@@ -87,6 +87,20 @@ TEST_CASE_FIXTURE(scene, "sweep: the last owner passes the group on") {
   CHECK(store.member(group, bob)->role == member_role::member);
 }
 
+TEST_CASE_FIXTURE(scene, "sweep: the mute of a former member goes too") {
+  const auto count_mutes = [this] {
+    return store.positions(shard_of(group), {storage::data_table::mute}, {}, 9)
+      .size();
+  };
+  at_group(set_roles{group, ann, {bob}, member_role::owner});
+  at_group(mute_member{group, bob, ann, INT64_MAX});
+  at_group(remove_people{group, ann, {ann}});
+  REQUIRE(count_mutes() == 1);
+  at_home(remove_user{ann});
+  sweep_all();
+  CHECK(count_mutes() == 0);
+}
+
 TEST_CASE_FIXTURE(scene, "sweep: a late `keep` does not end a newer `erase`") {
   filler.talk(group, ann, 1);
   at_home(remove_user{ann});

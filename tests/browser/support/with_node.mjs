@@ -26,8 +26,8 @@ class Scene {
   browser;
   #round = 0;
 
-  async begin() {
-    this.node = await Caucusd.start(CAUCUSD);
+  async begin(flags) {
+    this.node = await Caucusd.start(CAUCUSD, flags);
     this.browser = await launchBrowser();
   }
 
@@ -100,13 +100,13 @@ class Scene {
   }
 }
 
-/** Like `describe`, for `tests(scene)` that need a node and a browser. */
-export function withNode(title, tests) {
+/** Like `describe`, for `tests(scene)` that need a browser, and a node with `flags`. */
+export function withNode(title, tests, flags) {
   const scene = new Scene();
   describe(title, {
     skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
   }, () => {
-    before(() => scene.begin());
+    before(() => scene.begin(flags));
     after(() => scene.end());
     beforeEach(() => scene.nextRound());
     tests(scene);

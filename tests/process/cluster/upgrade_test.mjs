@@ -97,6 +97,7 @@ test("mixed nodes refuse a new command and a new field, and keep the old limit",
     assert.deepEqual(await pin(), ["upgrade_pending"]);
     assert.deepEqual(await setData(), ["upgrade_pending"]);
     assert.deepEqual(await outcomes("conv.update", { title: "new" }), ["ok"]);
+    assert.deepEqual(await outcomes("conv.update", { history: "joined" }), ["upgrade_pending"]);
     assert.equal(await registerDevices(), "too_large");
     const [node] = cluster.nodes;
     const check = await askWebhooks(node, adminToken(node), "PUT", "/rules",

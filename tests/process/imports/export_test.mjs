@@ -49,7 +49,7 @@ const uploadOfAnn = (bytes, metadata) => upload(old.node, old.key, bytes,
 
 async function fillGroup() {
   const { conv } = await ask("ann", "conv.create",
-    { kind: "group", title: "Tea", open: true, data: { a: 1 }, members: ["bob", "cyd", "dan", "bot"] });
+    { kind: "group", title: "Tea", open: true, data: { a: 1 }, members: ["bob", "dan", "bot"] });
   await ask("ann", "conv.update", { conv, members: ["bob"], role: "admin" });
   await ask("ann", "conv.update", { conv, keep_messages_s: 86400, avatar: await uploadOfAnn("pot", { conv }) });
   const root = await send("dan", conv, "regret");
@@ -60,6 +60,10 @@ async function fillGroup() {
   await ask("ann", "msg.edit", { conv, seq, body: { text: "look!" } });
   await ask("ann", "msg.pin", { conv, seq });
   for (const reaction of ["👍", "\"x\""]) await ask("bob", "msg.react", { conv, seq, reaction });
+  await ask("ann", "conv.update", { conv, history: "joined" });
+  await ask("cyd", "conv.join", { conv });
+  await ask("ann", "conv.mute", { conv, user: "cyd", until: 4e12 });
+  await old.service.ask("conv.put", { conv, history: "shared", read_only: "members", rights: { cancel: false } });
   await send("bob", conv, "nice", { reply_to: seq });
   const { path } = await ask("ann", "hook.create", { conv, name: "CI" });
   await fetch(old.node.http + path, { method: "POST", body: '{"text":"green"}' });
@@ -116,6 +120,8 @@ test("export, import and export again give the same bytes, also after a failed i
   await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 0 messages/);
   await expectRun(exportOf(fresh, "second", "--all"), 0, /117 messages/);
   assert.deepEqual(contentOf("second"), contentOf("first"));
+  const { read_only, members } = linesOf("second/conversations.jsonl").find(({ conv }) => conv === tea);
+  assert.deepEqual([read_only, members.at(-1)], ["members", { user: "cyd", role: "member", muted_until: 4e12, first_number: 3 }]);
   const seenAt = async (server) => (await messagesAt(server, tea)).map(
     ({ seq, id, imported, reply_to, thread, files, ...rest }) => [rest, files?.map(({ id, ...file }) => file)]);
   assert.deepEqual(await seenAt(fresh), await seenAt(old));

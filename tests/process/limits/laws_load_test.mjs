@@ -89,6 +89,7 @@ async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo,
   if (needsLink) // by another owner, so that it outlasts the whale's leaving
     scene.link = await shop.ask("invite.create", { conv, as: crowd[0] });
   if (needsHook) scene.hook = await shop.ask("hook.create", { conv, name: "Old" });
+  if (op === "conv.mute") scene.members = [crowd[1]]; // the others must still react
   if (needsFile) scene.file = (await whale.ask("file.begin", { conv, size: 1 })).id;
   if (undo) await run(commandNamed(undo), scene);
   whale.events = [];

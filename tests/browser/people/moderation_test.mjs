@@ -1,0 +1,82 @@
+// Moderating a group, and what the page hides from users who lack rights.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { addKey, backEnd } from "../../process/lib/back_end.mjs";
+import { WebhookReceiver } from "../../process/lib/webhook.mjs";
+import { GroupScene } from "../support/group_scene.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
+
+const buttonsIn = part => part.locator("button:visible")
+  .evaluateAll(buttons => buttons.map(button => button.ariaLabel ?? button.textContent));
+
+withNode("moderation", scene => {
+  it("an owner mutes a member and changes the rules, and a member sees why she cannot write",
+     { timeout: LIMIT_MS }, async () => {
+    const club = await GroupScene.found(scene);
+    const seq = await club.say("clara", "Old news");
+    const anna = await club.arrive();
+    const { page, name: user } = anna;
+    await anna.openGroup();
+    await page.getByRole("button", { name: "Mute Ben Okafor" }).click();
+    await page.getByRole("menuitem", { name: "Mute for an hour" }).click();
+    await page.getByText("You muted Ben Okafor until").waitFor();
+    await assert.rejects(club.say("ben", "Hello?"), /muted/);
+    await page.getByLabel("People who join see").selectOption("Only new messages");
+    await page.getByLabel("Who can write").selectOption("Only admins");
+    await page.getByText("You changed the settings: only admins can write").waitFor();
+    await checkScreen(page, "moderation");
+    await anna.closeGroup();
+
+    await club.ask("anna", "conv.update", { members: [scene.name("clara")], role: "owner" });
+    await club.ask("anna", "conv.leave");
+    await page.getByText("You are not in this conversation").waitFor();
+    await club.ask("clara", "conv.add", { members: [user] });
+    await club.say("clara", "As I said", { reply_to: seq });
+    for (const text of ["Only admins can write here.", "before you joined", "Not available"])
+      await page.getByText(text).waitFor();
+    assert.equal(await page.locator("#composer").isVisible(), false);
+
+    await club.ask("clara", "conv.mute", { user, until: Date.now() + LIMIT_MS });
+    await club.ask("clara", "conv.update", { read_only: "off" });
+    await page.getByText("You are muted until").waitFor();
+    await checkScreen(page, "muted");
+    await club.ask("clara", "conv.mute", { user, until: Date.now() + 1000 });
+    await page.locator("#composer").waitFor();
+    await club.close();
+  });
+
+  it("a restricted user sees no forbidden button, and reads why a check has refused",
+     { timeout: LIMIT_MS }, async t => {
+    const node = { http: new URL(scene.node.url).origin, data: scene.node.folder };
+    const shop = backEnd(node, await addKey(node, "shop"));
+    const club = await GroupScene.found(scene);
+    await club.say("anna", "I promise");
+    const anna = await club.arrive();
+    const { page } = anna;
+    await anna.sees("I promise");
+    await shop("PUT", `users/${anna.name}`, { restricted: true });
+    await page.getByRole("button", { name: "Add files" }).waitFor({ state: "hidden" });
+    await anna.message("I promise").hover();
+    assert.deepEqual(await buttonsIn(page.locator(".message-actions")), ["Reply", "More"]);
+    await page.getByTitle("Account and status").click();
+    assert.doesNotMatch(String(await buttonsIn(page)),
+                        /New conversation|contact|Your profile|Invite|Delete account/i);
+    await page.keyboard.press("Escape");
+    await anna.openGroup();
+    assert.doesNotMatch(String(await buttonsIn(page)), /Leave|Add|Invite|picture/);
+    await anna.closeGroup();
+
+    const checker = await WebhookReceiver.start();
+    t.after(() => checker.stop());
+    checker.decide = () => ({ action: "refuse", reason: "No phone numbers." });
+    checker.secret = (await shop("PUT", "webhooks/rules",
+      { url: checker.url, check: { timeout_ms: 5000 } })).webhooks[0].secret;
+    await shop("PUT", `conversations/${club.conv}`, { check: "rules" });
+    await anna.write("Call 555 0100");
+    await page.getByText("Not sent. No phone numbers.").waitFor();
+    await club.close();
+  });
+}, ["--push-private"]);
