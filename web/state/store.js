@@ -1,7 +1,7 @@
 // The state of the page beyond that of the client: the open
 // conversation, where the new messages begin, and what the user does.
 
-import { usersOf } from "../client/entries.js";
+import { isOpen, textChangeOf, usersOf } from "../client/entries.js";
 import { Reading } from "../reading/reading.js";
 import { lookBack } from "./look_back.js";
 import { People } from "./people.js";
@@ -10,9 +10,12 @@ import { mentionsIn } from "../ui/markdown.js";
 
 const PAGE = 50;
 const RETRY_MS = 1000;
+/** Each draw formats the whole text of a growing message, so appends share one. */
+const GROWTH_DRAW_MS = 80;
 
-/** Events: `change`, once for all changes of a moment; `messages`; `problem`
- * {text}, a short text to show; `reached`, after a jump to a message. */
+/** Events: `change`, once for all changes of a moment; `messages`, new ones with
+ * their whole text; `problem` {text}, a short text to show; `reached`, after a
+ * jump to a message. */
 export class Store extends People {
   /** The id of the open conversation, or null. */
   openConv = null;
@@ -27,6 +30,7 @@ export class Store extends People {
   #withRights = new WeakSet();
   #reacting = new Set();
   #leaving = null;
+  #growthTimer = null;
   /** The `unreadFrom` that the open conversation had when it was opened. */
   #markAtOpen = null;
 
@@ -41,7 +45,9 @@ export class Store extends People {
     client.on("outbox", () => this.changed());
     client.on("restarted", one => this.#onRestarted(one));
     client.on("removed", one => this.#onRemoved(one));
-    client.on("messages", event => this.emit("messages", event));
+    client.on("messages", ({ conversation, messages }) => this.emit("messages",
+      { conversation, messages: messages.filter(message => !isOpen(message)) }));
+    client.on("stream", event => this.#onStream(event));
     client.on("entries", ({ conversation, entries, changed }) => {
       if (conversation.conv === this.openConv)
         this.reading.follow([...changed, ...entries]);
@@ -212,6 +218,10 @@ export class Store extends People {
     return this.attempt(() => this.client.deleteMessage(conv, seq));
   }
 
+  stopMessage({ conv, seq }) {
+    return this.attempt(() => this.client.closeMessage(conv, seq, "cancelled"));
+  }
+
   /** Adds or removes the user's reaction. Ignores further calls until the first
    * one has finished, because its outcome is not known before. */
   async toggleReaction({ conv, seq, reactions = {} }, reaction) {
@@ -248,6 +258,17 @@ export class Store extends People {
   }
 
   // -- events from the client -------------------------------------------------
+
+  #onStream({ conversation, message }) {
+    if (conversation.conv === this.openConv)
+      this.reading.follow([textChangeOf(message)]);
+    if (!isOpen(message) && message.deleted === undefined)
+      this.emit("messages", { conversation, messages: [message] });
+    this.#growthTimer ??= setTimeout(() => {
+      this.#growthTimer = null;
+      this.changed();
+    }, GROWTH_DRAW_MS);
+  }
 
   #refreshPeople() {
     this.doubtMembers();

@@ -7,7 +7,7 @@ import { ScrollPosition } from "../reading/scroll_position.js";
 import { h, reconcile } from "../ui/dom.js";
 import { rowsOf, tickOf } from "../ui/rows.js";
 import { MessageActions } from "./message_actions.js";
-import { keyedRow } from "./message_row.js";
+import { keyedRow, stopRows } from "./message_row.js";
 
 /** How long a message stands out after a jump to it. */
 const REVEALED_MS = 3000;
@@ -142,7 +142,8 @@ export class MessageList {
       animate: ({ message, entry }) => entry || message.seq > this.#drawnSeen,
     };
     const focused = document.activeElement;
-    reconcile(this.#list, rows.map(row => keyedRow(row, context)));
+    reconcile(this.#list, rows.flatMap(
+      row => [keyedRow(row, context), ...stopRows(row, context)]));
     if (focused && !focused.isConnected)
       this.#list.knownRows.get(focused.closest(".message")?.dataset.key)
         ?.node.focus({ preventScroll: true });

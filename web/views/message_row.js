@@ -1,6 +1,7 @@
 // Builds a row of a conversation: a day, the line above new messages,
 // a notice about the group, or a bubble.
 
+import { isOpen } from "../client/entries.js";
 import { filesOf } from "../files/message_files.js";
 import { quoteButton, repliesButton } from "../reading/quote.js";
 import { authorAvatar } from "../ui/avatar.js";
@@ -15,6 +16,7 @@ const TICKS = {
   delivered: ["checks", "Delivered"],
   read: ["checks", "Read"],
 };
+const ENDINGS = { cancelled: "(stopped)", failed: "(interrupted)" };
 
 function words(text, mentions, store) {
   return formattedText(text, mentions, user => h("bdi", {
@@ -32,6 +34,11 @@ function folded(message, store) {
 /** The people whom the label of a reaction names. It only counts the others. */
 function reactorsOf(users, { profiles }) {
   return listNames(users.map((user, i) => i < 3 ? profiles.nameOf(user) : user));
+}
+
+/** Changes with the text of a message. */
+export function textVersionOf({ edited, deleted, stream, body }) {
+  return [edited, deleted, stream, stream && body?.text?.length].join();
 }
 
 /** Changes when a name in the message changes, or when it is folded. */
@@ -81,6 +88,9 @@ export function wordsOf(message, store) {
 function meta(row, ticks, actions) {
   const { message, own, entry } = row;
   return h("span", { class: "meta", title: fullTimeOf(message.ts) },
+    isOpen(message) && h("span", { class: "writing", role: "img",
+                                   "aria-label": "Still being written" }),
+    message.stream in ENDINGS && h("span", { class: "edited" }, ENDINGS[message.stream]),
     message.edited !== undefined && h("span", {
       class: "edited", title: `Edited ${fullTimeOf(message.edited)}`,
     }, "(edited)"),
@@ -112,7 +122,7 @@ function hasQuote({ reply_to, deleted }, thread) {
 function quoteVersionOf(message, { store, thread }) {
   const original = hasQuote(message, thread)
     && store.reading.messageAt(message.reply_to);
-  return String(original && [original.edited, original.deleted,
+  return String(original && [textVersionOf(original),
                              peopleVersionOf(original, store)]);
 }
 
@@ -159,9 +169,26 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow }) {
 
 /** Everything that people see of a message. Any change builds the row again. */
 function versionOf({ message, first, last, entry }, ticks) {
-  const { seq, edited, deleted, replies, reactions: putOn } = message;
-  return JSON.stringify([seq, first, last, ticks, entry?.state, edited,
-                         deleted, replies, putOn]);
+  const { seq, replies, reactions: putOn } = message;
+  return JSON.stringify([seq, first, last, ticks, entry?.state,
+                         textVersionOf(message), replies, putOn]);
+}
+
+/** The button "Stop" below an open message, as a list of at most one row. Inside
+ * the message, each append would replace it, even in the middle of a click. */
+export function stopRows({ message, own }, { store, kind }) {
+  if (!isOpen(message) || store.blocks.folds(message)
+      || !(own || store.mayHere("cancel")))
+    return [];
+  const side = own ? "own" : kind === "group" ? "has-side" : "";
+  const onClick = ({ currentTarget }) => {
+    // The button will go, so its message takes the focus.
+    currentTarget.parentNode.previousSibling.focus({ preventScroll: true });
+    store.stopMessage(message);
+  };
+  return [{ key: `stop ${message.seq}`, version: side,
+            build: () => h("li", { class: `stop-row ${side}` },
+              h("button", { type: "button", onClick }, icon("stop"), "Stop")) }];
 }
 
 /**

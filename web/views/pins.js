@@ -5,14 +5,15 @@ import { filesOf } from "../files/message_files.js";
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, reconcile } from "../ui/dom.js";
 import { fullTimeOf, hueOf } from "../ui/format.js";
-import { peopleVersionOf, wordsOf } from "./message_row.js";
+import { peopleVersionOf, textVersionOf, wordsOf } from "./message_row.js";
 
 function rowOf(message, store, onGoTo) {
-  const { seq, from, ts, edited } = message;
+  const { seq, from, ts } = message;
   const { mayPin } = store;
   return {
     key: seq,
-    version: JSON.stringify([edited, mayPin, peopleVersionOf(message, store)]),
+    version: JSON.stringify([textVersionOf(message), mayPin,
+                             peopleVersionOf(message, store)]),
     build: () => h("li", {},
       h("div", { class: "pin-words" },
         h("span", { class: `author hue-text-${hueOf(from)}` },
