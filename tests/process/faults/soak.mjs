@@ -3,6 +3,7 @@
 // that every session knows its messages and who is online. After every few
 // faults, checks that nothing is lost.
 // Others upload, search and delete. At the end, every confirmed file is read back.
+// Others stream messages, and their readers check each piece.
 // Usage: node soak.mjs MINUTES [SEED]; CAUCUSD is the path of the program.
 import { existsSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -12,6 +13,7 @@ import { Network } from "../lib/faults/network.mjs";
 import { binary } from "../lib/node.mjs";
 import { Random } from "../lib/traffic/random.mjs";
 import { Sharers } from "../lib/traffic/sharers.mjs";
+import { Streamers } from "../lib/traffic/streamers.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { Visitors } from "../lib/traffic/visitors.mjs";
 import { parallel, rest } from "../lib/wait.mjs";
@@ -153,9 +155,11 @@ try {
   say(`${count} nodes are ready`);
   visitors = await Visitors.begin(cluster, random.fork());
   const sharers = await Sharers.begin(cluster, random.fork());
+  const streamers = await Streamers.begin(cluster, random.fork());
   do await round(); while (Date.now() < end);
   await cluster.leadersPlaced();
   say(await sharers.end());
+  say(await streamers.end());
   say(`passed: nothing that was acknowledged is lost, doubled or out of order; ${
     await visitors.close()} sessions came and went, and missed nothing silently`);
 } catch (error) {

@@ -7,6 +7,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, wr
 import { createServer, request } from "node:http";
 import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
+import { CaucusServer } from "../../../clients/javascript/server.js";
 import { addKey } from "../lib/back_end.mjs";
 import { caucus } from "../lib/caucus.mjs";
 import { Importer } from "../lib/importer.mjs";
@@ -167,6 +168,20 @@ test("only services list and restore everything, and a deleted message brings no
   assert.equal(await admin.refusal("conv.put", { conv: "g:1", restore: true }), "forbidden");
   assert.equal(await old.service.refusal("msg.import", { conv: tea,
     messages: [{ from: "ann", ts: 1, cid: "x", deleted: 2, body: { text: "x" } }] }), "bad_request");
+});
+
+test("the longest streamed message arrives whole, and an open one arrives as failed", async () => {
+  const conv = "a:streams";
+  const text = "x".repeat(2 ** 16 - '{"text":""}'.length);
+  const server = new CaucusServer({ url: old.node.http, key: old.key });
+  await server.putConversation(conv, { members: ["ann"] });
+  await server.stream(conv, [text], { from: "ann" });
+  const { seq } = await server.command("msg.send", { conv, cid: "c", stream: true, body: { text: "so" } });
+  await server.append(conv, seq, 2, " far");
+  await expectRun(exportOf(old, "streams", "--all"), 0, /118 messages/);
+  await expectRun(fresh.run("caucus", join(dir, "streams")), 0, /and 2 messages/);
+  assert.deepEqual((await messagesAt(fresh, conv)).map(({ stream, body }) => [stream, body.text]),
+    [["done", text], ["failed", "so far"]]);
 });
 
 async function expectCat(conv, text) {

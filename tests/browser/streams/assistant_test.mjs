@@ -1,0 +1,100 @@
+// examples/assistant answers in the page and in the frame, with a real node. The
+// test plays the model.
+
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { copyFile, mkdir, symlink } from "node:fs/promises";
+import { createServer } from "node:http";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { after, it } from "node:test";
+import { fileURLToPath } from "node:url";
+
+import { addKey } from "../../process/lib/back_end.mjs";
+import { until } from "../../process/lib/wait.mjs";
+import { button, withClub } from "../support/club.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { Site } from "../support/site.mjs";
+
+const here = path => fileURLToPath(new URL(path, import.meta.url));
+const site = process.env.CAUCUSD && await Site.start();
+
+/** Returns the server that gets its questions. */
+async function startAssistant(t, { base, node }) {
+  const model = createServer().listen(0, "127.0.0.1");
+  await once(model, "listening");
+  const folder = join(node.folder, "example");
+  await mkdir(join(folder, "node_modules"), { recursive: true });
+  await copyFile(here("../../../examples/assistant/assistant.mjs"), join(folder, "assistant.mjs"));
+  await symlink(here("../../../clients/javascript"), join(folder, "node_modules/caucus-chat"));
+  await symlink(here("../node_modules/ws"), join(folder, "node_modules/ws"));
+  const assistant = spawn(process.execPath, ["assistant.mjs"], { cwd: folder, env: {
+    ...process.env, CAUCUS_URL: base, OPENAI_BASE_URL: `http://127.0.0.1:${model.address().port}`,
+    CAUCUS_KEY: await addKey({ http: base, data: node.folder }, "assistant") } });
+  t.after(() => {
+    assistant.kill();
+    model.close();
+  });
+  await until("the assistant to connect", () => assistant.stdout.read()?.includes("online"));
+  return model;
+}
+
+/** Returns the model's side of the answer to Ann's question. */
+async function ask(club, model, conv, text) {
+  const [[request, response]] = await Promise.all(
+    [once(model, "request"), club.say("ann", conv, text)]);
+  assert.deepEqual((await json(request)).messages.at(-1), { role: "user", content: text });
+  return { response, write: content =>
+    response.write(`data: ${JSON.stringify({ choices: [{ delta: { content } }] })}\r\n\r\n`) };
+}
+
+async function openFrame(club, page, conv) {
+  site.html = `<script>onmessage = ({ source, data }) => data.caucus === "ready" &&
+    source.postMessage({ caucus: "token", token: "${club.sessions.ann.token}" }, "*")</script>
+    <iframe height=500 src="${club.base}/embed.html#conv=${conv}"></iframe>`;
+  await page.goto(site.origin);
+  return page.frameLocator("iframe");
+}
+
+const shows = (within, text) => within.locator(".message", { hasText: text }).waitFor();
+
+withClub("the assistant", ["--allow-origin", site?.origin], club => {
+  after(() => site.stop());
+
+  it("writes through a crash, for a late reader too, until somebody stops it", async t => {
+    const model = await startAssistant(t, club);
+    const { conv } = await club.ask("ann", "conv.create", { kind: "direct", members: ["assistant"] });
+    const { page } = await club.visit("ann", `#/c/${conv}`);
+    const first = await ask(club, model, conv, "Which tea?");
+    first.write("Try **Sen");
+    await shows(page, "Try **Sen");
+    await club.node.kill();
+    first.write("cha** 🍵");
+    await club.node.start();
+    await shows(page, "Try Sencha 🍵");
+    first.response.end("data: [DONE]\n\n");
+    await page.locator("[aria-live]", { hasText: "Try Sencha 🍵" }).waitFor();
+
+    const second = await ask(club, model, conv, "How hot?");
+    second.write("About");
+    second.response.end('data: {"error": {"message": "overloaded"}}\n\n');
+    await shows(page, "About(interrupted)");
+
+    const third = await ask(club, model, conv, "And how long?");
+    third.write("One minute,");
+    await shows(page, "One minute,");
+    await checkScreen(page, "stream");
+    const frame = await openFrame(club, page, conv);
+    await button(frame, "Stop").focus();
+    third.write(" or two");
+    await shows(frame, "One minute, or two");
+    await page.keyboard.press("Enter");
+    await shows(frame, "or two(stopped)");
+    assert.equal(await button(frame, "Stop").count(), 0);
+    await until("the assistant to hang up", () => {
+      third.write(" more");
+      return third.response.destroyed;
+    });
+  });
+});
