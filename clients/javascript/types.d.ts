@@ -42,6 +42,8 @@ export interface Member extends Presence {
   delivered: number;
   read: number;
   muted_until?: number;
+  /** The member cannot read entries before this one. */
+  first_seq?: number;
 }
 
 export interface Hello {
