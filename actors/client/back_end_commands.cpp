@@ -1,6 +1,7 @@
 // Runs the commands of back ends, which often need several calls.
 #include "actors/client/back_end_commands.hpp"
 
+#include "actors/client/command_chain.hpp"
 #include "auth/access_codes.hpp"
 #include "auth/password.hpp"
 #include "model/limits.hpp"
@@ -60,6 +61,42 @@ void add_members(command_parts parts, command_ref ref, const person& by,
   frame::conv_add people{request.conv, {first, rest.end()}};
   rest.erase(first, rest.end());
   change_group(parts, ref, by, std::move(request), std::move(people));
+}
+
+/// Until its first message, a direct conversation belongs only to those who
+/// have opened it. Without `start`, the other person could never do that.
+void open_for_peer(const command_chain& chain, const conv_id& conv,
+                   const frame::reply& created) {
+  const auto people = people_in(conv);
+  const auto peer
+    = people.back() == chain.by.user ? people.front() : people.back();
+  chain.read_user(peer, [=](const user_row& row) {
+    const auto denied = chain.parts.client.node().denied_rights;
+    if (row.removal
+        || own_rights(rights_of_user(row, denied)).has(right::start))
+      return chain.answer(created);
+    chain.parts.calls.call_conversation(
+      chain.ref, {peer, user_role::service}, conv,
+      frame::conv_create{conv_kind::direct, people, {}},
+      chain.on_success([=](const frame::reply&) { chain.answer(created); }));
+  });
+}
+
+void put_direct(const command_chain& chain, const frame::conv_put& request) {
+  const auto conv = request.conv;
+  frame::conv_create create{conv_kind::direct, people_in(conv), {}};
+  frame::conv_update update{conv, {}, {}};
+  create.policy = update.policy = request.policy;
+  const auto on_created = [=](const frame::reply& created) {
+    if (!update.policy)
+      return open_for_peer(chain, conv, created);
+    chain.parts.calls.call_conversation(
+      chain.ref, chain.by, conv, update,
+      chain.on_success(
+        [=](const frame::reply&) { open_for_peer(chain, conv, created); }));
+  };
+  chain.parts.calls.call_conversation(chain.ref, chain.by, conv, create,
+                                      chain.on_success(on_created));
 }
 
 frame::conv_create group_creation(const frame::conv_put& request) {
@@ -203,30 +240,29 @@ void run_in_connection(command_parts parts, command_ref ref, const person& by,
 /// so a retry after a lost answer is safe.
 void run_in_connection(command_parts parts, command_ref ref, const person& by,
                        frame::conv_put request) {
-  const auto people = people_in(request.conv);
-  const bool direct
-    = !people.empty()
+  if (const auto people = people_in(request.conv);
+      !people.empty()
       && std::ranges::all_of(people, valid_user_id, &user_id::value)
       && request.members.empty() && !request.title && !request.open
-      && !request.data;
+      && !request.data)
+    return put_direct({parts, ref, by}, request);
   frame::conv_update update{request.conv, request.title, request.open,
                             request.data};
   update.policy = request.policy;
-  const bool may_be_new = direct || is_named(request.conv)
-                          || (request.restore && is_secret(request.conv));
+  const bool may_be_new
+    = is_named(request.conv) || (request.restore && is_secret(request.conv));
   if (!may_be_new)
     return change_group(parts, ref, by, std::move(request), std::move(update));
-  auto create = direct ? frame::conv_create{conv_kind::direct, people, {}}
-                       : group_creation(request);
+  auto create = group_creation(request);
   create.policy = request.policy;
   const auto conv = request.conv;
-  auto then = [parts, ref, by, direct, request = std::move(request),
+  auto then = [parts, ref, by, request = std::move(request),
                update = std::move(update)](const frame::reply* reply,
                                            const caf::error& why) {
     if (reply == nullptr)
       return parts.commands.pass_error(ref, why);
     const auto* made = std::get_if<frame::conv_created>(reply);
-    if ((direct && !request.policy) || (made != nullptr && made->created))
+    if (made != nullptr && made->created)
       parts.commands.answer(ref, *reply);
     else
       change_group(parts, ref, by, request, update);

@@ -128,6 +128,8 @@ test("a name is known from the event about a new conversation until its bearer l
 test("a back end can open a direct conversation, and give rights in it", async () => {
   const direct = "d:buyer:seller";
   await shop.ask("conv.put", { conv: direct, rights: { react: true } });
+  for (const as of ["buyer", "seller"])
+    assert.equal((await shop.ask("conv.info", { conv: direct, as })).head, 0);
   await shop.ask("conv.put", { conv: direct, rights: { custom: true } });
   await shop.ask("msg.send", { conv: direct, as: "seller", cid: "c", body: { price: 9 } });
   assert.deepEqual((await buyer.ask("conv.info", { conv: direct })).rights, ["send", "react", "custom"]);
