@@ -117,7 +117,7 @@ async function importWithoutFilm(t) {
 
 test("export, import and export again give the same bytes, also after a failed import", async (t) => {
   await expectRun(importWithoutFilm(t), 1, /new: 5 users and 113 messages.*status 413/s);
-  await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 3 messages/);
+  await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 4 messages/);
   await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 0 messages/);
   await expectRun(exportOf(fresh, "second", "--all"), 0, /117 messages/);
   assert.deepEqual(contentOf("second"), contentOf("first"));
@@ -178,7 +178,7 @@ test("the longest streamed message arrives whole, and an open one arrives as fai
   await server.stream(conv, [text], { from: "ann" });
   const { seq } = await server.command("msg.send", { conv, cid: "c", stream: true, body: { text: "so" } });
   await server.append(conv, seq, 2, " far");
-  await expectRun(exportOf(old, "streams", "--all"), 0, /118 messages/);
+  await expectRun(exportOf(old, "streams", "--all"), 0, /119 messages/);
   await expectRun(fresh.run("caucus", join(dir, "streams")), 0, /and 2 messages/);
   assert.deepEqual((await messagesAt(fresh, conv)).map(({ stream, body }) => [stream, body.text]),
     [["done", text], ["failed", "so far"]]);
