@@ -23,8 +23,8 @@ namespace caucus {
                                                unix_ms now_ms) {
   if (now_ms >= muted_until_ms && !is_read_only_for(conv, role))
     return no_rights;
-  return {right::send,   right::edit,   right::react, right::pin,
-          right::upload, right::custom, right::stream};
+  return {right::send,   right::edit,   right::react,  right::pin,
+          right::upload, right::custom, right::stream, right::cancel};
 }
 
 /// The conversation as it begins for this member. Every read for a member must

@@ -116,6 +116,10 @@ struct stream_commands : state_machine {
       is_author ? stream_status::done : stream_status::cancelled);
     if (!is_author && !command.may_cancel)
       return refused(errc::forbidden, "you lack the right `cancel`");
+    if (auto refusal
+        = at.refusal_to_write(right::cancel, time_of_entry(command));
+        refusal && !is_author)
+      return std::move(*refusal);
     if (!is_author && !at.privileged && status != stream_status::cancelled)
       return refused(errc::forbidden, "a reader may only cancel a message");
     if (!message->is_open())

@@ -30,13 +30,14 @@ for (const [reason, op, begin, end] of [
     const conv = await createGroup();
     const { seq } = await bob.send(conv, "early", { cid: "early" });
     const stream = await bob.send(conv, "", { stream: true });
+    const foreign = await ann.send(conv, "", { stream: true });
     await ann.ask(op, { conv, ...begin });
     await bob.ask("conv.leave", { conv });
     await bob.ask("conv.join", { conv });
     for (const [write, fields] of Object.entries({
       "msg.send": { cid: "late", body: { text: "x" } }, "msg.edit": { seq, body: { text: "x" } },
       "msg.react": { seq, reaction: "x" }, "msg.pin": { seq }, "file.begin": { size: 1, name: "x" },
-      "msg.append": { seq: stream.seq, offset: 0, text: "x" },
+      "msg.append": { seq: stream.seq, offset: 0, text: "x" }, "msg.close": { seq: foreign.seq },
     }))
       await assert.rejects(bob.ask(write, { conv, ...fields }), new RegExp(`forbidden.*${reason}`), write);
     assert.deepEqual([await mayWrite(ann, conv), await mayWrite(bob, conv)], [true, false]);
