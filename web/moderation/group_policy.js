@@ -13,9 +13,9 @@ export function groupPolicy(client, change) {
   const writers = selectFor("read_only",
     { off: "Everyone", members: "Only admins", all: "Nobody" });
   const history = selectFor("history",
-    { shared: "All messages", joined: "Only new messages" });
+    { shared: "All messages", joined: "Nothing earlier" });
   const element = h("div", { class: "group-policy" },
-    field("Who can write", writers), field("People who join see", history));
+    field("Who can write", writers), field("Newcomers see", history));
 
   function draw(group) {
     element.hidden = group.role === "member" || !client.knows("conv.mute");

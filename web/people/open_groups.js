@@ -15,7 +15,7 @@ function listsGroups(client) {
 
 /** The label of the switch that makes a group open. */
 export function openText(client) {
-  return listsGroups(client) ? "Open: listed for everyone here to join"
+  return client.hello.directory === "all" ? "Open: listed for everyone here to join"
     : "Open: anyone here who knows its address can join";
 }
 

@@ -27,8 +27,10 @@ function peopleText({ ev, from, members }, who, me, nameOf) {
 /** Null if the entry has changed no rule about what members may do. */
 function policyText(entry, who, earlier) {
   const differs = name => JSON.stringify(entry[name]) !== JSON.stringify(earlier?.[name]);
-  const rules = [differs("read_only") && WRITERS[entry.read_only ?? "off"],
-                 differs("history") && HISTORY[entry.history ?? "shared"]].filter(Boolean);
+  // Without an earlier entry, either of the two may be the news.
+  const tells = name => earlier ? differs(name) : entry.read_only || entry.history;
+  const rules = [tells("read_only") && WRITERS[entry.read_only ?? "off"],
+                 tells("history") && HISTORY[entry.history ?? "shared"]].filter(Boolean);
   if (rules.length > 0)
     return `${who} changed the settings: ${rules.join(", and ")}`;
   return ["right_overrides", "check"].some(differs) ? `${who} changed the settings` : null;

@@ -322,11 +322,19 @@ export class Composer {
     this.#suggestions.close();
     // Send before the draft is deleted, so that the text is never lost.
     const sender = this.#tray.hasFiles ? this.#tray : this.#store;
-    sender.send(text, this.#replyTo ?? this.#thread);
+    sender.send(text, this.#replyTo ?? this.#findThreadMessage());
     this.#replyTo = undefined;
     this.#show("");
     this.#keep();
     this.#onSent();
+  }
+
+  /** The seq that a reply in the thread names. Its first message may be hidden, or
+   * have expired. */
+  #findThreadMessage() {
+    const { current, reading } = this.#store;
+    return this.#thread < current.log.firstSeq ? reading.replies.lines.at(-1)?.seq
+      : this.#thread;
   }
 
   async #saveEdit(text) {

@@ -271,6 +271,9 @@ describe("pages of other sites", {
     await logIn("bob");
     assert.equal(await composer.inputValue(), "");
     assert.equal(await write("three"), "bob");
+    await cleo.update(conv, { read_only: "all" });
+    await frame.getByText("This conversation is read-only.").waitFor();
+    assert.equal(await composer.isVisible(), false);
     for (const client of [...clients, cleo])
       client.close();
     await person.leave();

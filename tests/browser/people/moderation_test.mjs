@@ -24,9 +24,10 @@ withNode("moderation", scene => {
     await page.getByRole("menuitem", { name: "Mute for an hour" }).click();
     await page.getByText("You muted Ben Okafor until").waitFor();
     await assert.rejects(club.say("ben", "Hello?"), /muted/);
-    await page.getByLabel("People who join see").selectOption("Only new messages");
+    await page.getByLabel("Newcomers see").selectOption("Nothing earlier");
     await page.getByLabel("Who can write").selectOption("Only admins");
     await page.getByText("You changed the settings: only admins can write").waitFor();
+    await page.getByRole("button", { name: "Leave group" }).focus();
     await checkScreen(page, "moderation");
     await anna.closeGroup();
 
@@ -45,6 +46,12 @@ withNode("moderation", scene => {
     await checkScreen(page, "muted");
     await club.ask("clara", "conv.mute", { user, until: Date.now() + 1000 });
     await page.locator("#composer").waitFor();
+    await anna.act("As I said", "More");
+    await page.getByRole("menuitem", { name: "Open thread" }).click();
+    await page.locator(".thread").getByText("As I said").waitFor();
+    await page.locator("#thread-composer").fill("I missed that");
+    await page.keyboard.press("Enter");
+    await club.clients.clara.event("her reply", event => event.from === user && event.thread === seq);
     await club.close();
   });
 
