@@ -29,7 +29,7 @@ class Club {
     for (const [user, name] of Object.entries(NAMES)) {
       const account = { user, name, password: PASSWORD };
       await register(this.base, { ...account, ...(user === "olga" && { setup }) });
-      this.sessions[user] = await login(this.base, account);
+      this.sessions[user] = await login(this.base, { user, password: PASSWORD });
     }
   }
 
