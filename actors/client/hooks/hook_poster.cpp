@@ -100,6 +100,11 @@ private:
   }
 
   void finish(errc code, std::string_view text, std::uint32_t wait_ms = 0) {
+    if (code == errc::forbidden) // or alerts would stop unnoticed
+      services_->clients.node_services->events.add(
+        log_level::warning, "hook_refused", {},
+        "hook " + request_.token.substr(0, hook_id_size) + ": "
+          + std::string{text});
     auto answer = account_refusal(code, text);
     answer.retry_after_ms = wait_ms;
     done_(std::move(answer));
