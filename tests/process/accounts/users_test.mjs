@@ -105,6 +105,7 @@ describe("on one node", () => {
   test("users with the ids of other systems can talk to each other", async () => {
     const longest = ["X", "y"].map((letter) => letter.repeat(64));
     for (const [one, other] of [[mail, auth0], [uuid, mail], longest]) {
+      for (const user of [one, other]) await shop.put(user, { restricted: false });
       const a = await enter(one);
       const b = await enter(other);
       const { conv } = await a.ask("conv.create",
@@ -249,6 +250,24 @@ describe("on three nodes", () => {
       cluster.nodes.map((node) => Client.open(node, account)));
     await shop.put(uuid, { disabled: true });
     for (const c of sessions) assert.equal((await c.end()).code, 4101);
+  });
+
+  test("rights and their changes hold on all nodes", async () => {
+    const conv = "a:order-2";
+    const users = ["buyer", "seller", "stranger"];
+    for (const user of users) await shop.put(user);
+    await shop.group(conv, ["buyer", "seller"]);
+    const account = await shop.token("buyer");
+    const sessions = await Promise.all(
+      cluster.nodes.map((node) => Client.open(node, account)));
+    await shop.put("buyer", { rights: { send: false } });
+    for (const c of sessions) {
+      await c.event("its rights", ({ ev }) => ev === "rights.changed");
+      await assert.rejects(c.send(conv, "hello"), { code: "forbidden" });
+      const { profiles } = await c.ask("profile.get", { users });
+      assert.deepEqual(profiles.map(({ user }) => user), ["buyer", "seller"]);
+      await c.close();
+    }
   });
 
   test("a conversation stays deleted when its leader is killed", async () => {

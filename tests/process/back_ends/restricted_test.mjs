@@ -6,18 +6,17 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
-import { Cluster } from "../lib/cluster.mjs";
 import { commands } from "../lib/commands.mjs";
-import { password, tempDir } from "../lib/node.mjs";
+import { Node, password, tempDir } from "../lib/node.mjs";
 import { claims, sign } from "../lib/token.mjs";
 import { addressOf, upload } from "../lib/uploads.mjs";
-import { until } from "../lib/wait.mjs";
+import { parallel, until } from "../lib/wait.mjs";
 
 const conv = "a:order-1";
 const dir = tempDir();
 const secret = randomBytes(48);
 const tokens = {};
-let cluster, node, shop, buyer;
+let node, shop, buyer;
 
 async function enter(user, fields) {
   await shop.ask("user.put", { user, name: `Name of ${user}`, ...fields });
@@ -29,12 +28,9 @@ const usersIn = ({ profiles }) => profiles.map(({ user }) => user);
 
 before(async () => {
   writeFileSync(join(dir, "secret"), secret.toString("base64"), { mode: 0o600 });
-  // Two nodes, so that rights and their changes cross a link.
-  cluster = await Cluster.start(2, { args: ["--deny", "pin,react", "--provider-users", "restricted",
-    "--files", join(dir, "files"), "--jwt-issuer", `issuer=id,secret64=${join(dir, "secret")}`] });
-  const [first] = cluster.nodes;
-  node = cluster.nodes[1];
-  shop = await Client.open(first, { user: "shop", token: await addKey(first, "shop") });
+  node = await Node.start({ args: ["--deny", "pin,react", "--provider-users", "restricted",
+    "--jwt-issuer", `issuer=id,secret64=${join(dir, "secret")}`] });
+  shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
   buyer = await enter("buyer");
   for (const user of ["seller", "stranger"]) await enter(user, { rights: { profile: true } });
   await shop.ask("conv.put", { conv, members: ["buyer", "seller"], open: true });
@@ -42,7 +38,7 @@ before(async () => {
   await shop.send("a:stranger", "hello");
 });
 after(async () => {
-  await cluster?.remove();
+  await node?.remove();
   rmSync(dir, { recursive: true, force: true });
 });
 
@@ -83,9 +79,13 @@ test("no answer and no event tells a stranger from nobody", async () => {
       ["user.search", { text: user }], ["msg.search", { from: user, text: "hello" }],
       ["conv.add", { conv, members: [user] }], ["conv.remove", { conv, members: [user] }],
       ["conv.mute", { conv, user, until: 0 }], ["invite.list", { conv: `a:${user}` }]];
-    const answers = [];
-    for (const [op, fields] of probes)
-      answers.push([op, await buyer.ask(op, fields).catch((error) => error.message)]);
+    // One connection would send them in turn, and each `conv_not_found` is delayed.
+    const answers = await parallel(probes, 16, async ([op, fields]) => {
+      const client = await Client.open(node, { user: "buyer", token: tokens.buyer });
+      const answer = await client.ask(op, fields).catch((error) => error.message);
+      await client.close();
+      return [op, answer];
+    });
     for (const path of ["register", "login"])
       answers.push(await node.post(`/api/v1/${path}`, { user, password }));
     // `incomplete` only says how far the search index is.
@@ -104,8 +104,7 @@ test("a buyer gets the names and pictures of fellow members only", async () => {
   assert.deepEqual(usersIn(await fresh.ask("profile.get", { users: ["buyer", "seller", "stranger"] })),
     ["buyer", "seller"]);
   for (const user of ["seller", "stranger"]) {
-    const avatar = await until("the file store", () =>
-      upload(node, tokens[user], "png", { filetype: "image/png" }).catch(() => false));
+    const avatar = await upload(node, tokens[user], "png", { filetype: "image/png" });
     await shop.ask("profile.set", { as: user, avatar });
     assert.equal(await addressOf(node, tokens.buyer, avatar) !== undefined, user === "seller");
   }
@@ -133,6 +132,9 @@ test("a back end can open a direct conversation, and give rights in it", async (
   await shop.ask("conv.put", { conv: direct, rights: { custom: true } });
   await shop.ask("msg.send", { conv: direct, as: "seller", cid: "c", body: { price: 9 } });
   assert.deepEqual((await buyer.ask("conv.info", { conv: direct })).rights, ["send", "react", "custom"]);
+  for (const [as, other] of [["buyer", "seller"], ["seller", "buyer"]])
+    await until("the peer in the list", async () =>
+      (await shop.ask("conv.list", { as })).conversations.some(({ peer }) => peer === other));
 });
 
 test("imported people get the server's defaults, and a provider's get what the operator chose", async () => {

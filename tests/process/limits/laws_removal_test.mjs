@@ -22,7 +22,8 @@ before(async () => {
 });
 after(() => node?.remove());
 
-const newUser = async (role) => (await shop.ask("user.put", { user: `u${++count}`, role })).user;
+const newUser = async (role) =>
+  (await shop.ask("user.put", { user: `u${++count}`, role, restricted: false })).user;
 
 function loginOf(user, secondsAgo = 0) {
   const auth_time = Math.floor(Date.now() / 1000) - secondsAgo;
@@ -37,7 +38,7 @@ for (const command of removals)
     const user = await newUser();
     const counters = () => node.counters("work_units", "rows_written");
     const earlier = await counters();
-    const rename = () => outcome(shop.ask("user.put", { user, restricted: false, name: "New" }));
+    const rename = () => outcome(shop.ask("user.put", { user, name: "New" }));
     const [first, answer, last] = await Promise.all([rename(), remove(command, user), rename()]);
     assert.deepEqual([first.name, answer.name, last.error], ["New", "", "conflict"]);
     assert(JSON.stringify(answer).length < 1024);
@@ -64,7 +65,7 @@ test("laws 3 and 7: members remove only themselves, and a privilege leaves a lin
           expected.push(`${isOwnSession ? who : "shop"} ${op}`);
       }
   const mark = await newUser();
-  await until("the audit log", () => node.said.includes(`user=${mark}\n`));
+  await until("the audit log", () => node.said.includes(`user=${mark} `));
   assert.deepEqual([...node.said.slice(from).matchAll(/audit by=(\S+) .*op=(\S+) .*messages=erase/g)]
     .map(([, by, op]) => `${by} ${op}`), expected);
   for (const { op, fields } of removals) // a key is removed in another way
