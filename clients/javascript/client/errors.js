@@ -18,7 +18,7 @@ export class CaucusError extends Error {
       this.reason = reason;
     // Of a streamed message, with the codes "gap" and "closed".
     if (length !== undefined)
-      Object.assign(this, { length, status });
+      Object.assign(this, { length }, status && { status });
     /** Whether the same request may succeed later. */
     this.retry = retry;
     this.retry_after_ms = retry_after_ms;
@@ -35,10 +35,10 @@ export class CaucusError extends Error {
   /** Reads the answer to a request over HTTP that has failed. */
   static async fromResponse(response) {
     const { status, headers } = response;
-    const { code = "unavailable", reason, length, stream,
+    const { code = "unavailable", reason, err,
             detail = `The server answered ${status}.` } = await response.json().catch(() => ({}));
     return new CaucusError(code, detail, {
-      reason, length, status: stream,
+      reason, length: err?.length, status: err?.status,
       retry: (status === 429 || status >= 500) && code !== "quota_exceeded",
       retry_after_ms: 1000 * (Number(headers.get("Retry-After")) || 0) });
   }

@@ -63,8 +63,8 @@ describe("the examples in tests/vectors", () => {
     const { connection, sent, say } = await open();
     for (const { name, json, value } of vectors("replies")) {
       const answer = connection.request("conv.info").then(
-        ok => ({ ok }), ({ code, message, retry, retry_after_ms }) =>
-          ({ err: { code, text: message, retry, retry_after_ms } }));
+        ok => ({ ok }), ({ name: _, message, ...fields }) =>
+          ({ err: { ...fields, text: message } }));
       await settled();
       const { rid } = JSON.parse(sent.pop());
       say(json.replace(/"re":\d+/, `"re":${rid}`));

@@ -178,6 +178,7 @@ test("the longest streamed message arrives whole, and an open one arrives as fai
   await server.stream(conv, [text], { from: "ann" });
   const { seq } = await server.command("msg.send", { conv, cid: "c", stream: true, body: { text: "so" } });
   await server.append(conv, seq, 2, " far");
+  await assert.rejects(server.append(conv, seq, 7, "!"), { code: "gap", length: 6 });
   await expectRun(exportOf(old, "streams", "--all"), 0, /119 messages/);
   await expectRun(fresh.run("caucus", join(dir, "streams")), 0, /and 2 messages/);
   assert.deepEqual((await messagesAt(fresh, conv)).map(({ stream, body }) => [stream, body.text]),
