@@ -421,6 +421,8 @@ struct conversation_commands : state_machine {
     if (!at.is_admin())
       return refused(errc::forbidden, "only owners and admins may mute people");
     auto* member = view_.member(keys_, command.conv, command.user);
+    if (member == nullptr && at.is_group())
+      return mute_outsider(at, command);
     if (member == nullptr)
       return refused(errc::not_member,
                      command.user.value() + " is not in this conversation");
@@ -435,6 +437,21 @@ struct conversation_commands : state_machine {
     return put_entry(
       at, entry_of(command, mute_entry{command.user, command.until_ms}),
       {.members = {member->row}});
+  }
+
+  /// Otherwise one could join, write and leave, and never be muted.
+  apply_result mute_outsider(const context& at, const mute_member& command) {
+    const auto key = keys_.mute(command.conv, command.user);
+    mute_row before;
+    view_.read(key, before); // no row: not muted
+    if (before.until_ms == command.until_ms)
+      return {};
+    if (command.until_ms == 0)
+      view_.erase(key);
+    else
+      view_.put(key, mute_row{command.until_ms});
+    return put_entry(
+      at, entry_of(command, mute_entry{command.user, command.until_ms}));
   }
 
   /// Leaving must not end a mute. Only a removed person never comes back.
@@ -501,8 +518,8 @@ struct conversation_commands : state_machine {
     return put_entry(at, std::move(entry), {.members = std::move(members)});
   }
 
-  apply_result on(const update_conversation& command) {
-    auto at = find_context(command.conv, command.from, command.privileged);
+  static apply_result check_update(const update_conversation& command,
+                                   const context& at) {
     if (at.error != errc::none)
       return {.error = at.error};
     if (!at.is_group() && !fits_direct(command))
@@ -510,6 +527,16 @@ struct conversation_commands : state_machine {
     if (!at.is_admin())
       return refused(errc::forbidden,
                      "only owners and admins may change the group");
+    // Every member sees a new title, so it would do for a message.
+    if (!at.privileged && at.self->row.muted_until_ms > time_of_entry(command))
+      return refused(errc::forbidden, "you are muted here");
+    return {};
+  }
+
+  apply_result on(const update_conversation& command) {
+    auto at = find_context(command.conv, command.from, command.privileged);
+    if (auto verdict = check_update(command, at); verdict.error != errc::none)
+      return verdict;
     auto& row = at.conv->row;
     const auto title = command.title.value_or(row.title);
     const bool open = command.open.value_or(row.open);

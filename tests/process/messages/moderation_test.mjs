@@ -64,13 +64,25 @@ test("a mute respects roles, is shown to the members, and ends by itself", async
   const conv = await createGroup();
   const mute = (client, user, time = later) => outcomeOf(client.ask("conv.mute", { conv, user, until: time }));
   await ann.ask("conv.update", { conv, members: ["bob"], role: "admin" });
-  assert.deepEqual([await mute(bob, "ann"), await mute(ann, "eve"), await mute(ann, "bob", 1_900_000_000),
-    await mute(shop, "ann"), await mute(ann, "ann", 0)], ["forbidden", "not_member", "bad_request", "ok", "forbidden"]);
+  assert.deepEqual([await mute(bob, "ann"), await mute(ann, "bob", 1_900_000_000),
+    await mute(shop, "ann"), await mute(ann, "ann", 0)], ["forbidden", "bad_request", "ok", "forbidden"]);
   assert.deepEqual((await bob.ask("conv.members", { conv })).members.map((row) => row.muted_until), [later, undefined]);
   assert.equal((await ann.ask("conv.info", { conv })).muted_until, later);
+  assert.equal(await ann.refusal("conv.update", { conv, title: "I can still talk" }), "forbidden");
   assert.equal(await mute(shop, "ann", Date.now() + 200), "ok");
   await until("the end of the mute", async () => await outcomeOf(ann.send(conv, "x")) === "ok");
   assert(await mayWrite(ann, conv));
+});
+
+test("somebody who has left can be muted and unmuted", async () => {
+  const conv = await createGroup();
+  for (const [time, expected] of [[later, "forbidden"], [0, "ok"]]) {
+    await bob.ask("conv.leave", { conv });
+    for (const changed of [true, false])
+      assert.equal((await ann.ask("conv.mute", { conv, user: "bob", until: time })).changed, changed);
+    await bob.ask("conv.join", { conv });
+    assert.equal(await outcomeOf(bob.send(conv, "x")), expected);
+  }
 });
 
 /// Eve joins a group with hidden history. Everything older has the word "secret", and changes afterwards.
