@@ -97,7 +97,11 @@ struct right_table {
     return {.in_conversation = right::invite};
   }
   needed_rights operator()(const frame::conv_update& command) const {
-    return {.in_conversation = only_if(command.open == true, right::invite)};
+    return {.in_conversation
+            = only_if(command.open == true, right::invite)
+              | only_if(command.keep_messages_s.value_or(0) > 0,
+                        right::delete_message)
+              | only_if(command.data.has_value(), right::custom)};
   }
   needed_rights operator()(const frame::conv_leave&) const {
     return {.in_conversation = right::leave};
