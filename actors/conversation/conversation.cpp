@@ -99,6 +99,7 @@ private:
     user_id caller{};
     mono_ms since = 0;
     std::optional<std::string> check_reason{}; // absent: it was not checked
+    right_set missing_rights{}; // if any, only a retry can succeed
   };
 
   caf::result<frame::reply> on_call(const conv_call& call) {
@@ -202,9 +203,35 @@ private:
     if (const auto missing
         = cached_ ? find_missing_rights(cached_->row(), call) : no_rights;
         !missing.empty())
-      return refuse(promise, errc::forbidden, describe_missing(missing));
+      return refuse_unless_stored(call, missing, promise);
     std::visit([&](const auto& request) { on(call, request, promise); },
                call.op);
+  }
+
+  /// A sender must never hear `forbidden` about a message that others can read.
+  /// Only apply knows the `cid`, so it gets the hash, as after a check.
+  void refuse_unless_stored(const conv_call& call, right_set missing,
+                            const reply_promise& promise) {
+    const auto* send = std::get_if<frame::msg_send>(&call.op);
+    if (send == nullptr || !send->hook.empty()
+        || services_->cluster_version() < check_mark::added_in)
+      return refuse(promise, errc::forbidden, describe_missing(missing));
+    if (!admit_entry(call.user))
+      return refuse_for_overload(promise);
+    start_deadline(promise);
+    const auto sent = std::get<append_message>(make_command(call, *send));
+    append_message retry{};
+    retry.conv = sent.conv;
+    retry.from = sent.from;
+    retry.cid = sent.cid;
+    retry.checked = check_mark{storage::content_hash(sent), true};
+    auto made = std::make_shared<draft>(std::move(retry), promise, call.user,
+                                        mono_now(self_));
+    made->missing_rights = missing;
+    if (!policy_of(cached_->row()).check.empty())
+      made->check_reason.emplace(); // the stored body may be a replacement
+    drafts_.push_back(std::move(made));
+    propose_drafts();
   }
 
   /// A command becomes an entry of the log, unless it has an overload.
@@ -485,15 +512,6 @@ private:
     return call.hidden || cached_->row().blocked;
   }
 
-  /// The caller is muted, or the conversation is read-only for them.
-  [[nodiscard]] bool is_silenced(const conv_call& call) const {
-    const auto* member = cached_->member(call.user);
-    return !call.privileged && member != nullptr
-           && withheld_rights(cached_->row(), member->role,
-                              member->muted_until_ms, services_->now())
-                .has(right::send);
-  }
-
   void finish_mark(bool hidden, const apply_result& result,
                    reply_promise promise) {
     if (!is_committed(result, promise))
@@ -519,7 +537,8 @@ private:
   void on(const conv_call& call, const frame::typing_set& request,
           reply_promise promise) {
     finish(promise, frame::done{});
-    if (cached_->is_small() && !is_hidden(call) && !is_silenced(call)
+    if (cached_->is_small() && !is_hidden(call)
+        && usable_rights(call).has(right::send)
         && pacer_.wait_ms(mono_now(self_)) == 0)
       send_event({cached_->everyone()},
                  frame::typing_event{conv_, call.user, request.on},
@@ -802,6 +821,9 @@ private:
 
   /// Answers the caller and tells the members, after the commit.
   void finish_draft(const draft& made, const apply_result& result) {
+    if (result.error == errc::refused && !made.missing_rights.empty())
+      return refuse(made.promise, errc::forbidden,
+                    describe_missing(made.missing_rights));
     if (result.error == errc::refused)
       return refuse(made.promise, result.error, made.check_reason.value_or(""));
     if (!is_committed(result, made.promise))

@@ -50,6 +50,18 @@ for (const [reason, op, begin, end] of [
     await bob.send(conv, "again");
   });
 
+test("without `send`, only the retry of a stored message succeeds, and nobody sees typing", async () => {
+  const conv = await createGroup();
+  const { seq } = await bob.send(conv, "early", { cid: "early" });
+  await shop.ask("conv.put", { conv, rights: { send: false } });
+  await bob.ask("typing", { conv, on: true });
+  assert.equal((await bob.send(conv, "early", { cid: "early" })).seq, seq);
+  assert.deepEqual(await Promise.all(["a", "b"].map((text) => outcomeOf(bob.send(conv, text)))), ["forbidden", "forbidden"]);
+  assert.equal((await shop.send(conv, "closed")).seq, seq + 2);
+  await ann.hears(conv, 2);
+  assert(!ann.events.some(({ ev }) => ev === "typing"));
+});
+
 test("admins and their hooks write unless it is read-only for all, and services always", async () => {
   const conv = await createGroup();
   const { path } = await ann.ask("hook.create", { conv, name: "Alerts" });
