@@ -190,7 +190,9 @@ private:
       return may_be_joined(about);
     const auto* send = std::get_if<frame::msg_send>(&call.op);
     return send != nullptr
-           && (!send->hook.empty() || may_write_first(about, call.user));
+           && (!send->hook.empty()
+               || (may_write_first(about, call.user)
+                   && own_rights(call.rights).has(right::start)));
   }
 
   /// Outsiders get errc::conv_not_found, so they do not learn that it exists.

@@ -168,8 +168,11 @@ void register_by_invite_link(account_steps& steps, const net::credentials& who,
                     .name = who.name.empty() ? who.user : who.name,
                     .now_ms = steps.services().now()};
     // Where everybody may register, an account owes nothing to the link.
-    if (policy.mode != registration::open)
+    if (policy.mode != registration::open) {
       row.makers = info.link.makers;
+      // Otherwise a second account would be the way out of a restriction.
+      row.restricted = creator.restricted && creator.role == user_role::member;
+    }
     invited_registration{&steps, done, info.link, row}.check_name(who);
   };
   find_invite_link(&steps, who.invite, user, errc::forbidden, done, begin);

@@ -137,6 +137,23 @@ test("a back end can open a direct conversation, and give rights in it", async (
       (await shop.ask("conv.list", { as })).conversations.some(({ peer }) => peer === other));
 });
 
+test("a buyer cannot write first to somebody who has only opened a direct conversation", async () => {
+  const outsider = await enter("outsider", { restricted: false });
+  const direct = await outsider.ask("conv.create", { kind: "direct", members: ["buyer"] });
+  await assert.rejects(buyer.send(direct.conv, "hi"), { code: "conv_not_found" });
+});
+
+test("the invite link of a restricted user makes restricted accounts", async (t) => {
+  const club = await Node.start({ args: ["--registration", "invite", "--invites", "members"] });
+  t.after(() => club.remove());
+  const service = await Client.open(club, { user: "shop", token: await addKey(club, "shop") });
+  await service.ask("user.put", { user: "buyer" });
+  await service.ask("conv.put", { conv, members: ["buyer"], open: true, rights: { invite: true } });
+  const { code } = await service.ask("invite.create", { conv, as: "buyer" });
+  await club.post("/api/v1/register", { user: "twin", password, invite: code });
+  assert.deepEqual((await service.ask("conv.info", { conv, as: "twin" })).rights, ["send", "invite"]);
+});
+
 test("imported people get the server's defaults, and a provider's get what the operator chose", async () => {
   await enter("imported", { origin: "slack" });
   const rights = await rightsOf(tokens.imported);
