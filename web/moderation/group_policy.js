@@ -18,7 +18,8 @@ export function groupPolicy(client, change) {
     field("Who can write", writers), field("Newcomers see", history));
 
   function draw(group) {
-    element.hidden = group.role === "member" || !client.knows("conv.mute");
+    element.hidden = group.role === "member" || group.mutedUntil > 0
+      || !client.knows("conv.mute");
     // Setting the same value would move the selection of an open list.
     for (const [select, value] of [[writers, group.readOnly], [history, group.history]])
       if (select.value !== value)

@@ -111,13 +111,14 @@ export class GroupDialog {
     if (!one || one.conv !== this.#conv)
       return this.#dialog.close();
     const governs = one.role !== "member";
+    const mayChange = governs && !one.mutedUntil;
     this.heading.textContent = nameOf(one);
-    this.picture.hidden = !governs;
-    this.titleForm.hidden = !governs;
+    this.picture.hidden = !mayChange;
+    this.titleForm.hidden = !mayChange;
     if (document.activeElement !== this.title && !this.titleForm.matches(
       ":focus-within"))
       this.title.value = one.title;
-    this.openRow.hidden = !governs || !(one.open || this.#store.mayHere("invite"));
+    this.openRow.hidden = !mayChange || !(one.open || this.#store.mayHere("invite"));
     if (this.#choice?.seq <= one.log.seen)
       this.#choice = null;
     this.openBox.checked = this.#choice?.open ?? one.open;

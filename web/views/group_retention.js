@@ -23,11 +23,12 @@ export function groupRetention(client, change) {
       await change({ keep_messages_s: seconds });
   }
 
-  function draw({ keepMessagesS, role }) {
+  function draw({ keepMessagesS, role, rights, mutedUntil }) {
     const serverS = client.hello.keep_messages_s;
     const isAllowed = seconds => seconds < (serverS ?? Infinity);
     const ownS = isAllowed(keepMessagesS) ? keepMessagesS : 0;
-    select.disabled = role === "member";
+    select.disabled = role === "member" || mutedUntil > 0
+      || !(rights ?? client.rights).includes("delete");
     element.hidden = select.disabled && !ownS && !serverS;
     if (ownS === shownS)
       return;
