@@ -2,6 +2,7 @@
 #include "net/http/hook_payload.hpp"
 
 #include "model/limits/back_ends.hpp"
+#include "net/encoding/json_reader.hpp"
 #include "net/encoding/json_writer.hpp"
 #include "net/encoding/text_parts.hpp"
 #include "net/encoding/utf8.hpp"
@@ -44,22 +45,15 @@ std::string find_payload_json(std::string_view body) {
 }
 
 /// Escapes the line breaks and tabs that shell scripts leave in strings, as
-/// Mattermost does. Returns nothing if the JSON is nested too deeply.
+/// Mattermost does.
 std::string repair_payload_json(std::string_view json) {
   std::string result;
-  std::size_t depth = 0;
   bool is_in_string = false;
   bool is_escaped = false;
   for (const char next : json) {
     if (next == '"' && !is_escaped)
       is_in_string = !is_in_string;
     is_escaped = next == '\\' && !is_escaped;
-    if (!is_in_string && (next == '{' || next == '['))
-      ++depth;
-    if (!is_in_string && (next == '}' || next == ']') && depth > 0)
-      --depth;
-    if (depth > limits::hook_json_depth_max)
-      return {};
     if (is_in_string && (next == '\n' || next == '\t'))
       result += next == '\n' ? "\\n" : "\\t";
     else if (next != '\r')
@@ -111,6 +105,8 @@ hook_payload read_hook_payload(std::string_view body) {
   const auto message = json_view::parse(json);
   if (!message.is(json_kind::object))
     return {.fault = "send a JSON object, or a form with one in `payload`"};
+  if (!json_fault(message.raw(), limits::hook_json_depth_max).empty())
+    return {.fault = "the JSON is nested too deeply"};
   const auto converted
     = read_hook_message(message, {.user = [](const std::string& id) {
                           return valid_own_name(id) ? id : std::string{};

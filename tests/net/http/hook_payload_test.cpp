@@ -38,8 +38,10 @@ TEST_CASE("a hook takes JSON and forms, also those of careless scripts") {
 TEST_CASE("a hook refuses a request without text, or with deep JSON") {
   for (const auto* request :
        {"", "hi", "[]", "{}", "payload=", "--", R"({"text":" "})",
+        "{\"text\":\"a\\\r\"\",\"b\":[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]}",
         R"({"text":"a","b":[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]})"})
     CHECK_FALSE(read_hook_payload(request).fault.empty());
+  CHECK(posted(R"({"text":"a","b":[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]})") == "a");
 }
 
 TEST_CASE("a hook takes the attachment of Grafana") {
