@@ -173,9 +173,11 @@ void describe_retention(CLI::App& app, config& c) {
 void describe_streams(CLI::App& app, config& c) {
   const auto read = [&c](const std::string& text) {
     c.stream_silence = parse_duration(text);
-    if (c.stream_silence.count() <= 0
+    // The client packages keep a message open with an append every 2 s.
+    constexpr std::chrono::seconds silence_min{5};
+    if (c.stream_silence < silence_min
         || c.stream_silence > limits::stream_silence_max)
-      refuse_option("stream-silence", text + " is no time from 1s to 1h");
+      refuse_option("stream-silence", text + " is no time from 5s to 1h");
   };
   add_read<std::string>(
     app, "stream-silence", read,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
-import { Node } from "../lib/node.mjs";
+import { Node, run } from "../lib/node.mjs";
 import { appendedTo, appendsOf, closeOf, joined, storedMessage } from "../lib/streams.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
@@ -163,14 +163,20 @@ test("a slow reader is told that appends were left out", async () => {
     || ann.events.some(({ heads }) => heads?.[message.conv] === 1));
 });
 
+test("--stream-silence must leave time for the packages' empty appends", async () => {
+  const { code, stderr } = await run(["--stream-silence=2s"]);
+  assert.equal(code, 2);
+  assert.match(stderr, /is no time from 5s to 1h/);
+});
+
 test("the message of a silent writer fails and keeps its text, also after a crash", async () => {
   const message = await begin("To be");
   await bot.ask("msg.append", { ...message, offset: 5, text: ", or" });
   await node.kill();
-  node.args = ["--stream-silence", "1s"];
+  node.args = ["--stream-silence", "5s"];
   await node.up();
   ann = await Client.open(node, accounts[0]);
-  assert.equal(ann.session.limits.stream_silence_s, 1);
+  assert.equal(ann.session.limits.stream_silence_s, 5);
   await until("the close", async () => (await storedMessage(ann, message)).stream === "failed");
   assert.equal((await storedMessage(ann, message)).body.text, "To be, or");
 });
