@@ -37,6 +37,8 @@ class Story {
     this.second = await client.send("a:stays", this.replaced);
     await client.send("a:stays", this.kept[0]);
     await client.send("a:goes", this.dropped);
+    // An open message keeps its text in rows of its own.
+    await client.send("a:goes", this.dropped.repeat(20), { stream: true });
   }
 
   async remove(client) {

@@ -65,6 +65,14 @@ test("many messages are one notification, and later ones are another",
     await receiver.hears("21 unread", (one) => one.unread === 21, "many");
   });
 
+test("the close of a streamed message is pushed", async () => {
+  const { user, conv } = await away(receiver.webhook("stream"));
+  const { seq } = await ann.send(conv, "Tea", { stream: true });
+  await ann.ask("msg.close", { conv, seq });
+  assert.deepEqual(await receiver.hears("the message", () => true, "stream"),
+    { user, conv, kind: "direct", seq, from: "ann", unread: 1 });
+});
+
 test("a browser can decrypt its notification, which is signed with the published key",
   async () => {
     const { conv } = await away(receiver.browser("browser"));
