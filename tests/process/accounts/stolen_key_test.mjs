@@ -27,7 +27,11 @@ const statusOf = async (node, token) =>
 
 describe("in a cluster of three nodes", () => {
   let cluster;
-  before(async () => { cluster = await Cluster.start(3); });
+  before(async () => {
+    cluster = await Cluster.start(3);
+    // `revoke` writes to every shard, and a leader that moves can interrupt it.
+    await cluster.leadersPlaced();
+  });
   after(() => cluster?.remove());
 
   test("every way back in is listed and revoked, also after key remove", async () => {
