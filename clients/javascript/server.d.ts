@@ -62,6 +62,8 @@ export interface CheckRequest<B = Body> {
   mentions?: string[];
   files?: { id: string }[];
   reply_to?: number;
+  /** The name that the post of an incoming hook has chosen. */
+  hook?: string;
 }
 
 export type CheckAnswer<B = Body> =

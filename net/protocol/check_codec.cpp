@@ -30,6 +30,8 @@ std::string encode_check_request(const append_message& command) {
                [](json_fields& out, const auto& file) { out("id", file.id); });
     if (command.reply_to != message_seq{})
       put("reply_to", command.reply_to);
+    if (!command.hook.empty())
+      put("hook", command.hook);
   });
 }
 

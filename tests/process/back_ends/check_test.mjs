@@ -69,6 +69,14 @@ test("a check allows, refuses or replaces sends and edits", async () => {
   assert.deepEqual(["harmless-text", body.text].map(isOnDisk), [true, false]);
 });
 
+test("a check sees the name under which a hook posts", async () => {
+  const { path } = await shop.ask("hook.create", { conv: await makeGroup("hooks"), name: "CI" });
+  receiver.decide = ({ hook }) => hook === "Call 555" ? refuse : allow;
+  const statusOf = async (username) => (await fetch(node.http + path,
+    { method: "POST", body: JSON.stringify({ text: "hi", username }) })).status;
+  assert.deepEqual([await statusOf("Call 555"), await statusOf("Builds")], [403, 200]);
+});
+
 test("the retry of a stored message gets the first answer", async () => {
   const conv = await makeGroup("retries");
   const answers = [];
