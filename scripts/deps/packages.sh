@@ -36,7 +36,7 @@ packages_of() {
       python3 -c 'import ensurepip' 2>/dev/null || echo python3-venv
       # One test reads a node's files with sst_dump and ldb.
       command -v sst_dump >/dev/null || echo rocksdb-tools
-      # One test lets it post to an incoming hook.
+      # One test posts to an incoming hook with Apprise.
       echo apprise
       ;;
     browser)
