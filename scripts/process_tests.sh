@@ -69,6 +69,10 @@ for choice in "$@"; do
   install_npm_packages "$root/tests/${choice%%/*}"
 done
 install_npm_packages "$root/tests/process" # browser tests use its lib/, too
+# A test cannot download these itself: it runs without the extra certificates
+# that a mirror of the registry may need.
+[[ "$(test_files "$@")" != */marketplace_test.mjs* ]] \
+  || install_npm_packages "$root/examples/marketplace"
 
 log="$(mktemp)"
 trap 'rm -f "$log" "$log.failed"' EXIT
