@@ -24,16 +24,24 @@ function peopleText({ ev, from, members }, who, me, nameOf) {
     + namesOf(members, from, me, nameOf);
 }
 
-/** Null if the entry has changed no rule about what members may do. */
+/** Whether an entry changes only what a back end sets for its own use: rights, the check or
+ * `data`. A customer learns nothing from a line about that. */
+export function isSilent(entry, earlier) {
+  return earlier !== null && entry.avatar === undefined
+    && ["title", "open", "keep_messages_s", "read_only", "history"]
+      .every(name => entry[name] === earlier[name]);
+}
+
+/** Null if the entry has changed no rule that a notice describes. */
 function policyText(entry, who, earlier) {
-  const differs = name => JSON.stringify(entry[name]) !== JSON.stringify(earlier?.[name]);
+  const differs = name => entry[name] !== earlier[name];
   // Without an earlier entry, either of the two may be the news.
   const tells = name => earlier ? differs(name) : entry.read_only || entry.history;
   const rules = [tells("read_only") && WRITERS[entry.read_only ?? "off"],
                  tells("history") && HISTORY[entry.history ?? "shared"]].filter(Boolean);
   if (rules.length > 0)
     return `${who} changed the settings: ${rules.join(", and ")}`;
-  return ["right_overrides", "check"].some(differs) ? `${who} changed the settings` : null;
+  return !earlier && (entry.right_overrides || entry.check) ? `${who} changed the settings` : null;
 }
 
 /** An entry has the new title and openness, but not what has changed. The entry

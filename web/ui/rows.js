@@ -3,7 +3,7 @@
 
 import { isNotice } from "../client/entries.js";
 import { sameDay } from "./format.js";
-import { noticeText } from "./notices.js";
+import { isSilent, noticeText } from "./notices.js";
 
 /** Messages of one person within this time form a group of bubbles. */
 const GROUP_MS = 5 * 60_000;
@@ -31,6 +31,8 @@ export function rowsOf({ lines, pending, me, readUpTo, base, nameOf,
   let earlier = null; // the last notice that had the title
   let day = null;
   for (const { entry, ...line } of items) {
+    if (isNotice(line) && isSilent(line, earlier))
+      continue;
     if (day === null || !sameDay(day, line.ts)) {
       rows.push({ type: "day", ts: line.ts });
       previous = null;

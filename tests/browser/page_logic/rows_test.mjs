@@ -106,6 +106,15 @@ describe("a change to a group", () => {
       "ben named the group “B”", "divider", "message"]);
     assert.deepEqual([found[1].last, found[5].first], [true, true]);
   });
+
+  it("is left out if only rights, the check or data have changed", () => {
+    const changes = [{ check: "a" }, { check: "b" }, { right_overrides: { pin: true } },
+                     { data: {} }, { check: "c", title: "B" }];
+    const found = rows(changes.map((change, i) => (
+      { seq: i + 1, ts: NOON, from: "ben", ...updated, title: "A", open: false, ...change })));
+    assert.deepEqual(found.map(({ type, text }) => text ?? type),
+                     ["day", "ben changed the settings", "ben named the group “B”"]);
+  });
 });
 
 describe("ticks", () => {
