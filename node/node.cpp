@@ -370,10 +370,12 @@ void node::start_pusher(push::accounts accounts) {
 
 /// Its own sender, so that slow receivers do not delay pushes.
 void node::start_webhooks() {
+  const bool private_addresses
+    = settings_.push.private_webhooks || settings_.push.private_addresses;
   const std::shared_ptr<push::sender> sender
-    = push::start_sender({settings_.push.private_addresses});
-  services_->webhooks
-    = keep(spawn_webhooks(*system_, {services_, sender, random_seed()}));
+    = push::start_sender({private_addresses});
+  services_->webhooks = keep(spawn_webhooks(
+    *system_, {services_, sender, random_seed(), private_addresses}));
   services_->checker = keep(spawn_checker(*system_, services_, sender));
 }
 

@@ -134,7 +134,7 @@ private:
       return caf::make_error(errc::upgrade_pending);
     if (call.op == webhook_op::put)
       if (const auto fault
-          = push::url_fault(call.hook.url, deps_.services->push_private);
+          = push::url_fault(call.hook.url, deps_.private_addresses);
           !fault.empty())
         return refuse(errc::bad_request, "`url` " + fault);
     const auto caller = self_->make_response_promise<webhook_answer>();

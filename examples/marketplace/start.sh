@@ -18,7 +18,7 @@ address="127.0.0.1:$(free_ports 1)"
 export PORT="${PORT:-3000}" CAUCUS_URL="http://$address" CAUCUS_KEY
 "$programs/caucusd" --data "$data/node" --listen "$address" \
   --registration closed --allow-origin "http://127.0.0.1:$PORT" \
-  --allow-origin "http://localhost:$PORT" --push-private 2>"$data/log" &
+  --allow-origin "http://localhost:$PORT" --webhook-private 2>"$data/log" &
 until curl --silent --fail --noproxy '*' --output /dev/null "$CAUCUS_URL/readyz"; do
   kill -0 $! 2>/dev/null || fail "the node did not start: $(cat "$data/log")"
   sleep 0.2

@@ -449,7 +449,9 @@ void describe_push(CLI::App& app, push_config& c) {
   add(app, "push-apns", c.apns,
       "key=FILE,id=ID,team=ID,topic=BUNDLE, to notify phones through APNs");
   add_flag(app, "push-private", c.private_addresses,
-           "allow webhooks at private addresses and without TLS");
+           "like --webhook-private, and also for the devices of all users");
+  add_flag(app, "webhook-private", c.private_webhooks,
+           "allow webhooks and checks at private addresses and without TLS");
 }
 
 void describe_discovery(CLI::App& app, cluster_config& c,

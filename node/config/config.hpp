@@ -77,6 +77,8 @@ struct push_config {
   std::string apns{};
   /// Any user can name a private address: set this only if you trust all users.
   bool private_addresses = false;
+  /// The same for webhooks and checks alone, which users cannot add.
+  bool private_webhooks = false;
 };
 
 /// All options of a node.

@@ -76,7 +76,7 @@ describe("docs/guides/embed.md", {
     hookPort = await freePort();
     checkPort = await freePort();
     node = await Caucusd.start(CAUCUSD, [
-      "--allow-origin", `http://localhost:${port}`, "--push-private"]);
+      "--allow-origin", `http://localhost:${port}`, "--webhook-private"]);
     browser = await launchBrowser();
     mkdirSync(join(folder, "node_modules"));
     symlinkSync(here("../../../clients/javascript"),

@@ -86,4 +86,4 @@ withNode("moderation", scene => {
     await page.getByText("Not sent. No phone numbers.").waitFor();
     await club.close();
   });
-}, ["--push-private"]);
+}, ["--webhook-private"]);

@@ -19,7 +19,7 @@ const replace = (text) => ({ action: "replace", body: { text } });
 let node, key, accounts, shop, ann, bob, receiver;
 
 before(async () => {
-  node = await Node.start({ args: ["--push-private"] });
+  node = await Node.start({ args: ["--webhook-private"] });
   key = await addKey(node, "shop");
   accounts = await node.accounts("ann", "bob");
   [shop, ann, bob] = await Promise.all([{ user: "shop", token: key }, ...accounts]

@@ -15,7 +15,7 @@ let cluster, receiver;
 
 before(async () => {
   receiver = await WebhookReceiver.start();
-  cluster = await Cluster.start(3, { args: ["--push-private"] });
+  cluster = await Cluster.start(3, { args: ["--webhook-private"] });
 });
 after(async () => {
   await cluster?.remove();

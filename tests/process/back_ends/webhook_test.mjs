@@ -14,7 +14,7 @@ import { WebhookReceiver, askWebhooks } from "../lib/webhook.mjs";
 let node, key, accounts, ann, conv, receiver;
 
 before(async () => {
-  node = await Node.start({ args: ["--push-private"] });
+  node = await Node.start({ args: ["--webhook-private"] });
   key = await makeKey(node, "crm");
   accounts = await node.accounts("ann", "bob");
   ann = await Client.open(node, accounts[0]);

@@ -172,8 +172,8 @@ test("phones are refused if the operator has not configured their service", asyn
       { code: "forbidden" });
 });
 
-test("without --push-private, no request goes to this machine", async () => {
-  const strict = await Node.start();
+test("without --push-private, no push goes to this machine", async () => {
+  const strict = await Node.start({ args: ["--webhook-private"] });
   try {
     await strict.register("bob");
     await strict.register("cat");
