@@ -10,9 +10,18 @@ seconds="${1:-60}"
 # shellcheck disable=SC2034 # read by build_preset
 targets=(fuzz_programs)
 build_preset dev
-for program in "$root"/build/dev/*_fuzz; do
-  name="$(basename "$program" _fuzz)"
-  say "fuzz: $name, ${seconds}s"
-  "$program" "$seconds" "$root/tests/fuzz/seeds/$name" \
-    || fail "$name failed; the number of the input and the error are above"
-done
+
+# Prints the report in one piece, because several run at once. Usage: fuzz PROGRAM
+fuzz() {
+  local name report result=ok
+  name="$(basename "$1" _fuzz)"
+  report="$("$1" "$seconds" "$root/tests/fuzz/seeds/$name" 2>&1)" || result=FAILED
+  echo "$result: $name: $report"
+  [ "$result" = ok ]
+}
+
+say "fuzzing each parser for ${seconds}s"
+export root seconds
+export -f fuzz
+printf '%s\0' "$root"/build/dev/*_fuzz | xargs -0 -n 1 -P "$(nproc)" bash -c 'fuzz "$1"' bash \
+  || fail "a parser failed; the number of the input and the error are above"
