@@ -2,6 +2,7 @@
 #include "cli/app.hpp"
 
 #include "cli/commands.hpp"
+#include "node/release.hpp"
 
 #include <exception>
 #include <iostream>
@@ -37,7 +38,7 @@ std::string usage_text(const CLI::App& app, const CLI::ParseError& error) {
 
 int run_command(int argc, const char* const* argv) {
   CLI::App app{"Caucus: tools for a chat node"};
-  app.set_version_flag("--version", "caucus 0.1.0");
+  app.set_version_flag("--version", "caucus " + std::string{release_version()});
   app.require_subcommand(1);
   const std::map<std::string, runner> commands{
     {"chat", chat::add_chat(app)}, {"load", add_load(app)},

@@ -18,6 +18,11 @@ fail() {
   exit 1
 }
 
+# Prints the version of these sources, such as 1.0.0.
+caucus_version() {
+  sed -n 's/^project(caucus VERSION \([0-9.]*\).*/\1/p' "$root/CMakeLists.txt"
+}
+
 # Runs a command as root, through sudo if needed.
 as_root() {
   if [ "$(id -u)" = 0 ]; then

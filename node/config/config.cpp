@@ -5,6 +5,7 @@
 #include "model/limits/retention.hpp"
 #include "net/discovery/discovery_text.hpp"
 #include "node/config/config_checks.hpp"
+#include "node/release.hpp"
 #include "support/text.hpp"
 
 #include <CLI/CLI.hpp>
@@ -643,7 +644,8 @@ parsed parse(int argc, const char* const* argv) {
                "environment beats the file."};
   const auto sources = std::make_shared<option_sources>(app, argc, argv);
   app.config_formatter(sources);
-  app.set_version_flag("--version", "caucusd 0.1.0");
+  app.set_version_flag("--version",
+                       "caucusd " + std::string{release_version()});
   describe_file(app);
   config out;
   std::string multicast = "auto";
