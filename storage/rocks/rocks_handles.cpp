@@ -26,9 +26,18 @@ rocksdb::CompressionType fast_compression() {
   return has_lz4 ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
 }
 
+/// RocksDB 9 would write format 6, which RocksDB 7 cannot read. A folder must
+/// not depend on the RocksDB that Caucus was built with.
+rocksdb::BlockBasedTableOptions portable_table_options() {
+  rocksdb::BlockBasedTableOptions table;
+  table.format_version = 5;
+  table.checksum = rocksdb::kXXH3;
+  return table;
+}
+
 rocksdb::BlockBasedTableOptions
 table_options(const std::shared_ptr<rocksdb::Cache>& cache) {
-  rocksdb::BlockBasedTableOptions table;
+  auto table = portable_table_options();
   table.block_cache = cache;
   // Keep filters and indexes in the cache, or their memory grows with the
   // number of messages. Every look-up needs those of level 0: they stay.
@@ -80,6 +89,8 @@ data_options(const std::shared_ptr<rocksdb::Cache>& cache,
 rocksdb::ColumnFamilyOptions node_options() {
   rocksdb::ColumnFamilyOptions options;
   options.write_buffer_size = mib;
+  options.table_factory.reset(
+    rocksdb::NewBlockBasedTableFactory(portable_table_options()));
   return options;
 }
 
@@ -164,7 +175,8 @@ void rocks_handles::close() {
   if (db == nullptr)
     return;
   for (auto* family : {raft, data, node})
-    db->DestroyColumnFamilyHandle(family).PermitUncheckedError();
+    if (family != nullptr)
+      db->DestroyColumnFamilyHandle(family).PermitUncheckedError();
   db->Close().PermitUncheckedError(); // nobody can act on an error
   delete std::exchange(db, nullptr);
 }
