@@ -9,8 +9,8 @@
 
 namespace caucus {
 
-/// The highest version in these sources. Version 2 adds `msg.pin`, changes of a
-/// conversation's `data`, and a higher limit of push devices.
+/// The highest version in these sources. Release 1.0 has version 2. Version 1
+/// was never released.
 inline constexpr version_number newest_version = 2;
 
 /// What a node's program can do.

@@ -188,6 +188,8 @@ void repair(const fs::path& data) {
   std::error_code error;
   if (!fs::is_directory(data / "db", error))
     stop_with(data.string() + " has no store to repair");
+  // Rows of a newer version would look damaged.
+  stop_if(storage::find_version_problem(data), data.string() + ": ");
   storage::folder_lock lock; // held until the end, so that no node can start
   std::string holder;
   switch (lock.take(data, holder)) {

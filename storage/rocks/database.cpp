@@ -52,6 +52,11 @@ bool known(const std::string& column_family) {
 /// Why a folder cannot be opened. `database::open` catches it.
 using refusal = std::runtime_error;
 
+/// The folder may be intact, but it is for another version of Caucus.
+struct wrong_version : refusal {
+  explicit wrong_version(const std::string& why) : refusal{why} {}
+};
+
 [[noreturn]] void refuse_damaged(const std::string& why) {
   throw refusal{"is damaged: " + why + ". " + std::string{damage_advice}};
 }
@@ -86,7 +91,7 @@ void check_files(const std::string& rocks_dir, rocksdb::Env& env) {
   std::vector<std::string> names;
   refuse_if(rocksdb::DB::ListColumnFamilies(options, rocks_dir, &names));
   if (!std::ranges::all_of(names, known))
-    throw refusal{"was written by a newer Caucus (unknown tables)"};
+    throw wrong_version{"was written by a newer Caucus (unknown tables)"};
 }
 
 /// Reads a fact as every version writes it. Empty: there is none.
@@ -111,13 +116,13 @@ bool check_versions(const rocks_handles& handles) {
   if (!schema)
     return false;
   if (leading_number(*schema) > leading_number(schema_version))
-    throw refusal{"was written by a newer Caucus (schema " + *schema
-                  + ", this program knows " + std::string{schema_version}
-                  + ")"};
+    throw wrong_version{"was written by a newer Caucus (schema " + *schema
+                        + ", this program knows " + std::string{schema_version}
+                        + ")"};
   if (*schema != schema_version)
-    throw refusal{"was written by an older Caucus (schema " + *schema
-                  + ", this program needs " + std::string{schema_version}
-                  + "): start with a new folder"};
+    throw wrong_version{"was written by an older Caucus (schema " + *schema
+                        + ", this program needs " + std::string{schema_version}
+                        + "): start with a new folder"};
   const auto number = [&handles](std::string_view name) {
     return leading_number(
       read_fact(handles, fact_key(name), std::string{name}).value_or(""));
@@ -126,14 +131,26 @@ bool check_versions(const rocks_handles& handles) {
     static_cast<version_number>(number(setting_cluster_version)),
     static_cast<std::uint16_t>(number(setting_shards))};
   if (auto why = find_incompatibility(this_program(), format); !why.empty())
-    throw refusal{"this program " + why};
+    throw wrong_version{"this program " + why};
   return true;
+}
+
+/// Opens only the node's facts, which is quick, and changes no file.
+void open_facts(const std::string& rocks_dir, rocks_handles& handles) {
+  rocksdb::DBOptions options;
+  options.max_open_files = 32;
+  const std::vector<rocksdb::ColumnFamilyDescriptor> named{
+    {rocksdb::kDefaultColumnFamilyName, {}}, {"node", {}}};
+  std::vector<rocksdb::ColumnFamilyHandle*> opened;
+  refuse_if(rocksdb::DB::OpenForReadOnly(options, rocks_dir, named, &opened,
+                                         &handles.db));
+  handles.db->DestroyColumnFamilyHandle(opened[0]).PermitUncheckedError();
+  handles.node = opened[1];
 }
 
 /// Refuses the folder if recovery would miss synced changes. Recovery deletes
 /// the logs after reading them, even the intact part after a damaged record. So
-/// this check runs before it, and opens the database read-only. That way a
-/// program of the wrong version leaves the files as they are, too.
+/// this check runs before it, and opens the database read-only.
 void check_synced(const rocksdb::DBOptions& options,
                   const family_options& families,
                   const std::string& rocks_dir) {
@@ -142,7 +159,6 @@ void check_synced(const rocksdb::DBOptions& options,
   if (synced == 0
       || !open_rocks(options, rocks_dir, families, found, true).ok())
     return; // the real attempt to open it reports why
-  (void)check_versions(found);
   if (const auto last = found.db->GetLatestSequenceNumber(); last < synced)
     refuse_damaged("the disk has lost the last " + std::to_string(synced - last)
                    + " changes that it had kept");
@@ -242,6 +258,21 @@ io_status save_format(node_store& facts, const cluster_format& format) {
   return status.ok() ? save(setting_cluster_version, format.version) : status;
 }
 
+std::string find_version_problem(const std::filesystem::path& dir) {
+  try {
+    const auto rocks_dir = (dir / "db").string();
+    check_files(rocks_dir, *rocksdb::Env::Default());
+    rocks_handles handles;
+    open_facts(rocks_dir, handles);
+    (void)check_versions(handles);
+  } catch (const wrong_version& why) {
+    return why.what();
+  } catch (const refusal&) {
+    // A new or a damaged folder: whoever opens it deals with that.
+  }
+  return {};
+}
+
 // -- opening and closing ------------------------------------------------------
 
 struct database::parts {
@@ -282,7 +313,9 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
   const bool on_disk = env == nullptr && !options.in_memory;
   if (on_disk) {
     env = rocksdb::Env::Default();
-    std::string why;
+    auto why = find_version_problem(dir); // first: even the lock writes a file
+    if (!why.empty())
+      throw refusal{why};
     switch (lock.take(dir, why)) {
       case folder_lock::outcome::taken: break;
       case folder_lock::outcome::held_by_another:

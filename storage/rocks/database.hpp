@@ -23,6 +23,7 @@ namespace caucus::storage {
 
 /// The version of this program's tables and keys
 /// (docs/reference/storage_format.md). It refuses a folder of another version.
+/// Release 1.0 has 8: whoever raises it must convert older folders.
 inline constexpr std::string_view schema_version = "8";
 
 struct database_options {
@@ -47,6 +48,12 @@ public:
 /// fits it opens the folder.
 [[nodiscard]] io_status save_format(node_store& facts,
                                     const cluster_format& format);
+
+/// Why this program must not use the data folder or backup copy `dir`, such as
+/// "was written by a newer Caucus ...". Empty: the versions fit, or the folder
+/// is new or too damaged to tell. Changes no file, and needs no lock.
+[[nodiscard]] std::string
+find_version_problem(const std::filesystem::path& dir);
 
 class database {
 public:
