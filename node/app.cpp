@@ -10,6 +10,7 @@
 #include "node/file_limit.hpp"
 #include "node/log.hpp"
 #include "node/node.hpp"
+#include "node/service_manager.hpp"
 
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
@@ -89,6 +90,7 @@ void serve(node& self, const config& settings) {
     spdlog::warn(
       "msg=open_registration reason=\"anybody who reaches this address can "
       "register; to prevent that, use --registration invite\"");
+  notify_service_ready();
   bool has_announced = false;
   int signal = await_signal(self, has_announced);
   for (; sigismember(&stop_signals, signal) == 0;
