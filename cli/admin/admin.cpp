@@ -4,6 +4,7 @@
 #include "auth/token.hpp"
 #include "cli/admin/answers.hpp"
 #include "cli/admin/erasures.hpp"
+#include "cli/admin/local_node.hpp"
 #include "cli/admin/requests.hpp"
 #include "cli/commands.hpp"
 #include "cli/http_client.hpp"
@@ -386,8 +387,10 @@ CLI::App& add_verb(CLI::App& admin, admin_options& into, const char* name,
 }
 
 void add_data(CLI::App& command, admin_options& into) {
-  command.add_option("--data", into.data,
-                     "Data folder of a node. Its secret signs the token");
+  command.add_option(
+    "--data", into.data,
+    "Data folder of a node. Its secret signs the token; default: CAUCUS_DATA, "
+    "or `data` in /etc/caucus/caucus.conf");
 }
 
 /// Adds the flags for the node's address and for the operator's token.
@@ -654,6 +657,8 @@ runner add_admin(CLI::App& app) {
   add_webhooks(admin, into);
   add_certs(admin, into);
   return [options] {
+    if (options->data.empty() && options->token.empty())
+      options->data = find_local_data_folder();
     try {
       return options->command(*options);
     } catch (const json::exception& why) {

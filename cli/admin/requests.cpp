@@ -19,7 +19,8 @@ using std::chrono::steady_clock;
 
 auth::token_authority authority_of(const std::string& data) {
   if (data.empty())
-    throw wrong_options{"give --data, the data folder of a node"};
+    throw wrong_options{"give --data, the data folder of a node; with the "
+                        "Debian package, use sudo"};
   const auto secret
     = auth::load_secret(std::filesystem::path{data} / "token.key");
   if (!secret.error.empty())
@@ -34,8 +35,9 @@ std::string make_token(const std::string& data, std::chrono::minutes life) {
 
 target node_to_ask(const admin_options& options) {
   if (options.data.empty() && options.token.empty())
-    throw wrong_options{"give --data, the data folder of a node, or --token, "
-                        "or set CAUCUS_ADMIN_TOKEN"};
+    throw wrong_options{
+      "give --data, the data folder of a node, or --token, "
+      "or set CAUCUS_ADMIN_TOKEN; with the Debian package, use sudo"};
   if (options.url.empty() && !options.data.empty()) {
     const auto found = node::find_address(options.data);
     auto where = parse_url(found.url);

@@ -140,6 +140,16 @@ TEST_CASE_FIXTURE(port, "the data folder of a running node has its address") {
   CHECK(said("cannot connect to 127.0.0.1:1"));
 }
 
+TEST_CASE_FIXTURE(port, "CAUCUS_DATA counts only without --data and --token") {
+  REQUIRE(::setenv("CAUCUS_DATA", "/no/first", 1) == 0);
+  CHECK(program.run({"admin", "token"}) == 1);
+  CHECK(said("/no/first"));
+  CHECK(program.run({"admin", "token", "--data", "/no/second"}) == 1);
+  CHECK(said("/no/second"));
+  CHECK(run({"undrain", "7", "--token", "t"}) == 0);
+  ::unsetenv("CAUCUS_DATA");
+}
+
 TEST_CASE("the validity of a printed token can be chosen") {
   REQUIRE(auth::initialise());
   test::temp_dir dir;
@@ -159,6 +169,8 @@ TEST_CASE("the validity of a printed token can be chosen") {
 
 TEST_CASE("a missing permission, secret or node is reported in one line") {
   caught program;
+  // The package may be installed on this machine.
+  REQUIRE(::setenv("CAUCUS_CONFIG", "/dev/null", 1) == 0);
   CHECK(program.run({"admin", "status"}) == 2);
   CHECK(program.text().find("give --data") != std::string::npos);
   CHECK(program.run({"admin", "status", "--data", "/no/such/folder"}) == 1);
