@@ -84,4 +84,5 @@ set_source_files_properties(
   net/socket/http_session.cpp tests/net/socket/session_rig_test.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
+include(install)
 include(tests)

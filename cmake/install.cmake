@@ -1,0 +1,12 @@
+# `cmake --install`: the programs, their manual pages and their completion. The
+# programs use the system's libraries. packaging/ makes packages that bring some.
+include(GNUInstallDirs)
+include("${PROJECT_SOURCE_DIR}/packaging/manuals.cmake")
+
+# The Debian package keeps its own libraries there.
+set_target_properties(caucusd caucus PROPERTIES
+  INSTALL_RPATH "$ORIGIN/../lib/caucus" BUILD_WITH_INSTALL_RPATH ON)
+
+install(TARGETS caucusd caucus)
+install(FILES LICENSE TYPE DOC)
+caucus_install_manuals("${PROJECT_BINARY_DIR}")

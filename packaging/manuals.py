@@ -1,0 +1,127 @@
+#!/usr/bin/env python3
+"""Makes manual pages and bash completion from the programs' own --help.
+
+Usage: manuals.py FOLDER PROGRAM... Writes FOLDER/man1/NAME.1.gz and
+FOLDER/completions/NAME. help2man cannot do this: it knows no subcommands.
+"""
+import dataclasses
+import gzip
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import time
+
+HERE = pathlib.Path(__file__).parent
+# CLI11 begins a description in this column: on the next line, if the label is longer.
+COLUMN = 30
+ENTRY = re.compile(rf"^  (?:(\S.*)\n {{{COLUMN}}}|(\S.{{0,{COLUMN - 3}}}))(.*)", re.M)
+
+
+@dataclasses.dataclass
+class Command:
+    words: list  # such as ["caucus", "admin", "status"]
+    summary: str
+    arguments: str  # such as "[OPTIONS] user"
+    sections: dict  # title -> [(label, description)]
+
+    @property
+    def name(self):
+        return " ".join(self.words)
+
+    @property
+    def subcommands(self):
+        return [label.split()[0] for label, _ in self.sections.get("Subcommands", [])]
+
+
+def run(program, *arguments):
+    return subprocess.check_output([program.name, *arguments], executable=program, text=True)
+
+
+def read_commands(program, path=()):
+    """Yields the command at `path`, and then all commands below it."""
+    words = [program.name, *path]
+    summary, rest = run(program, *path, "--help").split("\nUsage: " + " ".join(words), 1)
+    usage, *parts = re.split(r"^(\S.*):\n", rest, flags=re.M)
+    sections = {title: [((long or short).strip(), text) for long, short, text in ENTRY.findall(body)]
+                for title, body in zip(parts[::2], parts[1::2])}
+    if not sections.get("Options"):
+        sys.exit(f"manuals.py cannot read the help of {' '.join(words)}")
+    command = Command(words, summary, usage.strip(), sections)
+    yield command
+    for name in command.subcommands:
+        yield from read_commands(program, (*path, name))
+
+
+def escape(text):
+    text = text.replace("\\", r"\e").replace("-", r"\-").replace("'", r"\(aq")
+    text = text.replace("docs/", r"/usr/share/doc/\:caucus/")
+    return r"\&" + re.sub(r"`([^`]*)`", r"\\fB\1\\fR", text)
+
+
+def format_entries(entries):
+    for label, text in entries:
+        names, _, value = label.replace("{false}", "").partition(" ")
+        if names != "-h,--help":
+            value = escape(value).replace(",", r",\:")  # a long list may wrap
+            yield from (".TP", rf"\fB{escape(names)}\fR {value}", escape(text))
+
+
+def format_manual(commands, version):
+    top, *others = commands
+    date = time.gmtime(int(os.environ.get("SOURCE_DATE_EPOCH", time.time())))
+    purpose, _, description = top.summary.split(": ", 1)[1].partition(". ")
+    yield f'.TH {top.name.upper()} 1 {time.strftime("%F", date)} "{version}" "Caucus"'
+    yield from (".nh", ".ad l", ".SH NAME", rf"{top.name} \- {purpose}")
+    yield from (".SH SYNOPSIS", f".B {top.name}", escape(top.arguments))
+    if description:
+        yield from (".SH DESCRIPTION", escape(description))
+    for title, entries in top.sections.items():
+        yield f".SH {title.upper()}"
+        yield from format_entries(entries)
+    for command in others:
+        yield from (f".SS {escape(command.name)} {escape(command.arguments)}", escape(command.summary))
+        for entries in command.sections.values():
+            yield from format_entries(entries)
+    yield (HERE / "manual_end.roff").read_text()
+
+
+def list_completions(command):
+    """Yields (what was typed, the words that may follow). No words: any file."""
+    words = command.subcommands
+    for label, _ in sum(command.sections.values(), []):
+        names, _, value = label.partition(" ")
+        choices = re.search(r"\{([\w,-]+)\}|^(\w+\|[\w|]+)", value)
+        for option in re.findall(r"--[\w-]+", names):
+            words.append(option)
+            if choices:
+                yield f"{command.name} {option}", re.split("[,|]", choices[1] or choices[2])
+            elif re.match(r"[A-Z]{2}", value):
+                yield f"{command.name} {option}", []
+    yield command.name, words
+
+
+def format_completion(commands):
+    rows = [f'    ["{typed}"]="{" ".join(words)}"'
+            for command in commands for typed, words in list_completions(command)]
+    template = (HERE / "completion.bash.in").read_text()
+    return template.replace("@TABLE@", "\n".join(rows)).replace("@NAME@", commands[0].name)
+
+
+def write(path, content):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.unlink(missing_ok=True)  # it may be root's, from `sudo cmake --install`
+    path.write_bytes(content)
+
+
+def main(folder, *programs):
+    for program in programs:
+        commands = list(read_commands(program))
+        manual = "\n".join(format_manual(commands, run(program, "--version").splitlines()[0]))
+        write(folder / "man1" / f"{program.name}.1.gz", gzip.compress(manual.encode(), mtime=0))
+        write(folder / "completions" / program.name, format_completion(commands).encode())
+
+
+if __name__ == "__main__":
+    main(*(pathlib.Path(path).absolute() for path in sys.argv[1:]))
