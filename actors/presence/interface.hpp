@@ -17,6 +17,8 @@ using presence_actor = caf::typed_actor<
   caf::result<void>(session_up),
   // A session ended. Soon after the last one the user is offline.
   caf::result<void>(session_down),
+  // The last leader may not have announced its last change: repeats it.
+  caf::result<void>(caf::flush_atom),
   // INTERNAL: from the shard: the user is offline, after
   // limits::presence_linger without a session or a command.
   caf::result<void>(caf::tick_atom)>;

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 
 namespace caucus {
 
@@ -46,6 +47,7 @@ public:
       [this](const user_call& call) { return on_call(call); },
       [this](const session_up& session) { on_up(session); },
       [this](const session_down& session) { on_down(session); },
+      [this](caf::flush_atom) { repeat_status(); },
       [this](caf::tick_atom) { on_tick(); },
     };
   }
@@ -135,6 +137,10 @@ private:
 
   void on_up(const session_up& session) {
     ++handled_;
+    // The last leader may have announced `offline`, and failed to store it.
+    if (!session.again && !logic_.had_session()
+        && logic_.shown().status != presence_status::offline)
+      announced_.reset();
     logic_.up(session.session, services_->now());
     leaving_ = false;
     if (!session.again)
@@ -170,6 +176,10 @@ private:
     if (row.status == reported_.status && chosen == chosen_
         && row.last_seen_ms == reported_.last_seen_ms)
       return;
+    // A query may see this status, even if the old one is back before
+    // `announce`.
+    if (row.status != reported_.status)
+      announced_.reset();
     reported_ = row;
     chosen_ = chosen;
     self_->send(shard_, presence_changed{std::move(row), chosen});
@@ -180,6 +190,16 @@ private:
   [[nodiscard]] bool must_announce() const {
     return announced_ != logic_.shown().status
            || announced_own_ != logic_.own().status;
+  }
+
+  void repeat_status() {
+    ++handled_;
+    if (logic_.may_repeat(services_->now()))
+      announced_.reset();
+    if (logic_.has_sessions())
+      announced_own_.reset();
+    if (must_announce())
+      refresh();
   }
 
   void announce() {
@@ -435,11 +455,11 @@ private:
   std::vector<user_id> hidden_;  // by a block; these are not in `told_`
   frame::presence_row reported_; // to the shard
   presence_status chosen_ = presence_status::offline; // to the shard too
-  presence_status announced_;                         // to others
-  presence_status announced_own_;                     // to the user itself
-  bool saved_online_;                                 // on disk
-  newcomers newcomers_;                               // not greeted yet
-  std::unique_ptr<delivery> new_profile_;             // not announced yet
+  std::optional<presence_status> announced_;     // to others; empty: unsure
+  std::optional<presence_status> announced_own_; // to the user itself
+  bool saved_online_;                            // on disk
+  newcomers newcomers_;                          // not greeted yet
+  std::unique_ptr<delivery> new_profile_;        // not announced yet
   int greet_failures_ = 0;
   bool loading_ = false;
   std::vector<user_id> found_peers_; // people found so far

@@ -3,6 +3,7 @@
 
 #include "model/frames/frame.hpp"
 #include "model/ids.hpp"
+#include "model/limits/presence.hpp"
 #include "model/time.hpp"
 
 #include <algorithm>
@@ -66,6 +67,8 @@ public:
     return !sessions_.empty();
   }
 
+  [[nodiscard]] bool had_session() const noexcept { return had_session_; }
+
   /// What the user's own sessions see.
   [[nodiscard]] frame::presence_row own() const {
     return {user_, online_ ? chosen_ : presence_status::offline, seen_ms_};
@@ -74,6 +77,13 @@ public:
   /// What others see.
   [[nodiscard]] frame::presence_row shown() const {
     return {user_, visible() ? chosen_ : presence_status::offline, seen_ms_};
+  }
+
+  /// Whether others may hear `shown` again. Repeating an old `offline` would
+  /// reveal that an invisible user has done something.
+  [[nodiscard]] bool may_repeat(unix_ms now) const noexcept {
+    return visible()
+           || now - seen_ms_ <= in_ms(limits::presence_repeat_age_max);
   }
 
 private:

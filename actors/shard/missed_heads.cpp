@@ -18,9 +18,11 @@ void ignore_failure(const caf::error&) {}
 class missed_heads : public std::enable_shared_from_this<missed_heads> {
 public:
   missed_heads(shard_actor::pointer self, services_ptr services,
-               const frame_origin& leadership, std::function<bool()> serves)
+               const frame_origin& leadership, std::function<bool()> serves,
+               std::function<void(std::set<user_id>)> on_users)
     : self_(self), services_(std::move(services)), leadership_(leadership),
-      serves_(std::move(serves)) {}
+      serves_(std::move(serves)), on_users_(std::move(on_users)),
+      changed_(services_->now()) {}
 
   void start() {
     const auto shard = leadership_.shard;
@@ -41,7 +43,7 @@ private:
     const auto skipped = last.value() > count ? last.value() - count : 0;
     const log_index from{skipped + 1};
     if (from > last || !serves_())
-      return tell_all();
+      return finish();
     first_ = from;
     read(from, last,
          [this, last, count](const std::vector<log_entry>& entries) {
@@ -55,7 +57,7 @@ private:
   /// Reads on until `last`: one read ends at limits::log_read_bytes_max.
   void collect(const std::vector<log_entry>& entries, log_index last) {
     changed_.add(entries);
-    if (changed_.too_many())
+    if (!has_all_heads_ && changed_.too_many())
       return resync_all_clients(self_, *services_);
     if (entries.empty() || entries.back().index >= last)
       return read_earlier();
@@ -65,15 +67,26 @@ private:
          });
   }
 
+  /// Reads further for presence, whose events may have waited for other shards.
   void read_earlier() {
-    if (changed_.span_ms() >= in_ms(limits::takeover_time)
+    if (changed_.span_ms() >= in_ms(limits::takeover_time))
+      tell_heads();
+    if (changed_.span_ms() >= in_ms(limits::presence_repeat_span)
         || end_.value() - first_.value() + 1 >= limits::takeover_entries_max)
-      return tell_all();
+      return finish();
     read_tail(log_index{first_.value() - 1}, limits::takeover_entries);
   }
 
-  void tell_all() {
-    convs_ = changed_.take();
+  void finish() {
+    tell_heads();
+    if (serves_())
+      on_users_(changed_.take_users());
+  }
+
+  void tell_heads() {
+    if (std::exchange(has_all_heads_, true))
+      return;
+    convs_ = changed_.take_conversations();
     tell_next();
   }
 
@@ -120,9 +133,11 @@ private:
   services_ptr services_;
   frame_origin leadership_;
   std::function<bool()> serves_;
+  std::function<void(std::set<user_id>)> on_users_;
   log_index first_; // of the entries that were read
   log_index end_;
-  changed_conversations changed_;
+  recent_changes changed_;
+  bool has_all_heads_ = false;
   std::vector<conv_id> convs_; // not told yet
 };
 
@@ -130,13 +145,14 @@ private:
 
 void tell_missed_heads(shard_actor::pointer self, services_ptr services,
                        const frame_origin& leadership,
-                       std::function<bool()> serves) {
+                       std::function<bool()> serves,
+                       std::function<void(std::set<user_id>)> on_users) {
   // Without a link, no other node led before us, and no client missed anything.
   bool alone = true;
   services->links.each([&](node_id, const link_actor&) { alone = false; });
   if (!alone)
     std::make_shared<missed_heads>(self, std::move(services), leadership,
-                                   std::move(serves))
+                                   std::move(serves), std::move(on_users))
       ->start();
 }
 

@@ -1,5 +1,6 @@
 // Tells members the heads of the newest conversations after a change of
-// leaders: the last one may have died after a commit, before it told them.
+// leaders: the last one may have died after a commit, before it told them. Also
+// finds the users whose presence it may not have announced.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -10,21 +11,27 @@
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <set>
 #include <type_traits>
 #include <unordered_set>
+#include <utility>
 
 namespace caucus {
 
 /// Works in the background of the shard's actor `self`, until it is done or
-/// `serves` returns false: this node no longer leads in this term.
+/// `serves` returns false: this node no longer leads in this term. Calls
+/// `on_users` at most once, with those whose presence has just changed.
 void tell_missed_heads(shard_actor::pointer self, services_ptr services,
                        const frame_origin& leadership,
-                       std::function<bool()> serves);
+                       std::function<bool()> serves,
+                       std::function<void(std::set<user_id>)> on_users);
 
-/// Conversations that got an entry or an append, or were created. Each is
-/// listed once. Plain class.
-class changed_conversations {
+/// Conversations that got an entry or an append, or were created, and users
+/// whose presence has changed. Each is listed once. Plain class.
+class recent_changes {
 public:
+  explicit recent_changes(unix_ms now = 0) : now_(now) {}
+
   void add(const std::vector<log_entry>& entries) {
     for (const auto& entry : entries) {
       if (entry.kind != entry_kind::command || !entry.payload)
@@ -46,7 +53,10 @@ public:
     return newest_ - oldest_.value_or(newest_);
   }
 
-  [[nodiscard]] std::vector<conv_id> take() { return std::move(found_); }
+  [[nodiscard]] std::vector<conv_id> take_conversations() {
+    return std::exchange(found_, {});
+  }
+  [[nodiscard]] std::set<user_id> take_users() { return std::move(users_); }
 
 private:
   /// Commands that add an entry to a conversation have an `id`.
@@ -66,11 +76,27 @@ private:
 
   void add_command(const append_texts& appends) { add(appends.conv); }
 
+  void add_command(const choose_status& choice) {
+    add(choice.user, choice.now_ms);
+  }
+
+  /// The time of an invisible user does not move, so its visits do not count.
+  void add_command(const set_last_seen& visit) {
+    add(visit.user, visit.last_seen_ms);
+  }
+
+  void add(const user_id& user, unix_ms changed_ms) {
+    if (now_ - changed_ms <= in_ms(limits::presence_repeat_age_max))
+      users_.insert(user);
+  }
+
   void add(const conv_id& conv) {
     if (!too_many() && known_.insert(conv).second)
       found_.push_back(conv);
   }
 
+  unix_ms now_;
+  std::set<user_id> users_;
   std::optional<unix_ms> oldest_;
   unix_ms newest_ = 0;
   std::vector<conv_id> found_;

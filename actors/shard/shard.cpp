@@ -119,6 +119,7 @@ private:
     conversations_.each_idle(now, in_ms(limits::conversation_idle_timeout),
                              tick);
     check_nodes(now);
+    repeat_presence(now);
     for (auto& to : deadlines_.expired(now))
       to.deliver(caf::make_error(errc::timeout));
     users_.each_due(now, in_ms(limits::presence_linger), tick);
@@ -168,6 +169,7 @@ private:
       return;
     untold_.clear();
     doubted_.clear();
+    to_repeat_.clear();
     clearing_ = false;
     for (auto& to : deadlines_.abandon())
       to.deliver(caf::make_error(errc::timeout));
@@ -242,9 +244,10 @@ private:
     self_->send(services_->router, leadership{shard_, true, true, term_});
     if (shard_ == control_shard)
       return;
-    tell_missed_heads(self_, services_, {shard_, term_}, [this, term = term_] {
-      return serving_ && term_ == term;
-    });
+    tell_missed_heads(
+      self_, services_, {shard_, term_},
+      [this, term = term_] { return serving_ && term_ == term; },
+      [this](std::set<user_id> users) { to_repeat_ = std::move(users); });
     arm_tick();
   }
 
@@ -303,6 +306,19 @@ private:
                                    });
   }
 
+  /// Waits for the sessions of all nodes, because a presence actor without any
+  /// takes its user offline.
+  void repeat_presence(mono_ms now) {
+    if (!untold_.empty())
+      return;
+    for (auto left = limits::presence_gone_per_tick;
+         left > 0 && !to_repeat_.empty(); --left) {
+      const auto user = to_repeat_.extract(to_repeat_.begin()).value();
+      self_->send(use_presence(user), caf::flush_atom_v);
+      users_.settle(user, now);
+    }
+  }
+
   // -- sessions and presence --------------------------------------------------
   // Which users of the shard are connected, and what others see of them.
 
@@ -323,6 +339,16 @@ private:
       self_->send(entry.handle,
                   session_up{user, session.id, session.node, again});
     }
+  }
+
+  /// Returns the user's actor for exactly one message. Call `settle`
+  /// afterwards.
+  presence_actor use_presence(const user_id& user) {
+    auto& entry = users_.of(user);
+    if (!entry.alive())
+      make_presence(user);
+    ++entry.forwarded;
+    return entry.handle;
   }
 
   /// Ignored while this node does not serve: the next leader gets all sessions.
@@ -355,13 +381,9 @@ private:
 
   /// Answers when the status is on disk and others see it.
   caf::result<frame::reply> set_presence(const user_call& call) {
-    if (!users_.of(call.user).alive())
-      make_presence(call.user);
-    auto& entry = users_.of(call.user);
-    ++entry.forwarded;
     auto to = self_->make_response_promise<frame::reply>();
     deadlines_.add(to, mono_now(self_));
-    self_->request(entry.handle, caf::infinite, call)
+    self_->request(use_presence(call.user), caf::infinite, call)
       .then([to](const frame::reply& done) mutable { to.deliver(done); },
             pass_error_to(to));
     users_.settle(call.user, mono_now(self_));
@@ -373,12 +395,8 @@ private:
   void announce_profile(const user_id& user, user_commands::on_profile then) {
     if (!serving_)
       return then(nullptr);
-    if (!users_.of(user).alive())
-      make_presence(user);
-    auto& entry = users_.of(user);
-    ++entry.forwarded;
     self_
-      ->request(entry.handle, caf::infinite,
+      ->request(use_presence(user), caf::infinite,
                 user_call{user, {}, frame::profile_set{}})
       .then([then](const frame::reply& profile) { then(&profile); },
             [then](const caf::error&) { then(nullptr); });
@@ -449,6 +467,8 @@ private:
   /// Nodes that cannot be reached, and when their sessions are dropped.
   std::map<node_id, mono_ms> doubted_;
   bool clearing_ = false; // remembered users are going offline
+  /// Users whose presence the last leader may not have announced.
+  std::set<user_id> to_repeat_;
   child_table<conv_id, conversation_actor> conversations_;
   presence_table<presence_actor> users_;
   call_deadlines<answer> deadlines_; // of calls that wait for a commit

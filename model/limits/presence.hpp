@@ -29,7 +29,12 @@ inline constexpr int presence_peer_tries_max = 60;
 inline constexpr int presence_greeting_tries_max = 7;
 /// How long a new leader waits for the sessions of all nodes.
 inline constexpr auto presence_recovery = 5s;
+/// A new leader repeats the changes of presence in this much of its log, unless
+/// they are older than the second value.
+inline constexpr auto presence_repeat_span = 5s;
+inline constexpr auto presence_repeat_age_max = 30s;
 /// Users that a new leader sets to offline per `shard_tick`: each is a command.
+/// It repeats the presence of as many.
 inline constexpr std::size_t presence_gone_per_tick = 100;
 /// Names in one page of the users who were online under the last leader.
 inline constexpr std::size_t online_page_max = 1000;

@@ -99,4 +99,15 @@ TEST_CASE("a status on disk applies from the first session on") {
   CHECK(logic.shown().last_seen_ms == 70);
 }
 
+TEST_CASE("an invisible user is repeated only just after hiding") {
+  constexpr auto later = 101 + in_ms(limits::presence_repeat_age_max);
+  auto logic = ann();
+  logic.up(one, 50);
+  CHECK(logic.may_repeat(later));
+  logic.choose(status::invisible, 100);
+  CHECK(logic.may_repeat(200));
+  logic.down(one, later);
+  CHECK_FALSE(logic.may_repeat(later));
+}
+
 } // namespace presence_logic_test

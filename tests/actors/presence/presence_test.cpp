@@ -384,4 +384,17 @@ TEST_CASE_FIXTURE(with_friends,
   CHECK(heard_by("bob", "ann") == list{"away"});
 }
 
+TEST_CASE_FIXTURE(with_friends,
+                  "a status that is back before the event is still reported") {
+  disk->add_group("g:5", {"ann", "eve"});
+  up("ann", 1);
+  forget();
+  lead_only(shard_of(conv_id{"g:5"}), false);
+  choose("ann", presence_status::busy); // a query would see this
+  choose("ann", presence_status::online);
+  lead_only(shard_of(conv_id{"g:5"}), true);
+  advance(2 * limits::command_retry_max);
+  CHECK(heard_by("bob", "ann") == list{"online"});
+}
+
 } // namespace presence_test

@@ -270,10 +270,10 @@ TEST_CASE("every kind of entry at the end of the log names its conversation") {
     batch.push_back(encode_command(one));
   batch.push_back(
     encode_command(advance_mark{.conv = in("read"), .user = ann}));
-  changed_conversations changed;
+  recent_changes changed;
   changed.add(
     {{.payload = std::make_shared<const std::string>(encode_batch(batch))}});
-  CHECK(changed.take()
+  CHECK(changed.take_conversations()
         == std::vector{in("made"), in("said"), in("edited"), in("liked"),
                        in("joined"), in("ruled"), in("named")});
 }
@@ -284,10 +284,24 @@ TEST_CASE("a new leader takes the times of entries from their ids") {
   for (const auto time : {first, first + 700})
     batch.push_back(encode_command(append_message{
       .conv = conv_id{"g:1"}, .id = snowflake::make(time, node_id{1}, 0)}));
-  changed_conversations changed;
+  recent_changes changed;
   changed.add(
     {{.payload = std::make_shared<const std::string>(encode_batch(batch))}});
   CHECK(changed.span_ms() == 700);
+}
+
+TEST_CASE("a new leader repeats only recent changes of presence") {
+  constexpr unix_ms now = 1'800'000'000'000;
+  const auto long_ago = now - in_ms(limits::presence_repeat_age_max) - 1;
+  const std::vector<std::string> batch{
+    encode_command(choose_status{user_id{"ann"}, presence_status::away, now}),
+    encode_command(set_last_seen{user_id{"bob"}, now}),
+    encode_command(set_last_seen{user_id{"eve"}, long_ago})};
+  recent_changes changed{now};
+  changed.add(
+    {{.payload = std::make_shared<const std::string>(encode_batch(batch))}});
+  CHECK(changed.take_users()
+        == std::set<user_id>{user_id{"ann"}, user_id{"bob"}});
 }
 
 } // namespace shard_test

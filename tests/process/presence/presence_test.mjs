@@ -56,9 +56,15 @@ const isOf = (user, status) => (e) =>
   e.ev === "presence" && e.user === user && e.status === status;
 
 /// The users who were reported as offline, without the first `since` events.
-const offline = (since) => watcher.events.slice(since)
-  .filter((e) => e.ev === "presence" && e.status === "offline")
-  .map((e) => e.user);
+/// It does not count if a new leader repeats that.
+function offline(since) {
+  const known = new Map();
+  return watcher.events.filter(({ ev, user, status }, i) => {
+    if (ev !== "presence" || known.get(user) === status) return false;
+    known.set(user, status);
+    return i >= since && status === "offline";
+  }).map(({ user }) => user);
+}
 
 /// Sets a status. Repeats the command while the shard has no leader.
 const choose = (client, status) =>
@@ -81,24 +87,27 @@ async function everyoneIsHeard(status, clients = users) {
       watcher.events.slice(since).some(isOf(user, status)));
 }
 
-/// Waits until the victim leads its share of the groups. Returns how many.
+/// Waits until the victim leads some groups. Returns how many.
 /// After a restart this takes limits::leader_settle, which is longer than a new
 /// leader waits for the nodes to report their sessions.
-/// A status that changes during a hand-over may get no event (decision 0049).
 async function leads() {
-  await cluster.leadersPlaced();
-  const { nodes } = await cluster.settled();
+  const { nodes } = await cluster.balanced();
   return nodes.find((one) => one.node === victim.number).leaders;
 }
 
 const openAtVictim = (who) => parallel(who, 8, (name) =>
   Client.open(victim, mint(victim, name)));
 
-test("nobody is reported as offline when the leader changes twice", async () => {
+test("new leaders repeat the latest statuses, and report nobody as offline", async () => {
   const since = watcher.events.length;
+  await until("a user's shard at the victim", async () => await leads() > 1);
   const leaders = await leads();
+  await everyoneIsHeard("away");
+  const heard = watcher.events.length;
   const begin = performance.now();
   await victim.stop();
+  await watcher.when("a repeated status", () =>
+    watcher.events.slice(heard).some(({ status }) => status === "away"));
   await everyoneIsHeard("online");
   const took = Math.round(performance.now() - begin);
   await victim.up();
@@ -140,7 +149,7 @@ test("users who were reported as offline can come back", async () => {
   users.push(...await openAtVictim(onlyThere));
   for (const name of onlyThere)
     await watcher.when(`${name} to be back`, () => watcher.events.slice(since)
-      .some((e) => e.ev === "presence" && e.user === name));
+      .some((e) => e.ev === "presence" && e.user === name && e.status !== "offline"));
   await everyoneIsHeard("busy");
   assert.deepEqual(offline(since), []);
 });
