@@ -18,25 +18,39 @@ find_notifying_authors(const storage::unpushed_item& news,
   const bool wants_all = level == notify_level::all;
   std::vector<user_id> authors;
   for (const auto& [from, seq] : wants_all ? news.authors : member.mentioned_by)
-    if (seq > std::max(news.after, member.delivered) && seq <= news.seq)
+    if (seq > std::max(news.after, member.delivered) && seq <= news.seq
+        && from != member.user)
       authors.push_back(from);
-  if (authors.empty() && !wants_all)
+  if (authors.empty() && !(wants_all && news.authors.empty()))
     return std::nullopt;
   return authors;
 }
 
+/// Whether the member lacks something that is worth a push. A `seq` beyond the
+/// newest message is the close of a streamed one, which counts even if the
+/// member has read its beginning.
+[[nodiscard]] inline bool lacks_news(const frame::conv_summary& row,
+                                     message_seq seq) {
+  if (row.unread > 0 && row.delivered < row.conv.last_message)
+    return true;
+  return seq > std::max(row.conv.last_message, row.delivered) && row.last
+         && row.last->as<message_entry>() != nullptr;
+}
+
 /// Returns the author whom a waiting push names, or nothing if the user no
-/// longer wants the push. The name is empty if a blocked person wrote last.
+/// longer wants the push. The name is empty if the user or a blocked person
+/// wrote last.
 template <class IsBlocked>
 [[nodiscard]] std::optional<user_id>
-find_push_author(const frame::conv_summary& row, unix_ms now,
-                 IsBlocked is_blocked) {
+find_push_author(const frame::conv_summary& row, const user_id& user,
+                 unix_ms now, IsBlocked is_blocked) {
   const auto level = level_at(row.notify, now);
-  if (row.unread == 0 || row.delivered >= row.conv.last_message
-      || row.conv.blocked || level == notify_level::nothing)
+  if (row.conv.blocked || level == notify_level::nothing)
     return std::nullopt;
   if (level == notify_level::all)
-    return row.last && !is_blocked(row.last->from) ? row.last->from : user_id{};
+    return row.last && row.last->from != user && !is_blocked(row.last->from)
+             ? row.last->from
+             : user_id{};
   std::optional<user_id> newest;
   for (const auto& [from, seq] : row.mentioned_by)
     if (seq > row.delivered && !is_blocked(from))

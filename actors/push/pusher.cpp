@@ -305,10 +305,10 @@ private:
     const auto is_blocked = [&](const user_id& other) {
       return deps_.state->blocks(key.user, other);
     };
-    const auto author
-      = found.empty()
-          ? std::nullopt
-          : find_push_author(found.front(), deps_.services->now(), is_blocked);
+    const auto author = found.empty() || !lacks_news(found.front(), job->seq())
+                          ? std::nullopt
+                          : find_push_author(found.front(), key.user,
+                                             deps_.services->now(), is_blocked);
     if (!user || !author) {
       finish(key, job);
     } else if (user->status != presence_status::offline) {
@@ -332,7 +332,7 @@ private:
                         .title = at.conv.title,
                         .seq = at.conv.last_message,
                         .from = author.user,
-                        .unread = at.unread};
+                        .unread = std::max<std::uint64_t>(at.unread, 1)};
     if (author.name != author.user.value())
       notice.from_name = author.name;
     if (const auto* last = at.last ? at.last->as<message_entry>() : nullptr;

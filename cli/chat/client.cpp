@@ -391,7 +391,7 @@ void client::deliver(conversation& conversation,
     // The message is in the log, so the send queue need not send it again.
     if (entry.from == options_.user && !entry.cid.empty())
       send_queue_.settle(entry.cid);
-    else if (entry.kind == entry_kind::message
+    else if ((entry.kind == entry_kind::message || !entry.stream.empty())
              && conversation.raise_delivered(entry.seq))
       owe_mark(conversation.conv());
     conversation.typists.erase(entry.from);

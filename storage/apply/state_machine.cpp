@@ -155,14 +155,16 @@ std::uint32_t state_machine::put_outbox(std::vector<outbox_row> rows) {
 
 std::uint32_t
 state_machine::put_unpushed(const apply_view::cached_conversation& conv,
-                            const user_id& from, message_seq after) {
+                            const user_id& from, message_seq after,
+                            message_seq close) {
   const auto key = keys_.unpushed(conv.row.conv.value());
   unpushed_row row;
   const bool waits = view_.read(key, row);
-  row.seq = conv.row.last_message;
+  const auto news = std::max(conv.row.last_message, close);
+  row.seq = std::max(row.seq, news);
   if (version_ >= authored_seq::added_in) {
     row.after = waits ? std::min(row.after, after) : after;
-    note_author(row.authors, from, row.seq);
+    note_author(row.authors, from, news);
   }
   view_.put(key, row);
   return waits ? 0 : 1;

@@ -129,8 +129,11 @@ protected:
   /// Returns 1 if the row is new. Otherwise returns 0: the pusher notices by
   /// itself that the row has changed. `from` wrote the newest message, and
   /// those up to `after` need no push.
+  /// `close` is the entry that has closed a streamed message, if that is the
+  /// news.
   std::uint32_t put_unpushed(const apply_view::cached_conversation& conv,
-                             const user_id& from, message_seq after);
+                             const user_id& from, message_seq after,
+                             message_seq close = {});
 
   /// Whether `conv` is direct, and one of its people blocks the other.
   bool has_block(const conv_id& conv);

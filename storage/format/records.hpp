@@ -317,7 +317,7 @@ struct reach_row {
   bool operator==(const reach_row&) const = default;
 };
 
-/// The newest message of a conversation that may need a push.
+/// The newest message of a conversation, or close of one, that may need a push.
 struct unpushed_row {
   message_seq seq{};
   message_seq after{};   // messages up to here need none

@@ -344,14 +344,15 @@ export class Inbox {
     if (joined.length > 0 || changed.length > 0)
       this.#emit("entries", { conversation: one, entries: joined, changed });
     this.#holes.lookAt(one);
-    this.#tellDelivered(one);
+    this.#tellDelivered(one, joined.findLast(({ ev }) => ev === "message.closed"));
   }
 
-  #tellDelivered(one) {
+  /** The node pushes the `close` of a streamed message unless it is confirmed too. */
+  #tellDelivered(one, close) {
     const { last } = one;
-    if (last && last.from !== this.me
-        && one.raiseMarks({ delivered: last.seq }))
-      this.#socket.tell("mark.delivered", { conv: one.conv, seq: last.seq });
+    const seq = Math.max(last && last.from !== this.me ? last.seq : 0, close?.seq ?? 0);
+    if (seq > 0 && one.raiseMarks({ delivered: seq }))
+      this.#socket.tell("mark.delivered", { conv: one.conv, seq });
   }
 
   /** Loads older entries. Returns the lines that they add. */

@@ -3,6 +3,7 @@
 // are online or have read the message get none.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { call } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { Node } from "../lib/node.mjs";
@@ -71,6 +72,24 @@ test("the close of a streamed message is pushed", async () => {
   await ann.ask("msg.close", { conv, seq });
   assert.deepEqual(await receiver.hears("the message", () => true, "stream"),
     { user, conv, kind: "direct", seq, from: "ann", unread: 1 });
+});
+
+test("the close is pushed to a reader of the beginning, but not to its author", async () => {
+  const [reader, author] = await Promise.all(["half-reader", "author"]
+    .map(async (name) => (await away(receiver.webhook(name))).user));
+  const { conv } = await ann.ask("conv.create", { kind: "group", members: [reader, author] });
+  const askOffline = async (user, op, fields) =>
+    (await call(node, mint(node, user).token, "POST", "commands", { op, conv, ...fields })).body.ok;
+  await ann.send(conv, "Both can be reached");
+  for (const name of ["half-reader", "author"]) await receiver.hears("the first push", () => true, name);
+  const { seq } = await askOffline(author, "msg.send", { cid: "c", body: { text: "Tea" }, stream: true });
+  assert(await askOffline(reader, "mark.read", { seq }));
+  await askOffline(author, "msg.close", { seq });
+  const { from, unread } = await receiver.hears("the close", (push) => push.seq === seq, "half-reader");
+  assert.deepEqual([from, unread], [author, 1]);
+  await ann.send(conv, "Thanks");
+  await receiver.hears("the answer", (push) => push.seq > seq, "author");
+  assert.deepEqual(receiver.taken("author").filter((push) => push.seq === seq), []);
 });
 
 test("a browser can decrypt its notification, which is signed with the published key",

@@ -118,7 +118,7 @@ TEST_CASE_FIXTURE(answer,
   CHECK_FALSE(has_rows_in(data_table::unpushed));
   CHECK(close(ann).outbox_rows == 1);
   CHECK(row<unpushed_row>(keys.unpushed(group.value())).value().authors
-        == author_list{{bob, first}});
+        == author_list{{bob, next_seq(first)}});
   CHECK(run(edit).fresh);
 }
 
