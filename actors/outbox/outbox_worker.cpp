@@ -13,6 +13,7 @@
 #include "model/limits.hpp"
 #include "model/limits/feed.hpp"
 #include "model/log/command.hpp"
+#include "model/rights/user_rights.hpp"
 
 #include <algorithm>
 #include <map>
@@ -260,16 +261,42 @@ private:
   void put(shard_epoch at, const outbox_row& row, const block_change& change) {
     const auto other = change.blocked;
     const auto show_blocked = [this, at, row, other] {
-      show_presence(at, row, row.user, other,
-                    [this, at, row] { row_done(at, row.row, true); });
+      show_unless_stranger(at, row, row.user, other,
+                           [this, at, row] { row_done(at, row.row, true); });
     };
     copy_block(self_, services_, {row.user, other, change.on, row.row},
                [this, at, row, other, show_blocked](errc error) {
                  if (error == errc::none)
-                   show_presence(at, row, other, row.user, show_blocked);
+                   show_unless_stranger(at, row, other, row.user, show_blocked);
                  else
                    row_done(at, row.row, false);
                });
+  }
+
+  /// A viewer without the right `find` must not learn that a stranger exists.
+  void show_unless_stranger(shard_epoch at, const outbox_row& row,
+                            const user_id& viewer, const user_id& user,
+                            std::function<void()> then) {
+    const auto on_fellows = [=, this](const frame::reply& reply) {
+      if (std::get<frame::profile_page>(reply).profiles.empty())
+        return then();
+      show_presence(at, row, viewer, user, then);
+    };
+    self_
+      ->request(services_->router, caf::infinite,
+                user_call{viewer, {}, frame::user_info{viewer}})
+      .then(
+        [=, this](const frame::reply& reply) {
+          const auto rights = rights_of_user(
+            std::get<frame::user_reply>(reply).row, services_->denied_rights);
+          if (own_rights(rights).has(right::find))
+            return show_presence(at, row, viewer, user, then);
+          ask(at, row, services_->router,
+              user_call{viewer, {}, frame::profile_get{{user}}}, on_fellows);
+        },
+        [this, at, id = row.row](const caf::error& why) {
+          row_done(at, id, to_errc(why) == errc::user_not_found);
+        });
   }
 
   /// Tells `viewer` the presence of `user` now. Later changes follow.

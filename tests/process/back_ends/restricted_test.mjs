@@ -113,6 +113,20 @@ test("a buyer gets the names and pictures of fellow members only", async () => {
   await buyer.ask("block.remove", { user: "seller" });
 });
 
+test("a block shows a buyer only a fellow member", async () => {
+  const blocker = await enter("blocker", { restricted: false });
+  const isAbout = (user) => (event) => event.ev === "presence" && event.user === user;
+  await blocker.ask("block.add", { user: "buyer" });
+  await blocker.event("the block, of which the buyer would hear first", isAbout("buyer"));
+  await shop.ask("user.put", { user: "fellow", restricted: false });
+  await shop.ask("conv.put", { conv: "a:fellows", members: ["buyer", "fellow"] });
+  await until("the group in the list", async () =>
+    (await buyer.ask("conv.list")).conversations.some((row) => row.conv === "a:fellows"));
+  await shop.ask("block.add", { as: "fellow", user: "buyer" });
+  await buyer.event("the fellow's block", isAbout("fellow"));
+  assert.deepEqual(buyer.events.filter(isAbout("blocker")), []);
+});
+
 test("a name is known from the event about a new conversation until its bearer leaves", async () => {
   await shop.ask("user.put", { user: "courier" });
   const ask = async () => usersIn(await buyer.ask("profile.get", { users: ["courier"] }));
