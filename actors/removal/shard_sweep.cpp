@@ -108,6 +108,8 @@ void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
                       frame::conv_roles{.conv = conv_,
                                         .members = {*heir},
                                         .role = member_role::owner});
+  if (!work.candidates.empty())
+    return;
   // Leaving once more erases the mute of a former member.
   const storage::key_range mutes{storage::data_table::mute,
                                  conv_.value() + '\0', user.value()};
@@ -117,18 +119,31 @@ void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
   position_ = user.value();
 }
 
-/// Prefers admins, and then whoever has read furthest.
+/// Prefers admins, and then whoever has read furthest. Skips disabled accounts.
+/// Returns nobody yet if it has added to `work.candidates`.
 std::optional<user_id> shard_sweep::find_heir(sweep_work& work) const {
   auto members = store_->members(conv_, {}, limits::members_max);
   work.rows += members.size();
   std::erase_if(members, [this](const member_row& member) {
     return member.role == member_role::owner || people_.contains(member.user);
   });
-  const auto heir = std::ranges::max_element(
-    members, {}, [](const member_row& member) {
+  std::ranges::stable_sort(
+    members, std::greater{}, [](const member_row& member) {
       return std::pair{member.role == member_role::admin, member.read.value()};
     });
-  return heir == members.end() ? std::nullopt : std::optional{heir->user};
+  // Mostly the first one will do, so the steps begin small and double.
+  const auto count = std::min<std::size_t>(candidates_.size() + 1,
+                                           limits::sweep_step_commands);
+  for (const auto& member : members) {
+    const auto known = candidates_.find(member.user);
+    if (known == candidates_.end())
+      work.candidates.push_back(member.user);
+    else if (known->second && work.candidates.empty())
+      return member.user;
+    if (work.candidates.size() == count)
+      break;
+  }
+  return std::nullopt;
 }
 
 void shard_sweep::sweep_messages(sweep_work& work) {
@@ -210,6 +225,7 @@ void shard_sweep::conclude(sweep_work& work) {
 void shard_sweep::begin_phase(phase next) {
   phase_ = next;
   position_.clear();
+  candidates_.clear();
   seq_ = {};
   if (next == phase::messages || next == phase::reactions)
     end_

@@ -12,10 +12,13 @@ namespace caucus {
 struct sweep_work {
   std::vector<conv_call> calls{}; // for conversations of the swept shard
   std::vector<std::pair<shard_id, command>> commits{};
+  /// Possible heirs of a group. Read their accounts, which may be on other
+  /// nodes, and call `note_candidate` for each.
+  std::vector<user_id> candidates{};
   std::size_t rows = 0; // that were read to find them
 
   [[nodiscard]] std::size_t size() const noexcept {
-    return calls.size() + commits.size();
+    return calls.size() + commits.size() + candidates.size();
   }
   /// How long the node must wait before the next step of any sweep.
   [[nodiscard]] mono_ms pause_ms() const noexcept;
@@ -35,6 +38,10 @@ public:
   /// commands before the next call. If one fails, go on with an earlier copy of
   /// this object. With `is_disk_full`, groups get no new owner.
   [[nodiscard]] sweep_work take_step(unix_ms now, bool is_disk_full);
+
+  void note_candidate(const user_id& user, bool is_enabled) {
+    candidates_[user] = is_enabled;
+  }
 
   [[nodiscard]] bool has_ended() const noexcept {
     return phase_ == phase::ended;
@@ -72,6 +79,7 @@ private:
   storage::state_store* store_;
   shard_id shard_;
   std::map<user_id, storage::sweep_row> people_;
+  std::map<user_id, bool> candidates_; // of `conv_`; true: enabled
   user_id last_person_;
   bool erases_any_ = false;
   unix_ms now_ = 0;

@@ -107,7 +107,29 @@ private:
                    count_answer(shard, result.error);
                  });
     }
+    for (const auto& user : work.candidates)
+      read_candidate(shard, user);
     count_answer(shard, errc::none); // for a step without commands
+  }
+
+  void read_candidate(shard_id shard, const user_id& user) {
+    const auto note = [this, shard, user](bool is_enabled) {
+      shards_[shard.value()].sweep->note_candidate(user, is_enabled);
+      count_answer(shard, errc::none);
+    };
+    self_
+      ->request(services_->router, caf::infinite,
+                user_call{user, {}, frame::user_info{user}})
+      .then(
+        [note](const frame::reply& reply) {
+          note(!std::get<frame::user_reply>(reply).row.disabled);
+        },
+        [this, shard, note](const caf::error& why) {
+          if (to_errc(why) == errc::user_not_found)
+            note(false);
+          else
+            count_answer(shard, to_errc(why));
+        });
   }
 
   void count_answer(shard_id shard, errc error) {

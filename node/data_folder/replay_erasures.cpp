@@ -50,6 +50,10 @@ public:
       return false;
     while (!sweep.has_ended()) {
       const auto work = sweep.take_step(now_, false);
+      for (const auto& user : work.candidates) {
+        const auto account = db_.state().user(user);
+        sweep.note_candidate(user, account && !account->disabled);
+      }
       for (const auto& [target, change] : work.commits)
         commit(target, change);
       for (const auto& call : work.calls)

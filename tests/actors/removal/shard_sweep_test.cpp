@@ -43,9 +43,15 @@ struct scene {
         },
         call.op);
   }
+  sweep_work take_step(shard_sweep& sweep) const {
+    auto work = sweep.take_step(1, is_disk_full);
+    for (const auto& user : work.candidates)
+      sweep.note_candidate(user, user != disabled);
+    return work;
+  }
   void finish(shard_sweep sweep) {
     while (!sweep.has_ended())
-      carry_out(sweep.take_step(1, is_disk_full));
+      carry_out(take_step(sweep));
   }
   void sweep_all() {
     finish({store, shard_of(ann)});
@@ -62,6 +68,7 @@ struct scene {
   storage::state_store& store = disk.db->state();
   test::state_filler filler{store};
   bool is_disk_full = false;
+  user_id disabled;
 };
 
 } // namespace
@@ -74,6 +81,10 @@ TEST_CASE_FIXTURE(scene, "sweep: the last owner passes the group on") {
   }
   SUBCASE("or to whoever has read furthest") {
     filler.talk(group, eve, 1);
+  }
+  SUBCASE("but not to a disabled account") {
+    filler.talk(group, bob, 1);
+    disabled = bob;
   }
   SUBCASE("but only leaves on a full disk") {
     filler.talk(group, eve, 1);
@@ -123,7 +134,7 @@ TEST_CASE_FIXTURE(scene, "sweep: each step is bounded, and may be repeated") {
   filler.talk(group, ann, 1250);
   at_group(start_sweep{ann, removal_mode::erase});
   for (shard_sweep sweep{store, shard_of(group)}; !sweep.has_ended();) {
-    const auto work = sweep.take_step(1, false);
+    const auto work = take_step(sweep);
     CHECK(work.size() <= limits::sweep_step_commands);
     CHECK(work.rows <= 2 * limits::sweep_step_rows);
     carry_out(work);
