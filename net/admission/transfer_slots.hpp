@@ -16,8 +16,10 @@ public:
   [[nodiscard]] bool acquire(address_key address) {
     std::lock_guard lock{mutex_};
     const auto found = held_.find(site_of(address));
-    if (!limits::transfer_share.allows(found == held_.end() ? 0 : found->second,
-                                       used_))
+    const auto held = found == held_.end() ? 0 : found->second;
+    const bool is_reserved = held < limits::reserved_transfers_per_address
+                             && used_ < limits::transfers_max;
+    if (!is_reserved && !limits::transfer_share.allows(held, used_))
       return false;
     ++held_[site_of(address)];
     ++used_;

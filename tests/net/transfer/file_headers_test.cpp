@@ -47,4 +47,16 @@ TEST_CASE("one address cannot take all slots for transfers") {
   CHECK(slots.acquire(2 * greedy));
 }
 
+TEST_CASE("it takes hundreds of addresses to hold all slots for transfers") {
+  transfer_slots slots;
+  std::size_t held = 0;
+  for (address_key site = 1; site < 300; ++site) {
+    const auto before = held;
+    while (slots.acquire(site << 20))
+      ++held;
+    CHECK((held > before || site > 256));
+  }
+  CHECK(held == limits::transfers_max);
+}
+
 } // namespace caucus::net::file_headers_test
