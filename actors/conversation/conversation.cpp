@@ -26,6 +26,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <unordered_map>
 
 namespace caucus {
@@ -668,7 +669,7 @@ private:
     auto& queue = checks_.at(sender);
     for (;;) {
       if (auto* next = queue.start_next(mono_now(self_)))
-        ask_checker(sender, next);
+        start_check(sender, next);
       else if (auto ended = queue.pop())
         finish_check(sender, std::move(*ended));
       else
@@ -678,10 +679,36 @@ private:
       checks_.erase(sender);
   }
 
-  void ask_checker(const user_id& sender, sender_queue::item* item) {
-    auto request = std::visit(
-      [](const auto& command) { return net::encode_check_request(command); },
-      item->command);
+  /// The name of a file is text that members see, so the check gets it too.
+  void start_check(const user_id& sender, sender_queue::item* item) {
+    if (const auto* edit = std::get_if<edit_message>(&item->command))
+      return ask_checker(sender, item, net::encode_check_request(*edit));
+    const auto* message = &std::get<append_message>(item->command);
+    if (message->files.empty())
+      return ask_checker(sender, item, net::encode_check_request(*message));
+    std::set<file_id> ids;
+    for (const auto& file : message->files)
+      ids.insert(file.id);
+    self_
+      ->request(
+        services_->router, caf::infinite,
+        read_list{.query
+                  = files_query{std::vector(ids.begin(), ids.end()), sender},
+                  .shards = {shard_of(conv_)},
+                  .user = sender})
+      .then(
+        [this, sender, item, message](const frame::reply& reply) {
+          const auto& files = std::get<frame::file_page>(reply);
+          ask_checker(sender, item, net::encode_check_request(*message, files));
+        },
+        [this, sender, item](const caf::error&) {
+          item->error = errc::unavailable;
+          advance_checks(sender);
+        });
+  }
+
+  void ask_checker(const user_id& sender, sender_queue::item* item,
+                   std::string request) {
     self_
       ->request(services_->checker, caf::infinite,
                 check_call{item->check, sender, std::move(request)})

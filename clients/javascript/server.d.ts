@@ -60,7 +60,8 @@ export interface CheckRequest<B = Body> {
   seq?: number;
   body: B;
   mentions?: string[];
-  files?: { id: string }[];
+  /** A file that the sender cannot attach has only its `id`. */
+  files?: { id: string; name?: string; type?: string; size?: number }[];
   reply_to?: number;
   /** The name that the post of an incoming hook has chosen. */
   hook?: string;

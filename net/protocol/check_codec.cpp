@@ -20,14 +20,26 @@ void write_check_fields(json_fields& put, const auto& command) {
 
 } // namespace
 
-std::string encode_check_request(const append_message& command) {
+std::string encode_check_request(const append_message& command,
+                                 const frame::file_page& files) {
+  const auto write_file = [&](json_fields& put, const file_ref& ref) {
+    put("id", ref.id);
+    for (const auto& row : files.files) {
+      const auto& file = row.file;
+      if (file.id != ref.id || file.conv != command.conv
+          || file.owner != command.from)
+        continue;
+      put("name", file.name);
+      put("type", file.type);
+      put("size", file.size);
+    }
+  };
   return json_of([&](json_fields& put) {
     write_check_fields(put, command);
     if (!command.mentions.empty())
       put("mentions", command.mentions);
     if (!command.files.empty())
-      put.list("files", command.files,
-               [](json_fields& out, const auto& file) { out("id", file.id); });
+      put.list("files", command.files, write_file);
     if (command.reply_to != message_seq{})
       put("reply_to", command.reply_to);
     if (!command.hook.empty())

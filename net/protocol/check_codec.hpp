@@ -2,11 +2,16 @@
 #pragma once
 
 #include "model/check.hpp"
+#include "model/frames/frame.hpp"
 #include "model/log/command.hpp"
 
 namespace caucus::net {
 
-[[nodiscard]] std::string encode_check_request(const append_message& command);
+/// `files` has the rows of the message's files. One without a row shows only
+/// its id, and so does one that the sender may not attach here.
+[[nodiscard]] std::string encode_check_request(const append_message& command,
+                                               const frame::file_page& files
+                                               = {});
 [[nodiscard]] std::string encode_check_request(const edit_message& command);
 
 /// Reads any bytes. Returns the verdict, or why they are none. A refusal stays

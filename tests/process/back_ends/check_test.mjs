@@ -9,6 +9,7 @@ import { adminAt } from "../lib/caucus.mjs";
 import { Chat } from "../lib/chat.mjs";
 import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
+import { upload } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
 import { WebhookReceiver } from "../lib/webhook.mjs";
 
@@ -75,6 +76,16 @@ test("a check sees the name under which a hook posts", async () => {
   const statusOf = async (username) => (await fetch(node.http + path,
     { method: "POST", body: JSON.stringify({ text: "hi", username }) })).status;
   assert.deepEqual([await statusOf("Call 555"), await statusOf("Builds")], [403, 200]);
+});
+
+test("a check sees the names of files, but not those of other conversations", async () => {
+  const convs = [await makeGroup("files"), await makeGroup("elsewhere")];
+  const files = await Promise.all(convs.map(async (conv) => ({
+    id: await upload(node, accounts[0].token, "abc", { conv, filename: "Call 555", filetype: "text/plain" }) })));
+  const asked = [];
+  receiver.decide = (request) => asked.push(request) && refuse;
+  assert.equal(await outcomeOf(ann.send(convs[0], "hi", { files })), "refused");
+  assert.deepEqual(asked[0].files, [{ ...files[0], name: "Call 555", type: "text/plain", size: 3 }, files[1]]);
 });
 
 test("the retry of a stored message gets the first answer", async () => {
