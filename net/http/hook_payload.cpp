@@ -90,8 +90,15 @@ std::vector<std::string> make_hook_bodies(std::string_view text,
   };
   const auto bytes_max = limits::body_bytes_max - write_body("").size();
   std::vector<std::string> bodies;
-  while (!text.empty() && bodies.size() < limits::hook_messages_max) {
+  while (!text.empty()) {
     const auto size = find_part_size(text, bytes_max);
+    // Most tools never retry, so a cut alert is better than a refused one.
+    if (bodies.size() == limits::hook_messages_max) {
+      bodies.push_back(write_body("The post was too long: its last "
+                                  + std::to_string(text.size())
+                                  + " bytes are left out."));
+      break;
+    }
     bodies.push_back(write_body(text.substr(0, size)));
     text.remove_prefix(size);
   }

@@ -88,4 +88,10 @@ TEST_CASE("a hook splits a long text") {
   CHECK(posted(R"({"text":")" + text + "\"}") == text);
 }
 
+TEST_CASE("a hook says that it has cut a text") {
+  const std::string text(131'050, 'x');
+  CHECK(
+    posted(R"({"text":")" + text + "\"}").ends_with(" bytes are left out."));
+}
+
 } // namespace hook_payload_test
