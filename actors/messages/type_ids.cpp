@@ -102,14 +102,16 @@ version_number encode_as(const caf::message& message, std::string& out) {
 
 template <class T>
 std::optional<caf::message> decode_as(std::string_view bytes) {
-  T content{};
+  // In place: GCC 12 takes an optional in a local T for uninitialized.
+  auto message = caf::make_message(T{});
+  auto& content = message.template get_mutable_as<T>(0);
   decoder from{bytes, !is_carried_by_caf<T>};
   from.get_last(content);
   if constexpr (std::is_same_v<T, frame::reply>)
     from.get(content.units);
   if (!from.done())
     return std::nullopt;
-  return caf::make_message(std::move(content));
+  return message;
 }
 
 template <caf::type_id_t Id>
