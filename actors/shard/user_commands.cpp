@@ -1,7 +1,6 @@
 // Answers the commands about one user, in the user's shard.
 #include "actors/shard/user_commands.hpp"
 
-#include "actors/reading/lists/fellow_profiles.hpp"
 #include "actors/reading/lists/people_search.hpp"
 #include "actors/reading/user_lists.hpp"
 #include "actors/runtime/actor_clock.hpp"

@@ -11,4 +11,11 @@ namespace caucus {
 search_known_people(shard_actor::pointer self, const services_ptr& services,
                     const user_call& call, const frame::user_search& request);
 
+/// Answers a frame::profile_page with only those who share a conversation with
+/// the user. Reads no row of the others, so that neither the time nor the price
+/// tells whether they exist. The shard's actor `self` waits for the readers.
+[[nodiscard]] caf::result<frame::reply>
+read_fellow_profiles(shard_actor::pointer self, const services_ptr& services,
+                     const user_call& call, const frame::profile_get& request);
+
 } // namespace caucus
