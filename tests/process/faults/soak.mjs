@@ -156,7 +156,10 @@ try {
   visitors = await Visitors.begin(cluster, random.fork());
   const sharers = await Sharers.begin(cluster, random.fork());
   const streamers = await Streamers.begin(cluster, random.fork());
-  do await round(); while (Date.now() < end);
+  do {
+    await round();
+    await Promise.all([sharers.check(), streamers.check()]);
+  } while (Date.now() < end);
   await cluster.leadersPlaced();
   say(await sharers.end());
   say(await streamers.end());

@@ -30,6 +30,6 @@ export function adminToken(node) {
 
 /// A token for a registered user, without a login, which would cost a password
 /// hash.
-export function mint(node, user) {
-  return { user, token: sign(claims(user, 3600), keyOf(node)) };
+export function mint(node, user, seconds = 3600) {
+  return { user, token: sign(claims(user, seconds), keyOf(node)) };
 }

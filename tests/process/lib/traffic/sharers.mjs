@@ -8,6 +8,7 @@ import { parallel, rest, until } from "../wait.mjs";
 import { Roamer } from "./roamer.mjs";
 
 const pauseMs = 2000;
+const tokenSeconds = 7 * 24 * 3600; // longer than any soak
 const sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex");
 
 export class Sharers {
@@ -24,7 +25,7 @@ export class Sharers {
     sharers.#cluster = cluster;
     sharers.#people = await Promise.all(cluster.nodes.map(async (_, first) => {
       await node.register(`sharer${first}`);
-      const roamer = new Roamer(mint(node, `sharer${first}`), () => cluster.nodes, { first });
+      const roamer = new Roamer(mint(node, `sharer${first}`, tokenSeconds), () => cluster.nodes, { first });
       const { conv } = await roamer.ask("conv.create", { kind: "group", members: [] });
       return { roamer, conv, token: roamer.account.token };
     }));
@@ -66,6 +67,9 @@ export class Sharers {
     assert(messages.every((message) => message.seq === seq), `${word} is stored twice`);
     return messages.length > 0;
   }
+
+  /// Rejects if somebody has failed so far.
+  check() { return Promise.race([this.#working, null]); }
 
   /// Stops, and reads every file back. Returns a line of figures.
   async end() {

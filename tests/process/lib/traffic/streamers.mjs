@@ -70,6 +70,12 @@ export class Streamers {
     }
   }
 
+  /// Rejects if somebody has failed so far.
+  async check() {
+    await Promise.race([this.#working, null]);
+    assert.deepEqual(this.#problems, []);
+  }
+
   /// Stops, and checks that everybody has every message. Returns a line of figures.
   async end() {
     this.#over = true;

@@ -213,7 +213,9 @@ export class Visitors {
   /// session knows all of its messages and the status of everyone whom it sees.
   async check() {
     this.#paused = true;
-    const observer = await this.#open(this.cluster.nodes[0], "observer");
+    const observer = await until("the observer's session", () =>
+      this.#open(this.cluster.nodes[0], "observer")
+        .catch((error) => (error.retry ? null : Promise.reject(error))));
     let problems;
     try {
       await until(() => `the sessions to know everything:\n${problems.join("\n")}`,
