@@ -17,6 +17,7 @@ step() {
 step build release # with the benchmarks
 step build plain   # finds forgotten includes
 step test --sanitize process browser
+step check package
 step check s3
 step check sim
 step check fuzz

@@ -5,14 +5,14 @@
 long="${1:-}"
 long="${long#--}"
 case "$long" in
-  all | sim | fuzz | tsan | s3)
+  all | package | sim | fuzz | tsan | s3)
     shift
     # shellcheck source=/dev/null
     . "$root/scripts/check/$long.sh"
     exit 0
     ;;
 esac
-[ $# = 0 ] || fail "usage: ./dev check [all | sim [SEEDS] | fuzz [SECONDS] | tsan | s3]"
+[ $# = 0 ] || fail "usage: ./dev check [all | package [STEP]... | sim [SEEDS] | fuzz [SECONDS] | tsan | s3]"
 
 failed=()
 
@@ -60,7 +60,7 @@ check_shell() {
     echo "scripts: skipped, because shellcheck is not installed"
     return 0
   fi
-  (cd "$root" && git_here ls-files -z -- dev .ci/run '*.sh' \
+  (cd "$root" && git_here ls-files -z -- dev .ci/run '*.sh' 'packaging/deb/p*rm' packaging/deb/postinst \
     | xargs -0 -r shellcheck --severity=warning --exclude=SC2154)
 }
 

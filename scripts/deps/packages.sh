@@ -43,11 +43,17 @@ packages_of() {
       # Without a font, Chromium draws text as empty boxes.
       echo chromium-headless-shell fonts-dejavu-core
       ;;
+    package)
+      echo dpkg-dev fakeroot file xz-utils
+      ;;
+    package-check)
+      echo lintian man-db mmdebstrap procps systemd-container
+      ;;
     redis)
       # It has the server too (scripts/commands/simple.sh), but no service.
       echo redis-tools
       ;;
-    *) fail "unknown package group '$1'; use compiler, build, format, node, browser or redis" ;;
+    *) fail "unknown package group '$1'; use compiler, build, format, node, browser, package, package-check or redis" ;;
   esac
 }
 

@@ -1,0 +1,68 @@
+# Functions that put programs and libraries into a package, each with its licence.
+
+set(licences "${CMAKE_INSTALL_DOCDIR}/licenses")
+
+# Sets OUT to what the command prints. Usage: read_output(OUT COMMAND...)
+function(read_output out)
+  execute_process(COMMAND ${ARGN} OUTPUT_VARIABLE text
+                  OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+  set(${out} "${text}" PARENT_SCOPE)
+endfunction()
+
+function(install_stripped_programs destination)
+  foreach(name caucusd caucus)
+    execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND "${CMAKE_STRIP}"
+      -R .comment -o "${PROJECT_BINARY_DIR}/${name}" "${PROGRAMS}/${name}")
+    install(PROGRAMS "${PROJECT_BINARY_DIR}/${name}" DESTINATION ${destination})
+  endforeach()
+endfunction()
+
+# Sets OUT to the paths of all that the programs load, including the loader.
+function(find_shared_libraries out)
+  read_output(lines ldd "${PROGRAMS}/caucusd" "${PROGRAMS}/caucus")
+  string(REGEX MATCHALL "/[^ \n]+ \\(0x" paths "${lines}")
+  list(TRANSFORM paths REPLACE " .*" "")
+  list(REMOVE_DUPLICATES paths)
+  set(${out} "${paths}" PARENT_SCOPE)
+endfunction()
+
+# Usage: install_libraries(DESTINATION PATH...)
+function(install_libraries destination)
+  foreach(path ${ARGN})
+    cmake_path(GET path FILENAME soname)
+    file(REAL_PATH "${path}" file)
+    install(FILES "${file}" DESTINATION ${destination} RENAME "${soname}")
+    install_licence_of("${file}")
+  endforeach()
+endfunction()
+
+function(install_licence name path)
+  file(REAL_PATH "${path}" file)
+  install(FILES "${file}" DESTINATION "${licences}" RENAME "${name}.txt")
+endfunction()
+
+# Installs the copyright file of the Debian package that owns PATH.
+function(install_licence_of path)
+  # Debian 12 still lists some files of /usr/lib under /lib.
+  string(REGEX REPLACE "^/usr" "*" pattern "${path}")
+  read_output(owner dpkg-query --search "${pattern}")
+  string(REGEX REPLACE ".*\n" "" owner "${owner}") # diversions come first
+  string(REGEX MATCH "^([^:, ]+)(:[a-z0-9]+)?" package "${owner}")
+  set(copyright "/usr/share/doc/${CMAKE_MATCH_1}/copyright")
+  read_output(source dpkg-query --show
+              [[--showformat=${source:Package}=${source:Version}]] "${package}")
+  string(REGEX REPLACE "=.*" "" name "${source}")
+  install_licence("${name}" "${copyright}")
+  set_property(GLOBAL APPEND PROPERTY debian_sources "${source}")
+endfunction()
+
+# Names the exact sources: for the LGPL, and to compare with security advisories.
+function(install_source_list)
+  get_property(sources GLOBAL PROPERTY debian_sources)
+  list(REMOVE_DUPLICATES sources)
+  list(SORT sources)
+  list(JOIN sources "\n" lines)
+  file(WRITE "${PROJECT_BINARY_DIR}/SOURCES"
+       "# The parts that come from Debian. To get one: apt-get source LINE\n${lines}\n")
+  install(FILES "${PROJECT_BINARY_DIR}/SOURCES" DESTINATION "${licences}")
+endfunction()

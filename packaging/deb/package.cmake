@@ -1,0 +1,41 @@
+# The Debian package. Built on Debian 12, it also installs on Debian 13.
+set(CPACK_GENERATOR DEB)
+set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEBIAN_COMPRESSION_TYPE xz)
+set(CPACK_DEBIAN_PACKAGE_SECTION net)
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "self-hosted chat server")
+set(CPACK_DEBIAN_PACKAGE_DESCRIPTION
+"Caucus serves a web page and an API for direct messages, groups, files and
+search. It needs no database, and runs as one node or as a cluster.")
+set(CPACK_PACKAGE_CONTACT "${MAINTAINER}")
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, ca-certificates")
+set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
+set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA conffiles postinst prerm postrm)
+list(TRANSFORM CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA PREPEND "${CMAKE_CURRENT_LIST_DIR}/")
+
+install_stripped_programs(bin)
+# These change their names between Debian releases. All others come from the
+# system, and get its security updates.
+find_shared_libraries(libraries)
+list(FILTER libraries INCLUDE REGEX "/lib(fmt|hiredis|jwt|spdlog|unistring|zip)\\.so")
+install_libraries(lib/caucus ${libraries})
+# They need each other. Without this, the package would depend on Debian's copies.
+set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS /usr/lib/caucus)
+
+install(FILES deb/caucus.conf DESTINATION /etc/caucus)
+install(FILES deb/caucus.service deb/caucus-backup.service deb/caucus-backup.timer
+        DESTINATION lib/systemd/system)
+install(PROGRAMS deb/backup.sh DESTINATION libexec/caucus RENAME backup)
+
+file(READ "${tree}/LICENSE" licence)
+file(WRITE "${PROJECT_BINARY_DIR}/copyright" "${licence}
+The programs contain the work of others. /usr/${licences} has their terms.\n")
+string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC)
+configure_file(deb/changelog.in changelog @ONLY)
+configure_file("${tree}/CHANGELOG.md" NEWS COPYONLY)
+execute_process(COMMAND gzip -9nf changelog NEWS COMMAND_ERROR_IS_FATAL ANY
+                WORKING_DIRECTORY "${PROJECT_BINARY_DIR}")
+foreach(name copyright changelog.gz NEWS.gz)
+  install(FILES "${PROJECT_BINARY_DIR}/${name}" TYPE DOC)
+endforeach()

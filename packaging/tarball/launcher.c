@@ -1,0 +1,71 @@
+// bin/PROGRAM of the tarball: runs libexec/PROGRAM with the tarball's own
+// loader and libraries. The kernel cannot find a loader relative to a program,
+// and a script would need a shell.
+#define _GNU_SOURCE
+#include <sys/auxv.h>
+
+#include <err.h>
+#include <libgen.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { cannot_run = 127 };
+
+static char* join(const char* first, const char* second) {
+  char* text = NULL;
+  if (asprintf(&text, "%s%s", first, second) < 0)
+    err(cannot_run, "asprintf");
+  return text;
+}
+
+/// Returns the folder above bin/. Works without /proc too.
+static const char* find_prefix(void) {
+  char* self = realpath("/proc/self/exe", NULL);
+  if (self == NULL)
+    self = realpath((const char*)getauxval(AT_EXECFN), NULL);
+  if (self == NULL)
+    err(cannot_run, "cannot find its own folder");
+  return dirname(dirname(self));
+}
+
+/// Our libraries know only Debian's path. Prefers the system's authorities,
+/// because the operator keeps those up to date.
+static const char* find_authorities(const char* prefix) {
+  static const char* const bundles[] = {
+    "/etc/ssl/certs/ca-certificates.crt", // Debian, Ubuntu, Arch, Alpine
+    "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", // Fedora, RHEL
+    "/etc/ssl/ca-bundle.pem",                            // SUSE
+    "/etc/ssl/cert.pem",
+  };
+  for (size_t i = 0; i < sizeof bundles / sizeof *bundles; ++i)
+    if (access(bundles[i], R_OK) == 0)
+      return bundles[i];
+  return join(prefix, "/share/caucus/ca-certificates.crt");
+}
+
+int main(int argc, char** argv) {
+  const char* prefix = find_prefix();
+  setenv("SSL_CERT_FILE", find_authorities(prefix), false);
+  setenv("TERMINFO_DIRS", join(prefix, "/share/terminfo"), false);
+  // The system's locales may be in the format of another C library.
+  setenv("LOCPATH", join(prefix, "/lib/locale"), true);
+
+  char* const loader[] = {join(prefix, "/lib/loader/" PROGRAM),
+                          "--inhibit-cache",
+                          "--library-path",
+                          join(prefix, "/lib"),
+                          "--argv0",
+                          PROGRAM,
+                          join(prefix, "/libexec/" PROGRAM)};
+  const size_t count = sizeof loader / sizeof *loader;
+  char** command = calloc(count + argc + 1, sizeof *command);
+  if (command == NULL)
+    err(cannot_run, "calloc");
+  memcpy(command, loader, sizeof loader);
+  memcpy(command + count, argv + 1, argc * sizeof *argv);
+  execv(command[0], command);
+  err(cannot_run, "%s", command[0]);
+}

@@ -1,0 +1,43 @@
+# The tarball brings everything that the programs need except the kernel.
+set(CPACK_GENERATOR TXZ)
+set(CPACK_PACKAGE_FILE_NAME "caucus-${VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR}")
+
+install_stripped_programs(libexec)
+find_shared_libraries(libraries)
+set(loader ${libraries})
+list(FILTER loader INCLUDE REGEX "/ld[^/]*$")
+list(REMOVE_ITEM libraries "${loader}")
+file(REAL_PATH "${loader}" loader)
+install_libraries(lib ${libraries})
+
+foreach(name caucusd caucus)
+  add_executable(launch_${name} tarball/launcher.c)
+  target_compile_definitions(launch_${name} PRIVATE PROGRAM="${name}")
+  target_compile_options(launch_${name} PRIVATE -Os -Wall -Wextra)
+  target_link_options(launch_${name} PRIVATE -static -s)
+  install(PROGRAMS $<TARGET_FILE:launch_${name}> TYPE BIN RENAME ${name})
+  # ps and top show the loader's file name.
+  install(PROGRAMS "${loader}" DESTINATION lib/loader RENAME ${name})
+endforeach()
+
+# Not /etc/ssl/certs, which also has the private authorities of this machine.
+set(mozilla /usr/share/ca-certificates/mozilla)
+file(GLOB authorities "${mozilla}/*.crt")
+read_output(bundle awk 1 ${authorities})
+file(WRITE "${PROJECT_BINARY_DIR}/ca-certificates.crt" "${bundle}\n")
+install(FILES "${PROJECT_BINARY_DIR}/ca-certificates.crt" DESTINATION share/caucus)
+install_licence_of("${mozilla}")
+
+# For `caucus chat`: the widths of characters, and the common terminals.
+install(FILES /usr/lib/locale/C.utf8/LC_CTYPE DESTINATION lib/locale/C.utf8)
+foreach(terminal l/linux s/screen s/screen-256color t/tmux t/tmux-256color
+                 v/vt100 x/xterm x/xterm-256color)
+  find_file(file_of_${terminal} ${terminal} REQUIRED NO_DEFAULT_PATH
+            PATHS /usr/lib/terminfo /usr/share/terminfo)
+  cmake_path(GET terminal PARENT_PATH letter)
+  install(FILES "${file_of_${terminal}}" DESTINATION share/terminfo/${letter})
+endforeach()
+
+install(FILES "${tree}/CHANGELOG.md" TYPE DOC)
+# Debian's copyright files refer to these.
+install(DIRECTORY /usr/share/common-licenses DESTINATION "${licences}")

@@ -1,0 +1,21 @@
+# shellcheck shell=bash
+# ./dev check package [STEP]...: installs and runs the packages. Each step is a file
+# in scripts/check/package/. Without a STEP it first makes all packages; with one it
+# tests those in build/packages. CAUCUSD may name a program that is built already.
+
+. "$root/scripts/package/common.sh"
+choose_steps "install tarball lint deb" "$@"
+[ "$(id -u)" = 0 ] || fail "./dev check package needs root rights, because it starts containers"
+"$root/scripts/deps/install.sh" package-check
+[ $# != 0 ] || "$root/dev" package
+prepare_packaging
+[ -f "$packages/SHA256SUMS" ] || fail "there are no packages; run ./dev package"
+(cd "$packages" && sha256sum --check --quiet SHA256SUMS)
+. "$root/scripts/check/package/assert.sh"
+
+for step in "${steps[@]}"; do
+  say "checking: $step"
+  # shellcheck source=/dev/null
+  (. "$root/scripts/check/package/$step.sh")
+done
+say "the packages work"

@@ -1,0 +1,158 @@
+# shellcheck shell=bash
+# Takes the .deb through its life, under systemd in bare Debian roots. Each test
+# goes on where the last one has ended.
+. "$root/scripts/check/package/machine.sh"
+
+backups=/var/lib/caucus/backups
+port=8080
+
+# Usage: request PATH [OPTIONS_OF_CURL]...
+request() { in_machine_network curl -sS --fail-with-body "${@:2}" "http://127.0.0.1:$port/$1"; }
+send_command() { request api/v1/commands -H "Authorization: Bearer $key" --json "[$1]"; }
+print_node_pid() { in_machine systemctl show --value -p MainPID caucus; }
+
+expect_old_message() {
+  wait_until request readyz
+  expect_output 'still here' send_command '{"op":"msg.history","conv":"a:news"}'
+}
+
+# Adds the lines on stdin to a unit. Usage: add_drop_in UNIT
+add_drop_in() {
+  in_machine mkdir -p "/run/systemd/system/$1.d"
+  in_machine tee -a "/run/systemd/system/$1.d/test.conf" >/dev/null
+  in_machine systemctl daemon-reload
+}
+
+# The same files with a higher version.
+make_next_package() {
+  dpkg-deb --raw-extract "$deb" "$work/next"
+  sed -i '/^Version:/s/$/+next/' "$work/next/DEBIAN/control"
+  dpkg-deb -Znone --build "$work/next" "$work/next.deb" >/dev/null
+}
+
+installing_starts_a_node_that_only_its_operator_can_enter() {
+  local code account='"user":"ann","password":"a long password"'
+  expect_output 'Setting up caucus' in_machine apt-get install -y "./${deb##*/}"
+  expect_error '^$' in_machine sh -c 'command -v cc'
+  expect_output '<html' request '' # at once, because systemctl has waited
+  wait_until request readyz
+  wait_until in_machine journalctl -u caucus --grep msg=setup
+  code=$(in_machine journalctl -u caucus | sed -nE 's/.*#setup=([^ ]+).*/\1/p')
+  expect_error 403 request api/v1/register --json "{$account}"
+  expect_output ann request api/v1/register --json "{$account,\"setup\":\"$code\"}"
+}
+
+admin_commands_need_root_and_no_options() {
+  expect_error 'use sudo' in_machine runuser -u nobody caucus admin token
+  wait_until in_machine caucus admin status
+  key=$(in_machine caucus admin key add shop 2>/dev/null)
+  expect_output '"ok"' send_command '{"op":"conv.put","conv":"a:news","members":["ann"]}'
+  expect_output '"seq"' send_command '{"op":"msg.send","conv":"a:news","cid":"1","body":{"text":"still here"}}'
+}
+
+the_service_is_confined() {
+  expect_output '^$' in_machine systemd-analyze verify --man=no caucus.service caucus-backup.{service,timer}
+  expect_output OK in_machine systemd-analyze security --threshold=20 caucus.service caucus-backup.service
+  expect_output '^caucus$' in_machine stat -c %U "/proc/$(print_node_pid)"
+  expect_output 'NoNewPrivs:.1.Seccomp:.2' in_machine cat "/proc/$(print_node_pid)/status"
+  in_machine install -d -o caucus /srv/backups
+  expect_error 'Read-only file system' in_machine caucus admin backup --dir /srv/backups
+  expect_error 'Permission denied' in_machine caucus admin backup --dir /tmp/backup
+}
+
+the_service_survives_a_reload_and_returns_after_a_crash() {
+  in_machine systemctl reload caucus
+  wait_until in_machine journalctl -u caucus --grep msg=nothing_to_reload
+  in_machine sh -c "kill -KILL $(print_node_pid)"
+  expect_old_message
+  expect_output '^NRestarts=1$' in_machine systemctl show -p NRestarts caucus
+}
+
+the_timer_makes_up_for_a_missed_backup_and_removes_old_ones() {
+  expect_output '^active$' in_machine systemctl is-active caucus-backup.timer
+  in_machine systemctl stop caucus-backup.timer
+  in_machine install -d -o caucus "$backups"/{auto-old,auto-recent,mine}
+  in_machine touch -d '6 days ago' "$backups/auto-recent"
+  in_machine touch -d '8 days ago' "$backups"/{auto-old,mine} /var/lib/systemd/timers/stamp-caucus-backup.timer
+  printf '[Timer]\nRandomizedDelaySec=0\n' | add_drop_in caucus-backup.timer
+  in_machine systemctl start caucus-backup.timer
+  wait_until in_machine journalctl -u caucus-backup --grep Finished
+  expect_output 'Z.auto-recent.mine$' in_machine ls "$backups"
+}
+
+# Runs the very commands of the guide.
+root_restores_a_backup() {
+  local made=("$machine$backups"/auto-2*) commands
+  in_machine caucus admin key remove shop >/dev/null # only the backup has it now
+  commands=$(sed -n '/^## Restore/,/^## /s/^sudo //p' "$root/docs/guides/packages.md")
+  expect_output 'is ready' in_machine sh -ec "${commands//auto-TIME/${made[-1]##*/}}"
+  expect_old_message
+}
+
+backups_go_to_another_folder_as_the_guide_says() {
+  local unit
+  in_machine install -d -o caucus -m 700 /srv/caucus
+  for unit in caucus caucus-backup; do
+    sed -n '/^\[Unit\]/,/^ReadWritePaths/p' "$root/docs/guides/packages.md" | add_drop_in "$unit.service"
+  done
+  echo BACKUP_DIR=/srv/caucus/backups >"$machine/etc/caucus/environment"
+  in_machine systemctl restart caucus caucus-backup # together, as after a boot
+  expect_output . in_machine sh -c 'caucus admin backup verify --from /srv/caucus/backups/auto-*'
+  rm "$machine/etc/caucus/environment"
+}
+
+a_wrong_option_fails_the_restart() {
+  echo 'lissen = 127.0.0.1:80' >>"$machine/etc/caucus/caucus.conf"
+  expect_error 'failed' in_machine systemctl restart caucus
+  wait_until in_machine journalctl -u caucus --grep 'caucus.conf: .*lissen'
+  sed -i s/lissen/listen/ "$machine/etc/caucus/caucus.conf"
+  port=80
+  in_machine systemctl restart caucus
+}
+
+an_upgrade_restarts_the_node_and_keeps_all_settings() {
+  local before
+  before=$(print_node_pid)
+  in_machine systemctl disable --quiet --now caucus-backup.timer
+  cp "$work/next.deb" "$machine/root/"
+  expect_output '1 upgraded' in_machine apt-get install -y ./next.deb
+  [ "$(print_node_pid)" != "$before" ] || fail "the old node still runs"
+  expect_old_message
+  expect_error '^inactive$' in_machine systemctl is-active caucus-backup.timer
+}
+
+removing_stops_the_node_and_keeps_the_data() {
+  expect_output 'Removing caucus' in_machine apt-get remove -y caucus
+  expect_error 'Failed to connect' request readyz
+  expect_output 'Setting up caucus' in_machine apt-get install -y ./next.deb
+  expect_old_message
+}
+
+purging_leaves_only_the_data() {
+  expect_output 'stay in /var/lib/caucus' in_machine apt-get purge -y caucus
+  expect_output '^$' in_machine find /etc /usr -name '*caucus*'
+  expect_output 'Setting up caucus' in_machine apt-get install -y ./next.deb
+  port=8080
+  expect_old_message
+}
+
+make_next_package
+# A package that is built on Debian 13 needs its C library.
+for suite in $(. /etc/os-release && printf '%s\n' "$VERSION_CODENAME" trixie | uniq); do
+  say "booting Debian $suite"
+  boot_machine "$suite"
+  # The tests restart the node more often than systemd allows.
+  printf '[Unit]\nStartLimitIntervalSec=0\n' | add_drop_in caucus.service
+  run_test installing_starts_a_node_that_only_its_operator_can_enter
+  run_test admin_commands_need_root_and_no_options
+  run_test the_service_is_confined
+  run_test the_service_survives_a_reload_and_returns_after_a_crash
+  run_test the_timer_makes_up_for_a_missed_backup_and_removes_old_ones
+  run_test root_restores_a_backup
+  run_test backups_go_to_another_folder_as_the_guide_says
+  run_test a_wrong_option_fails_the_restart
+  run_test an_upgrade_restarts_the_node_and_keeps_all_settings
+  run_test removing_stops_the_node_and_keeps_the_data
+  run_test purging_leaves_only_the_data
+  stop_machine
+done

@@ -1,0 +1,44 @@
+# shellcheck shell=bash
+# Tests `cmake --install`, and the manual pages and completion that it makes.
+
+prefix="$work/prefix"
+
+# Prints what Tab offers for the last word. Usage: press_tab PROGRAM WORD...
+press_tab() {
+  # shellcheck source=/dev/null
+  . "$prefix/share/bash-completion/completions/$1"
+  COMP_WORDS=("$@") COMP_CWORD=$(($# - 1))
+  "_$1" "$1" "${COMP_WORDS[-1]}" "${COMP_WORDS[-2]}"
+  echo "${COMPREPLY[*]}"
+}
+
+cmake_installs_programs_that_run() {
+  cmake --install "$programs" --prefix "$prefix" >/dev/null
+  expect_output "^caucusd $version" "$prefix/bin/caucusd" --version
+  expect_output "^caucus $version" "$prefix/bin/caucus" --version
+}
+
+the_manuals_have_options_and_subcommands() {
+  export MANPATH="$prefix/share/man" MANWIDTH=200
+  expect_output '--listen [^[:cntrl:]]*CAUCUS_LISTEN\)[[:space:]]+HOST:PORT of the page' man caucusd
+  expect_output 'caucus admin key add \[OPTIONS\] name[[:space:]]+Makes a key' man caucus
+}
+
+tab_completes_subcommands_options_and_choices() {
+  expect_output '^remove revoke$' press_tab caucus admin key r
+  expect_output '^--role$' press_tab caucus admin key add shop --ro
+  expect_output '^open invite closed$' press_tab caucusd --registration ''
+  expect_output '^$' press_tab caucus admin backup --dir '' # bash offers files
+}
+
+the_configuration_file_names_only_real_options() {
+  local option
+  while read -r option; do
+    expect_output "^--$option( |$)" press_tab caucusd "--$option"
+  done < <(sed -nE 's/^#?([a-z-]+) = .*/\1/p' "$root/packaging/deb/caucus.conf")
+}
+
+run_test cmake_installs_programs_that_run
+run_test the_manuals_have_options_and_subcommands
+run_test tab_completes_subcommands_options_and_choices
+run_test the_configuration_file_names_only_real_options

@@ -1,0 +1,88 @@
+# shellcheck shell=bash
+# Boots a bare Debian with a real systemd, in a container without a network.
+# Source assert.sh first.
+. "$root/scripts/deps/apt_private.sh"
+
+# Usage: make_bare_root SUITE FOLDER
+make_bare_root() {
+  local mirror
+  mirror=$(apt_mirror_of "$(. /etc/os-release && echo "$VERSION_CODENAME")")
+  [ -n "$mirror" ] || fail "apt knows no Debian mirror on this machine"
+  say "making a bare $1 root, once"
+  apt-config dump Acquire >"$work/apt.conf"
+  rm -rf --one-file-system "$2.new"
+  unshare --mount mmdebstrap --quiet --variant=minbase --include=systemd-sysv,dbus \
+    --aptopt="$work/apt.conf" --dpkgopt=force-unsafe-io "$1" "$2.new" "${mirror%%|*}"
+  echo "127.0.0.1 localhost" >"$2.new/etc/hosts" # an installer would write it
+  mv "$2.new" "$2"
+}
+
+# Fills apt's cache in the root with this machine's apt, which knows the way to the
+# mirror. Usage: download_into FOLDER PACKAGE...
+download_into() {
+  local apt=(apt-get -qq -o "Dir=$1" -o "Dir::State::status=$1/var/lib/dpkg/status"
+    -o APT::Sandbox::User=root -c "$work/no-hooks.conf")
+  local download=(install --download-only --no-install-recommends "${@:2}")
+  echo '#clear APT::Update;' >"$work/no-hooks.conf"
+  "${apt[@]}" "${download[@]}" >/dev/null 2>&1 && return
+  "${apt[@]}" update
+  "${apt[@]}" "${download[@]}"
+}
+
+# Debian 13 needs version 2 of cgroups, which this machine may have mounted elsewhere.
+# shellcheck disable=SC2016 # the inner shell expands these
+start_container='
+  echo $$ >"$1/cgroup.procs"
+  mount --bind "${1%/*}" /sys/fs/cgroup
+  mount -t tmpfs tmpfs /run
+  exec systemd-nspawn --quiet --boot --register=no --keep-unit --private-network \
+    --link-journal=no --console=read-only --directory="$2"'
+
+# Boots a new copy of the root in the folder $machine. The .deb is in its /root. apt
+# can install it and the PACKAGEs, without what they only recommend.
+# Usage: boot_machine bookworm|trixie [PACKAGE]...
+boot_machine() {
+  local bare="$caucus_cache/roots/$1"
+  machine="$work/$1"
+  mkdir -p "${bare%/*}"
+  {
+    flock 9
+    [ -d "$bare" ] || make_bare_root "$1" "$bare"
+    download_into "$bare" "$deb" "${@:2}"
+    cp -a "$bare" "$machine"
+  } 9>"$bare.lock"
+  cp "$deb" "$machine/root/"
+  echo 'APT::Install-Recommends "false";' >"$machine/etc/apt/apt.conf.d/90offline"
+  machine_cgroup=$(mktemp -d -p "$(findmnt -fn -t cgroup2 -o TARGET)" caucus-XXXXXX)
+  chmod 755 "$machine_cgroup"
+  unshare --mount sh -ec "$start_container" sh "$machine_cgroup" "$machine" >"$machine.log" 2>&1 &
+  machine_nspawn=$!
+  trap 'show_machine_logs; stop_machine' EXIT
+  wait_until pgrep -x -P "$machine_nspawn" systemd
+  machine_init=$(pgrep -x -P "$machine_nspawn" systemd)
+  wait_until in_machine systemctl is-active multi-user.target
+}
+
+# Runs a command as the machine's root.
+in_machine() {
+  nsenter --target "$machine_init" --all env -i -C /root HOME=/root LANG=C.UTF-8 \
+    PATH=/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive "$@"
+}
+
+# Runs a program of the host in the machine's network, so that the root stays bare.
+in_machine_network() {
+  nsenter --target "$machine_init" --net "$@"
+}
+
+show_machine_logs() {
+  tail -n 5 "$machine.log" >&2
+  [ -z "${machine_init:-}" ] || in_machine journalctl --no-pager -n 30 >&2 || true
+}
+
+stop_machine() {
+  trap - EXIT
+  kill "$machine_nspawn" && wait "$machine_nspawn" || true
+  machine_init=
+  find "$machine_cgroup" -depth -type d -delete
+  rm -rf --one-file-system "$machine"
+}

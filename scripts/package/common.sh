@@ -1,0 +1,47 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034 # the steps read these variables
+# What the steps of ./dev package and ./dev check package share. Source lib.sh
+# and build.sh first.
+
+# Sets `steps` to the given steps, or to all. Usage: choose_steps "ALL" [STEP]...
+choose_steps() {
+  local all="$1" step
+  shift
+  for step in "$@"; do
+    [[ " $all " == *" $step "* ]] || fail "unknown step '$step'; the steps are: $all"
+  done
+  read -ra steps <<<"${*:-$all}"
+}
+
+# Builds the programs unless CAUCUSD names one, and sets the variables below.
+prepare_packaging() {
+  "$root/scripts/deps/install.sh" package
+  [ -n "${CAUCUSD:-}" ] || "$root/dev" build release caucusd caucus
+  programs=$(realpath "$(dirname "${CAUCUSD:-$root/build/release/caucusd}")")
+  version=$("$programs/caucusd" --version | awk 'NR == 1 { print $2 }')
+  packages="$root/build/packages"
+  deb="$packages/caucus_${version}_$(dpkg --print-architecture).deb"
+  tarball="$packages/caucus-$version-linux-$(uname -m).tar.xz"
+  umask 022
+  work=$(mktemp -d)
+  trap 'rm -rf --one-file-system "$work"' EXIT
+}
+
+# Runs the project in packaging/. Usage: run_cpack deb|tarball FILE
+run_cpack() {
+  local dir="$work/cpack-$1" craft=
+  . /etc/os-release
+  . "$root/scripts/deps/apt_private.sh"
+  . "$root/scripts/deps/caf.sh"
+  . "$root/scripts/deps/craft.sh"
+  fetch_caf "$work/caf" # an installed CAF lacks its licence
+  [ "$VERSION_ID" != 12 ] || craft="$caucus_cache/craft-$craft_version"
+  cmake -G Ninja -S "$root/packaging" -B "$dir" "-DFORMAT=$1" "-DVERSION=$version" \
+    "-DPROGRAMS=$programs" "-DCAF_LICENSE=$work/caf/LICENSE" \
+    "-DCRAFT_LICENSE=$craft/usr/share/doc/libraft-dev/copyright" \
+    "-DMAINTAINER=The Caucus authors <${DEBEMAIL:-$(git_here log -1 --format=%ce)}>" >/dev/null
+  cmake --build "$dir"
+  # Without fakeroot, the files in a tarball would belong to whoever has built it.
+  (cd "$dir" && fakeroot cpack)
+  mv "$dir/${2##*/}" "$2"
+}

@@ -1,0 +1,4 @@
+# shellcheck shell=bash
+# ./dev package deb: see packaging/deb/.
+
+run_cpack deb "$deb"
