@@ -101,6 +101,13 @@ int status(const admin_options& options) {
   return 0;
 }
 
+/// Ignores the other nodes, because whoever watches a container may restart
+/// it, and that must not happen to the nodes that still work.
+int check_health(const admin_options& options) {
+  std::cout << ask(options, "GET", "/healthz") << '\n';
+  return 0;
+}
+
 /// `verb`: drain, undrain, remove or replace.
 std::string change_node(const admin_options& options, const std::string& verb) {
   return ask(options, "POST",
@@ -649,6 +656,9 @@ runner add_admin(CLI::App& app) {
             "Shows the nodes of the cluster, and its long jobs");
   add_node_verbs(admin, into);
   add_upgrade(admin, into);
+  add_request(admin, into, "health", check_health,
+              "Exits with 0 if this one node answers, and with 1 if not: the "
+              "health check for containers");
   add_keys(admin, into);
   add_copies(admin, into);
   add_file_verbs(admin, into);

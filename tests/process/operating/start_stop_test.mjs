@@ -9,6 +9,7 @@ import {
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import { caucus } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
 import { addColumnFamily } from "../lib/faults/newer_schema.mjs";
@@ -268,3 +269,12 @@ for (const signal of ["SIGTERM", "SIGINT"])
       await b.close();
     });
   });
+
+test("`admin health` succeeds only while the node runs", async (t) => {
+  const node = await Node.start();
+  t.after(() => node.remove());
+  const health = () => caucus("admin", "health", "--data", node.data);
+  assert.deepEqual(await health(), { code: 0, text: "ok\n" });
+  await node.stop();
+  assert.equal((await health()).code, 1);
+});
