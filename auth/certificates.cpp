@@ -12,6 +12,7 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
+#include <algorithm>
 #include <ctime>
 #include <memory>
 #include <stdexcept>
@@ -235,6 +236,23 @@ certified make_node_certificate(const pem_pair& ca, const node_subject& node,
   return finish(self, key.get(), issuer_key.get());
 } catch (const std::exception& error) {
   return {{}, 0, error.what()};
+}
+
+std::optional<unix_ms> find_earliest_expiry(std::string_view pem) {
+  const bio_ptr in{BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))};
+  std::optional<unix_ms> earliest;
+  try {
+    check(in != nullptr, "cannot read certificates");
+    while (const cert_ptr cert{
+      PEM_read_bio_X509_AUX(in.get(), nullptr, nullptr, nullptr)}) {
+      const auto expiry = expiry_of(cert.get());
+      earliest = std::min(earliest.value_or(expiry), expiry);
+    }
+  } catch (const std::runtime_error&) {
+    return std::nullopt;
+  }
+  ERR_clear_error(); // OpenSSL reports the end of the text as an error
+  return earliest;
 }
 
 } // namespace caucus::auth

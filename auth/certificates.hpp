@@ -5,6 +5,7 @@
 #include "model/time.hpp"
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -51,5 +52,9 @@ struct node_subject {
 [[nodiscard]] certified make_node_certificate(const pem_pair& ca,
                                               const node_subject& node,
                                               unix_ms now, int days);
+
+/// The earliest expiry of all certificates in a PEM text, such as a chain.
+/// Empty if the text has no certificate that can be read.
+[[nodiscard]] std::optional<unix_ms> find_earliest_expiry(std::string_view pem);
 
 } // namespace caucus::auth

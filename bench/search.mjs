@@ -31,7 +31,7 @@ function cpuOf({ pid }, name) {
 async function indexed(node) {
   await rest(1100); // the next round
   await until("the index", async () => /^caucus_search_shards_behind 0$/m.test(
-    await (await fetch(`${node.http}/metrics`)).text()), { ms: 3600e3 });
+    await node.metrics()), { ms: 3600e3 });
 }
 
 /// Times the search until it has 20 messages or all. That may take several pages.

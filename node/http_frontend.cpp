@@ -446,6 +446,10 @@ std::string http_frontend::limitation() const {
            : "";
 }
 
+bool http_frontend::is_metrics_token(std::string_view token) const {
+  return metrics_token_.accepts(token);
+}
+
 std::string http_frontend::metrics() {
   std::lock_guard gathering{gathering_};
   const auto now = parts();

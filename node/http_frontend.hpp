@@ -7,6 +7,7 @@
 #include "actors/services/services.hpp"
 #include "auth/token.hpp"
 #include "net/http/http_service.hpp"
+#include "node/metrics/metrics_token.hpp"
 
 #include <functional>
 #include <memory>
@@ -45,6 +46,12 @@ public:
   void open(frontend_parts parts);
   void close();
 
+  /// See `metrics_token::load`. Works before `open`, too.
+  [[nodiscard]] std::string
+  load_metrics_token(const std::filesystem::path& file) {
+    return metrics_token_.load(file);
+  }
+
   void register_user(net::credentials who, on_account done) override;
   void preview_invite(std::string code, on_account done) override;
   void post_to_hook(net::hook_request request, on_account done) override;
@@ -59,6 +66,7 @@ public:
   [[nodiscard]] std::string limitation() const override;
   [[nodiscard]] std::shared_ptr<net::file_service>
   file_transfers() const override;
+  [[nodiscard]] bool is_metrics_token(std::string_view token) const override;
   [[nodiscard]] std::string metrics() override;
   [[nodiscard]] std::string push_key() const override;
   [[nodiscard]] std::vector<std::string> client_urls() const override;
@@ -81,6 +89,7 @@ private:
   /// Null before `open` and after `close`.
   [[nodiscard]] std::shared_ptr<const frontend_parts> parts() const;
 
+  metrics_token metrics_token_;
   /// Held while metrics are gathered, which is slow. Lock it before `mutex_`.
   std::mutex gathering_;
   mutable std::mutex mutex_;

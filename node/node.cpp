@@ -42,6 +42,7 @@
 #include "model/limits.hpp"
 #include "node/clock.hpp"
 #include "node/config/config_checks.hpp"
+#include "node/data_folder/disk_space.hpp"
 #include "node/log.hpp"
 #include "web/web_assets.hpp"
 
@@ -173,14 +174,6 @@ std::string copy_store_to(storage::database& db,
   return error;
 }
 
-void append_search_metrics(std::string& out, const search::node_index& index) {
-  append_numbers(
-    out, {{"caucus_search_shards_behind",
-           "Shards whose search index has work left.", index.shards_behind()},
-          {"caucus_search_index_failures_total",
-           "Search indexes that failed, and were deleted.", index.failures()}});
-}
-
 } // namespace
 
 node::node(config settings, std::unique_ptr<storage::database> db,
@@ -222,6 +215,7 @@ std::string node::start(const std::function<bool()>& stopped) {
     const auto bound = server_->bind();
     stop_if(bound.error);
     port_ = bound.port;
+    start_metrics();
     find_identity(stopped);
     if (!settings_.search) // no purge would reach an index of earlier days
       std::filesystem::remove_all(settings_.data / search::folder_name);
@@ -305,8 +299,6 @@ void node::start_all(found_on_disk found) {
 
 void node::start_disk(unix_ms horizon_ms) {
   auto& db = *db_;
-  store_sizes_.emplace([&db] { return db.sizes(); },
-                       limits::store_sizes_interval);
   services_->audit.sink = write_audit;
   keep(system_->spawn<event_writer_impl>(services_, write_event));
   const auto new_reader = [&] {
@@ -331,8 +323,10 @@ void node::start_disk(unix_ms horizon_ms) {
     spawn_snapshot_fetch(*system_, services_, services_->snapshots, die));
   services_->backup = keep(spawn_backup(
     *system_,
-    {services_, std::bind_front(copy_store_to, std::ref(db),
-                                std::cref(*file_store_), services_->node)}));
+    {services_,
+     std::bind_front(copy_store_to, std::ref(db), std::cref(*file_store_),
+                     services_->node),
+     [this](const backup_report& report) { backups_.add(report, now_ms()); }}));
 }
 
 void node::start_search() {
@@ -488,15 +482,14 @@ void node::start_disk_guard() {
   deps.services = services_;
   deps.writers = {log_stats_, apply_stats_};
   deps.free = [dir = settings_.data, db = db_.get()] {
-    std::error_code unknown;
-    const std::uint64_t free = std::filesystem::space(dir, unknown).available;
-    const std::uint64_t taken = db->unflushed_bytes();
-    return unknown ? std::nullopt : std::optional{free - std::min(taken, free)};
+    const auto space = measure_disk(dir, *db);
+    return space ? std::optional{space->free} : std::nullopt;
   };
   std::error_code unknown;
   const auto total = std::filesystem::space(settings_.data, unknown).capacity;
   deps.min_free
     = min_free_of(settings_.min_free, unknown ? 0 : total).value_or(0);
+  min_free_ = deps.min_free;
   keep(spawn_disk_guard(*system_, std::move(deps)));
 }
 
@@ -644,49 +637,6 @@ void node::end_actors() {
   for (const auto& line : services_->events.take_all())
     write_event(line);
   services_->clear(); // not earlier: actors use it until they end
-}
-
-std::string node::metrics_text() {
-  std::string out;
-  append_numbers(
-    out,
-    {{"caucus_ready_shards", "Shards that some node is known to serve.",
-      services_->shards_ready},
-     {"caucus_writes_refused",
-      "Whether clients' writes are refused because less than --min-free is "
-      "free.",
-      services_->room != disk_room::enough},
-     {"caucus_file_store_failing",
-      "Whether the last check of the file store found a problem.",
-      !file_store_->view()->report.problem.empty()},
-     {"caucus_histories_read_here_total",
-      "Histories that this node's own tables answered.",
-      services_->histories.here},
-     {"caucus_histories_passed_total",
-      "Histories that the shard's leader was asked for.",
-      services_->histories.passed},
-     {"caucus_service_commands_total",
-      "Ordinary reads and sends of services, which the audit log leaves out.",
-      services_->audit.ordinary},
-     {"caucus_work_units_total", "Units of work that clients have paid for.",
-      services_->units_paid}});
-  if (index_)
-    append_search_metrics(out, *index_);
-  append_token_metrics(out, *refusals_);
-  append_frame_metrics(out, services_->frames);
-  append_transfer_metrics(out, services_->transferred);
-  append_push_metrics(out, *push_stats_);
-  append_webhook_metrics(out, services_->hooks, services_->now());
-  append_check_metrics(out, services_->checks);
-  append_job_metrics(out, services_->jobs);
-  gauges_.append(out, services_->links);
-  append_server_metrics(out, server_->counts());
-  append_disk_metrics(out, "caucus_log_writer", *log_stats_);
-  append_disk_metrics(out, "caucus_applier", *apply_stats_);
-  out += store_sizes_->get();
-  out += db_->counters();
-  append_caf_metrics(out, *system_);
-  return out;
 }
 
 } // namespace caucus::node

@@ -20,8 +20,9 @@
 #include "node/data_folder/identity.hpp"
 #include "node/file_limit.hpp"
 #include "node/http_frontend.hpp"
-#include "node/metrics.hpp"
-#include "node/refreshed_text.hpp"
+#include "node/metrics/backup_record.hpp"
+#include "node/metrics/metrics.hpp"
+#include "node/metrics/refreshed_text.hpp"
 #include "push/request_maker.hpp"
 #include "search/node_index.hpp"
 #include "storage/rocks/database.hpp"
@@ -68,8 +69,8 @@ public:
     return settings_.access.tls() ? "https://" : "http://";
   }
 
-  /// Reads the certificate for clients and the keys of issuers again, and logs
-  /// whether they can be used. If not, the old ones stay in use.
+  /// Reads the certificate for clients, the keys of issuers and the metrics
+  /// token again, and logs whether they can be used. If not, the old ones stay.
   void reload();
 
   /// Logs the setup link, unless it has been used. Returns false if the node
@@ -129,6 +130,10 @@ private:
     return handle;
   }
 
+  // node_metrics.cpp
+  void start_metrics();
+  void append_identity(std::string& out) const;
+  void append_state(std::string& out) const;
   [[nodiscard]] std::string metrics_text();
 
   void hand_over();
@@ -144,6 +149,10 @@ private:
   std::unique_ptr<search::node_index> index_; // null: search is off
   std::optional<refreshed_text> store_sizes_; // from `start` on
   cluster_gauges gauges_;
+  certificate_gauges certificates_;
+  backup_record backups_{db_->node()};
+  unix_ms started_ms_ = 0;
+  std::uint64_t min_free_ = 0; // bytes
   http_frontend frontend_;
   std::unique_ptr<net::server> server_;
   std::string secret_; // signs tokens

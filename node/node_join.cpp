@@ -105,6 +105,8 @@ private:
 
 void node::find_identity(const std::function<bool()>& stopped) {
   stop_if(load_issuers());
+  if (const auto& file = settings_.access.metrics_token_file; !file.empty())
+    stop_if(frontend_.load_metrics_token(file));
   stop_if(check_folder(), data_folder());
   if (settings_.cluster.listen)
     start_discovery();
@@ -249,8 +251,14 @@ void node::reload() {
     else
       spdlog::error("msg={}_kept reason=\"{}\"", part, error);
   };
-  if (settings_.access.tls())
-    tell("certificate", server_->reload_tls());
+  if (settings_.access.tls()) {
+    const auto error = server_->reload_tls();
+    if (error.empty())
+      certificates_.read("client", settings_.access.tls_cert);
+    tell("certificate", error);
+  }
+  if (const auto& file = settings_.access.metrics_token_file; !file.empty())
+    tell("metrics_token", frontend_.load_metrics_token(file));
   if (!settings_.access.issuers.empty())
     tell("issuers", load_issuers());
 }

@@ -6,6 +6,12 @@
 
 namespace caucus {
 
+command_ref client_commands::make_ref(const frame::command& command) const {
+  return {.rid = command.rid,
+          .stats = &client_.node().commands.row_of(command.op),
+          .since = client_.now()};
+}
+
 /// Pages have a lower limit, which bounds the memory for a client that asks and
 /// does not read.
 bool client_commands::admit(const frame::op& op) {
@@ -30,7 +36,7 @@ void client_commands::answer(command_ref ref, const frame::reply& reply) {
   const auto bytes = text.size();
   if (ref.rid)
     client_.push(std::move(text));
-  end_command(ref, bytes);
+  end_command(ref, errc::none, bytes);
 }
 
 void client_commands::fail(command_ref ref, frame::failure why) {
@@ -45,7 +51,7 @@ void client_commands::fail(command_ref ref, frame::failure why) {
     why.retry_after_ms = static_cast<std::uint32_t>(wait(client_.rng));
   }
   client_.push(net::encode_failure(ref.rid, why));
-  end_command(ref, 0);
+  end_command(ref, why.code, 0);
 }
 
 void client_commands::pass_error(command_ref ref, const caf::error& why) {
@@ -57,7 +63,10 @@ void client_commands::pay(std::size_t units) {
     in_debt_until_ = mono_now(client_.self) + wait;
 }
 
-void client_commands::end_command(command_ref ref, std::size_t answer_bytes) {
+void client_commands::end_command(command_ref ref, errc code,
+                                  std::size_t answer_bytes) {
+  if (ref.stats != nullptr)
+    ref.stats->add(client_.now() - ref.since, code);
   if (ref.ticket == 0)
     return;
   pay(reading{.bytes = answer_bytes}.units());

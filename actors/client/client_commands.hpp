@@ -14,13 +14,15 @@ struct command_ref {
   std::optional<std::uint64_t> rid{};
   std::uint64_t ticket = 0; // in `command_order`; 0: it was never added
   bool is_page = false;     // the answer may have hundreds of kilobytes
+  command_stats::row* stats = nullptr; // counts the answer
+  std::chrono::nanoseconds since{};    // its arrival, as `client_context::now`
 };
 
 /// A command that was paid for, and waits for its turn.
 struct waiting_command {
   frame::command command;
   person by;
-  mono_ms since = 0;
+  std::chrono::nanoseconds since{}; // as in `command_ref`
   /// Set if the user whom a service names cannot be acted for.
   frame::failure refusal{errc::none, {}};
   /// Not 0: this is no command, but the look-up of the user of that one.
@@ -35,6 +37,9 @@ public:
   client_commands(const client_commands&) = delete;
   client_commands& operator=(const client_commands&) = delete;
   ~client_commands() { client_.quota.end_commands(in_flight_); }
+
+  /// For the answer to a command that has just arrived, and does not queue.
+  [[nodiscard]] command_ref make_ref(const frame::command& command) const;
 
   /// Counts a command as in flight, or returns false if there are too many.
   /// The caller then adds it to `order()`.
@@ -61,7 +66,7 @@ public:
   }
 
 private:
-  void end_command(command_ref ref, std::size_t answer_bytes);
+  void end_command(command_ref ref, errc code, std::size_t answer_bytes);
 
   client_context& client_;
   command_order<waiting_command> order_;

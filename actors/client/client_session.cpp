@@ -41,7 +41,7 @@ bool client_session::hold_behind_hello(frame::command& command) {
   if (hello_->behind.size() < limits::commands_behind_hello_max)
     hello_->behind.push_back(std::move(command));
   else
-    commands_.fail({command.rid}, {errc::too_many_in_flight, {}});
+    commands_.fail(commands_.make_ref(command), {errc::too_many_in_flight, {}});
   return true;
 }
 

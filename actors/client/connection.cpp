@@ -207,11 +207,14 @@ private:
   }
 
   void reject(const frame::bad_command& refused) {
+    const command_ref ref{.rid = refused.rid,
+                          .stats = &client_.node().commands.invalid(),
+                          .since = client_.now()};
     const auto wait = client_.quota.use(client_.now());
     if (wait != 0)
-      commands_.fail({refused.rid}, {errc::rate_limited, {}, wait});
+      commands_.fail(ref, {errc::rate_limited, {}, wait});
     else
-      commands_.fail({refused.rid}, {refused.code, refused.text});
+      commands_.fail(ref, {refused.code, refused.text});
     // The client is told of each mistake. A client that sends too many frames
     // that are neither JSON nor CBOR is disconnected.
     if (refused.whole_frame && ++bad_frames_ > limits::bad_frames_max)
@@ -225,9 +228,9 @@ private:
       return;
     const auto cost = frame::cost_of(command.op);
     if (auto why = refusal_of(command, cost); why.code != errc::none)
-      return commands_.fail({command.rid}, std::move(why));
+      return commands_.fail(commands_.make_ref(command), std::move(why));
     if (const auto* hello = std::get_if<frame::hello>(&command.op))
-      return session_.on_hello({command.rid}, *hello);
+      return session_.on_hello(commands_.make_ref(command), *hello);
     if (auto* written = client_.quota.bytes();
         written != nullptr && !client_.is_program())
       count_written(client_.self->system(), *client_.services, client_.user,
@@ -310,9 +313,9 @@ private:
     // Only the stored link knows which group it leads into.
     const bool is_barrier
       = std::holds_alternative<frame::invite_accept>(command.op);
-    const auto id = commands_.order().add(
-      std::move(subject), declared.overlap,
-      {std::move(command), {user}, mono_now(client_.self)});
+    const auto id
+      = commands_.order().add(std::move(subject), declared.overlap,
+                              {std::move(command), {user}, client_.now()});
     if (is_barrier)
       commands_.order().make_barrier(id);
     if (first != 0)
@@ -401,7 +404,9 @@ private:
     if (waiting.looks_up_for != 0)
       return look_up(id, waiting.looks_up_for, by.user);
     const auto& declared = frame::declaration_of(command.op);
-    const command_ref ref{command.rid, id, declared.is_paged};
+    const command_ref ref{command.rid, id, declared.is_paged,
+                          &client_.node().commands.row_of(command.op),
+                          waiting.since};
     if (command.as.value().empty()) {
       by.role = client_.role;
       by.rights = client_.rights;
@@ -426,7 +431,7 @@ private:
     const auto now = mono_now(client_.self);
     if (waiting.refusal.code != errc::none)
       return waiting.refusal;
-    if (now - waiting.since > in_ms(limits::command_retry_time))
+    if (client_.now() - waiting.since > limits::command_retry_time)
       return {errc::unavailable, "earlier commands took too long"};
     if (now < commands_.in_debt_until())
       return {errc::rate_limited,

@@ -163,6 +163,8 @@ private:
     if (--job.missing > 0)
       return;
     busy_ = false;
+    if (deps_.on_report)
+      deps_.on_report(job.report);
     job.caller.deliver(std::move(job.report));
   }
 

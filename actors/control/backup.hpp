@@ -12,6 +12,9 @@ struct backup_deps {
   /// Copies this node's store into a new folder. Blocks. Answers empty, or an
   /// error text for people; after an error nothing is left of the folder.
   std::function<std::string(const std::string&)> copy;
+  /// Optional. Gets the report of each backup before its caller does. May
+  /// block.
+  std::function<void(const backup_report&)> on_report{};
 };
 
 /// Copies this node's store, and asks the other nodes to copy theirs.

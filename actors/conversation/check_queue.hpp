@@ -21,6 +21,7 @@ public:
     checked_command command;
     Caller caller;
     mono_ms since = 0;
+    unix_ms arrived_ms = 0; // as in `conv_call`
     // Set one of these two when the check has ended.
     std::optional<check_verdict> verdict{};
     errc error = errc::none;

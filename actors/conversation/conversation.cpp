@@ -101,6 +101,7 @@ private:
     mono_ms since = 0;
     std::optional<std::string> check_reason{}; // absent: it was not checked
     right_set missing_rights{}; // if any, only a retry can succeed
+    unix_ms arrived_ms = 0;     // as in `conv_call`
   };
 
   caf::result<frame::reply> on_call(const conv_call& call) {
@@ -326,10 +327,12 @@ private:
   }
 
   void send_frame(const audience& receivers, std::string json,
-                  net::outgoing how, user_id except = {}) {
+                  net::outgoing how, user_id except = {},
+                  unix_ms arrived_ms = 0) {
     how.frame = std::make_shared<const std::string>(std::move(json));
     fan_out frame{
       .content = {std::move(how)}, .except = std::move(except), .by = origin_};
+    frame.arrived_ms = services_->arrival_stamp(arrived_ms);
     for (const auto& list : receivers) {
       frame.users = list;
       send_to_users(self_, *services_, frame);
@@ -650,19 +653,21 @@ private:
                      reply_promise promise) {
     if (!call.privileged && !policy_of(cached_->row()).check.empty()) {
       if (auto* send = std::get_if<append_message>(&command))
-        return queue_check(call.user, std::move(*send), promise);
+        return queue_check(call, std::move(*send), promise);
       if (auto* edit = std::get_if<edit_message>(&command))
-        return queue_check(call.user, std::move(*edit), promise);
+        return queue_check(call, std::move(*edit), promise);
     }
-    add_entry(std::move(command), call.user, std::move(promise));
+    add_entry(std::move(command), call.user, std::move(promise),
+              call.arrived_ms);
   }
 
-  void queue_check(const user_id& sender, checked_command command,
+  void queue_check(const conv_call& call, checked_command command,
                    const reply_promise& promise) {
     start_deadline(promise);
-    checks_[sender].push({policy_of(cached_->row()).check, std::move(command),
-                          promise, mono_now(self_)});
-    advance_checks(sender);
+    checks_[call.user].push({policy_of(cached_->row()).check,
+                             std::move(command), promise, mono_now(self_),
+                             call.arrived_ms});
+    advance_checks(call.user);
   }
 
   void advance_checks(const user_id& sender) {
@@ -730,7 +735,7 @@ private:
         "this conversation's check cannot take the message just now");
     std::visit(
       [&](auto& command) {
-        add_entry(std::move(command), sender, item.caller,
+        add_entry(std::move(command), sender, item.caller, item.arrived_ms,
                   std::move(item.verdict->reason));
       },
       item.command);
@@ -740,7 +745,7 @@ private:
   // Adds what members write or change, and tells all members after the commit.
 
   void add_entry(caucus::command command, const user_id& caller,
-                 reply_promise promise,
+                 reply_promise promise, unix_ms arrived_ms,
                  std::optional<std::string> check_reason = {}) {
     if (!admit_entry(caller))
       return refuse_for_overload(promise);
@@ -755,6 +760,7 @@ private:
     auto made = std::make_shared<draft>(std::move(command), promise, caller,
                                         mono_now(self_));
     made->check_reason = std::move(check_reason);
+    made->arrived_ms = arrived_ms;
     check_users(std::move(newcomers), caller, promise, [this, made] {
       drafts_.push_back(made);
       propose_drafts();
@@ -889,6 +895,7 @@ private:
   void finish_entry(const draft& made, const entry_result& written,
                     std::uint32_t units) {
     const auto& [entry, changes] = written;
+    services_->frames.messages_stored += entry.is_message() ? 1 : 0;
     if (const auto* author = cached_->member(entry.from);
         author != nullptr && author->unread && entry.is_message())
       send_preferences(entry.from); // the message has removed the mark
@@ -915,7 +922,8 @@ private:
     if (!changes.removed.empty())
       receivers.push_back(
         std::make_shared<const std::vector<user_id>>(changes.removed));
-    send_frame(receivers, net::encode_event(conv_, entry), ordered(entry.seq));
+    send_frame(receivers, net::encode_event(conv_, entry), ordered(entry.seq),
+               {}, made.arrived_ms);
   }
 
   /// Members who cannot read the message get the entry without its text.
@@ -930,6 +938,7 @@ private:
 
   /// Members hear only the new head. Their clients load what they need.
   void finish_import(const draft& made, const import_result& imported) {
+    services_->frames.messages_stored += imported.added;
     finish(made.promise, frame::import_done{conv_, imported.added});
     welcome(cached_->update(imported.changes));
     if (const auto head = cached_->head(); imported.added > 0)

@@ -189,6 +189,8 @@ private:
         if (user != broadcast.except)
           post_to(sessions_of(user));
     }
+    if (broadcast.arrived_ms > 0 && cost > 1)
+      count_deliveries(broadcast.arrived_ms, cost - 1);
     if (broadcast.leaves)
       end_watches(broadcast);
     if (!broadcast.about.withdrawn.value().empty())
@@ -200,6 +202,13 @@ private:
       cost += tell_watchers(broadcast, msg);
     budget_.spend(cost);
     return cost;
+  }
+
+  /// `arrived_ms` may come from another node, whose clock may be ahead.
+  void count_deliveries(unix_ms arrived_ms, std::size_t sessions) {
+    const auto took_ms = std::max<unix_ms>(services_->now() - arrived_ms, 0);
+    services_->frames.delivery_ms.add(static_cast<std::uint64_t>(took_ms),
+                                      sessions);
   }
 
   /// Wakes the readers of the event feed once for a stored event. Passes on

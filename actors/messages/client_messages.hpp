@@ -39,8 +39,11 @@ struct conv_call {
   bool privileged = false;
   std::optional<message_key> follows{}; // as in `append_message`
   std::optional<user_rights> rights{};
+  /// When a `msg.send` reached its first node, for /metrics. 0: unknown.
+  unix_ms arrived_ms = 0;
 
-  static constexpr std::tuple added_fields{added_field{&conv_call::rights, 2}};
+  static constexpr std::tuple added_fields{
+    added_field{&conv_call::rights, 2}, added_field{&conv_call::arrived_ms, 2}};
 };
 
 /// A client's command about its own user. Routed by `user`. Ops: presence_set,
@@ -177,6 +180,11 @@ struct fan_out {
   user_update about = {};
   /// `users` have left the frame's conversation, so they stop watching it.
   bool leaves = false;
+  /// Only for a new message: as in `conv_call`.
+  unix_ms arrived_ms = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&fan_out::arrived_ms, 2}};
 
   [[nodiscard]] bool is_about_user() const noexcept {
     return !about.row.user.value().empty();

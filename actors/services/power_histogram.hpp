@@ -1,8 +1,10 @@
 // A histogram for /metrics.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <atomic>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 
@@ -12,15 +14,14 @@ namespace caucus {
 /// 2^i, the last one holds the rest. Thread safe.
 class power_histogram {
 public:
-  static constexpr std::size_t bucket_count = 24;
+  static constexpr std::size_t bucket_count = 26;
 
-  void add(std::uint64_t value) noexcept {
-    std::size_t at = 0;
-    while (at + 1 < bucket_count && value > upper_bound(at))
-      ++at;
-    buckets_[at].fetch_add(1, std::memory_order_relaxed);
-    count_.fetch_add(1, std::memory_order_relaxed);
-    sum_.fetch_add(value, std::memory_order_relaxed);
+  void add(std::uint64_t value, std::uint64_t times = 1) noexcept {
+    const auto at
+      = static_cast<std::size_t>(std::bit_width(value == 0 ? 0 : value - 1));
+    buckets_[std::min(at, bucket_count - 1)].fetch_add(
+      times, std::memory_order_relaxed);
+    sum_.fetch_add(value * times, std::memory_order_relaxed);
   }
 
   /// The largest value of a bucket, inclusive.
@@ -33,7 +34,10 @@ public:
     return buckets_[at].load(std::memory_order_relaxed);
   }
   [[nodiscard]] std::uint64_t count() const noexcept {
-    return count_.load(std::memory_order_relaxed);
+    std::uint64_t all = 0;
+    for (std::size_t at = 0; at < bucket_count; ++at)
+      all += bucket(at);
+    return all;
   }
   [[nodiscard]] std::uint64_t sum() const noexcept {
     return sum_.load(std::memory_order_relaxed);
@@ -41,7 +45,6 @@ public:
 
 private:
   std::array<std::atomic<std::uint64_t>, bucket_count> buckets_{};
-  std::atomic<std::uint64_t> count_{0};
   std::atomic<std::uint64_t> sum_{0};
 };
 

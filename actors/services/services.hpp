@@ -14,6 +14,7 @@
 #include "actors/routing/interface.hpp"
 #include "actors/runtime/audit_log.hpp"
 #include "actors/runtime/event_log.hpp"
+#include "actors/services/command_stats.hpp"
 #include "actors/services/job_board.hpp"
 #include "actors/services/link_table.hpp"
 #include "actors/services/pending_adds.hpp"
@@ -106,10 +107,20 @@ struct check_counts {
   std::atomic<std::uint64_t> failed{0};
 };
 
+/// How the posts to incoming hooks have ended.
+struct hook_post_counts {
+  std::atomic<std::uint64_t> stored{0};
+  std::atomic<std::uint64_t> refused{0};
+  std::atomic<std::uint64_t> failed{0}; // see `is_server_error`
+};
+
 /// What happens to frames for clients, and to their senders, on this node.
 struct frame_counts {
   std::atomic<std::uint64_t> from_links{0}; // revocations too
   power_histogram delay_ms;                 // in a relay's queue
+  /// From the arrival of a send to each receiver's connection on this node.
+  power_histogram delivery_ms;
+  std::atomic<std::uint64_t> messages_stored{0}; // as a leader
   /// Commands that had to wait because of overload, or were refused.
   std::atomic<std::uint64_t> sends_delayed{0};
   std::atomic<std::uint64_t> sends_refused{0};
@@ -201,10 +212,14 @@ struct node_services : node_actors {
   read_counts histories;
   std::atomic<std::uint64_t> units_paid{0}; // see `quota_cost`
   frame_counts frames;
+  command_stats commands;
+  hook_post_counts hook_posts;
   webhook_counts hooks;
   check_counts checks;
   transfer_counts transferred;
   job_board jobs;
+  /// At most limits::store_sizes_interval old.
+  std::atomic<std::uint64_t> disk_free_bytes{0};
 
   /// How much room the disk of this node has. The disk guard updates it.
   std::atomic<disk_room> room{disk_room::enough};
@@ -225,6 +240,12 @@ struct node_services : node_actors {
   [[nodiscard]] version_number cluster_version() const noexcept {
     const auto known = map.format().version;
     return known != 0 ? known : program.highest;
+  }
+
+  /// The value for `conv_call::arrived_ms` or `fan_out::arrived_ms`: 0 while
+  /// some node may not know these fields.
+  [[nodiscard]] unix_ms arrival_stamp(unix_ms arrived_ms) const noexcept {
+    return cluster_version() >= 2 ? arrived_ms : 0;
   }
 
   /// The next reader, round robin. Thread safe.

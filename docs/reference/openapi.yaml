@@ -1452,8 +1452,13 @@ paths:
       operationId: metrics
       tags: [probes]
       summary: Prometheus text, version 0.0.4
+      description: A key with the role `admin` may read it too.
+      security: [{ metrics: [] }, { operator: [] }]
       responses:
         "200": { $ref: "#/components/responses/Text" }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
 components:
   securitySchemes:
     session:
@@ -1461,6 +1466,10 @@ components:
       scheme: bearer
       bearerFormat: JWT
       description: The token of `login`, or the key of a program.
+    metrics:
+      type: http
+      scheme: bearer
+      description: The token in `--metrics-token-file`.
     operator:
       type: http
       scheme: bearer

@@ -77,7 +77,9 @@ inline constexpr std::chrono::minutes admin_token_max{24 * 60};
 inline constexpr auto admin_timeout = command_timeout;
 /// How often `caucus admin` asks again while it waits.
 inline constexpr std::chrono::seconds admin_poll{1};
-/// How old the store's sizes in /metrics may be.
+/// The token of `--metrics-token-file`. A shorter one is refused.
+inline constexpr std::size_t metrics_token_bytes_min = 16;
+/// How old the sizes of the store and the disk in /metrics may be.
 inline constexpr std::chrono::seconds store_sizes_interval{2};
 /// Time for a node to copy its store for a backup. Beyond: the copy failed.
 inline constexpr std::chrono::minutes backup_time{10};

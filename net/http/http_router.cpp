@@ -287,6 +287,24 @@ admin_service::on_answer answer_api(on_response done) {
   };
 }
 
+void answer_metrics(http_service& service, admin_service& admin,
+                    const http_request& request, on_response done) {
+  const auto proceed = [&service, done](const token_owner&) {
+    auto metrics = http_text(200, service.metrics());
+    metrics.content_type = "text/plain; version=0.0.4; charset=utf-8";
+    done(std::move(metrics));
+  };
+  const auto token = bearer_token(request.authorization);
+  if (token.empty())
+    return done(
+      http_error(errc::bad_token,
+                 "send the token of --metrics-token-file, or an operator's"));
+  if (service.is_metrics_token(token))
+    return proceed({});
+  authorize_operator(admin, request, also_for::admin_keys, proceed,
+                     std::move(done));
+}
+
 // -- webhooks -----------------------------------------------------------------
 
 constexpr std::string_view webhooks_path = "/api/v1/webhooks";
@@ -439,11 +457,8 @@ void http_router::route(const http_request& request, on_response done) const {
     return done(http_text(200, "ok"));
   if (path == "/readyz")
     return done(readiness());
-  if (path == "/metrics") {
-    auto metrics = http_text(200, service_.metrics());
-    metrics.content_type = "text/plain; version=0.0.4; charset=utf-8";
-    return done(std::move(metrics));
-  }
+  if (path == "/metrics")
+    return answer_metrics(service_, admin_, request, std::move(done));
   if (path == "/ws")
     return done(http_text(426, "a WebSocket lives here\n"));
   done(page(path, request));

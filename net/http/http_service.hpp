@@ -181,6 +181,12 @@ public:
     return {};
   }
 
+  /// Whether this is the token that opens only /metrics. Thread safe, cheap.
+  [[nodiscard]] virtual bool
+  is_metrics_token(std::string_view /*token*/) const {
+    return false;
+  }
+
   /// All metrics in Prometheus' text format. Thread safe.
   [[nodiscard]] virtual std::string metrics() = 0;
 };

@@ -249,6 +249,8 @@ void describe_options(CLI::App& app, config& c) {
     .add_flag("--repair", c.repair,
               "repair a damaged store, list what is lost, and end")
     ->configurable(false);
+  add(app, "metrics-token-file", c.access.metrics_token_file,
+      "file with a token that opens only /metrics; SIGHUP reads it again");
   add(app, "log-level", c.log_level, "how much to log to stderr")
     ->check(CLI::IsMember(
       {"trace", "debug", "info", "warn", "error", "critical", "off"}));

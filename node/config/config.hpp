@@ -59,6 +59,7 @@ struct access_config {
   directory_mode directory = directory_mode::all;
   right_set denied_rights{}; // by default
   bool restricts_provider_users = false;
+  std::filesystem::path metrics_token_file{}; // empty: only operators
 
   /// With external issuers, only they create accounts, unless told otherwise.
   [[nodiscard]] registration mode() const {
@@ -67,7 +68,9 @@ struct access_config {
   }
   [[nodiscard]] bool tls() const { return !tls_cert.empty(); }
   /// Whether there are files to read again on SIGHUP.
-  [[nodiscard]] bool reloads() const { return tls() || !issuers.empty(); }
+  [[nodiscard]] bool reloads() const {
+    return tls() || !issuers.empty() || !metrics_token_file.empty();
+  }
 };
 
 /// How the node sends push notifications to users who are away.

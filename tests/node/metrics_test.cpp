@@ -1,5 +1,5 @@
-// Behaviour of node/metrics.hpp.
-#include "node/metrics.hpp"
+// Behaviour of node/metrics/metrics.hpp.
+#include "node/metrics/metrics.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
 
 #include <doctest/doctest.h>
@@ -87,6 +87,33 @@ TEST_CASE("the lag of webhooks is that of the slowest one") {
   CHECK(has(text, "caucus_webhook_events_total 7"));
   CHECK(has(text, "caucus_webhook_failures_total{reason=\"no_answer\"} 2"));
   CHECK(has(text_at(59'000), "caucus_webhook_lag_seconds 0"));
+}
+
+TEST_CASE("the duration of a command is in seconds, in cumulative buckets") {
+  using namespace std::chrono_literals;
+  command_stats stats;
+  auto& row = stats.row_of(frame::msg_send{});
+  row.add(1us, errc::none);
+  row.add(3ms, errc::forbidden);
+  row.add(60s, errc::timeout);
+  std::string out;
+  node::append_command_metrics(out, stats);
+  const std::string name = "caucus_command_duration_seconds";
+  const auto bucket = name + "_bucket{command=\"msg.send\",le=";
+  CHECK(has(out, bucket + "\"0.000128\"} 1"));
+  CHECK(has(out, bucket + "\"0.004096\"} 2"));
+  CHECK(has(out, bucket + "\"16.777216\"} 2"));
+  CHECK(has(out, bucket + "\"+Inf\"} 3"));
+  CHECK(has(out, name + "_sum{command=\"msg.send\"} 60.003001"));
+  CHECK(out.find("msg.edit") == std::string::npos);
+  CHECK(stats.total() == 3);
+  CHECK(stats.server_errors() == 1);
+}
+
+TEST_CASE("two commands with one name share a series") {
+  command_stats stats;
+  CHECK(&stats.row_of(frame::conv_update{})
+        == &stats.row_of(frame::conv_roles{}));
 }
 
 } // namespace metrics_test

@@ -1,5 +1,5 @@
-// Behaviour of node/refreshed_text.hpp.
-#include "node/refreshed_text.hpp"
+// Behaviour of node/metrics/refreshed_text.hpp.
+#include "node/metrics/refreshed_text.hpp"
 
 #include <doctest/doctest.h>
 

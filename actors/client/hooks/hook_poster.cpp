@@ -23,6 +23,16 @@ struct hook_services {
     net::quota{.uses = rate::per_minute(limits::hook_posts_per_minute)}};
 };
 
+void count_hook_post(const hook_services& services, errc code) {
+  auto& counts = services.clients.node_services->hook_posts;
+  if (code == errc::none)
+    ++counts.stored;
+  else if (is_server_error(code) || code == errc::overloaded)
+    ++counts.failed;
+  else
+    ++counts.refused;
+}
+
 /// The actor of one request. Each step ends in the next one, or in `finish`.
 class hook_post_state {
 public:
@@ -91,6 +101,7 @@ private:
     conv_call call{hook_.conv, hook_author(hook_.id()), {}, std::move(message)};
     call.rights = rights_of_user(
       creator_, services_->clients.node_services->denied_rights);
+    call.arrived_ms = arrived_ms_;
     ask(std::move(call), &hook_post_state::on_sent);
   }
 
@@ -105,6 +116,7 @@ private:
         log_level::warning, "hook_refused", {},
         "hook " + request_.token.substr(0, hook_id_size) + ": "
           + std::string{text});
+    count_hook_post(*services_, code);
     auto answer = account_refusal(code, text);
     answer.retry_after_ms = wait_ms;
     done_(std::move(answer));
@@ -166,6 +178,7 @@ private:
   caf::event_based_actor* self_;
   std::shared_ptr<hook_services> services_;
   net::hook_request request_;
+  unix_ms arrived_ms_ = services_->clients.node_services->now();
   account_callback done_;
   retry_policy retries_;
   std::minstd_rand rng_{fresh_seed()};
@@ -184,8 +197,10 @@ hook_poster make_hook_poster(connection_services clients) {
   services->clients = std::move(clients);
   return [services](net::hook_request request, account_callback done) {
     const auto version = services->clients.node_services->cluster_version();
-    if (!valid_hook_token(request.token) || version < hook_row::added_in)
+    if (!valid_hook_token(request.token) || version < hook_row::added_in) {
+      count_hook_post(*services, errc::conv_not_found);
       return done(account_refusal(errc::conv_not_found, unknown_hook_text));
+    }
     services->router->home_system().spawn<caf::stateful_actor<hook_post_state>>(
       services, std::move(request), std::move(done));
   };

@@ -53,14 +53,13 @@ json error_of(const http_response& response) {
 
 } // namespace
 
-TEST_CASE_FIXTURE(rig, "health, readiness and metrics are served") {
+TEST_CASE_FIXTURE(rig, "health and readiness are served") {
   CHECK(get("/healthz").body == "ok");
   CHECK(get("/readyz").status == 200);
   service.is_ready = false;
   CHECK(get("/readyz").status == 503);
   CHECK(get("/readyz").retry_after_s > 0);
   CHECK(get("/healthz?x=1").status == 200);
-  CHECK(get("/metrics").body == "up 1\n");
 }
 
 TEST_CASE_FIXTURE(rig, "browsers can read the key for push notifications") {

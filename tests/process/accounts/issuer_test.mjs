@@ -93,7 +93,7 @@ test("an account can be used only with tokens of the source that created it", as
   await isRefused(hs256({ iss: "shop", name: "dan" }));
   assert.equal((await node.post("/api/v1/register", { user: "dan", password })).status, 409);
   await (await open("dan", rs256({ iss, sub: "dan" }))).close();
-  const metrics = await (await fetch(`${node.http}/metrics`)).text();
+  const metrics = await node.metrics();
   assert.match(metrics, /^caucus_tokens_refused_total\{reason="owner"\} 2$/m);
 });
 

@@ -132,7 +132,7 @@ test("the log and a metric say why a token was refused, but the client is not to
   assert.equal(await ask("token", { token: foreign }, {}), 401);
   assert.equal(await ask("token", { token: old }, {}), 401);
   assert.equal(await ask("token", ann, {}), 401); // logged out by an earlier test
-  const text = await (await fetch(`${node.http}/metrics`)).text();
+  const text = await node.metrics();
   for (const reason of ["iss", "exp", "ended"])
     assert.match(text, new RegExp(
       `^caucus_tokens_refused_total\\{reason="${reason}"\\} [1-9]`, "m"));

@@ -75,7 +75,7 @@ test("the nodes count each client by its own address, whatever it claims", async
 test("the page and its origin are accepted, and the metrics are not public", async () => {
   assert.match((await front.get("/")).body, /<title>Caucus/);
   await (await Client.connect(front, { headers: { origin: front.http } })).close();
-  assert.equal((await front.get("/metrics")).status, 403);
+  assert.equal((await front.get("/metrics")).status, 401);
 });
 
 test("a client whose node is killed goes on at the same address", async () => {

@@ -52,7 +52,7 @@ const makeRoom = () => rmSync(filler(), { force: true });
 /// Waits until /metrics reports whether writes are refused: 0 or 1.
 const reports = (node, refused) => until(`writes_refused ${refused}`, async () =>
   new RegExp(`^caucus_writes_refused ${refused}$`, "m")
-    .test(await (await fetch(`${node.http}/metrics`)).text()));
+    .test(await node.metrics()));
 
 test("a single node refuses writes before its disk is full", async (t) => {
   if (!mounted) return t.skip("it takes the right to mount");

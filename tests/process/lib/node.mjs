@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fetch } from "./contract/contract_http.mjs";
 import { preload } from "./faults/preload.mjs";
+import { adminToken } from "./token.mjs";
 import { longMs, parallel, until, within } from "./wait.mjs";
 
 export const binary = process.env.CAUCUSD ?? "";
@@ -241,12 +242,20 @@ export class Node {
     return Number(/VmRSS:\s+(\d+)/.exec(status)[1]) * 1024;
   }
 
+  /// The text of /metrics.
+  async metrics() {
+    const reply = await fetch(`${this.http}/metrics`, {
+      headers: { authorization: `Bearer ${adminToken(this)}` },
+      signal: AbortSignal.timeout(longMs) });
+    const text = await reply.text();
+    assert.equal(reply.status, 200, text);
+    return text;
+  }
+
   /// The values of counters in /metrics. Give the names without `caucus_` and
   /// `_total`.
   async counters(...names) {
-    const reply = await fetch(`${this.http}/metrics`,
-      { signal: AbortSignal.timeout(longMs) });
-    const text = await reply.text();
+    const text = await this.metrics();
     return names.map((name) => {
       const line = new RegExp(`^caucus_${name}_total (\\d+)$`, "m").exec(text);
       assert(line, `no counter ${name}`);

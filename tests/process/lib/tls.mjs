@@ -6,6 +6,7 @@ import { request } from "node:https";
 import { dirname, join } from "node:path";
 import { connect } from "node:tls";
 import { Node, binary } from "./node.mjs";
+import { adminToken } from "./token.mjs";
 import { longMs, within } from "./wait.mjs";
 
 /// Creates a CA in `dir`, and a certificate from it for 127.0.0.1. Returns the
@@ -42,14 +43,18 @@ export class TlsNode extends Node {
   }
 
   get(path) { return this.#exchange("GET", path); }
+  async metrics() {
+    const headers = { authorization: `Bearer ${adminToken(this)}` };
+    return (await this.#exchange("GET", "/metrics", undefined, headers)).body;
+  }
   post(path, body) {
     return this.#exchange("POST", path,
       typeof body === "string" ? body : JSON.stringify(body));
   }
 
-  async #exchange(method, path, body) {
+  async #exchange(method, path, body, headers) {
     const asked = request(this.http + path,
-      { ...this.tls, method, agent: false, timeout: 5000 });
+      { ...this.tls, method, headers, agent: false, timeout: 5000 });
     asked.end(body);
     const [reply] = await once(asked, "response");
     let text = "";

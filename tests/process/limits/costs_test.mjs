@@ -169,8 +169,6 @@ test("the daily limit of a user's bytes counts all connections and restarts",
   });
 
 test("/metrics has the sizes of the store", async () => {
-  await until("sizes of the store", async () => {
-    const reply = await fetch(`${node.http}/metrics`);
-    return /^caucus_rocksdb_keys\{family="data"\} [1-9]/m.test(await reply.text());
-  });
+  await until("sizes of the store", async () =>
+    /^caucus_rocksdb_keys\{family="data"\} [1-9]/m.test(await node.metrics()));
 });

@@ -11,7 +11,7 @@ import { Client, Gone } from "../lib/client.mjs";
 import { figures } from "../lib/traffic/chatters.mjs";
 import { Log, readAll } from "../lib/log.mjs";
 import { Node } from "../lib/node.mjs";
-import { mint } from "../lib/token.mjs";
+import { adminToken, mint } from "../lib/token.mjs";
 import { parallel, rest, until } from "../lib/wait.mjs";
 
 const STUCK = 100; // sockets
@@ -86,7 +86,8 @@ async function latencies() {
 
 /// The number of the node's connections, without that of this request.
 async function connections() {
-  const asked = get(`${node.http}/metrics`, { agent: false });
+  const asked = get(`${node.http}/metrics`,
+    { agent: false, headers: { authorization: `Bearer ${adminToken(node)}` } });
   const [reply] = await once(asked, "response");
   let text = "";
   for await (const piece of reply) text += piece;

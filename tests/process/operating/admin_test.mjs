@@ -90,8 +90,7 @@ describe("an operator", () => {
 
   test("sees the node's role in /metrics", async () => {
     const text = await until("gauges of the cluster", async () => {
-      const reply = await fetch(`${node.http}/metrics`);
-      const text = await reply.text();
+      const text = await node.metrics();
       return /^caucus_groups_led 65$/m.test(text) && text;
     });
     assert.match(text, /^caucus_replicas 65$/m);

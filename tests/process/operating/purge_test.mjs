@@ -162,7 +162,7 @@ async function fill(client, conv, batches, text) {
 }
 
 const purging = async (node) => Number(/^caucus_purge_pending_shards (\d+)$/m
-  .exec(await (await fetch(`${node.http}/metrics`)).text())[1]);
+  .exec(await node.metrics())[1]);
 
 test("three nodes", async (t) => {
   const cluster = await Cluster.start(3);
@@ -204,7 +204,7 @@ test("three nodes", async (t) => {
     await client.ask("conv.delete", { conv });
     await leader.kill();
     const jobsOf = async (node) => /^caucus_jobs (\d+)$/m
-      .exec(await (await fetch(`${node.http}/metrics`)).text())[1];
+      .exec(await node.metrics())[1];
     await until("the unfinished job", async () => await jobsOf(asked) === "1");
 
     assert.match(await purge(asked, 3), new RegExp(

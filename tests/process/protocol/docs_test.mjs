@@ -61,7 +61,7 @@ test("the reference has every option", async () => {
 
 test("the reference has every metric", async () => {
   const node = await Node.start();
-  const text = await (await fetch(`${node.http}/metrics`)).text();
+  const text = await node.metrics();
   await node.stop();
   await node.remove();
   const metrics = [...text.matchAll(/^# TYPE (\w+)/gm)].map(([, name]) => name);

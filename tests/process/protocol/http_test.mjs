@@ -6,6 +6,7 @@ import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
 import { Node, password } from "../lib/node.mjs";
+import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
 let node;
@@ -103,11 +104,12 @@ describe("probes", () => {
   test("metrics are Prometheus text and count connections", async () => {
     const { body } = await login({ user: "ann", password });
     const a = await Client.open(node, body);
-    const { status, text, headers } = await get("/metrics");
+    const { status, text, headers } = await get("/metrics",
+      { headers: { authorization: `Bearer ${adminToken(node)}` } });
     assert.equal(status, 200);
     assert.match(headers.get("content-type"), /^text\/plain; version=0\.0\.4/);
     for (const line of text.trim().split("\n"))
-      assert.match(line, /^(#|[a-zA-Z_:][\w:]*(\{.*\})? [-+\w.]+)/);
+      assert.match(line, /^(#|[a-zA-Z_:][\w:]*(\{.*\})? [-+\w.]+$)/);
     assert(Number(/^caucus_connections (\d+)/m.exec(text)[1]) >= 1);
     assert.match(text, /^caf_/m);
     await a.close();

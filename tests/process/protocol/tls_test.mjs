@@ -67,7 +67,7 @@ describe("a client port with TLS", () => {
     socket.write("GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n");
     await closed;
     assert.equal((await node.get("/healthz")).status, 200);
-    const { body } = await node.get("/metrics");
+    const body = await node.metrics();
     assert(Number(/^caucus_tls_failed_total (\d+)/m.exec(body)[1]) >= 1);
   });
 

@@ -146,7 +146,7 @@ async function overload(from, to, { users, senders }) {
 async function sumOf(name, nodes) {
   let sum = 0;
   for (const node of new Set(nodes)) {
-    const text = await (await fetch(`${node.http}/metrics`)).text();
+    const text = await node.metrics();
     sum += Number(new RegExp(`^caucus_${name} (\\d+)`, "m").exec(text)?.[1]);
   }
   return sum;

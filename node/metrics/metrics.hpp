@@ -11,6 +11,8 @@
 
 #include <caf/actor_system.hpp>
 
+#include <filesystem>
+#include <map>
 #include <mutex>
 #include <string>
 #include <vector>
@@ -30,6 +32,11 @@ void append_token_metrics(std::string& out,
 void append_transfer_metrics(std::string& out, const transfer_counts& counts);
 void append_frame_metrics(std::string& out, const frame_counts& counts);
 
+/// Leaves out commands that nobody has sent yet, except `msg.send`.
+void append_command_metrics(std::string& out, const command_stats& stats);
+
+void append_hook_metrics(std::string& out, const hook_post_counts& counts);
+
 void append_push_metrics(std::string& out, const push_stats& stats);
 
 void append_webhook_metrics(std::string& out, const webhook_counts& counts,
@@ -42,6 +49,19 @@ void append_job_metrics(std::string& out, const job_board& board);
 /// One disk thread, as histograms `<prefix>_...`.
 void append_disk_metrics(std::string& out, const std::string& prefix,
                          const disk_stats& stats);
+
+/// When the certificates in use expire. Thread safe.
+class certificate_gauges {
+public:
+  /// Reads a PEM file. Does nothing if there is none, or it has no certificate.
+  void read(const std::string& label, const std::filesystem::path& file);
+
+  void append(std::string& out) const;
+
+private:
+  mutable std::mutex mutex_;
+  std::map<std::string, unix_ms> expiries_; // by label; guarded by mutex_
+};
 
 /// The node's role in the cluster. Cached from the last report to the
 /// controller, so /metrics never blocks on an actor. Thread safe.

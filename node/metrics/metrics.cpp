@@ -1,5 +1,8 @@
 // Writes the text of /metrics, in Prometheus' text format 0.0.4.
-#include "node/metrics.hpp"
+#include "node/metrics/metrics.hpp"
+
+#include "auth/certificates.hpp"
+#include "support/file.hpp"
 
 #include <caf/telemetry/collector/prometheus.hpp>
 #include <caf/telemetry/importer/process.hpp>
@@ -7,28 +10,70 @@
 
 #include <algorithm>
 #include <iterator>
+#include <sstream>
 
 namespace caucus::node {
 
 namespace {
 
-/// Divides the values by `unit`.
-void append_histogram(std::string& out, const std::string& name,
-                      std::string_view help, const power_histogram& histogram,
-                      double unit = 1) {
-  const auto scaled
-    = [unit](std::uint64_t value) { return static_cast<double>(value) / unit; };
+/// How a histogram is shown. Each bucket is a series that Prometheus stores, so
+/// those outside the useful range are merged.
+struct histogram_scale {
+  double divisor;
+  std::size_t first_bucket;
+  std::size_t last_bucket;
+};
+
+constexpr histogram_scale plain_counts{1, 0, 15};
+constexpr histogram_scale ms_as_seconds{1e3, 0, 15}; // 1 ms to 33 s
+constexpr histogram_scale us_as_seconds{1e6, 7, 24}; // 0.128 ms to 17 s
+static_assert(us_as_seconds.last_bucket + 1 < power_histogram::bucket_count);
+
+void describe_histogram(std::string& out, std::string_view name,
+                        std::string_view help) {
+  out += fmt::format("# HELP {0} {1}\n# TYPE {0} histogram\n", name, help);
+}
+
+/// `label`: `name="value"`, or empty. Reads each bucket once, so that the count
+/// agrees with the buckets while other threads add values.
+void append_buckets(std::string& out, std::string_view name,
+                    const std::string& label, const power_histogram& histogram,
+                    histogram_scale scale) {
+  const auto scaled = [&scale](std::uint64_t value) {
+    return static_cast<double>(value) / scale.divisor;
+  };
+  const auto bucket
+    = fmt::format("{}_bucket{{{}{}le=", name, label, label.empty() ? "" : ",");
   auto to = std::back_inserter(out);
-  fmt::format_to(to, "# HELP {0} {1}\n# TYPE {0} histogram\n", name, help);
-  std::uint64_t below = 0;
-  for (std::size_t i = 0; i + 1 < power_histogram::bucket_count; ++i) {
-    below += histogram.bucket(i);
-    fmt::format_to(to, "{}_bucket{{le=\"{}\"}} {}\n", name,
-                   scaled(power_histogram::upper_bound(i)), below);
+  std::uint64_t count = 0;
+  for (std::size_t i = 0; i < power_histogram::bucket_count; ++i) {
+    count += histogram.bucket(i);
+    if (i >= scale.first_bucket && i <= scale.last_bucket)
+      fmt::format_to(to, "{}\"{}\"}} {}\n", bucket,
+                     scaled(power_histogram::upper_bound(i)), count);
   }
-  fmt::format_to(to,
-                 "{0}_bucket{{le=\"+Inf\"}} {1}\n{0}_sum {2}\n{0}_count {1}\n",
-                 name, histogram.count(), scaled(histogram.sum()));
+  fmt::format_to(to, "{}\"+Inf\"}} {}\n", bucket, count);
+  fmt::format_to(to, "{0}_sum{1} {2}\n{0}_count{1} {3}\n", name,
+                 label.empty() ? label : '{' + label + '}',
+                 scaled(histogram.sum()), count);
+}
+
+void append_histogram(std::string& out, std::string_view name,
+                      std::string_view help, const power_histogram& histogram,
+                      histogram_scale scale = plain_counts) {
+  describe_histogram(out, name, help);
+  append_buckets(out, name, {}, histogram, scale);
+}
+
+/// CAF 0.18 has two gauges named `_total`. It also gives each sample a time,
+/// with which Prometheus would show a dead node's values for five more minutes.
+std::string correct_caf_line(std::string line) {
+  if (line == "# TYPE process_cpu_seconds_total gauge")
+    return "# TYPE process_cpu_seconds_total counter";
+  constexpr std::string_view misnamed = "caf_system_queued_messages_total";
+  if (const auto at = line.find(misnamed); at != std::string::npos)
+    line.replace(at, misnamed.size(), "caf_system_queued_messages");
+  return line.starts_with('#') ? line : line.substr(0, line.rfind(' '));
 }
 
 } // namespace
@@ -38,7 +83,9 @@ void append_caf_metrics(std::string& out, caf::actor_system& sys) {
   importer.update();
   caf::telemetry::collector::prometheus collector;
   const auto text = collector.collect_from(sys.metrics());
-  out.append(text.begin(), text.end());
+  std::istringstream lines{std::string{text.begin(), text.end()}};
+  for (std::string line; std::getline(lines, line);)
+    out += correct_caf_line(line) + '\n';
 }
 
 void append_token_metrics(std::string& out,
@@ -102,6 +149,9 @@ void append_frame_metrics(std::string& out, const frame_counts& counts) {
     out, {{"caucus_link_frames_received_total",
            "Frames and revocations for clients that came from other nodes.",
            counts.from_links},
+          {"caucus_messages_stored_total",
+           "Messages that this node has committed as a leader.",
+           counts.messages_stored},
           {"caucus_sends_delayed_total",
            "Commands that waited because of overload.", counts.sends_delayed},
           {"caucus_stream_appends_total",
@@ -115,7 +165,40 @@ void append_frame_metrics(std::string& out, const frame_counts& counts) {
            counts.sends_refused}});
   append_histogram(out, "caucus_fan_out_delay_seconds",
                    "Time that a frame waited for its conversation's turn.",
-                   counts.delay_ms, 1000);
+                   counts.delay_ms, ms_as_seconds);
+  append_histogram(out, "caucus_delivery_duration_seconds",
+                   "Time from a send to each receiver's connection here.",
+                   counts.delivery_ms, ms_as_seconds);
+}
+
+void append_command_metrics(std::string& out, const command_stats& stats) {
+  constexpr std::string_view duration = "caucus_command_duration_seconds";
+  describe_histogram(out, duration, "Time from a command to its answer.");
+  std::vector<metric> errors;
+  for (const auto& row : stats.rows()) {
+    if (row.duration_us.count() == 0
+        && row.name != frame::msg_send::declared.name)
+      continue;
+    const auto label = fmt::format("command=\"{}\"", row.name);
+    append_buckets(out, duration, label, row.duration_us, us_as_seconds);
+    // An alert sees the first error only if the series was 0 before it.
+    for (std::size_t i = 0; i < row.errors.size(); ++i)
+      if (const auto code = static_cast<errc>(i);
+          row.errors[i] > 0 || is_server_error(code))
+        errors.push_back(
+          {"caucus_command_errors_total", "Commands that got an error.",
+           row.errors[i],
+           fmt::format("{{{},code=\"{}\"}}", label, to_string(code))});
+  }
+  append_numbers(out, errors);
+}
+
+void append_hook_metrics(std::string& out, const hook_post_counts& counts) {
+  constexpr std::string_view name = "caucus_hook_posts_total";
+  constexpr std::string_view help = "Posts to incoming hooks, by result.";
+  append_numbers(out, {{name, help, counts.stored, "{result=\"stored\"}"},
+                       {name, help, counts.refused, "{result=\"refused\"}"},
+                       {name, help, counts.failed, "{result=\"failed\"}"}});
 }
 
 void append_push_metrics(std::string& out, const push_stats& stats) {
@@ -185,8 +268,30 @@ void append_disk_metrics(std::string& out, const std::string& prefix,
                    stats.jobs_per_batch);
   append_histogram(out, prefix + "_entries_per_batch",
                    "Log entries that shared a batch.", stats.entries_per_batch);
-  append_histogram(out, prefix + "_batch_microseconds",
-                   "Time to write one batch.", stats.batch_us);
+  append_histogram(out, prefix + "_batch_duration_seconds",
+                   "Time to write one batch.", stats.batch_us, us_as_seconds);
+}
+
+void certificate_gauges::read(const std::string& label,
+                              const std::filesystem::path& file) {
+  if (std::error_code ignored; !std::filesystem::is_regular_file(file, ignored))
+    return;
+  const auto expiry
+    = auth::find_earliest_expiry(read_whole_file(file.string()));
+  std::lock_guard guard{mutex_};
+  if (expiry)
+    expiries_[label] = std::max<unix_ms>(*expiry, 0);
+}
+
+void certificate_gauges::append(std::string& out) const {
+  std::vector<metric> numbers;
+  std::lock_guard guard{mutex_};
+  for (const auto& [label, expiry_ms] : expiries_)
+    numbers.push_back({"caucus_certificate_expiry_timestamp_seconds",
+                       "When a certificate that is in use expires.",
+                       static_cast<std::uint64_t>(expiry_ms / 1000),
+                       fmt::format("{{certificate=\"{}\"}}", label)});
+  append_numbers(out, numbers);
 }
 
 void cluster_gauges::update(const node_report& mine, const cluster_map& map) {

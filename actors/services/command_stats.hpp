@@ -1,0 +1,53 @@
+// How long the commands of clients took, and how they ended, for /metrics.
+#pragma once
+
+#include "actors/services/power_histogram.hpp"
+#include "model/error.hpp"
+#include "model/frames/frame_ops.hpp"
+
+#include <chrono>
+#include <vector>
+
+namespace caucus {
+
+/// Whether the node is to blame for this error, and not the client.
+[[nodiscard]] constexpr bool is_server_error(errc code) noexcept {
+  return code == errc::internal || code == errc::timeout
+         || code == errc::unavailable;
+}
+
+/// Has a fixed row for each command, so no client can add a label. Thread safe,
+/// without a lock.
+class command_stats {
+public:
+  struct row {
+    /// `code`: errc::none for a success.
+    void add(std::chrono::nanoseconds duration, errc code) noexcept;
+
+    std::string_view name;
+    power_histogram duration_us; // of successes and failures
+    std::array<std::atomic<std::uint64_t>, errc_max + 1> errors{}; // by code
+  };
+
+  command_stats();
+
+  [[nodiscard]] row& row_of(const frame::op& op) noexcept {
+    return *by_index_[op.index()];
+  }
+
+  /// The row `invalid`, for commands that could not be decoded.
+  [[nodiscard]] row& invalid() noexcept { return rows_.back(); }
+
+  /// Of two rows with the same name, the second stays empty.
+  [[nodiscard]] const std::vector<row>& rows() const noexcept { return rows_; }
+
+  /// Sums over all commands.
+  [[nodiscard]] std::uint64_t total() const noexcept;
+  [[nodiscard]] std::uint64_t server_errors() const noexcept;
+
+private:
+  std::vector<row> rows_;
+  std::vector<row*> by_index_; // in the variant `frame::op`
+};
+
+} // namespace caucus
