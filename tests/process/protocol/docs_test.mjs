@@ -50,6 +50,17 @@ test("every file that these documents name exists", () => {
   assert.deepEqual(missing, []);
 });
 
+test("the actors and tests that the case study names exist", () => {
+  const page = read("docs/case_study.md");
+  const actors = [...page.matchAll(/\[`(\w+)`\]\(\.\.\/(\S+\.cpp)\)/g)];
+  const tests = [...page.matchAll(/\["([^"]+)"\]\(\.\.\/([^)]+)\)/g)];
+  assert(actors.length > 30 && tests.length > 30);
+  const missing = [
+    ...actors.filter(([, name, file]) => !read(file).includes(`name = "${name}"`)),
+    ...tests.filter(([, name, file]) => !read(file).includes(`"${name}`))];
+  assert.deepEqual(missing.map(([link]) => link), []);
+});
+
 test("the reference has every option", async () => {
   const { stdout } = await run(["--help"]);
   const options = [...stdout.matchAll(/^ {2}(?:-h,)?(--[a-z-]+)/gm)]
