@@ -8,6 +8,7 @@ Usage: python3 bench/report begin FOLDER     notes the state of the machine
        python3 bench/report write FOLDER PAGE.html NUMBERS.json
        python3 bench/report compare BEFORE.json AFTER.json
        python3 bench/report document NUMBERS.json   updates scaling.md
+       python3 bench/report readme FOLDER    updates README.md and docs/speed
 """
 import json
 import pathlib
@@ -17,8 +18,11 @@ from compare import figure_changes, part_changes
 from document import document
 from figures import bad_parts
 from page import page
+from readme import readme_files
 from run import Run, facts_of_here
 from tables import as_text, figure_rows, peer_rows, scenario_rows
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 
 def show(run):
@@ -52,7 +56,7 @@ def main(arguments):
             print(as_text(figure_changes(*runs)) + "\n")
             print(as_text(part_changes(*runs)))
         case ["document", json_file]:
-            docs = pathlib.Path(__file__).resolve().parents[2] / "docs"
+            docs = ROOT / "docs"
             run = Run.of_file(json_file)
             if bad := list(bad_parts(run)):
                 sys.exit("scaling.md was not changed, because this run has problems: " + "; ".join(bad))
@@ -60,6 +64,11 @@ def main(arguments):
             text = document(scaling.read_text(), run)
             scaling.write_text(text)
             run.save(docs / "internals/measured.json")
+        case ["readme", folder]:
+            run = Run.of_folder(folder)
+            for path, text in readme_files(ROOT, run).items():
+                path.write_text(text, "utf-8")
+            run.save(ROOT / "docs/speed/run.json")
         case _:
             sys.exit(__doc__)
     return 0

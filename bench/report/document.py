@@ -30,7 +30,7 @@ def peers_in_short(run):
 def measured(run, *path):
     value = run.get(*path)
     if value is None:
-        sys.exit(f"this run lacks {' '.join(path)}; scaling.md was not changed")
+        sys.exit(f"this run lacks {' '.join(path)}; no document was changed")
     return value
 
 

@@ -13,9 +13,11 @@ from document import document, with_table  # noqa: E402
 from figures import all_figures, bad_parts  # noqa: E402
 from page import page, plots_of  # noqa: E402
 from plots import decades, exponent, plot  # noqa: E402
+from readme import chart, readme_files, times  # noqa: E402
 from run import Run  # noqa: E402
 from tables import as_text, figure_rows, peer_rows  # noqa: E402
 
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 FACTS = {"when": "2026-01-01 00:00", "commit": "abc<", "cores": 2,
          "kernel": "6", "load_average": 0.1}
 
@@ -160,10 +162,26 @@ class Report(unittest.TestCase):
             "| kept |\n")
 
     def test_scaling_md_matches_measured_json(self):
-        docs = pathlib.Path(__file__).resolve().parents[2] / "docs/internals"
+        docs = ROOT / "docs/internals"
         text = (docs / "scaling.md").read_text()
         self.assertEqual(document(text, Run.of_file(docs / "measured.json")),
                          text)
+
+    def test_the_readme_and_its_chart_match_their_run(self):
+        run = Run.of_file(ROOT / "docs/speed/run.json")
+        for path, text in readme_files(ROOT, run).items():
+            self.assertEqual(path.read_text("utf-8"), text)
+        self.assertTrue(xml.fromstring(chart(run)).tag.endswith("svg"))
+
+    def test_the_readme_takes_no_run_in_which_caucus_lost_a_message(self):
+        run = Run.of_file(ROOT / "docs/speed/run.json")
+        run.measured["room-caucus-100"]["missing"] = 1
+        with self.assertRaisesRegex(SystemExit, "room-caucus-100"):
+            readme_files(ROOT, run)
+
+    def test_ratios_are_rounded(self):
+        self.assertEqual([times(ratio) for ratio in (0.053, 0.97, 1.44, 3.26, 19.2)],
+                         ["0.05×", "1×", "1.4×", "3×", "19×"])
 
     def test_two_runs_are_compared_by_figures_and_raw_numbers(self):
         before = run_of(fanout_100={"deliveries_per_s": 100, "same": 1})

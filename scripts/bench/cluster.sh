@@ -4,7 +4,8 @@
 # replica is in its place. Then runs `caucus load` against one node, and kills
 # another node while people talk. Takes about a minute.
 #
-# Usage: cluster.sh [BUILD_DIR [full]]       (default: build/release)
+# Usage: cluster.sh [BUILD_DIR [short | full]]       (default: build/release)
+# short: only the sends through three nodes, without the kill.
 # full: also measures one, two and five nodes, and as many sessions as three
 # nodes can hold; takes 4 minutes more.
 # CAUCUS_BENCH_DIR is the parent of the nodes' folders: it chooses the disk.
@@ -150,11 +151,13 @@ measure() {
 }
 
 seconds=8
-[ "${2:-}" != full ] || seconds=5
+[ -z "${2:-}" ] || seconds=5
 measure 3
-load cluster-3-one --connections 1 --window 1 --seconds 5
-"$caucus" probe disk --dir "$work" --seconds 3 >"$results/disk-cluster.json"
-kill_one
+if [ "${2:-}" != short ]; then
+  load cluster-3-one --connections 1 --window 1 --seconds 5
+  "$caucus" probe disk --dir "$work" --seconds 3 >"$results/disk-cluster.json"
+  kill_one
+fi
 stop_nodes
 if [ "${2:-}" = full ]; then
   start_nodes 3

@@ -6,7 +6,8 @@
 # gets the load that cluster.sh gives to three nodes instead. The first run
 # installs the other servers outside the tree. Takes about 4 minutes after that.
 #
-# Usage: peers.sh [BUILD_DIR [PEER]...]    (default: build/release, all)
+# Usage: peers.sh [BUILD_DIR [short] [PEER]...]    (default: build/release, all)
+# short: only the rooms of 2 and 100 people.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
@@ -49,12 +50,14 @@ measure() {
   fi
   # The largest room comes last: some servers stay busy for long after it.
   room "$1" 2 --connections 2 --window 1 --seconds 2
-  room "$1" 16 --connections 16 --window 256 --seconds 3
+  "$is_short" || room "$1" 16 --connections 16 --window 256 --seconds 3
   room "$1" 100 --connections 100 --window 256 --seconds 4
-  room "$1" 1000 --connections 1000 --rate 20 --seconds 4
+  "$is_short" || room "$1" 1000 --connections 1000 --rate 20 --seconds 4
 }
 
 "$root/bench/peers/install.sh"
+is_short=false
+[ "${2:-}" != short ] || { is_short=true && shift; }
 peers_wanted=("${@:2}")
 [ "${#peers_wanted[@]}" != 0 ] || peers_wanted=(caucus redis_chat redis_chat_durable
   socketio centrifugo nats jetstream jetstream_3 jetstream_3_durable ejabberd)

@@ -3,9 +3,10 @@
 # ./dev bench --full: all benchmarks; writes bench/report.html and report.json.
 # ./dev bench --compare A B: shows two such .json files side by side.
 # ./dev bench --choose: prints the table of docs/guides/choose.md.
+# ./dev bench --readme: rewrites the figures and the chart of README.md.
 
 if [ "${1:-}" = --help ] || [ "${1:-}" = -h ]; then
-  echo "Usage: ./dev bench [--full | --choose | --compare BEFORE.json AFTER.json]"
+  echo "Usage: ./dev bench [--full | --choose | --readme | --compare BEFORE.json AFTER.json]"
   echo "Other options, such as --benchmark_filter=REGEX, are Google Benchmark's."
   exit 0
 fi
@@ -25,6 +26,8 @@ if [ "${1:-}" = --choose ]; then
   python3 "$root/bench/choose.py" "$root/build/release"
   exit 0
 fi
+
+[ "${1:-}" != --readme ] || exec "$root/scripts/bench/readme.sh"
 
 # Runs one part. If it fails, the other parts still run, and the report shows
 # what was measured.

@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# Measures Caucus and other servers in one run, and rewrites the figures and the
+# chart of README.md. If a part fails, it changes nothing. Run it on a quiet
+# machine.
+#
+# Usage: readme.sh [BUILD_DIR]       (default: build/release)
+set -euo pipefail
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
+. "$root/scripts/lib.sh"
+
+build="${1:-$root/build/release}"
+for program in caucusd caucus caucus-redis caucus_rooms; do
+  [ -x "$build/$program" ] || fail "$build/$program is missing; run: ./dev bench --readme"
+done
+CAUCUS_BENCH_RESULTS="$(mktemp -d)"
+export CAUCUS_BENCH_RESULTS
+trap 'rm -rf "$CAUCUS_BENCH_RESULTS"' EXIT
+
+# The machine's speed drifts, so the three clusters run right after each other.
+"$root/scripts/bench/peers.sh" "$build" short ejabberd socketio jetstream \
+  centrifugo caucus redis_chat_durable jetstream_3 jetstream_3_durable
+"$root/scripts/bench/cluster.sh" "$build" short
+python3 "$root/bench/report" readme "$CAUCUS_BENCH_RESULTS"
+say "README.md and docs/speed/ are written, after $SECONDS s"
