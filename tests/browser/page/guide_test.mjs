@@ -43,7 +43,7 @@ describe("docs/guides/embed.md", {
   /** Runs a command of the guide that sets this variable. */
   function set(name) {
     const [, command] = new RegExp(
-      `export ${name}=.*caucus (admin .*) --data`).exec(GUIDE);
+      `export ${name}=.*caucus (admin [^)]*)`).exec(GUIDE);
     secrets[name] = execFileSync(join(dirname(CAUCUSD), "caucus"), [
       ...hereAndNow(command).split(" "), "--data", node.folder,
       "--url", `http://127.0.0.1:${node.port}`], { encoding: "utf8" }).trim();

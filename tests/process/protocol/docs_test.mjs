@@ -86,9 +86,9 @@ test("Caucus accepts the tokens that docs/guides/accounts.md signs", async () =>
   const guide = read("docs/guides/accounts.md");
   const secret = /^head .* > shop\.secret$/m.exec(guide)[0];
   execFileSync("sh", ["-c", `${secret}; chmod 600 shop.secret`], { cwd: folder });
-  const [, issuer] = /--jwt-issuer (\S+secret64\S+)/.exec(guide);
+  const [, issuer] = /jwt-issuer = "(\S+secret64\S+)"/.exec(guide);
   const node = await Node.start({ args:
-    ["--jwt-issuer", issuer.replace("shop.secret", join(folder, "shop.secret"))] });
+    ["--jwt-issuer", issuer.replace("/etc/caucus", folder)] });
   const [, code] = /```js\n(\/\/ token\.mjs\n.*?)```/s.exec(guide);
   writeFileSync(join(folder, "token.mjs"), code);
   const token = execFileSync(process.execPath, ["--input-type=module", "-e",
