@@ -37,6 +37,7 @@
 #include "actors/transfer/transfers.hpp"
 #include "auth/group_id.hpp"
 #include "files/backup.hpp"
+#include "files/backup_checksums.hpp"
 #include "files/folder.hpp"
 #include "files/store_url.hpp"
 #include "model/limits.hpp"
@@ -163,6 +164,8 @@ std::string copy_store_to(storage::database& db,
   auto error = db.checkpoint(dir).error;
   if (error.empty()) {
     error = files::back_up_files(file_store, self, dir).problem;
+    if (error.empty())
+      error = files::write_checksums(dir).problem;
     if (std::error_code ignored; !error.empty())
       std::filesystem::remove_all(dir, ignored);
   }

@@ -6,6 +6,7 @@
 #include "cli/admin/erasures.hpp"
 #include "cli/admin/local_node.hpp"
 #include "cli/admin/requests.hpp"
+#include "cli/admin/verify.hpp"
 #include "cli/commands.hpp"
 #include "cli/http_client.hpp"
 #include "files/store_url.hpp"
@@ -312,6 +313,8 @@ int rewind_webhook(const admin_options& options) {
 // -- backups ------------------------------------------------------------------
 
 int backup(const admin_options& options) {
+  if (options.dir.empty())
+    throw wrong_options{"give --dir, the folder for the backup"};
   if (!options.dir.starts_with('/'))
     throw wrong_options{"--dir must be an absolute path: it is a folder on the "
                         "nodes' machines"};
@@ -530,21 +533,27 @@ void add_keys(CLI::App& admin, admin_options& into) {
 }
 
 void add_copies(CLI::App& admin, admin_options& into) {
-  add_query(admin, into, "backup", backup,
-            "Copies the stores of all nodes of the cluster")
-    .add_option("--dir", into.dir,
-                "Absolute path of a folder on each node's machine. Node N "
-                "copies to the new folder DIR/node-N")
-    ->required();
+  auto& copy = add_query(admin, into, "backup", backup,
+                         "Copies the stores of all nodes of the cluster");
+  copy.add_option("--dir", into.dir,
+                  "Absolute path of a folder on each node's machine. Node N "
+                  "copies to the new folder DIR/node-N");
+  auto& verify = *copy.add_subcommand(
+    "verify", "Restores a backup into a temporary folder in TMPDIR or "
+              "/var/tmp, and reads all of it");
+  copy.callback([&into, &verify] {
+    into.command = verify.parsed() ? verify_backup : backup;
+  });
   auto& renewed
     = add_verb(admin, into, "restore", restore,
                "Makes a data folder from a backup, for a new cluster with one "
                "node");
-  renewed
-    .add_option(
-      "--from", into.from,
-      "A node's copy, or a folder with copies in node-N; can be repeated")
-    ->required();
+  for (auto* command : {&verify, &renewed})
+    command
+      ->add_option(
+        "--from", into.from,
+        "A node's copy, or a folder with copies in node-N; can be repeated")
+      ->required();
   renewed.add_option("--data", into.data, "The new data folder")->required();
   renewed.add_option(
     "--erasures", into.erasures,

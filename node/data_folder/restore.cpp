@@ -5,12 +5,14 @@
 #include "cluster/best_copies.hpp"
 #include "cluster/key_rules.hpp"
 #include "files/backup.hpp"
+#include "files/backup_checksums.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "model/webhook.hpp"
 #include "node/data_folder/identity.hpp"
 #include "node/data_folder/replay_erasures.hpp"
 #include "replication/raft_peer.hpp"
+#include "storage/rocks/folder_lock.hpp"
 #include "support/codec.hpp"
 
 #include <algorithm>
@@ -84,11 +86,12 @@ bool is_copy(const fs::path& dir) {
   return fs::is_directory(dir / "db", error);
 }
 
-std::unique_ptr<storage::database> open(const fs::path& dir) {
+std::unique_ptr<storage::database> open(const fs::path& dir,
+                                        bool read_only = false) {
   // A low limit is enough, because each row is read only once.
   constexpr std::size_t files_per_store = 128;
-  auto opened
-    = storage::database::open({.dir = dir, .open_files_max = files_per_store});
+  auto opened = storage::database::open(
+    {.dir = dir, .open_files_max = files_per_store, .read_only = read_only});
   if (!opened.db)
     stop_with(opened.text);
   return std::move(opened.db);
@@ -96,9 +99,9 @@ std::unique_ptr<storage::database> open(const fs::path& dir) {
 
 /// Finds copies: `from` itself, or the folders node-N in it.
 void find_copies(const fs::path& from, const restore_progress& progress,
-                 std::vector<copy>& out) {
+                 std::vector<fs::path>& out) {
   if (is_copy(from)) {
-    out.push_back({from});
+    out.push_back(from);
     return;
   }
   std::vector<fs::path> found;
@@ -116,8 +119,7 @@ void find_copies(const fs::path& from, const restore_progress& progress,
     stop_with(from.string() + " is no backup"
               + (error ? ": " + error.message() : std::string{}));
   std::sort(found.begin(), found.end());
-  for (auto& dir : found)
-    out.push_back({std::move(dir)});
+  out.insert(out.end(), found.begin(), found.end());
 }
 
 /// Returns the commands that make the service keys and webhooks again. The rest
@@ -151,7 +153,7 @@ std::vector<command> read_back_ends(storage::state_store& from) {
 
 void inspect_copy(copy& one, const restore_progress& progress) {
   const auto where = one.dir.string() + ": ";
-  const auto db = open(one.dir);
+  const auto db = open_backup_copy(one.dir);
   identity who;
   stop_if(load_identity(db->node(), who), where);
   if (!who.node)
@@ -247,7 +249,7 @@ void write_store(const std::vector<copy>& copies, const fs::path& to,
   std::size_t done = 0;
   for (const auto& one : copies) {
     horizon_ms = std::max(horizon_ms, one.horizon_ms);
-    const auto old = one.chosen.empty() ? nullptr : open(one.dir);
+    const auto old = one.chosen.empty() ? nullptr : open_backup_copy(one.dir);
     for (const auto shard : one.chosen) {
       stop_if(copy_shard(*old, *fresh, self, shard),
               one.dir.string() + ": " + shard_label(shard.value()));
@@ -312,17 +314,33 @@ void make_folder(std::vector<copy>& copies, const fs::path& given,
 
 } // namespace
 
+std::vector<fs::path> find_backup_copies(const std::vector<fs::path>& from,
+                                         const restore_progress& on_skipped) {
+  std::vector<fs::path> copies;
+  for (const auto& dir : from)
+    find_copies(dir, on_skipped, copies);
+  if (copies.size() > limits::restore_copies_max)
+    stop_with("these are more than "
+              + std::to_string(limits::restore_copies_max) + " copies");
+  return copies;
+}
+
+std::unique_ptr<storage::database> open_backup_copy(const fs::path& dir) {
+  // RocksDB takes a MANIFEST that was cut short for an earlier state. The list
+  // is out of date if a node or a repair has worked in the copy.
+  if (!storage::folder_lock::was_taken(dir))
+    stop_if(files::verify_database_checksums(dir).problem);
+  return open(dir, true);
+}
+
 std::string restore(const std::vector<std::filesystem::path>& from,
                     const std::filesystem::path& to,
                     const restore_progress& progress,
                     const std::vector<remove_user>& erasures) {
   try {
     std::vector<copy> copies;
-    for (const auto& dir : from)
-      find_copies(dir, progress, copies);
-    if (copies.size() > limits::restore_copies_max)
-      stop_with("these are more than "
-                + std::to_string(limits::restore_copies_max) + " copies");
+    for (auto& dir : find_backup_copies(from, progress))
+      copies.push_back({std::move(dir)});
     for (auto& one : copies)
       inspect_copy(one, progress);
     choose_shards(copies);

@@ -5,8 +5,13 @@
 
 #include <filesystem>
 #include <functional>
+#include <memory>
 #include <string>
 #include <vector>
+
+namespace caucus::storage {
+class database;
+} // namespace caucus::storage
 
 namespace caucus::node {
 
@@ -22,7 +27,7 @@ using restore_progress = std::function<void(const std::string&)>;
 ///
 /// `from`: copies, or folders with copies in folders node-N, of which
 /// incomplete ones are skipped. Reads one copy after the other, and each row
-/// that it needs once. Blocks.
+/// that it needs once. Changes no copy. Blocks.
 ///
 /// `erasures`: people to remove from the new folder.
 ///
@@ -33,5 +38,15 @@ using restore_progress = std::function<void(const std::string&)>;
 restore(const std::vector<std::filesystem::path>& from,
         const std::filesystem::path& to, const restore_progress& progress,
         const std::vector<remove_user>& erasures = {});
+
+/// The copies in `from`. `on_skipped` gets a line for each incomplete one.
+/// Throws std::runtime_error if a folder has no copy, or if there are too many.
+[[nodiscard]] std::vector<std::filesystem::path>
+find_backup_copies(const std::vector<std::filesystem::path>& from,
+                   const restore_progress& on_skipped);
+
+/// Opens a copy read-only. Throws std::runtime_error if it is damaged or newer.
+[[nodiscard]] std::unique_ptr<storage::database>
+open_backup_copy(const std::filesystem::path& dir);
 
 } // namespace caucus::node

@@ -174,10 +174,12 @@ void open_stores(const database_options& options, rocksdb::Env* env,
   if (options.block_cache_bytes > 0)
     cache = rocksdb::NewLRUCache(options.block_cache_bytes);
   const auto families = rocks_family_options(cache, filter);
-  const auto how = rocks_db_options(env, options.open_files_max);
+  auto how = rocks_db_options(env, options.open_files_max);
+  if (options.read_only) // RocksDB then aborts at work in the background
+    how.avoid_unnecessary_blocking_io = false;
   if (env == rocksdb::Env::Default())
     check_synced(how, families, rocks_dir);
-  refuse_if(open_rocks(how, rocks_dir, families, handles));
+  refuse_if(open_rocks(how, rocks_dir, families, handles, options.read_only));
 }
 
 /// Marks a new database with our schema version.
@@ -316,7 +318,8 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
     auto why = find_version_problem(dir); // first: even the lock writes a file
     if (!why.empty())
       throw refusal{why};
-    switch (lock.take(dir, why)) {
+    const bool needs_lock = !options.read_only || folder_lock::was_taken(dir);
+    switch (needs_lock ? lock.take(dir, why) : folder_lock::outcome::taken) {
       case folder_lock::outcome::taken: break;
       case folder_lock::outcome::held_by_another:
         throw refusal{"another node uses it (process " + why + ")"};
@@ -329,7 +332,7 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
     handles.in_memory = true;
   }
   open_stores(options, env, filter.get(), handles);
-  if (on_disk)
+  if (on_disk && !options.read_only)
     mark.open(dir / "db");
   check_schema(handles);
   auto status = table.load(handles);
@@ -390,6 +393,10 @@ io_status database::checkpoint(const std::filesystem::path& dir) {
     mark.write(written);
   }
   return status_of(status);
+}
+
+io_status database::verify_tables() {
+  return status_of(handles().db->VerifyChecksum());
 }
 
 // -- metrics ------------------------------------------------------------------

@@ -34,6 +34,9 @@ struct database_options {
   std::size_t open_files_max = 512;
   /// For tests: keeps everything in memory (RocksDB's MemEnv).
   bool in_memory = false;
+  /// For backups: the folder must exist, and the store's files stay as they
+  /// are.
+  bool read_only = false;
 };
 
 /// Small values about the node itself. `put` syncs them to disk.
@@ -92,6 +95,8 @@ public:
   /// hard links if possible. Any thread may call it; it blocks until RocksDB
   /// has written its memtables.
   io_status checkpoint(const std::filesystem::path& dir);
+  /// Reads all table files, and compares each block with its checksum.
+  io_status verify_tables();
   /// For the repair and for tests.
   [[nodiscard]] const rocks_handles& handles() const noexcept;
 

@@ -12,6 +12,8 @@ namespace caucus::storage {
 
 namespace {
 
+constexpr const char* lock_file_name = "caucus.lock";
+
 // The process id that the holder wrote, or empty if it has not written it yet.
 std::string holder_of(int file) {
   char digits[32];
@@ -34,7 +36,7 @@ folder_lock::outcome folder_lock::take(const std::filesystem::path& dir,
     text = std::generic_category().message(errno);
     return outcome::unwritable;
   };
-  const auto name = dir / "caucus.lock";
+  const auto name = dir / lock_file_name;
   file_ = fd{::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)};
   if (file_.raw() < 0)
     return fail();
@@ -50,6 +52,11 @@ folder_lock::outcome folder_lock::take(const std::filesystem::path& dir,
            != static_cast<ssize_t>(pid.size()))
     return fail();
   return outcome::taken;
+}
+
+bool folder_lock::was_taken(const std::filesystem::path& dir) {
+  std::error_code error;
+  return std::filesystem::exists(dir / lock_file_name, error);
 }
 
 } // namespace caucus::storage

@@ -19,6 +19,9 @@ public:
   /// without the folder's name. Call it once.
   outcome take(const std::filesystem::path& dir, std::string& text);
 
+  /// Whether a program has ever opened `dir` to write. False for a backup.
+  [[nodiscard]] static bool was_taken(const std::filesystem::path& dir);
+
 private:
   fd file_;
 };
