@@ -1,6 +1,7 @@
 // The program `caucus`: reads the flags and runs a sub-command.
 #include "cli/app.hpp"
 
+#include "cli/admin/diagnosis.hpp"
 #include "cli/commands.hpp"
 #include "node/release.hpp"
 
@@ -50,6 +51,8 @@ int run_command(int argc, const char* const* argv) {
     return app.exit(done);
   } catch (const CLI::ParseError& error) {
     std::cerr << usage_text(app, error) << " (see --help)\n";
+    if (app.get_subcommand("admin")->got_subcommand("status"))
+      return monitor_unknown; // a monitor would take 2 for an outage
     return usage_error;
   }
   const auto name = app.get_subcommands().front()->get_name();

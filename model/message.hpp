@@ -326,6 +326,20 @@ struct push_device {
   bool operator==(const push_device&) const = default;
 };
 
+/// A push to one device that was given up.
+struct failed_push {
+  static constexpr version_number added_in = 2;
+
+  conv_id conv{};
+  message_seq after{}; // the push was about the messages in (after, seq]
+  message_seq seq{};
+  unix_ms at_ms = 0;
+  std::string device{};
+  std::string reason{};
+
+  bool operator==(const failed_push&) const = default;
+};
+
 /// Tells a conversation whether a member can be reached by push.
 struct push_reach {
   static constexpr unsigned wire_id = 2; // in outbox_row

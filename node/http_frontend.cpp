@@ -11,6 +11,7 @@
 #include "cluster/best_copies.hpp"
 #include "model/limits.hpp"
 #include "model/limits/file_store.hpp"
+#include "node/diagnosis_api.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -77,7 +78,9 @@ json file_stores_json(const admin_answer& answer) {
   return {{"stores", std::move(stores)}, {"moved", moved}};
 }
 
-std::string admin_json(const admin_answer& answer) {
+std::string admin_json(const services_ptr& services,
+                       const admin_answer& answer) {
+  const auto health = find_health(*services, answer);
   auto nodes = json::array();
   for (const auto& one : answer.nodes)
     nodes.push_back(node_json(one));
@@ -88,15 +91,18 @@ std::string admin_json(const admin_answer& answer) {
                     {"done", job.done},
                     {"total", job.total},
                     {"waiting", job.waiting}});
-  return to_text({{"cluster", fmt::format("{:x}", answer.cluster.value())},
-                  {"cluster_version", answer.format.version},
-                  {"shards", answer.format.shards},
-                  {"map_version", answer.version},
-                  {"controller", answer.controller.value()},
-                  {"unsettled", answer.unsettled},
-                  {"nodes", std::move(nodes)},
-                  {"jobs", std::move(jobs)},
-                  {"files", file_stores_json(answer)}});
+  return to_text(
+    {{"cluster", fmt::format("{:x}", answer.cluster.value())},
+     {"health", name_in({"ok", "warning", "critical"}, health.level)},
+     {"problems", health.problems},
+     {"cluster_version", answer.format.version},
+     {"shards", answer.format.shards},
+     {"map_version", answer.version},
+     {"controller", answer.controller.value()},
+     {"unsettled", answer.unsettled},
+     {"nodes", std::move(nodes)},
+     {"jobs", std::move(jobs)},
+     {"files", file_stores_json(answer)}});
 }
 
 std::string webhooks_json(const webhook_answer& answer) {
@@ -262,6 +268,8 @@ admin_op op_of(net::admin_action action) noexcept {
     case net::admin_action::revoke_key:
     case net::admin_action::reset_password:
     case net::admin_action::erasures:
+    case net::admin_action::check_upgrade:
+    case net::admin_action::explain:
     case net::admin_action::purge:
     case net::admin_action::move_files:
     case net::admin_action::backup: break;
@@ -333,9 +341,28 @@ void make_reset_link(const frontend_parts& parts,
                     user_call{request.user, {}, op}, render, std::move(done));
 }
 
+void ask_controller(const frontend_parts& parts,
+                    const net::admin_request& request, on_answer done) {
+  admin_call call;
+  call.op = op_of(request.action);
+  call.node = request.node;
+  call.key.name = request.key;
+  std::function<std::string(const admin_answer&)> render
+    = std::bind_front(admin_json, parts.services);
+  if (request.action == net::admin_action::add_key)
+    render = make_key(request, parts.services->now(), call.key);
+  else if (request.action == net::admin_action::keys
+           || request.action == net::admin_action::remove_key)
+    render = keys_json;
+  ask<admin_answer>(parts.controller, limits::admin_timeout, call,
+                    std::move(render), std::move(done));
+}
+
 } // namespace
 
 void http_frontend::open(frontend_parts parts) {
+  if (const auto& services = parts.services)
+    parts.diagnosis = {services, services->replicas, services->pusher};
   std::lock_guard guard{mutex_};
   parts_ = std::make_shared<const frontend_parts>(std::move(parts));
 }
@@ -524,8 +551,9 @@ void http_frontend::administrate(net::admin_request request, on_answer done) {
   if (request.action == net::admin_action::move_files) {
     if (auto& secret = request.move.to.secret; !secret.empty())
       secret = now->tokens->encrypt(secret);
-    return ask<admin_answer>(now->store_keeper, limits::store_answer_time,
-                             request.move, admin_json, std::move(done));
+    return ask<admin_answer>(
+      now->store_keeper, limits::store_answer_time, request.move,
+      std::bind_front(admin_json, now->services), std::move(done));
   }
   if (request.action == net::admin_action::purge)
     return ask<purge_report>(now->purges, caf::infinite, purge_now{},
@@ -534,20 +562,14 @@ void http_frontend::administrate(net::admin_request request, on_answer done) {
     return ask<frame::reply>(now->router, limits::admin_timeout,
                              read_list{all_users_query{}, request.after},
                              erasures_json, std::move(done));
+  if (request.action == net::admin_action::check_upgrade)
+    return answer_stop_check(now->diagnosis, request.node_to_stop,
+                             std::move(done));
+  if (request.action == net::admin_action::explain)
+    return answer_delivery(now->diagnosis, request, std::move(done));
   if (request.action == net::admin_action::reset_password)
     return make_reset_link(*now, request, std::move(done));
-  admin_call call;
-  call.op = op_of(request.action);
-  call.node = request.node;
-  call.key.name = request.key;
-  std::function<std::string(const admin_answer&)> render = admin_json;
-  if (request.action == net::admin_action::add_key)
-    render = make_key(request, now->services->now(), call.key);
-  else if (request.action == net::admin_action::keys
-           || request.action == net::admin_action::remove_key)
-    render = keys_json;
-  ask<admin_answer>(now->controller, limits::admin_timeout, call,
-                    std::move(render), std::move(done));
+  ask_controller(*now, request, std::move(done));
 }
 
 errc http_frontend::check_back_end(std::string_view token) const {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/client/hooks/hook_poster.hpp"
+#include "actors/diagnosis/diagnosis.hpp"
 #include "actors/file_store/store_keeper.hpp"
 #include "actors/push/push_stats.hpp"
 #include "actors/services/services.hpp"
@@ -37,6 +38,7 @@ struct frontend_parts {
   store_keeper_actor store_keeper{};
   std::shared_ptr<net::file_service> transfers{};
   hook_poster post_to_hook{};
+  diagnosis_deps diagnosis{}; // `open` fills it
 };
 
 /// Thread safe. Created before the actors and destroyed after them: before

@@ -111,11 +111,12 @@ class Node:
     def ask_status(self, programs):
         """Returns the status of the whole cluster, or None."""
         try:
-            return json.loads(subprocess.run(
+            status = json.loads(subprocess.run(
                 [programs / "caucus", "admin", "status", "--json", "--url", self.url,
                  "--data", self.folder / "data"],
-                capture_output=True, check=True, timeout=ANSWER_TIMEOUT_S).stdout)
-        except subprocess.SubprocessError:
+                capture_output=True, check=False, timeout=ANSWER_TIMEOUT_S).stdout)
+            return status if "nodes" in status else None
+        except (subprocess.SubprocessError, ValueError):
             return None
 
 

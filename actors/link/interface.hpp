@@ -3,6 +3,7 @@
 
 #include "actors/messages/client_messages.hpp"
 #include "actors/messages/cluster_messages.hpp"
+#include "actors/messages/delivery_messages.hpp"
 #include "actors/messages/disk_messages.hpp"
 #include "model/files/upload_part.hpp"
 #include "model/webhook.hpp"
@@ -39,6 +40,9 @@ using link_actor = caf::typed_actor<
   caf::result<snapshot_chunk>(snapshot_chunk_request),
   // To the peer's backup actor.
   caf::result<store_copy>(copy_store),
+  // To the peer's pusher.
+  caf::result<receipt_page>(read_receipts),
+  caf::result<recipient_list>(read_recipients),
   // To the peer's job runner.
   caf::result<node_jobs>(read_jobs),
   // To the peer's relays.

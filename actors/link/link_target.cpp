@@ -95,6 +95,8 @@ link_target target_of(const node_services& services,
     case caf::type_id_v<snapshot_chunk_request>:
       return to(services.snapshot_source);
     case caf::type_id_v<copy_store>: return to(services.backup);
+    case caf::type_id_v<read_receipts>:
+    case caf::type_id_v<read_recipients>: return to(services.pusher);
     case caf::type_id_v<read_jobs>: return to(services.job_runner);
     case caf::type_id_v<fan_out>:
     case caf::type_id_v<session_greeting>:

@@ -3,6 +3,7 @@
 
 #include "actors/messages/client_messages.hpp"
 #include "actors/messages/cluster_messages.hpp"
+#include "actors/messages/delivery_messages.hpp"
 #include "actors/messages/disk_messages.hpp"
 #include "model/webhook.hpp"
 
@@ -17,6 +18,9 @@ using pusher_actor = caf::typed_actor<
   caf::result<void>(outbox_ready),
   // This node begins or ceases to lead a shard.
   caf::result<void>(leadership),
+  // From an operator: how far a message has come, in shards that are led here.
+  caf::result<receipt_page>(read_receipts),
+  caf::result<recipient_list>(read_recipients),
   // INTERNAL: from the sender's thread: the answer of a push service.
   caf::result<void>(push_done),
   // INTERNAL: it is time to look for work.

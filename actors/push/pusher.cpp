@@ -2,6 +2,7 @@
 #include "actors/push/pusher.hpp"
 
 #include "actors/messages/type_ids.hpp"
+#include "actors/push/delivery_queries.hpp"
 #include "actors/push/push_job.hpp"
 #include "actors/push/push_rules.hpp"
 #include "actors/runtime/actor_clock.hpp"
@@ -35,6 +36,16 @@ public:
                        mono_now(self_) + in_ms(limits::push_delay));
       },
       [this](const leadership& leadership) { follow(leadership); },
+      [this](const read_receipts& query) -> caf::result<receipt_page> {
+        receipt_page page;
+        if (const auto code = load_receipts(*deps_.state, query, page);
+            code != errc::none)
+          return caf::make_error(code);
+        return page;
+      },
+      [this](const read_recipients& query) {
+        return load_recipients(*deps_.state, query);
+      },
       [this](push_done& done) { answered(done); },
       [this](caf::tick_atom) { check_due_shards(); },
     };
@@ -48,7 +59,13 @@ private:
     auto operator<=>(const job_key&) const = default;
   };
 
-  using job_ptr = std::shared_ptr<push_job>;
+  /// A job, with what `finish` stores about it for operators.
+  struct tracked_job : push_job {
+    message_seq delivered{}; // the user's mark at the last try
+    std::vector<failed_push> failures{};
+  };
+
+  using job_ptr = std::shared_ptr<tracked_job>;
 
   struct request_row {
     job_key key;
@@ -249,7 +266,7 @@ private:
         || (at == jobs_.end() && jobs_.size() >= limits::push_jobs_max))
       return false;
     if (at == jobs_.end()) {
-      at = jobs_.emplace(key, std::make_shared<push_job>()).first;
+      at = jobs_.emplace(key, std::make_shared<tracked_job>()).first;
       ++held.all;
     }
     count_jobs();
@@ -338,6 +355,7 @@ private:
     if (const auto* last = at.last ? at.last->as<message_entry>() : nullptr;
         last != nullptr && !last->hook.empty() && at.last->from == author.user)
       notice.from_name = "(program) " + last->hook;
+    job->delivered = at.delivered;
     for (const auto& device : deps_.state->devices_of(key.user))
       if (job->wants(device.device)) {
         job->asked();
@@ -399,8 +417,7 @@ private:
                         // If this fails, the next push gets the same answer.
                       });
     } else if (outcome == push_outcome::refused) {
-      deps_.stats->give_up(
-        {deps_.services->now(), key.user, key.conv, device.device, why});
+      give_up(key, *job, device.device, why);
     }
     job->answered(device.device, done.answer, std::move(why), mono_now(self_),
                   rng_);
@@ -409,11 +426,23 @@ private:
     send_waiting();
   }
 
+  void give_up(const job_key& key, tracked_job& job, const std::string& device,
+               const std::string& why) {
+    const auto now = deps_.services->now();
+    deps_.stats->give_up({now, key.user, key.conv, device, why});
+    std::erase_if(job.failures, [&device](const failed_push& old) {
+      return old.device == device;
+    });
+    if (deps_.services->cluster_version() >= failed_push::added_in
+        && job.failures.size() < limits::push_failures_max)
+      job.failures.push_back({key.conv, job.delivered, job.seq(), now, device,
+                              why.substr(0, limits::push_reason_bytes_max)});
+  }
+
   void settle(const job_key& key, const job_ptr& job) {
     const auto step = job->next([this] { return is_crowded(); });
     for (const auto& [device, why] : job->take_given_up())
-      deps_.stats->give_up(
-        {deps_.services->now(), key.user, key.conv, device, why});
+      give_up(key, *job, device, why);
     if (step == push_job::step::retry)
       schedule_check(key.shard, job->due());
     else if (step == push_job::step::finish)
@@ -434,7 +463,7 @@ private:
   void finish(const job_key& key, const job_ptr& job) {
     propose_command(
       self_, *deps_.services, key.shard,
-      finish_push{key.user, key.conv, job->seq()},
+      finish_push{key.user, key.conv, job->seq(), job->failures},
       [this, key, job](const apply_result& result) {
         if (!is_current(key, job))
           return;

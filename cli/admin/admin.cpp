@@ -3,6 +3,7 @@
 
 #include "auth/token.hpp"
 #include "cli/admin/answers.hpp"
+#include "cli/admin/diagnosis.hpp"
 #include "cli/admin/erasures.hpp"
 #include "cli/admin/local_node.hpp"
 #include "cli/admin/requests.hpp"
@@ -96,11 +97,6 @@ void print(const admin_options& options, const std::string& answer, Show show) {
 // -- nodes --------------------------------------------------------------------
 
 constexpr const char* cluster_path = "/api/v1/admin/cluster";
-
-int status(const admin_options& options) {
-  print(options, ask(options, "GET", cluster_path), table_of_nodes);
-  return 0;
-}
 
 /// Ignores the other nodes, because whoever watches a container may restart
 /// it, and that must not happen to the nodes that still work.
@@ -463,6 +459,21 @@ void add_tokens(CLI::App& admin, admin_options& into) {
     ->required();
 }
 
+void add_diagnosis(CLI::App& admin, admin_options& into) {
+  add_query(admin, into, "status", print_status,
+            "Shows the cluster's health, nodes and long jobs. Exit code 0: ok, "
+            "1: warning, 2: critical, 3: unknown");
+  auto& explain = add_query(admin, into, "explain", explain_message,
+                            "Shows where a message is stored, and how far it "
+                            "has come to each member. Shows no text");
+  explain
+    .add_option("conv", into.conv, "Id of the conversation, such as d:ann:bob")
+    ->required();
+  explain.add_option("seq", into.seq, "Position of the message in it")
+    ->required();
+  explain.add_option("--user", into.user, "Show only this member");
+}
+
 void add_node_verbs(CLI::App& admin, admin_options& into) {
   const auto add = [&](const char* name, int (*run)(const admin_options&),
                        const char* help) {
@@ -494,6 +505,15 @@ void add_node_verbs(CLI::App& admin, admin_options& into) {
 void add_upgrade(CLI::App& admin, admin_options& into) {
   auto& upgrade = *admin.add_subcommand("upgrade", "Upgrades the cluster");
   upgrade.require_subcommand(1);
+  auto& check = add_query(
+    upgrade, into, "check", check_upgrade,
+    "Says whether the next node may be stopped now. Exit code 0: yes, 1: no");
+  check
+    .add_option("node", into.node_to_stop,
+                "Number of the node; default: any one")
+    ->check(CLI::Range(0, limits::node_count_max - 1));
+  check.add_option("--wait", into.wait_s,
+                   "Wait up to so many seconds for a yes");
   add_request(upgrade, into, "finish", finish_upgrade,
               "Raises the cluster version once all nodes run the new program. "
               "After that, no node can go back");
@@ -661,8 +681,7 @@ runner add_admin(CLI::App& app) {
   auto& admin = *app.add_subcommand("admin", "Manages a cluster");
   admin.require_subcommand(1);
   add_tokens(admin, into);
-  add_query(admin, into, "status", status,
-            "Shows the nodes of the cluster, and its long jobs");
+  add_diagnosis(admin, into);
   add_node_verbs(admin, into);
   add_upgrade(admin, into);
   add_request(admin, into, "health", check_health,

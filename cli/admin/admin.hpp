@@ -23,6 +23,12 @@ struct admin_options {
   // -- drain, undrain, remove, replace
   std::uint16_t node = 0;
   bool wait = true;
+  // -- upgrade check
+  int node_to_stop = -1; // negative: any one
+  unsigned wait_s = 0;
+  // -- explain, which also takes `user`
+  std::string conv{};
+  std::uint64_t seq = 0;
   // -- token, invite
   long minutes = limits::admin_token_default.count();
   std::string user{};

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <ctime>
 #include <iomanip>
+#include <locale>
 #include <sstream>
 
 namespace caucus::cli {
@@ -36,13 +37,14 @@ std::string field_text(const json& object, const char* field) {
   return value.is_string() ? value.get<std::string>() : value.dump();
 }
 
-std::string day_of(const json& object, const char* field) {
+std::string day_of(const json& object, const char* field,
+                   const char* format = "%Y-%m-%d") {
   const auto ms = object.value(field, unix_ms{0});
   if (ms == 0)
     return "never";
   const auto seconds = static_cast<std::time_t>(ms / 1000);
   std::ostringstream out;
-  out << std::put_time(std::gmtime(&seconds), "%Y-%m-%d");
+  out << std::put_time(std::gmtime(&seconds), format);
   return out.str();
 }
 
@@ -101,7 +103,94 @@ std::string purge_text(const json& node) {
            : "failed, and tries again: " + field_text(node, "problem");
 }
 
+std::string joined_phrases(const row& phrases) {
+  std::string out;
+  for (const auto& phrase : phrases)
+    out += (out.empty() ? "" : "; ") + phrase;
+  return out;
+}
+
+/// A value such as `given_up`, as words.
+std::string field_words(const json& object, const char* field) {
+  auto text = field_text(object, field);
+  std::ranges::replace(text, '_', ' ');
+  return text;
+}
+
+std::string timestamp_text(const json& object) {
+  return day_of(object, "ts", "%Y-%m-%d %H:%M:%S UTC");
+}
+
+std::string notes_on_member(const json& member) {
+  constexpr std::pair<const char*, const char*> flags[]{
+    {"joined_later", "joined later"},
+    {"hidden", "cannot see this part of the history"},
+    {"blocks_author", "has blocked the author"},
+    {"disabled", "account is disabled"},
+    {"muted", "muted by an admin, which only stops writing"}};
+  row notes;
+  if (member.contains("connected"))
+    notes.emplace_back(member.at("connected") == true ? "connected"
+                                                      : "offline");
+  else
+    notes.emplace_back("the member's shard does not answer");
+  for (const auto& [field, words] : flags)
+    if (member.value(field, false))
+      notes.emplace_back(words);
+  if (member.at("notify") != "all")
+    notes.emplace_back(member.at("notify") == "mentions"
+                         ? "has muted all but mentions"
+                         : "has muted the conversation");
+  // Users choose these texts. Quoted and in ASCII, they cannot fake a line.
+  for (const auto& failed : member.value("given_up", json::array()))
+    notes.push_back("push to " + failed.at("device").dump(-1, ' ', true)
+                    + " given up at " + timestamp_text(failed) + ": "
+                    + failed.at("reason").dump(-1, ' ', true));
+  return joined_phrases(notes);
+}
+
 } // namespace
+
+std::string line_of_health(const json& cluster) {
+  auto level = field_text(cluster, "health");
+  if (level == "ok")
+    return "OK: all nodes up, all groups settled\n";
+  for (auto& letter : level)
+    letter = std::toupper(letter, std::locale::classic());
+  return level + ": " + joined_phrases(cluster.at("problems").get<row>())
+         + '\n';
+}
+
+std::string line_of_stop_check(const json& answer, const std::string& subject) {
+  if (answer.at("may_stop") == true)
+    return "yes: " + subject + " may be stopped now\n";
+  return "no: " + joined_phrases(answer.at("obstacles").get<row>()) + '\n';
+}
+
+std::string lines_of_delivery(const json& answer) {
+  auto out
+    = field_text(answer, "conv") + " seq " + field_text(answer, "seq") + ": "
+      + (answer.at("state") == "no_message" ? "a notice or a change"
+                                            : field_words(answer, "state"));
+  if (answer.contains("from"))
+    out += ", from " + field_text(answer, "from") + " at "
+           + timestamp_text(answer);
+  row replicas;
+  for (const auto& replica : answer.at("replicas"))
+    replicas.push_back("node " + field_text(replica, "node") + ' '
+                       + (replica.at("node") == answer.at("leader")
+                            ? "leads"
+                            : "is " + field_words(replica, "state")));
+  out += "\nin shard " + field_text(answer, "shard") + ": "
+         + joined_phrases(replicas) + '\n';
+  std::vector<row> rows{{"MEMBER", "DELIVERED", "READ", "PUSH", "NOTES"}};
+  for (const auto& member : answer.at("members"))
+    rows.push_back({field_text(member, "user"),
+                    member.at("delivered") == true ? "yes" : "no",
+                    member.at("read") == true ? "yes" : "no",
+                    field_words(member, "push"), notes_on_member(member)});
+  return rows.size() > 1 ? out + aligned(rows) : out;
+}
 
 std::string line_of_file_store(const json& cluster) {
   const auto& stores = cluster.at("files").at("stores");
@@ -140,15 +229,11 @@ std::string table_of_nodes(const json& cluster) {
        field_text(node, "lag"), field_text(node, "connections"),
        versions_text(node), field_text(node, "client_url"),
        field_text(node, "cluster_address")});
-  const auto moving = field_text(cluster, "unsettled");
   return "cluster " + field_text(cluster, "cluster") + ", version "
          + field_text(cluster, "cluster_version") + ", controller on node "
-         + field_text(cluster, "controller") + ", "
-         + (moving == "0"   ? "all groups settled"
-            : moving == "1" ? "1 group on the move"
-                            : moving + " groups on the move")
-         + '\n' + aligned(rows) + line_of_upgrade(cluster)
-         + lines_of_files(cluster) + lines_of_jobs(cluster);
+         + field_text(cluster, "controller") + '\n' + aligned(rows)
+         + line_of_upgrade(cluster) + lines_of_files(cluster)
+         + lines_of_jobs(cluster);
 }
 
 std::string table_of_keys(const json& answer) {

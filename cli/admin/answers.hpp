@@ -12,6 +12,16 @@
 
 namespace caucus::cli {
 
+/// `OK: ...`, or the level and all problems, as monitors show it.
+[[nodiscard]] std::string line_of_health(const nlohmann::json& cluster);
+
+/// Whether `subject`, such as "node 2", may be stopped, or why not.
+[[nodiscard]] std::string line_of_stop_check(const nlohmann::json& answer,
+                                             const std::string& subject);
+
+/// Where a message is stored, and a table with a line for each member.
+[[nodiscard]] std::string lines_of_delivery(const nlohmann::json& answer);
+
 /// A table with a line for each node, then the jobs and purges under way.
 [[nodiscard]] std::string table_of_nodes(const nlohmann::json& cluster);
 

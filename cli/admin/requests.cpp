@@ -17,6 +17,30 @@ using nlohmann::json;
 using std::chrono::seconds;
 using std::chrono::steady_clock;
 
+namespace {
+
+/// Other requests would fail the second time, or lose a secret.
+bool is_safe_to_repeat(std::string_view method, std::string_view path) {
+  path = path.substr(0, path.find('?'));
+  const auto verb = path.substr(path.rfind('/') + 1);
+  return method == "GET"
+         || (method == "POST"
+             && (verb == "drain" || verb == "undrain" || verb == "finish"
+                 || verb == "revoke" || verb == "rewind"));
+}
+
+http_reply send_to_node(http_client& node, std::string_view method,
+                        const std::string& path, const json& body) {
+  try {
+    return node.send(method, path,
+                     body.is_null() ? std::string{} : body.dump());
+  } catch (const std::runtime_error& why) {
+    throw unanswered_request{why.what()};
+  }
+}
+
+} // namespace
+
 auth::token_authority authority_of(const std::string& data) {
   if (data.empty())
     throw wrong_options{"give --data, the data folder of a node; with the "
@@ -42,7 +66,7 @@ target node_to_ask(const admin_options& options) {
     const auto found = node::find_address(options.data);
     auto where = parse_url(found.url);
     if (!where)
-      throw std::runtime_error{
+      throw unanswered_request{
         found.error
         + ": start it, or give the address of another node with --url"};
     where->own = true;
@@ -70,16 +94,20 @@ std::string ask(const admin_options& options, std::string_view method,
           : make_token(options.data, limits::admin_token_default);
     http_client node{where, steady_clock::now() + answer_time, token,
                      options.ca_file};
-    auto reply
-      = node.send(method, path, body.is_null() ? std::string{} : body.dump());
+    auto reply = send_to_node(node, method, path, body);
     if (reply.status == 200)
       return std::move(reply.body);
     if (reply.status == 401) // nobody logs in with a password here
       throw std::runtime_error{
         "the node refuses this token: it belongs to another cluster, or it has "
         "expired. Check --url and --data"};
-    if (reply.status != 503 || steady_clock::now() + limits::admin_poll > until)
+    if (reply.status < 500)
       throw std::runtime_error{reply.problem()};
+    const bool may_retry
+      = reply.status == 503
+        || (reply.status == 504 && is_safe_to_repeat(method, path));
+    if (!may_retry || steady_clock::now() + limits::admin_poll > until)
+      throw unanswered_request{reply.problem()};
     std::this_thread::sleep_for(limits::admin_poll);
   }
 }

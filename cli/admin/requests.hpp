@@ -10,6 +10,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include <chrono>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 
@@ -20,6 +21,11 @@ inline constexpr std::chrono::seconds admin_request_time
   = limits::admin_timeout + std::chrono::seconds{5};
 /// How long we retry while the cluster has no leading controller.
 inline constexpr std::chrono::seconds admin_retry_time{20};
+
+/// The node cannot be reached, or its cluster does not answer.
+struct unanswered_request : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
 
 /// Signs with the secret in the data folder of a node.
 [[nodiscard]] auth::token_authority authority_of(const std::string& data);
@@ -34,6 +40,7 @@ target node_to_ask(const admin_options& options);
 
 /// Sends a request to a node of the cluster and returns the answer. A 503 means
 /// that the node has done nothing, so this retries it for up to `retry_time`.
+/// After a 504 it retries only requests that do no harm the second time.
 std::string ask(const admin_options& options, std::string_view method,
                 const std::string& path, const nlohmann::json& body,
                 std::chrono::seconds answer_time = admin_request_time,

@@ -77,6 +77,11 @@ inline constexpr std::chrono::minutes admin_token_max{24 * 60};
 inline constexpr auto admin_timeout = command_timeout;
 /// How often `caucus admin` asks again while it waits.
 inline constexpr std::chrono::seconds admin_poll{1};
+/// Time for a node to tell the state of a replica or a delivery. Beyond: it
+/// counts as down. A request has up to three such steps.
+inline constexpr std::chrono::seconds diagnosis_step_time{5};
+/// Entries that a node has yet to apply. Beyond: the status is a warning.
+inline constexpr std::uint64_t healthy_lag_max = 1000;
 /// The token of `--metrics-token-file`. A shorter one is refused.
 inline constexpr std::size_t metrics_token_bytes_min = 16;
 /// How old the sizes of the store and the disk in /metrics may be.

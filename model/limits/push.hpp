@@ -49,5 +49,9 @@ inline constexpr auto push_timeout = 15s;
 inline constexpr std::size_t push_answer_bytes_max = 16 * 1024;
 /// Given-up pushes that an operator can still see. Beyond: the oldest goes.
 inline constexpr std::size_t push_dead_max = 100;
+/// Given-up pushes that are stored for each user. Beyond: the oldest goes.
+inline constexpr std::size_t push_failures_max = 20;
+/// The stored reason of each. Beyond: it is cut.
+inline constexpr std::size_t push_reason_bytes_max = 120;
 
 } // namespace caucus::limits

@@ -621,6 +621,10 @@ struct finish_push {
   user_id user{};
   conv_id conv{};
   message_seq seq{};
+  std::vector<failed_push> given_up{}; // at most one for each device
+
+  static constexpr std::tuple added_fields{
+    added_field{&finish_push::given_up, 2}};
 };
 
 // -- how much a user may write ------------------------------------------------

@@ -163,6 +163,10 @@ constexpr operation operations[] = {
   {http_method::post, "purge", admin_action::purge, also_for::nobody, "purge"},
   {http_method::post, "upgrade/finish", admin_action::finish_upgrade,
    also_for::nobody, "upgrade.finish"},
+  {http_method::get, "upgrade/check", admin_action::check_upgrade,
+   also_for::admin_keys, ""},
+  {http_method::get, "deliveries/{conv}/{seq}", admin_action::explain,
+   also_for::nobody, "msg.explain"},
   {http_method::get, "keys", admin_action::keys, also_for::nobody, "key.list"},
   {http_method::post, "keys", admin_action::add_key, also_for::nobody,
    "key.add"},
@@ -203,6 +207,10 @@ std::string audit_text(const operation& found, const admin_request& asked) {
     add_field(line, "key", asked.key);
   if (asked.action == admin_action::add_key)
     add_field(line, "new_role", to_string(asked.role));
+  if (asked.action == admin_action::explain) {
+    line += " conv=" + asked.conv.value(); // valid, so it needs no quotes
+    add_field(line, "seq", std::to_string(asked.seq.value()));
+  }
   if (!asked.user.value().empty())
     add_field(line, "user", asked.user.value());
   if (!asked.dir.empty())
@@ -213,13 +221,19 @@ std::string audit_text(const operation& found, const admin_request& asked) {
   return line;
 }
 
-/// Reads the key, user or node in the path. Returns false if it is malformed.
+/// Reads the names and numbers in the path. Returns false if it is malformed.
 bool read_path(std::string_view path, admin_request& into) {
   const bool is_node = take_part(path) == "nodes";
   const auto name = take_part(path);
   if (into.action == admin_action::reset_password) {
     into.user = user_id{path_decoded(name).value_or("")};
     return valid_user_id(into.user.value());
+  }
+  if (into.action == admin_action::explain) {
+    const auto seq = parse_number<std::uint64_t>(path);
+    into.conv = conv_id{path_decoded(name).value_or("")};
+    into.seq = message_seq{seq.value_or(0)};
+    return seq && valid_conv_id(into.conv.value());
   }
   if (!is_node) {
     into.key = name;
@@ -277,6 +291,20 @@ std::optional<http_response> read_arguments(const http_request& request,
   if (!after || (!after->empty() && !valid_user_id(*after)))
     return http_error(errc::bad_request, "`after` must name a user");
   into.after = std::move(*after);
+  if (into.action == admin_action::explain) {
+    const auto user = path_decoded(query_field(request.target, "user"));
+    if (!user || (!user->empty() && !valid_user_id(*user)))
+      return http_error(errc::bad_request, "`user` must name a user");
+    into.user = user_id{*user};
+  }
+  if (into.action == admin_action::check_upgrade
+      && query_has(request.target, "node")) {
+    const auto number
+      = parse_number<std::uint16_t>(query_field(request.target, "node"));
+    if (!number)
+      return http_error(errc::bad_request, "`node` must be a node's number");
+    into.node_to_stop = node_id{*number};
+  }
   return std::nullopt;
 }
 

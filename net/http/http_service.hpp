@@ -201,6 +201,10 @@ enum class admin_action : std::uint8_t {
   replace,
   /// Raise the cluster version to the one that all nodes know.
   finish_upgrade,
+  /// Say whether a node may be stopped now.
+  check_upgrade,
+  /// Say how far a message has come, for one page of members.
+  explain,
   /// Back up all nodes that can be reached.
   backup,
   /// Keep the files in another store from now on.
@@ -235,7 +239,11 @@ struct admin_request {
   user_id user{};
   user_id by{}; // as `token_owner::person`
   std::string by_token{};
-  move_files move{}; // only for move_files
+  move_files move{};                     // only for move_files
+  std::optional<node_id> node_to_stop{}; // only for check_upgrade
+  // only for explain, which also takes `user`
+  conv_id conv{};
+  message_seq seq{};
 };
 
 /// Who sends an operator's request.

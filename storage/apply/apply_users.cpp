@@ -265,7 +265,27 @@ struct user_commands : state_machine {
     return {};
   }
 
+  void keep_failed_pushes(const finish_push& command) {
+    const auto key = keys_.devices(command.user);
+    devices_row devices;
+    if (command.given_up.empty() || !view_.read(key, devices))
+      return;
+    auto& kept = devices.given_up;
+    for (const auto& failed : command.given_up) {
+      // The new one covers these, so a busy conversation displaces no other.
+      std::erase_if(kept, [&failed](const failed_push& old) {
+        return old.conv == failed.conv && old.device == failed.device
+               && old.after == failed.after;
+      });
+      if (kept.size() >= limits::push_failures_max)
+        kept.erase(kept.begin());
+      kept.push_back(failed);
+    }
+    view_.put(key, devices);
+  }
+
   apply_result on(const finish_push& command) {
+    keep_failed_pushes(command);
     const auto key = keys_.push(command.user.value(), command.conv.value());
     push_row row;
     if (!view_.read(key, row) || row.seq > command.seq)

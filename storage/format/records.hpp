@@ -305,6 +305,10 @@ struct file_usage_row {
 /// A user's devices. A user without devices has no such row.
 struct devices_row {
   std::vector<push_device> all{};
+  std::vector<failed_push> given_up{}; // the newest last
+
+  static constexpr std::tuple added_fields{
+    added_field{&devices_row::given_up, 2}};
 
   bool operator==(const devices_row&) const = default;
 };

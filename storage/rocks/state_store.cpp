@@ -505,6 +505,14 @@ state_store::conversations_of(const user_id& user, std::string_view after,
   });
 }
 
+std::optional<membership_row> state_store::membership(const user_id& user,
+                                                      const conv_id& conv) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return find_row(handles_, keys.user_conversation(user, conv.value()),
+                    &membership_row::conv, conv);
+  });
+}
+
 std::optional<membership_row> state_store::left(const user_id& user,
                                                 const conv_id& conv) {
   return table_.stable(shard_of(user), [&](const data_keys& keys) {
@@ -726,6 +734,27 @@ std::vector<push_device> state_store::devices_of(const user_id& user) {
     return find_row<devices_row>(handles_, keys.devices(user))
       .value_or(devices_row{})
       .all;
+  });
+}
+
+std::vector<failed_push> state_store::failed_pushes(const user_id& user) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return find_row<devices_row>(handles_, keys.devices(user))
+      .value_or(devices_row{})
+      .given_up;
+  });
+}
+
+std::optional<unpushed_row> state_store::unpushed_of(const conv_id& conv) {
+  return table_.stable(shard_of(conv), [&](const data_keys& keys) {
+    return find_row<unpushed_row>(handles_, keys.unpushed(conv.value()));
+  });
+}
+
+std::optional<push_row> state_store::queued_push(const user_id& user,
+                                                 const conv_id& conv) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return find_row<push_row>(handles_, keys.push(user.value(), conv.value()));
   });
 }
 

@@ -141,6 +141,8 @@ public:
   std::vector<membership_row> conversations_of(const user_id& user,
                                                std::string_view after,
                                                std::size_t limit);
+  std::optional<membership_row> membership(const user_id& user,
+                                           const conv_id& conv);
   /// The membership that says that the user has left the conversation.
   std::optional<membership_row> left(const user_id& user, const conv_id& conv);
   /// Whether `adder` may put the user into one more conversation. The limits
@@ -198,6 +200,9 @@ public:
   // -- push notifications -----------------------------------------------------
 
   std::vector<push_device> devices_of(const user_id& user);
+  std::vector<failed_push> failed_pushes(const user_id& user);
+  std::optional<unpushed_row> unpushed_of(const conv_id& conv);
+  std::optional<push_row> queued_push(const user_id& user, const conv_id& conv);
   /// Members with a device, sorted by name, starting after `after`.
   std::vector<user_id> reachable(const conv_id& conv, const user_id& after,
                                  std::size_t limit);

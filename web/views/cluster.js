@@ -38,11 +38,7 @@ function card(node, cluster, groups) {
              && h("p", { class: "node-address" }, node.cluster_address));
 }
 
-function settledWords(cluster) {
-  return cluster.unsettled === 0
-    ? "all groups settled"
-    : `${plural(cluster.unsettled, "group")} on the move`;
-}
+const healthWords = cluster => cluster.problems.join("; ") || "all groups settled";
 
 /** `draw(cluster)` takes the answer of /api/v1/admin/cluster. `stale(why)`:
  * what the page shows may be out of date. */
@@ -56,7 +52,7 @@ export function clusterView() {
       node => Math.max(node.leaders, node.replicas, node.placed)), 1);
     problem.textContent = "";
     summary.textContent = `${cluster.cluster}, `
-      + `version ${cluster.cluster_version}, ${settledWords(cluster)}`;
+      + `version ${cluster.cluster_version}, ${healthWords(cluster)}`;
     reconcile(nodes, cluster.nodes.map(node => ({
       key: node.node,
       version: JSON.stringify([node, cluster.controller, groups]),

@@ -39,7 +39,7 @@ function row(number, fields = {}) {
 
 function cluster(nodes, unsettled = 0) {
   return { cluster: "c0ffee", cluster_version: 4, controller: 0, unsettled,
-           nodes };
+           problems: unsettled ? [`${unsettled} groups on the move`] : [], nodes };
 }
 
 /** Opens the status page. It asks for a token first. */

@@ -1,0 +1,16 @@
+// Reads what this node's tables know about the delivery of a message. Blocks.
+#pragma once
+
+#include "actors/messages/delivery_messages.hpp"
+#include "storage/rocks/state_store.hpp"
+
+namespace caucus {
+
+[[nodiscard]] errc load_receipts(storage::state_store& store,
+                                 const read_receipts& query,
+                                 receipt_page& page);
+
+[[nodiscard]] recipient_list load_recipients(storage::state_store& store,
+                                             const read_recipients& query);
+
+} // namespace caucus
