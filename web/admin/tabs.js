@@ -1,6 +1,7 @@
 // The tabs of /admin. The address names the open one: /admin#keys.
 
 import { h } from "../ui/dom.js";
+import { activityTab } from "./activity/tab.js";
 import { clusterTab } from "./cluster.js";
 import { groupsTab } from "./groups.js";
 import { invitesTab } from "./invites.js";
@@ -10,7 +11,8 @@ import { peopleTab } from "./people.js";
 import { reportsTab } from "./reports.js";
 import { webhooksTab } from "./webhooks.js";
 
-/** `build({client, store, operate})` returns the tab's element. */
+/** `build({client, store, operate, signal})` returns the tab's element. `signal`
+ * aborts when the tab closes. */
 const TABS = [
   { hash: "#people", label: "People", build: peopleTab },
   { hash: "#invites", label: "Invite links", build: invitesTab },
@@ -18,6 +20,7 @@ const TABS = [
   { hash: "#groups", label: "Groups", build: groupsTab },
   { hash: "#keys", label: "Keys", build: keysTab, forOperators: true },
   { hash: "#webhooks", label: "Webhooks", build: webhooksTab, forOperators: true },
+  { hash: "#activity", label: "Activity", build: activityTab, forOperators: true },
   { hash: "#cluster", label: "Cluster", build: clusterTab, forOperators: true },
 ];
 
@@ -27,13 +30,17 @@ export function tabsView(store, session, signal) {
   const tabs = TABS.filter(tab => !tab.forOperators || client.hello.operator);
   const links = tabs.map(({ hash, label }) => h("a", { href: hash }, label));
   const panel = h("section", { class: "admin-panel" });
+  let shown;
   function draw() {
+    shown?.abort();
+    shown = new AbortController();
     const open = tabs.find(({ hash }) => hash === location.hash) ?? tabs[0];
     for (const link of links)
       link.ariaCurrent = link.hash === open.hash ? "page" : null;
     panel.replaceChildren(h("h2", {}, open.label),
-                          open.build({ client, store, operate }));
+                          open.build({ client, store, operate, signal: shown.signal }));
   }
+  signal.addEventListener("abort", () => shown.abort());
   addEventListener("hashchange", draw, { signal });
   draw();
   return h("div", { class: "admin-tabs" },

@@ -1,0 +1,48 @@
+// The tab "Activity": curves of the whole cluster, kept up to date.
+
+import { h } from "../../ui/dom.js";
+import { ChartView } from "./chart_view.js";
+import { CHARTS } from "./charts.js";
+
+const POLL_MS = 5000;
+const PERIODS = { hour: "Last hour", day: "Last 24 hours" };
+
+function noteOf({ node, points }) {
+  return points.length === 0
+    ? "This node has just started. The first values come within a few seconds."
+    : `All nodes together, as node ${node} has seen them since it started.`;
+}
+
+/** Polls until `signal` aborts. */
+export function activityTab({ operate, signal }) {
+  const views = CHARTS.map(chart => new ChartView(chart));
+  const charts = h("ul", { class: "charts", hidden: true }, views.map(view => view.element));
+  const note = h("p", {}, "Loading…");
+  const problem = h("p", { class: "problem", role: "alert" });
+  const period = h("select", { "aria-label": "Period", onChange: refresh },
+    Object.entries(PERIODS).map(([value, label]) => h("option", { value }, label)));
+  let timer, newest;
+  async function refresh() {
+    clearTimeout(timer);
+    const request = newest = operate("GET", `admin/activity/${period.value}`);
+    const [{ value: activity, reason }] = await Promise.allSettled([request]);
+    if (request !== newest || signal.aborted)
+      return;
+    timer = setTimeout(refresh, POLL_MS);
+    problem.textContent = reason?.message ?? "";
+    note.textContent = activity ? noteOf(activity) : "Trying again…";
+    charts.classList.toggle("stale", !activity);
+    if (activity)
+      charts.hidden = activity.points.length === 0;
+    if (activity?.points.length)
+      views.forEach(view => view.draw(activity));
+  }
+  matchMedia("(prefers-color-scheme: dark)").addEventListener(
+    "change", () => views.forEach(view => view.repaint()), { signal });
+  signal.addEventListener("abort", () => {
+    clearTimeout(timer);
+    views.forEach(view => view.destroy());
+  });
+  refresh();
+  return h("div", {}, h("div", { class: "charts-head" }, note, period), problem, charts);
+}
