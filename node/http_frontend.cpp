@@ -264,6 +264,8 @@ admin_op op_of(net::admin_action action) noexcept {
     case net::admin_action::list:
     case net::admin_action::pushes:
     case net::admin_action::keys:
+    case net::admin_action::activity_hour:
+    case net::admin_action::activity_day:
     case net::admin_action::trace_key:
     case net::admin_action::revoke_key:
     case net::admin_action::reset_password:
@@ -282,6 +284,15 @@ admin_op op_of(net::admin_action action) noexcept {
     case net::admin_action::remove_key: return admin_op::remove_key;
   }
   return admin_op::list;
+}
+
+/// Returns nothing unless the action asks for the cluster's activity.
+std::optional<std::chrono::hours> period_of(net::admin_action action) {
+  if (action == net::admin_action::activity_hour)
+    return std::chrono::hours{1};
+  if (action == net::admin_action::activity_day)
+    return std::chrono::hours{24};
+  return std::nullopt;
 }
 
 /// Makes a key. Returns the function that shows its text, which never leaves
@@ -538,6 +549,11 @@ void http_frontend::administrate(net::admin_request request, on_answer done) {
     return done(refusal(errc::shutting_down));
   if (request.action == net::admin_action::pushes)
     return done({errc::none, {}, pushes_json(*now->pushes)});
+  if (const auto period = period_of(request.action))
+    return done(
+      {errc::none,
+       {},
+       activity_.to_json(now->services->node, *period, now->services->now())});
   if (request.action == net::admin_action::backup)
     return ask<backup_report>(now->backup, backup_patience,
                               back_up{std::move(request.dir)}, backup_json,

@@ -8,6 +8,7 @@
 #include "actors/services/services.hpp"
 #include "auth/token.hpp"
 #include "net/http/http_service.hpp"
+#include "node/metrics/activity_board.hpp"
 #include "node/metrics/metrics_token.hpp"
 
 #include <functional>
@@ -54,6 +55,9 @@ public:
     return metrics_token_.load(file);
   }
 
+  /// Takes samples also before `open` and after `close`.
+  [[nodiscard]] activity_board& activity() noexcept { return activity_; }
+
   void register_user(net::credentials who, on_account done) override;
   void preview_invite(std::string code, on_account done) override;
   void post_to_hook(net::hook_request request, on_account done) override;
@@ -92,6 +96,7 @@ private:
   [[nodiscard]] std::shared_ptr<const frontend_parts> parts() const;
 
   metrics_token metrics_token_;
+  activity_board activity_;
   /// Held while metrics are gathered, which is slow. Lock it before `mutex_`.
   std::mutex gathering_;
   mutable std::mutex mutex_;

@@ -524,12 +524,7 @@ void node::start_cluster() {
   deps.attempt = join_attempt(db_->node());
   deps.kept = identity_.map;
   deps.keep = std::bind_front(save_map, std::ref(db_->node()));
-  deps.connections = [server = server_.get()] {
-    return static_cast<std::uint32_t>(server->counts().open);
-  };
-  deps.on_report = [this](const node_report& mine, const cluster_map& map) {
-    gauges_.update(mine, map);
-  };
+  connect_metrics(deps);
   deps.fatal = die;
   deps.on_removed = [this] { leave(); };
   deps.on_incompatible = std::bind_front(&node::leave, this, "incompatible");
@@ -538,6 +533,21 @@ void node::start_cluster() {
   services_->controller = keep(spawn_controller(*system_, std::move(deps)));
   if (keeper_)
     gate_ = keep(spawn_gate(*system_, keeper_, services_->controller));
+}
+
+void node::connect_metrics(controller_deps& deps) {
+  deps.connections = [server = server_.get()] {
+    return static_cast<std::uint32_t>(server->counts().open);
+  };
+  deps.on_report = [this](const node_report& mine, const cluster_map& map) {
+    gauges_.update(mine, map);
+  };
+  deps.activity_totals = [this] {
+    return read_activity_totals(*services_, server_->counts().open);
+  };
+  deps.on_activity = [this](const cluster::activity_sample& sample) {
+    frontend_.activity().add(sample, services_->now());
+  };
 }
 
 void node::start_store_keeper() {

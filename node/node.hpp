@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/client/connection.hpp"
+#include "actors/control/controller.hpp"
 #include "actors/interfaces.hpp"
 #include "actors/link/remoting.hpp"
 #include "actors/push/push_stats.hpp"
@@ -115,6 +116,7 @@ private:
   void start_jobs();
   void start_sockets();
   void start_cluster();
+  void connect_metrics(controller_deps& deps);
   void start_store_keeper();
   void start_disk_guard();
   void start_accounts();

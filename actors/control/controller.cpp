@@ -6,6 +6,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/messaging.hpp"
+#include "cluster/activity/activity_meter.hpp"
 #include "cluster/client_drain.hpp"
 #include "cluster/join_memory.hpp"
 #include "cluster/key_rules.hpp"
@@ -56,6 +57,9 @@ public:
     return {
       [this](const cluster_map& map) { take_map(map); },
       [this](const node_report& report) { on_report(report); },
+      [this](const cluster::activity_sample& sample) {
+        deps_.on_activity(sample);
+      },
       [this](const admin_call& call) { return on_admin(call); },
       [this](const join_request& request) { return on_join(request); },
       [this](const link_changed& change) { on_link(change); },
@@ -91,6 +95,7 @@ private:
     ask_who_leads();
     drain(now);
     drop_claims(now);
+    share_activity();
     if (keeper_at_ && now >= *keeper_at_)
       tell_keeper();
     if (now < report_at_) {
@@ -213,6 +218,20 @@ private:
       return;
     reports_[report.node] = report;
     lags_.heard(report, mono_now(self_));
+  }
+
+  /// Tells all nodes, so that the curves survive the failure of any of them.
+  void share_activity() {
+    if (!deps_.activity_totals)
+      return;
+    const auto sample
+      = meter_.take_sample(deps_.services->now(), deps_.activity_totals);
+    if (!sample)
+      return;
+    deps_.on_activity(*sample);
+    if (deps_.services->cluster_version() >= cluster::activity_sample::added_in)
+      deps_.services->links.each(
+        [&](node_id, const link_actor& link) { self_->send(link, *sample); });
   }
 
   std::vector<link_actor> leading_links() {
@@ -753,6 +772,7 @@ private:
   cluster_map map_;      // the newest one
   node_reports reports_; // this node's, too
   lag_table lags_;
+  cluster::activity_meter meter_;
   cluster::client_drain client_drain_;
   mono_ms report_at_ = 0;
   mono_ms quick_reports_until_ = 0;

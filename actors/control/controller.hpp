@@ -44,6 +44,11 @@ struct controller_deps {
   /// What this node sees of the file store. Thread safe.
   std::function<std::optional<store_report>()> files
     = [] { return std::nullopt; };
+  /// What this node has done since its start. Null: it takes no samples.
+  std::function<cluster::activity_sample()> activity_totals;
+  /// Gets the samples of all nodes, including this one.
+  std::function<void(const cluster::activity_sample&)> on_activity
+    = [](const cluster::activity_sample&) {};
 };
 
 /// The leading controller commits what cluster/control_duty decides, admits

@@ -60,6 +60,7 @@ using link_actor = caf::typed_actor<
   caf::result<void>(node_fitness),
   // To the peer's controller.
   caf::result<void>(cluster_map), caf::result<void>(node_report),
+  caf::result<void>(cluster::activity_sample),
   caf::result<admin_answer>(admin_call),
   caf::result<join_answer>(join_request)>;
 

@@ -112,6 +112,7 @@ link_target target_of(const node_services& services,
     case caf::type_id_v<leader_report>: return to(services.router);
     case caf::type_id_v<cluster_map>:
     case caf::type_id_v<node_report>:
+    case caf::type_id_v<cluster::activity_sample>:
     case caf::type_id_v<admin_call>:
     case caf::type_id_v<join_request>: return to(services.controller);
     default: return {};

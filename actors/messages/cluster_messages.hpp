@@ -3,6 +3,7 @@
 // support/codec.hpp holds: new fields go at the end and have a default.
 #pragma once
 
+#include "cluster/activity/activity_sample.hpp"
 #include "cluster/best_copies.hpp"
 #include "cluster/disk_judge.hpp"
 #include "cluster/membership_step.hpp"

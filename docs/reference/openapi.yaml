@@ -1001,6 +1001,49 @@ paths:
         "500": { $ref: "#/components/responses/Problem" }
         "503": { $ref: "#/components/responses/TryAgain" }
         "504": { $ref: "#/components/responses/Problem" }
+  /api/v1/admin/activity/{period}:
+    get:
+      operationId: activity
+      tags: [operators]
+      summary: Returns what all nodes together have done, as this node has seen it since its start
+      security: [{ operator: [] }]
+      parameters:
+        - { name: period, in: path, required: true, schema: { type: string, enum: [hour, day] } }
+      responses:
+        "200":
+          description: The oldest point first. A time without samples has no point.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [node, step_s, points]
+                properties:
+                  node: { type: integer, description: The node that answers. }
+                  step_s: { type: integer, description: Seconds from one point to the next. }
+                  points:
+                    type: array
+                    maxItems: 360
+                    items:
+                      type: object
+                      required: [ts, duration_s, nodes, messages, errors, connections, free_bytes]
+                      properties:
+                        ts: { $ref: "asyncapi.yaml#/components/schemas/Time" }
+                        duration_s: { type: integer, minimum: 1, description: Seconds of the step after `ts` that were measured. }
+                        nodes: { type: integer, description: The fewest nodes that were up. }
+                        messages: { type: integer, description: Messages stored. }
+                        errors: { type: integer, description: "Commands that got `internal`, `timeout` or `unavailable`." }
+                        connections: { type: integer, description: The most open connections. }
+                        free_bytes: { type: integer, description: The least free disk space of any node. }
+                        delivery_ms:
+                          type: object
+                          description: Estimated time from a send to its delivery. Absent without deliveries.
+                          required: [p50, p99]
+                          properties:
+                            p50: { type: number }
+                            p99: { type: number }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
   /api/v1/admin/erasures:
     get:
       operationId: erasures

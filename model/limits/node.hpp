@@ -68,6 +68,19 @@ inline constexpr std::uint64_t upload_min_free_factor = 2;
 /// nothing, not even to take something away: a failed write would end it.
 inline constexpr std::uint64_t free_bytes_min = 256 * 1024 * 1024;
 
+// -- the curves of the admin page ---------------------------------------------
+
+/// How often each node sends a sample to all others.
+inline constexpr std::chrono::seconds activity_step{10};
+/// How long a point waits for the samples of other nodes before it is shown.
+inline constexpr std::chrono::seconds activity_delay{2};
+/// How long a node keeps the samples, in memory. Beyond: the oldest go.
+inline constexpr std::chrono::hours activity_time{24};
+/// Points in one answer. Beyond: each point joins several steps.
+inline constexpr std::int64_t activity_points = 360;
+/// Buckets of a sample's histogram. Beyond: they are ignored.
+inline constexpr std::size_t activity_buckets_max = 32;
+
 // -- operators ----------------------------------------------------------------
 
 /// How long an operator's token is valid: the default, and the longest time.

@@ -209,6 +209,9 @@ enum class admin_action : std::uint8_t {
   backup,
   /// Keep the files in another store from now on.
   move_files,
+  /// Show what the cluster has done in the last hour, or day.
+  activity_hour,
+  activity_day,
   /// List the push notifications that this node gave up.
   pushes,
   /// List, add and remove service keys.

@@ -34,6 +34,7 @@ struct fake_controller_state {
     return {
       [](const cluster_map&) {},
       [](const node_report&) {},
+      [](const cluster::activity_sample&) {},
       [this](const admin_call& call) -> caf::result<admin_answer> {
         script_->asked.push_back(call);
         if (script_->silent) {

@@ -12,6 +12,19 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const limit = { timeout: LIMIT_MS };
 
+/** A day with a quiet night, a gap, and a node that is away for the last hour. */
+function madeUpDay() {
+  const points = Array.from({ length: 360 }, (_, i) => {
+    const load = Math.max(0, 0.7 - Math.cos(i / 48) + Math.sin(i * i) / 8);
+    return { ts: 1_800_000_000_000 + i * 240_000, duration_s: 240, nodes: i < 345 ? 3 : 2,
+             messages: Math.round(900 * load), errors: i === 345 ? 30 : 0,
+             connections: Math.round(90 + 700 * load), free_bytes: 8e10 - i * 2e7,
+             ...(load > 0 && { delivery_ms: { p50: 3 + load, p99: 8 + 9 * load } }) };
+  });
+  points.splice(320, 9);
+  return { node: 1, step_s: 240, points };
+}
+
 withNode("the page for admins", scene => {
   let base, olga, zoe, page;
   const press = (name, within = page) =>
@@ -118,6 +131,22 @@ withNode("the page for admins", scene => {
     await press("Remove");
     await confirm("Remove");
     await page.getByText("No webhooks yet.").waitFor();
+  });
+
+  it("draws curves, which the keyboard can read", limit, async () => {
+    const nodes = page.getByRole("slider", { name: "Nodes up" });
+    const shows = (title, value) =>
+      page.locator(`[aria-label^="${title}"][aria-valuetext^="${value} at"]`).waitFor();
+    await openTab("Activity");
+    await shows("Nodes up", 1);
+    await page.route("**/activity/day", route => route.fulfill({ json: madeUpDay() }));
+    await page.getByLabel("Period").selectOption("day");
+    await shows("Nodes up", 2);
+    await checkScreen(page, "admin_activity");
+    await nodes.press("PageDown");
+    await shows("Nodes up", 3);
+    await nodes.press("ArrowLeft");
+    await shows("Messages", "–");
   });
 
   it("shows the cluster, and leads back to the chat", limit, async () => {

@@ -154,6 +154,14 @@ describe("docs/reference/asyncapi.yaml", () => {
   });
 });
 
+/// The node has one route for each value of an enum in the path.
+function routesOf(path, method) {
+  const choice = openapi.doc.paths[path][method].parameters
+    ?.find((parameter) => parameter.in === "path" && parameter.schema.enum);
+  return choice?.schema.enum.map((value) => path.replace(`{${choice.name}}`, value))
+    ?? [path];
+}
+
 describe("docs/reference/openapi.yaml", () => {
   test("has the routes of the node", () => {
     const files = ["net/http/http_router.cpp", "net/http/http_router.hpp",
@@ -175,7 +183,8 @@ describe("docs/reference/openapi.yaml", () => {
       .filter((path) => path.startsWith("/api/v1/admin/"))
       .flatMap((path) => ["get", "post", "delete"]
         .filter((method) => openapi.doc.paths[path][method])
-        .map((method) => `${method} ${path.slice("/api/v1/admin/".length)}`))
+        .flatMap((method) => routesOf(path, method)
+          .map((route) => `${method} ${route.slice("/api/v1/admin/".length)}`)))
       .map((text) => text.replace(/\{\w+\}/, "{}")).toSorted());
   });
 

@@ -10,8 +10,6 @@ const FONT = "11px system-ui, sans-serif";
 /** A node that has just started still gets an axis with a few minutes. */
 const SPAN_MIN_MS = 5 * 60_000;
 const TIME_STEPS_MS = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720].map(n => n * 60_000);
-const WHOLE_STEPS = Array.from({ length: 16 }, (_, power) =>
-  [1, 2, 5].map(digit => digit * 10 ** power)).flat();
 /** How many points each key moves the cursor. */
 const MOVES = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1,
                 PageDown: -30, PageUp: 30, Home: -Infinity, End: Infinity };
@@ -28,7 +26,7 @@ const paint = (name, percent = 100) => ({ root }) => {
 const findLonePoints = ({ data }, line) => [...data[line].keys()].filter(at =>
   data[line][at] !== null && (data[line][at - 1] ?? data[line][at + 1] ?? null) === null);
 
-function plotOptions({ lines, format, whole }, onCursor) {
+function plotOptions({ lines, format, steps }, onCursor) {
   const axis = { font: FONT, stroke: paint("faint"), ticks: { show: false } };
   return {
     width: 300, height: HEIGHT, ms: 1, padding: [8, 24, 0, 0],
@@ -43,7 +41,7 @@ function plotOptions({ lines, format, whole }, onCursor) {
     axes: [
       { ...axis, size: 24, space: 64, incrs: TIME_STEPS_MS, grid: { show: false },
         values: (_plot, times) => times.map(ts => timeText(ts, "short")) },
-      { ...axis, size: 52, space: 22, ...(whole && { incrs: WHOLE_STEPS }),
+      { ...axis, size: 52, space: 22, ...(steps && { incrs: steps }),
         grid: { stroke: paint("line"), width: 1 },
         values: (_plot, values) => values.map(value => (value ? format(value) : "0")) },
     ],

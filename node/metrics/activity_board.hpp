@@ -1,0 +1,30 @@
+// Keeps the numbers for the curves of the admin page.
+#pragma once
+
+#include "actors/services/services.hpp"
+#include "cluster/activity/activity_history.hpp"
+
+#include <mutex>
+#include <string>
+
+namespace caucus::node {
+
+/// What this node has done since its start.
+[[nodiscard]] cluster::activity_sample
+read_activity_totals(const node_services& services, std::uint64_t connections);
+
+/// Thread safe. Asks no actor, so it also answers without a majority.
+class activity_board {
+public:
+  void add(const cluster::activity_sample& sample, unix_ms now);
+
+  /// The answer to GET /api/v1/admin/activity/{period} at the node `self`.
+  [[nodiscard]] std::string to_json(node_id self, std::chrono::seconds period,
+                                    unix_ms now) const;
+
+private:
+  mutable std::mutex mutex_;
+  cluster::activity_history history_; // guarded by mutex_
+};
+
+} // namespace caucus::node
