@@ -19,6 +19,7 @@ step build plain   # finds forgotten includes
 step test --sanitize process browser
 step check package
 step check s3
+step check monitoring
 step check sim
 step check fuzz
 step check tsan

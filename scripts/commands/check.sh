@@ -5,14 +5,14 @@
 long="${1:-}"
 long="${long#--}"
 case "$long" in
-  all | package | sim | fuzz | tsan | s3)
+  all | package | sim | fuzz | tsan | monitoring | s3)
     shift
     # shellcheck source=/dev/null
     . "$root/scripts/check/$long.sh"
     exit 0
     ;;
 esac
-[ $# = 0 ] || fail "usage: ./dev check [all | package [STEP]... | sim [SEEDS] | fuzz [SECONDS] | tsan | s3]"
+[ $# = 0 ] || fail "usage: ./dev check [all | package [STEP]... | sim [SEEDS] | fuzz [SECONDS] | tsan | monitoring | s3]"
 
 failed=()
 

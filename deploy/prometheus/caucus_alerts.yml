@@ -1,0 +1,179 @@
+# Alerts for Caucus. docs/guides/monitor.md says what to do about each.
+# critical: people cannot chat now. warning: act within a working day.
+
+groups:
+  - name: caucus
+    rules:
+      - alert: CaucusDown
+        expr: max by (job) (up{job=~"caucus.*"}) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "No node of {{ $labels.job }} answers Prometheus."
+          runbook: docs/guides/monitor.md#caucusdown
+
+      - alert: CaucusShardsWithoutLeader
+        expr: caucus_ready_shards < 64
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} can reach only {{ $value }} of 64 shards."
+          runbook: docs/guides/monitor.md#caucusshardswithoutleader
+
+      - alert: CaucusWritesRefused
+        expr: caucus_writes_refused == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes, because its disk is almost full."
+          runbook: docs/guides/monitor.md#caucuswritesrefused
+
+      - alert: CaucusServerErrors
+        expr: |
+          sum by (job) (rate(caucus_command_errors_total{code=~"internal|timeout|unavailable"}[5m]))
+          / sum by (job) (rate(caucus_command_duration_seconds_count[5m])) > 0.01
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the commands in {{ $labels.job }} fail."
+          runbook: docs/guides/monitor.md#caucusservererrors
+
+      - alert: CaucusNotScraped
+        expr: absent(up{job=~"caucus.*"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Prometheus has no job whose name begins with caucus."
+          runbook: docs/guides/monitor.md#caucusnotscraped
+
+      - alert: CaucusNodeDown
+        expr: up{job=~"caucus.*"} == 0 and on (job) up == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} does not answer Prometheus."
+          runbook: docs/guides/monitor.md#caucusnodedown
+
+      - alert: CaucusNodeRestarting
+        expr: changes(process_start_time_seconds{job=~"caucus.*"}[30m]) > 2
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has restarted {{ $value }} times in 30 minutes."
+          runbook: docs/guides/monitor.md#caucusnoderestarting
+
+      - alert: CaucusLinkDown
+        expr: caucus_link_up == 0 and on (job) min by (job) (up) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach node {{ $labels.peer }}."
+          runbook: docs/guides/monitor.md#caucuslinkdown
+
+      - alert: CaucusReplicasStuck
+        expr: sum by (job) (caucus_groups_unsettled) > 0
+        for: 2h
+        labels: { severity: warning }
+        annotations:
+          summary: "Replicas in {{ $labels.job }} have been moving for 2 hours."
+          runbook: docs/guides/monitor.md#caucusreplicasstuck
+
+      - alert: CaucusSlowDelivery
+        expr: histogram_quantile(0.99, sum by (job, le) (rate(caucus_delivery_duration_seconds_bucket[5m]))) > 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The slowest 1% of the deliveries in {{ $labels.job }} take over {{ $value | humanizeDuration }}."
+          runbook: docs/guides/monitor.md#caucusslowdelivery
+
+      - alert: CaucusOverloaded
+        expr: rate(caucus_sends_refused_total[5m]) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} refuses sends, because it cannot keep up."
+          runbook: docs/guides/monitor.md#caucusoverloaded
+
+      - alert: CaucusSlowDisk
+        expr: histogram_quantile(0.99, rate(caucus_log_writer_batch_duration_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The slowest 1% of the log writes on {{ $labels.instance }} take over {{ $value | humanizeDuration }}."
+          runbook: docs/guides/monitor.md#caucusslowdisk
+
+      - alert: CaucusDiskFillingUp
+        expr: |
+          caucus_disk_free_bytes < 3 * caucus_disk_min_free_bytes
+          or (predict_linear(caucus_disk_free_bytes[6h], 24 * 3600) < caucus_disk_min_free_bytes
+              and caucus_disk_free_bytes < 0.4 * caucus_disk_size_bytes)
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} will soon be full."
+          runbook: docs/guides/monitor.md#caucusdiskfillingup
+
+      - alert: CaucusManyConnections
+        expr: caucus_connections / caucus_connections_max > 0.8
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of the connections that it allows."
+          runbook: docs/guides/monitor.md#caucusmanyconnections
+
+      - alert: CaucusFileStoreFailing
+        expr: caucus_file_store_failing == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the file store."
+          runbook: docs/guides/monitor.md#caucusfilestorefailing
+
+      - alert: CaucusCertificateExpiring
+        expr: caucus_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has less than 14 days left."
+          runbook: docs/guides/monitor.md#caucuscertificateexpiring
+
+      - alert: CaucusBackupMissing
+        expr: time() - max by (job) (max_over_time(caucus_last_backup_timestamp_seconds[26h])) > 26 * 3600
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} has no complete backup from the last 26 hours."
+          runbook: docs/guides/monitor.md#caucusbackupmissing
+
+      - alert: CaucusWebhookBehind
+        expr: max by (job) (caucus_webhook_lag_seconds) > 900
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A webhook of {{ $labels.job }} is {{ $value | humanizeDuration }} behind."
+          runbook: docs/guides/monitor.md#caucuswebhookbehind
+
+      - alert: CaucusPushesFailing
+        expr: |
+          sum by (job) (increase(caucus_pushes_given_up_total[1h]))
+          > 5 + 0.1 * sum by (job) (increase(caucus_pushes_sent_total[1h]))
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} gives up many push notifications."
+          runbook: docs/guides/monitor.md#caucuspushesfailing
+
+      - alert: CaucusPurgeStuck
+        expr: caucus_purge_pending_shards > 0
+        for: 6h
+        labels: { severity: warning }
+        annotations:
+          summary: "Deleted text is still on the disk of {{ $labels.instance }}."
+          runbook: docs/guides/monitor.md#caucuspurgestuck
+
+      - alert: CaucusUpgradeUnfinished
+        expr: max by (job) (caucus_supported_cluster_version) > max by (job) (caucus_cluster_version)
+        for: 3d
+        labels: { severity: warning }
+        annotations:
+          summary: "The upgrade of {{ $labels.job }} has not been finished."
+          runbook: docs/guides/monitor.md#caucusupgradeunfinished

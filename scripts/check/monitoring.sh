@@ -1,0 +1,20 @@
+# shellcheck shell=bash
+# ./dev check monitoring: tests the metrics and deploy/ with a real Prometheus.
+# CAUCUSD may name a program that is built already. Source lib.sh first.
+
+[ $# = 0 ] || fail "usage: ./dev check monitoring"
+. "$root/scripts/deps/apt_private.sh"
+. "$root/scripts/deps/node.sh"
+. "$root/scripts/deps/packages.sh"
+. "$root/scripts/deps/servers.sh"
+[ -n "${CAUCUSD:-}" ] || "$root/dev" build
+mkdir -p "$caucus_cache/tmp"
+# Debian 12 has both programs in the first package.
+for program in prometheus promtool; do
+  PATH="$PATH:$caucus_cache/$program/usr/bin"
+  command -v "$program" >/dev/null || unpack_server "$program"
+done
+use_node
+install_npm_packages "$root/tests/process"
+CAUCUSD="${CAUCUSD:-$root/build/release/caucusd}" \
+  node --test-reporter=spec "$root/tests/process/operating/monitoring.mjs"
