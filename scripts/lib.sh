@@ -34,6 +34,16 @@ as_root() {
   fi
 }
 
+# Passes on one line every 30 seconds. Debian's awk would wait for a full buffer.
+sample_lines() {
+  local line next_at=0
+  while IFS= read -r line; do
+    [ "$SECONDS" -ge "$next_at" ] || continue
+    printf '    %s\n' "$line"
+    next_at=$((SECONDS + 30))
+  done
+}
+
 # Runs a long command. In a terminal, all its output is shown. Otherwise one
 # line every 30 seconds is shown, all lines go to LOG, and the end of LOG is
 # shown if the command fails. Usage: with_progress LOG COMMAND...
@@ -46,8 +56,7 @@ with_progress() {
     return
   fi
   echo "    all output: $log"
-  if ! "$@" 2>&1 | tee "$log" | awk '
-    systime() >= next_at { print "    " $0; fflush(); next_at = systime() + 30 }'; then
+  if ! "$@" 2>&1 | tee "$log" | sample_lines; then
     tail -n 40 "$log" >&2
     return 1
   fi
