@@ -6,6 +6,7 @@
 #include "net/protocol/frame_codec.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace caucus::net {
 
@@ -51,7 +52,8 @@ std::string_view event_name(const pin_entry&) {
 template <class... Kinds>
 std::vector<std::string_view> event_names(const std::variant<Kinds...>&) {
   std::vector<std::string_view> names;
-  for (const auto name : {event_name(Kinds{})...})
+  const std::array all{event_name(Kinds{})...};
+  for (const auto name : all)
     if (std::ranges::find(names, name) == names.end()) // kinds may share one
       names.push_back(name);
   return names;
