@@ -1077,6 +1077,29 @@ paths:
         "401": { $ref: "#/components/responses/Unauthorized" }
         "403": { $ref: "#/components/responses/Problem" }
         "503": { $ref: "#/components/responses/TryAgain" }
+  /api/v1/admin/deliveries/{conv}/{seq}:
+    get:
+      operationId: explainDelivery
+      tags: [operators]
+      summary: Says where a message is stored, and how far it has come to each member
+      security: [{ operator: [] }]
+      parameters:
+        - $ref: "#/components/parameters/Conv"
+        - { name: seq, in: path, required: true, schema: { $ref: "asyncapi.yaml#/components/schemas/Seq" } }
+        - { name: user, in: query, description: Only this member., schema: { type: string } }
+        - { name: after, in: query, description: The `next` of the page before., schema: { type: string } }
+      responses:
+        "200":
+          description: A page of up to 100 members, by id.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Delivery" }
+        "400": { $ref: "#/components/responses/Problem" }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "404": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
+        "504": { $ref: "#/components/responses/Problem" }
   /api/v1/admin/pushes:
     get:
       operationId: pushes
@@ -1333,6 +1356,30 @@ paths:
         "500": { $ref: "#/components/responses/Problem" }
         "503": { $ref: "#/components/responses/TryAgain" }
         "504": { $ref: "#/components/responses/Problem" }
+  /api/v1/admin/upgrade/check:
+    get:
+      operationId: checkUpgrade
+      tags: [operators]
+      summary: Says whether a node may be stopped now
+      security: [{ operator: [] }]
+      parameters:
+        - { name: node, in: query, description: "Default: any one node.", schema: { type: integer, minimum: 0 } }
+      responses:
+        "200":
+          description: It may be stopped if every shard keeps a majority of replicas that are up to date.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [may_stop, obstacles]
+                properties:
+                  may_stop: { type: boolean }
+                  obstacles: { type: array, items: { type: string }, description: For people. }
+        "400": { $ref: "#/components/responses/Problem" }
+        "401": { $ref: "#/components/responses/Unauthorized" }
+        "403": { $ref: "#/components/responses/Problem" }
+        "404": { $ref: "#/components/responses/Problem" }
+        "503": { $ref: "#/components/responses/TryAgain" }
   /api/v1/admin/upgrade/finish:
     post:
       operationId: finishUpgrade
@@ -1895,11 +1942,63 @@ components:
               caught_up: { description: When the webhook last had everything. A check has none., type: integer }
               error: { description: Why the last request failed., type: string }
               secret: { description: "Signs the requests. Only a new webhook has it.", type: string, pattern: "^whsec_" }
+    Delivery:
+      type: object
+      required: [conv, seq, state, shard, leader, replicas, members]
+      properties:
+        conv: { $ref: "asyncapi.yaml#/components/schemas/Conv" }
+        seq: { $ref: "asyncapi.yaml#/components/schemas/Seq" }
+        state:
+          description: "`no_message`: a notice or a change. An `expired` message has no `from` and no `ts`."
+          enum: [stored, streaming, imported, deleted, expired, no_message]
+        from: { type: string }
+        ts: { $ref: "asyncapi.yaml#/components/schemas/Time" }
+        shard: { $ref: "#/components/schemas/Number" }
+        leader: { $ref: "#/components/schemas/Number" }
+        replicas:
+          type: array
+          items:
+            type: object
+            required: [node, state]
+            properties:
+              node: { $ref: "#/components/schemas/Number" }
+              state: { enum: [ready, down, behind] }
+        members:
+          type: array
+          items: { $ref: "#/components/schemas/MemberDelivery" }
+        next: { type: string }
+    MemberDelivery:
+      description: If the member's shard does not answer, `push` is `unknown` and the optional fields are missing.
+      type: object
+      required: [user, delivered, read, hidden, notify, muted, push]
+      properties:
+        user: { $ref: "#/components/schemas/User" }
+        delivered: { type: boolean }
+        read: { type: boolean }
+        hidden: { type: boolean, description: The message is in the member's hidden history. }
+        notify: { enum: [all, mentions, nothing] }
+        muted: { type: boolean, description: The member cannot write. }
+        push: { enum: [no_device, waits, given_up, none_waits, unknown] }
+        joined_later: { type: boolean, description: "Marks then say nothing, so `delivered` and `read` are false." }
+        blocks_author: { type: boolean }
+        connected: { type: boolean }
+        disabled: { type: boolean }
+        given_up:
+          type: array
+          items:
+            type: object
+            required: [ts, device, reason]
+            properties:
+              ts: { $ref: "asyncapi.yaml#/components/schemas/Time" }
+              device: { type: string }
+              reason: { type: string }
     Cluster:
       type: object
-      required: [cluster, cluster_version, shards, map_version, controller, unsettled, nodes, jobs]
+      required: [cluster, health, problems, cluster_version, shards, map_version, controller, unsettled, nodes, jobs]
       properties:
         cluster: { type: string, pattern: "^[0-9a-f]{1,16}$" }
+        health: { enum: [ok, warning, critical], description: "`critical`: some people cannot send." }
+        problems: { type: array, items: { type: string }, description: "For people, the worst first." }
         cluster_version: { $ref: "#/components/schemas/Number", description: Says which commands and fields the nodes may use. }
         shards: { $ref: "#/components/schemas/Number" }
         map_version: { $ref: "#/components/schemas/Number", description: Rises with each change of the map. }

@@ -63,11 +63,9 @@ net::api_answer state(const char* state, int leaders, int replicas) {
                   {"up", true},         {"connections", 1},
                   {"leaders", leaders}, {"replicas", replicas},
                   {"placed", replicas}, {"lag", 0}};
-  const json all{{"cluster", "c0ffee"},
-                 {"cluster_version", 3},
-                 {"controller", 0},
-                 {"unsettled", 0},
-                 {"nodes", {node}}};
+  const json all{{"cluster", "c0ffee"},  {"health", "ok"},
+                 {"cluster_version", 3}, {"controller", 0},
+                 {"unsettled", 0},       {"nodes", {node}}};
   return {errc::none, {}, all.dump()};
 }
 
@@ -117,11 +115,11 @@ TEST_CASE_FIXTURE(port, "a token is created from the secret in a data folder") {
   const auto secret = auth::load_or_create_secret(dir.path() / "token.key");
   admin.tokens.emplace(secret.bytes);
   CHECK(run({"status", "--data", folder}) == 0);
-  CHECK(run({"status", "--token", "wrong"}) == 1);
+  CHECK(run({"status", "--token", "wrong"}) == 3);
   CHECK(said("it belongs to another cluster"));
   const auto user
     = admin.tokens->issue({user_id{"admin"}, wall_now() + 60'000}, wall_now());
-  CHECK(run({"status", "--token", user}) == 1);
+  CHECK(run({"status", "--token", user}) == 3);
   CHECK(said("only operators and admins' keys may do that (forbidden)"));
 }
 
@@ -136,7 +134,7 @@ TEST_CASE_FIXTURE(port, "the data folder of a running node has its address") {
   CHECK(program.run({"admin", "undrain", "2", "--data", folder}) == 0);
   CHECK(program.run(
           {"admin", "status", "--data", folder, "--url", "http://127.0.0.1:1"})
-        == 1);
+        == 2);
   CHECK(said("cannot connect to 127.0.0.1:1"));
 }
 
@@ -171,18 +169,18 @@ TEST_CASE("a missing permission, secret or node is reported in one line") {
   caught program;
   // The package may be installed on this machine.
   REQUIRE(::setenv("CAUCUS_CONFIG", "/dev/null", 1) == 0);
-  CHECK(program.run({"admin", "status"}) == 2);
+  CHECK(program.run({"admin", "erasures"}) == 2);
   CHECK(program.text().find("give --data") != std::string::npos);
-  CHECK(program.run({"admin", "status", "--data", "/no/such/folder"}) == 1);
+  CHECK(program.run({"admin", "erasures", "--data", "/no/such/folder"}) == 1);
   CHECK(program.text().find("/no/such/folder/caucus.address: No such file")
         != std::string::npos);
   CHECK(program.run(
-          {"admin", "status", "--token", "t", "--url", "http://127.0.0.1:1"})
+          {"admin", "erasures", "--token", "t", "--url", "http://127.0.0.1:1"})
         == 1);
   CHECK(program.text().find("cannot connect to 127.0.0.1:1")
         != std::string::npos);
   CHECK(program.run(
-          {"admin", "status", "--token", "t", "--url", "http://10.0.0.1:1"})
+          {"admin", "erasures", "--token", "t", "--url", "http://10.0.0.1:1"})
         == 2);
   CHECK(program.text().find("--allow-remote") != std::string::npos);
 }
@@ -343,6 +341,21 @@ TEST_CASE_FIXTURE(port,
                    state("active", 1, 65)};
   CHECK(run({"undrain", "2", "--token", "t"}) == 0);
   CHECK(admin.asked.size() == 2);
+}
+
+TEST_CASE_FIXTURE(port, "after a timeout, only a safe request is repeated") {
+  const net::api_answer timeout{errc::timeout, {}, {}};
+  admin.answers = {timeout, timeout, state("active", 1, 65)};
+  CHECK(run({"key", "add", "drain", "--token", "t"}) == 1);
+  CHECK(admin.asked.size() == 1);
+  CHECK(run({"undrain", "2", "--token", "t"}) == 0);
+  CHECK(admin.asked.size() == 3);
+}
+
+TEST_CASE("a monitor does not take wrong options for an outage") {
+  caught program;
+  CHECK(program.run({"admin", "status", "--nonsense"}) == 3);
+  CHECK(program.run({"admin", "status", "--data", "/no/such/folder"}) == 3);
 }
 
 } // namespace admin_test

@@ -26,24 +26,13 @@ constexpr auto two_nodes = R"({"cluster":"c0ffee","cluster_version":2,
 
 TEST_CASE("the table has headings and a line for each node") {
   CHECK(table_of_nodes(json::parse(two_nodes))
-        == "cluster c0ffee, version 2, controller on node 1, "
-           "3 groups on the move\n"
+        == "cluster c0ffee, version 2, controller on node 1\n"
            "NODE  STATE     LINK  LEADS  REPLICAS  LAG  CLIENTS  VERSIONS  "
            "URL            CLUSTER ADDRESS\n"
            "1     active    up    33     65/64     2    7        1-2       "
            "http://a:8080  10.0.0.1:9000\n"
            "12    draining  down  0      3/1       0    0        ?         "
            "http://b:8080  10.0.0.2:9000\n");
-}
-
-TEST_CASE("a cluster where nothing moves is reported as settled") {
-  auto all = json::parse(two_nodes);
-  all["unsettled"] = 0;
-  CHECK(table_of_nodes(all).find(", all groups settled\n")
-        != std::string::npos);
-  all["unsettled"] = 1;
-  CHECK(table_of_nodes(all).find(", 1 group on the move\n")
-        != std::string::npos);
 }
 
 TEST_CASE("the status shows the progress of jobs and purges") {

@@ -84,9 +84,9 @@ describe("caucus admin with only --data", () => {
       await works(data);
       await node.kill();
       const dead = await status(data);
-      assert.equal(dead.code, 1);
+      assert.equal(dead.code, 2);
       assert.match(dead.text, new RegExp(
-        `^caucus: no node runs with the data folder ${data}: start it`));
+        `^CRITICAL: no node runs with the data folder ${data}: start it`));
       await node.up();
       await works(data);
       await node.stop();

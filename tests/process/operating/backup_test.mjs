@@ -98,6 +98,8 @@ test("five nodes are backed up under load and restored into one", async () => {
       join(place, "token.key"));
     await cluster.remove();
 
+    const verified = await caucus("admin", "backup", "verify", "--from", dir);
+    assert.equal(verified.code, 0, verified.text);
     const back = await caucus("admin", "restore", "--from", one,
       ...others.flatMap((each) => ["--from", each]), "--data", data);
     assert.equal(back.code, 0, back.text);

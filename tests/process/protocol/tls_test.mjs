@@ -49,7 +49,7 @@ describe("a client port with TLS", () => {
     assert.equal(known.code, 0, known.text);
     assert.match(known.text, /controller on node 0/);
     const unknown = await adminAt(node, "status");
-    assert.equal(unknown.code, 1, unknown.text);
+    assert.equal(unknown.code, 2, unknown.text);
     assert.match(unknown.text, /certificate/);
   });
 

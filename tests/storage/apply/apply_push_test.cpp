@@ -126,6 +126,23 @@ TEST_CASE_FIXTURE(person,
   CHECK(run(put_membership{ann, membership}).outbox_rows == 0);
 }
 
+TEST_CASE_FIXTURE(person,
+                  "the newest given-up pushes are kept with the devices") {
+  const auto give_up = [this](std::uint64_t after, std::uint64_t seq) {
+    const failed_push failed{tea,  message_seq{after}, message_seq{seq}, 1, "a",
+                             "403"};
+    run(finish_push{ann, tea, failed.seq, {failed}});
+    return row<devices_row>(keys.devices(ann)).value_or(devices_row{}).given_up;
+  };
+  CHECK(give_up(0, 1).empty());
+  set(device("a"));
+  CHECK(give_up(0, 1).size() == 1);
+  CHECK(give_up(0, 2).size() == 1); // it covers the first one
+  for (std::uint64_t i = 2; i <= limits::push_failures_max; ++i)
+    CHECK(give_up(i, i + 1).size() == i);
+  CHECK(give_up(90, 91).front().after == message_seq{2});
+}
+
 TEST_CASE_FIXTURE(person, "many missed messages are one push") {
   const auto note = [this](std::uint64_t seq) {
     return run(queue_push{ann, tea, message_seq{seq}, unix_ms(100 + seq)});

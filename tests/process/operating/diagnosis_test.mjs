@@ -1,0 +1,114 @@
+// `caucus admin status`, `upgrade check` and `explain`, while nodes come and go.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { addKey, call } from "../lib/back_end.mjs";
+import { adminAt } from "../lib/caucus.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { Receiver } from "../lib/receiver.mjs";
+import { shardOf } from "../lib/shards.mjs";
+import { adminToken, mint } from "../lib/token.mjs";
+import { parallel, until } from "../lib/wait.mjs";
+
+const conv = "a:tea";
+const members = ["ann", "blocker", "phone|+1", "quiet", "reader", "refused", "waiting"];
+let cluster, node, receiver, key, seq;
+
+const get = (path, token = adminToken(node)) => call(node, token, "GET", `admin/${path}`);
+
+async function command(user, op, fields) {
+  const { body } = await call(node, user ? mint(node, user).token : key, "POST", "commands", { op, ...fields });
+  assert(body.ok, JSON.stringify(body));
+  return body.ok;
+}
+
+/// Runs `caucus admin` until it ends with this code and text. Returns the text.
+async function untilSays(args, code, pattern) {
+  let run;
+  await until(() => `${code} and ${pattern}: ${JSON.stringify(run)}`, async () => {
+    run = await adminAt(node, ...args);
+    return run.code === code && pattern.test(run.text);
+  }, { pause: 500 });
+  return run.text;
+}
+
+before(async () => {
+  cluster = await Cluster.start(3, { args: ["--push-private"] });
+  [node] = cluster.nodes;
+  receiver = await Receiver.start();
+  receiver.answer = (path) => path === "/refused" ? 403 : 503;
+  key = await addKey(node, "crm");
+  for (const user of [...members, "late"]) await command(null, "user.put", { user });
+  await command(null, "conv.put", { conv, members });
+  for (const user of ["refused", "waiting"]) await command(user, "push.register", receiver.webhook(user));
+  await command("blocker", "block.add", { user: "ann" });
+  await command("quiet", "conv.notify", { conv, level: "nothing" });
+  ({ seq } = await command("ann", "msg.send", { conv, cid: "c", body: { text: "confidential" } }));
+  await command("phone|+1", "mark.delivered", { conv, seq });
+  await command("reader", "mark.read", { conv, seq });
+  await command(null, "conv.put", { conv, members: ["late"] });
+  await command(null, "conv.mute", { conv, user: "quiet", until: Date.now() + 3600000 });
+});
+after(async () => {
+  await cluster?.remove();
+  await receiver?.stop();
+});
+
+test("explain says how far a message has come to each member, without its text", async () => {
+  const text = await untilSays(["explain", conv, seq], 0,
+    /^late +no +no .*joined later[^]*^refused +no +no +given up .*"403"\nwaiting +no +no +waits /m);
+  assert.match(text, RegExp(`stored, from ann at .*\nin shard ${shardOf(conv)}: .*node \\d leads`));
+  assert.match(text, /^blocker +no +no +no device +offline; has blocked the author$/m);
+  assert.match(text, /^phone\|\+1 +yes +no /m);
+  assert.match(text, /^quiet +no +no .*muted by an admin.*has muted the conversation$/m);
+  assert.match(text, /^reader +yes +yes /m);
+  const { body } = await get(`deliveries/${conv}/${seq}`);
+  assert.equal(body.replicas.length, 3);
+  assert.doesNotMatch(text + JSON.stringify(body), /confidential/);
+});
+
+test("explain shows one member, and says what does not exist", async () => {
+  await untilSays(["explain", conv, seq, "--user", "phone|+1"], 0, /NOTES\nphone.*\n$/);
+  await untilSays(["explain", encodeURIComponent(conv), seq, "--user", "zoe"], 0, /zoe is not a member/);
+  const sent = await command("ann", "msg.send", { conv, cid: "d", body: {} });
+  await command(null, "msg.delete", { conv, seq: sent.seq });
+  assert.equal((await get(`deliveries/${conv}/${sent.seq}`)).body.state, "deleted");
+  assert.equal((await get(`deliveries/${conv}/${sent.seq + 1}`)).body.state, "no_message");
+  assert.equal((await get(`deliveries/${conv}/99`)).body.code, "message_not_found");
+  assert.equal((await get("deliveries/a:none/1")).body.code, "conv_not_found");
+});
+
+test("explain lists more members than a page has", async () => {
+  const crowd = Array.from({ length: 101 }, (_, i) => `u${100 + i}`);
+  await parallel(crowd, 8, (user) => command(null, "user.put", { user }));
+  await command(null, "conv.put", { conv: "a:crowd", members: crowd });
+  const sent = await command("u100", "msg.send", { conv: "a:crowd", cid: "c", body: {} });
+  const { text } = await adminAt(node, "explain", "a:crowd", sent.seq, "--json");
+  assert.deepEqual(JSON.parse(text).members.map(({ user }) => user), crowd);
+});
+
+test("only operators may explain, and the audit log has it", async () => {
+  for (const token of [key, await addKey(node, "moderator", "admin"), mint(node, "ann").token])
+    assert.equal((await get(`deliveries/${conv}/${seq}`, token)).status, 403);
+  await until("the audit line", () => node.said.includes(`op=msg.explain conv=${conv} seq=${seq}`));
+});
+
+test("the next node may be stopped only when the last one is back", async () => {
+  await untilSays(["status"], 0, /^OK: all nodes up/);
+  await untilSays(["upgrade", "check"], 0, /^yes: the next node may be stopped now/);
+  assert.equal((await get("upgrade/check?node=9")).body.code, "node_not_found");
+  const [, other, stopped] = cluster.nodes;
+  const { number } = stopped;
+  await stopped.stop();
+  assert.equal((await get("upgrade/check")).body.may_stop, false);
+  await untilSays(["upgrade", "check", other.number], 1, RegExp(`^no: node ${number} is down\n`));
+  await untilSays(["upgrade", "check", number], 0, /^yes/);
+  assert.doesNotMatch(await untilSays(["status"], 1, RegExp(`^WARNING: node ${number} is down`)), /settled/);
+  await untilSays(["explain", conv, seq], 0, RegExp(`node ${number} is down[^]*given up`));
+  const [check] = await Promise.all([adminAt(stopped, "upgrade", "check", "--wait", 100), stopped.up()]);
+  assert.equal(check.code, 0, check.text);
+});
+
+test("the status is critical without a majority", async () => {
+  await Promise.all(cluster.others(node).map((other) => other.kill()));
+  await untilSays(["status"], 2, /^CRITICAL: /);
+});
