@@ -45,6 +45,46 @@ const T& as(const caf::message& message) {
   return message.get_as<T>(0);
 }
 
+/// For a message that names no shard's actor and no replica.
+link_target to_actor_of_node(const node_services& services,
+                             const caf::message& message) {
+  switch (message.type_at(0)) {
+    case caf::type_id_v<read_list>:
+      return to_reader(services, as<read_list>(message));
+    case caf::type_id_v<read_summaries>:
+    case caf::type_id_v<read_sync>:
+    case caf::type_id_v<read_users>:
+    case caf::type_id_v<read_members>:
+    case caf::type_id_v<read_feed>:
+    case caf::type_id_v<read_credentials>:
+    case caf::type_id_v<check_token>: return to_reader(services);
+    case caf::type_id_v<snapshot_chunk_request>:
+      return to(services.snapshot_source);
+    case caf::type_id_v<copy_store>: return to(services.backup);
+    case caf::type_id_v<read_receipts>:
+    case caf::type_id_v<read_recipients>: return to(services.pusher);
+    case caf::type_id_v<read_jobs>: return to(services.job_runner);
+    case caf::type_id_v<fan_out>:
+    case caf::type_id_v<session_greeting>:
+    case caf::type_id_v<revoke_sessions>:
+    case caf::type_id_v<resync_clients>: return {nullptr, true};
+    case caf::type_id_v<link_forward>:
+      return to_link(services, as<link_forward>(message));
+    case caf::type_id_v<cluster::pubsub_mail>: return to(services.broker);
+    case caf::type_id_v<part_call>: return to(services.transfers);
+    case caf::type_id_v<webhook_call>: return to(services.webhooks);
+    case caf::type_id_v<node_fitness>: return to(services.rebalancer);
+    case caf::type_id_v<leader_change>:
+    case caf::type_id_v<leader_report>: return to(services.router);
+    case caf::type_id_v<cluster_map>:
+    case caf::type_id_v<node_report>:
+    case caf::type_id_v<cluster::activity_sample>:
+    case caf::type_id_v<admin_call>:
+    case caf::type_id_v<join_request>: return to(services.controller);
+    default: return {};
+  }
+}
+
 } // namespace
 
 link_target target_of(const node_services& services,
@@ -83,39 +123,7 @@ link_target target_of(const node_services& services,
       return replica(as<change_members>(message).shard);
     case caf::type_id_v<transfer_leader>:
       return replica(as<transfer_leader>(message).shard);
-    case caf::type_id_v<read_list>:
-      return to_reader(services, as<read_list>(message));
-    case caf::type_id_v<read_summaries>:
-    case caf::type_id_v<read_sync>:
-    case caf::type_id_v<read_users>:
-    case caf::type_id_v<read_members>:
-    case caf::type_id_v<read_feed>:
-    case caf::type_id_v<read_credentials>:
-    case caf::type_id_v<check_token>: return to_reader(services);
-    case caf::type_id_v<snapshot_chunk_request>:
-      return to(services.snapshot_source);
-    case caf::type_id_v<copy_store>: return to(services.backup);
-    case caf::type_id_v<read_receipts>:
-    case caf::type_id_v<read_recipients>: return to(services.pusher);
-    case caf::type_id_v<read_jobs>: return to(services.job_runner);
-    case caf::type_id_v<fan_out>:
-    case caf::type_id_v<session_greeting>:
-    case caf::type_id_v<revoke_sessions>:
-    case caf::type_id_v<resync_clients>: return {nullptr, true};
-    case caf::type_id_v<link_forward>:
-      return to_link(services, as<link_forward>(message));
-    case caf::type_id_v<cluster::pubsub_mail>: return to(services.broker);
-    case caf::type_id_v<part_call>: return to(services.transfers);
-    case caf::type_id_v<webhook_call>: return to(services.webhooks);
-    case caf::type_id_v<node_fitness>: return to(services.rebalancer);
-    case caf::type_id_v<leader_change>:
-    case caf::type_id_v<leader_report>: return to(services.router);
-    case caf::type_id_v<cluster_map>:
-    case caf::type_id_v<node_report>:
-    case caf::type_id_v<cluster::activity_sample>:
-    case caf::type_id_v<admin_call>:
-    case caf::type_id_v<join_request>: return to(services.controller);
-    default: return {};
+    default: return to_actor_of_node(services, message);
   }
 }
 
