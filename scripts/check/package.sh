@@ -4,7 +4,7 @@
 # tests those in build/packages. CAUCUSD may name a program that is built already.
 
 . "$root/scripts/package/common.sh"
-choose_steps "install tarball lint deb" "$@"
+choose_steps "install tarball lint deb image clients guide" "$@"
 [ "$(id -u)" = 0 ] || fail "./dev check package needs root rights, because it starts containers"
 "$root/scripts/deps/install.sh" package-check
 [ $# != 0 ] || "$root/dev" package

@@ -3,7 +3,7 @@
 # step is a file in scripts/package/. CAUCUSD may name a program that is built already.
 
 . "$root/scripts/package/common.sh"
-choose_steps "deb tarball" "$@"
+choose_steps "deb tarball image clients" "$@"
 prepare_packaging
 [ $# != 0 ] || rm -rf "$packages"
 mkdir -p "$packages"

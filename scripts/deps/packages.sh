@@ -45,9 +45,14 @@ packages_of() {
       ;;
     package)
       echo dpkg-dev fakeroot file xz-utils
+      echo podman uidmap python3-venv
       ;;
     package-check)
       echo lintian man-db mmdebstrap procps systemd-container
+      echo pebble openssl iproute2 iptables nftables netavark aardvark-dns
+      # Debian's would replace those of an installed Docker.
+      command -v runc >/dev/null || echo runc
+      command -v docker-compose >/dev/null || echo docker-compose
       ;;
     redis)
       # It has the server too (scripts/commands/simple.sh), but no service.

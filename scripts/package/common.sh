@@ -22,6 +22,7 @@ prepare_packaging() {
   packages="$root/build/packages"
   deb="$packages/caucus_${version}_$(dpkg --print-architecture).deb"
   tarball="$packages/caucus-$version-linux-$(uname -m).tar.xz"
+  image="$packages/caucus-$version-image-$(uname -m).tar"
   umask 022
   work=$(mktemp -d)
   trap 'rm -rf --one-file-system "$work"' EXIT

@@ -1,0 +1,12 @@
+# shellcheck shell=bash
+# ./dev package clients: the npm package and the Python wheel.
+
+# npm and hatchling include a LICENSE that lies beside the package's description.
+for client in javascript python; do
+  cp -r "$root/clients/$client" "$work/"
+  cp "$root/LICENSE" "$work/$client/"
+done
+npm pack --loglevel=error --pack-destination "$packages" "$work/javascript" >/dev/null
+python3 -m venv "$work/venv"
+"$work/venv/bin/pip" wheel --quiet --disable-pip-version-check --no-deps \
+  --wheel-dir "$packages" "$work/python"

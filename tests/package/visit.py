@@ -1,0 +1,21 @@
+"""Ann, whom visit.mjs has registered, chats through the installed wheel.
+
+Usage: visit.py URL
+"""
+
+import asyncio
+import sys
+
+from caucus_chat import CaucusClient, account
+
+
+async def main(url: str) -> None:
+    session = await account.login(url, "ann", "correct horse battery")
+    async with CaucusClient(url.replace("http", "ws", 1) + "/ws", session["token"]) as ann:
+        conv = await ann.create([], title="Notes")
+        ack = await ann.send(conv, {"text": "from Python"})
+        [message] = await ann.get_messages(conv, [ack["seq"]])
+        assert message["body"] == {"text": "from Python"}
+
+
+asyncio.run(main(sys.argv[1]))
