@@ -244,8 +244,9 @@ export class Node {
 
   /// The text of /metrics.
   async metrics() {
+    const token = adminToken(this, 7 * 86400); // some tests set the node's clock ahead
     const reply = await fetch(`${this.http}/metrics`, {
-      headers: { authorization: `Bearer ${adminToken(this)}` },
+      headers: { authorization: `Bearer ${token}` },
       signal: AbortSignal.timeout(longMs) });
     const text = await reply.text();
     assert.equal(reply.status, 200, text);

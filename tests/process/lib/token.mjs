@@ -23,8 +23,8 @@ export function sign(what, key, alg = "HS256") {
 }
 
 /// A token for operators. The node must have created its secret already.
-export function adminToken(node) {
-  const { iss, iat, exp } = claims("", 300);
+export function adminToken(node, seconds = 300) {
+  const { iss, iat, exp } = claims("", seconds);
   return sign({ iss, iat, exp, role: "admin" }, keyOf(node));
 }
 
