@@ -304,6 +304,8 @@ database::result database::open(const database_options& options,
     return {.db = std::unique_ptr<database>{new database{std::move(opened)}}};
   } catch (const std::exception& e) { // std::filesystem throws too
     auto text = "data folder " + options.dir.string() + ": " + e.what();
+    if (options.read_only && text.ends_with(damage_advice)) // it is for nodes
+      text.resize(text.size() - damage_advice.size() - 1);
     // The text must be one line, even if RocksDB's message has several.
     std::replace(text.begin(), text.end(), '\n', ' ');
     return {nullptr, std::move(text)};

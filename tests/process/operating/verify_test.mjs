@@ -61,6 +61,7 @@ test("any file that is missing, cut or has a flipped bit is found", async () => 
       const { code, text } = await withDamage(file, damaged);
       assert.equal(code, 1, `${file} with ${damaged?.length} bytes: ${text}`);
       assert.match(text, /damaged|missing/);
+      assert.doesNotMatch(text, /remove this folder/);
     }
   }
 });
