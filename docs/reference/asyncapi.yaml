@@ -12,8 +12,8 @@ info:
   description: |
     A client talks to a node over one WebSocket.
 
-    Any release may add fields. Clients MUST ignore fields that they do not know,
-    and the node does the same.
+    Any release may add fields. Clients MUST ignore fields that they do not know.
+    The node refuses unknown fields in commands that change something.
 
     Programs that generate types find all commands in the schema `Command`, and all
     events in `Event`. The value of `op` or `ev` says which one it is.

@@ -18,6 +18,7 @@ step build release # with the benchmarks
 step build plain   # finds forgotten includes
 step test --sanitize process browser
 step check package
+step check upgrade
 step check s3
 step check monitoring
 step check sim

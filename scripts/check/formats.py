@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 """Fails when something that nodes store or send differs from tests/formats.txt.
 
-Usage: formats.py [--update | --rewrite]
+Usage: formats.py [--update]
 
---update   writes the file, if only the newest cluster version has changed
---rewrite  writes it in any case. Never use it after the first release
+--update   writes the file, unless something in tests/releases/ has changed
 
 It reads the sources, so it needs no build. It begins at the messages of links,
 the rows, and the commands of the log, and follows the types of their fields.
@@ -27,8 +26,9 @@ APPLY = ["storage/apply/*.?pp", "storage/format/*.?pp", "model/key_grant.?pp",
 
 ADVICE = """
 Nodes of two versions must understand each other. So what is new needs a mark
-with the newest version, and the rest must stay as it is: see "How to change a
-format" in CONTRIBUTING.md. Then run scripts/check/formats.py --update."""
+with a version that is not released yet, and the rest must stay as it is: see
+"How to change a format" in CONTRIBUTING.md. Then run
+scripts/check/formats.py --update."""
 
 
 def read(*patterns):
@@ -79,6 +79,7 @@ class Formats:
         self.values = dict(re.findall(r"added_value\{(\w+::\w+),\s*(\d+)\}",
                                       "".join(read("model/**/*.hpp",
                                                    "cluster/*.hpp",
+                                                   "storage/format/*.hpp",
                                                    "actors/messages/*.hpp"))))
 
     def add(self, version, text):
@@ -160,15 +161,15 @@ class Formats:
                 self.add(since, f"limits::{name} = {after}")
             self.add(1, f"limits::{name} = {value}")
 
-    def text(self):
-        """Lists each line under the lowest version that has it."""
+    def text(self, newest):
+        """Lists each line under the lowest version that has it, up to `newest`."""
         oldest = {}
         for version, line in sorted(self.lines):
             oldest.setdefault(line, version)
         return "# Written by scripts/check/formats.py.\n" + "".join(
             f"\n[version {version}]\n"
             + "".join(f"{line}\n" for line in oldest if oldest[line] == version)
-            for version in sorted(set(oldest.values())))
+            for version in range(1, newest + 1))
 
 
 def describe_formats():
@@ -185,19 +186,27 @@ def describe_formats():
     return formats
 
 
+def expect_text(path, found):
+    pinned = path.read_text()
+    if found != pinned:
+        sys.exit("".join(difflib.unified_diff(
+            pinned.splitlines(True), found.splitlines(True),
+            str(path.relative_to(ROOT)), "the sources", n=0)) + ADVICE)
+
+
 def main():
     formats = describe_formats()
     if formats.problems:
         sys.exit("\n".join(formats.problems))
-    found, pinned = formats.text(), PINNED.read_text()
     newest = re.search(r"newest_version = (\d+)", read("model/version.hpp")[0])[1]
-    older = {text.split(f"\n[version {newest}]")[0] for text in (found, pinned)}
-    if "--rewrite" in sys.argv or ("--update" in sys.argv and len(older) == 1):
-        PINNED.write_text(found)
-    elif found != pinned:
-        sys.exit("".join(difflib.unified_diff(
-            pinned.splitlines(True), found.splitlines(True),
-            "tests/formats.txt", "the sources", n=0)) + ADVICE)
+    if max(formats.lines)[0] > int(newest):
+        sys.exit("a mark is above newest_version: raise it in model/version.hpp")
+    for path in sorted(ROOT.glob("tests/releases/*/formats.txt")):
+        released = re.findall(r"\[version (\d+)\]", path.read_text())[-1]
+        expect_text(path, formats.text(int(released)))
+    if "--update" in sys.argv:
+        PINNED.write_text(formats.text(int(newest)))
+    expect_text(PINNED, formats.text(int(newest)))
 
 
 if __name__ == "__main__":

@@ -5,14 +5,14 @@
 long="${1:-}"
 long="${long#--}"
 case "$long" in
-  all | package | sim | fuzz | tsan | monitoring | s3)
+  all | package | upgrade | sim | fuzz | tsan | monitoring | s3)
     shift
     # shellcheck source=/dev/null
     . "$root/scripts/check/$long.sh"
     exit 0
     ;;
 esac
-[ $# = 0 ] || fail "usage: ./dev check [all | package [STEP]... | sim [SEEDS] | fuzz [SECONDS] | tsan | monitoring | s3]"
+[ $# = 0 ] || fail "usage: ./dev check [all | package [STEP]... | upgrade | sim [SEEDS] | fuzz [SECONDS] | tsan | monitoring | s3]"
 
 failed=()
 
@@ -67,6 +67,9 @@ check_shell() {
 "$root/scripts/deps/install.sh" format
 check layers python3 "$root/scripts/check/layers.py" "$root"
 check "stored and sent formats" python3 "$root/scripts/check/formats.py"
+check "one version" python3 "$root/scripts/check/version.py"
+check "the patch of ./dev check upgrade" \
+  git_here apply --check tests/process/releases/next_release.patch
 check sizes python3 "$root/scripts/check/sizes.py" "$root"
 check format check_format
 check "names of this machine" check_machine_names

@@ -1,13 +1,13 @@
 // A cluster of an older program is upgraded node by node while clients write.
 // caucusd-older pretends to know only version 1 (tests/process/older/).
 import assert from "node:assert/strict";
-import { readdirSync, rmSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { rmSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
 import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
+import { fileStates } from "../lib/files.mjs";
 import { binary, freePort, run, tempDir } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
@@ -150,15 +150,14 @@ test("then the older program refuses the folder, and leaves it as it is",
   async () => {
     const node = cluster.nodes[2];
     await node.stop();
-    const db = join(node.data, "db");
-    const files = () => readdirSync(db).map((name) =>
-      [name, statSync(join(db, name)).mtimeMs]);
-    const before = files();
-    const { code, stderr } = await run(["--data", node.data, ...node.args],
-      { program: older });
-    assert.equal(code, 2);
-    assert.match(stderr, /knows version 1, but the cluster is at version 2/);
-    assert.deepEqual(files(), before);
+    const before = fileStates(node.data);
+    for (const args of [node.args, ["--repair"]]) {
+      const { code, stderr } = await run(["--data", node.data, ...args],
+        { program: older });
+      assert.equal(code, 2);
+      assert.match(stderr, /knows version 1, but the cluster is at version 2/);
+    }
+    assert.deepEqual(fileStates(node.data), before);
     await node.up();
   });
 

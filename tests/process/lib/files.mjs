@@ -2,12 +2,16 @@
 // in what RocksDB's own tools read from them. These undo the compression, and
 // also show rows that were overwritten or deleted.
 import { execFile } from "node:child_process";
-import { existsSync, readFileSync, readdirSync } from "node:fs";
+import { existsSync, readFileSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
 const filesIn = (dir) => readdirSync(dir, { withFileTypes: true }).flatMap((one) =>
   one.isDirectory() ? filesIn(join(dir, one.name)) : [join(dir, one.name)]);
+
+/// Differs after any file below `dir` was written, added or removed.
+export const fileStates = (dir) =>
+  filesIn(dir).map((file) => [file, statSync(file).mtimeMs]);
 
 /// All keys and values in a table file or a write-ahead log, as hexadecimal text.
 async function dump(file) {

@@ -12,7 +12,7 @@ export const readText = (path) => readFileSync(new URL(path, root), "utf8");
 /// Reads a YAML file. This takes half a second, and each test file is a process
 /// of its own. So the result is kept in node_modules/.cache, under the file's
 /// hash.
-async function parsed(path) {
+export async function parsed(path) {
   const text = readText(path);
   const hash = createHash("sha256").update(text).digest("hex");
   const folder = fileURLToPath(new URL("../../node_modules/.cache", import.meta.url));

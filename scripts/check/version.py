@@ -1,0 +1,31 @@
+#!/usr/bin/env python3
+"""Fails when a client package has another version than CMakeLists.txt.
+
+Usage: version.py [--update]
+
+npm and pip need the number in their own files. --update writes it there.
+"""
+import pathlib
+import re
+import sys
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+COPIES = ["clients/javascript/package.json", "clients/python/pyproject.toml"]
+
+
+def main():
+    version = re.search(r"project\(caucus VERSION (\S+)",
+                        (ROOT / "CMakeLists.txt").read_text())[1]
+    for name in COPIES:
+        text = (ROOT / name).read_text()
+        found = re.search(r'^(?:  "version":|version =) "(.*)"', text, re.M)
+        if "--update" in sys.argv:
+            (ROOT / name).write_text(
+                text[:found.start(1)] + version + text[found.end(1):])
+        elif found[1] != version:
+            sys.exit(f"{name} has version {found[1]} instead of {version}: "
+                     "run scripts/check/version.py --update")
+
+
+if __name__ == "__main__":
+    main()

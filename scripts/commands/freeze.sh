@@ -1,0 +1,16 @@
+# shellcheck shell=bash
+# ./dev freeze: writes tests/releases/VERSION, which all later versions are tested
+# against. CAUCUSD may name a program that is built already.
+
+[ $# = 0 ] || fail "usage: ./dev freeze"
+. "$root/scripts/deps/node.sh"
+release="tests/releases/$(caucus_version)"
+[ ! -e "$root/$release" ] || fail "$release exists. Raise the version in CMakeLists.txt, or remove the folder if this version is not released yet"
+python3 "$root/scripts/check/formats.py"
+"$root/scripts/deps/install.sh" node
+[ -n "${CAUCUSD:-}" ] || "$root/dev" build
+use_node
+install_npm_packages "$root/tests/process"
+CAUCUSD="${CAUCUSD:-$root/build/release/caucusd}" \
+  node "$root/tests/process/releases/freeze.mjs" "$root/$release"
+say "wrote $release"

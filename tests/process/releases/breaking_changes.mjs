@@ -1,0 +1,81 @@
+// Finds the changes between two versions of the contract that could break a
+// client. In doubt it reports one: it does not see that a rewritten schema still
+// means the same. Tools such as oasdiff read only one of our two formats.
+import { isDeepStrictEqual } from "node:util";
+
+const prose = new Set(["description", "summary", "title", "example", "examples", "tags",
+  "deprecated", "means", "x-enum-descriptions"]);
+/// Lists that may grow and change their order.
+const openLists = new Set(["enum", "oneOf", "anyOf", "parameters", "security", "x-close-codes"]);
+/// Keywords that restrict a value.
+const restricts = new RegExp("^(type|const|enum|pattern|format|items|uniqueItems|multipleOf"
+  + "|(min|max|exclusive|dependent).*|(all|any|one)Of|not|if|then|else|propertyNames"
+  + "|additionalProperties|security)$");
+/// The keys of these objects are names, not keywords.
+const maps = new Set(["properties", "paths", "messages", "headers", "mapping"]);
+
+/// Replaces each $ref by its target.
+function resolve(files, file, node) {
+  if (Object(node) !== node) return node;
+  if (Array.isArray(node)) return node.map((item) => resolve(files, file, item));
+  const { $ref, ...own } = node;
+  for (const key in own) own[key] = resolve(files, file, own[key]);
+  if (!$ref) return own;
+  const [name, pointer] = $ref.split("#/");
+  const target = pointer.split("/").reduce((parent, key) => parent[key], files[name || file]);
+  return { ...resolve(files, name || file, target), ...own };
+}
+
+/// The parts of a contract that clients rely on.
+function surface(files) {
+  const { address, messages, "x-close-codes": codes } = files["asyncapi.yaml"].channels.client;
+  return { ...resolve(files, "asyncapi.yaml", { address, messages, "x-close-codes": codes }),
+    paths: resolve(files, "openapi.yaml", files["openapi.yaml"].paths) };
+}
+
+const agrees = (...args) => compare(...args).next().done;
+const requiredNames = (value) => [value || []].flat(); // a list, or a flag
+
+/// `isInput`: the client sends this value, so rules for it may only get looser.
+function* compareKeyword(key, was, is, path, isInput) {
+  if (key === "required") {
+    const [all, part] = (isInput ? [was, is] : [is, was]).map(requiredNames);
+    for (const name of part.filter((each) => !all.includes(each)))
+      yield `${path} has ${isInput ? "gained" : "lost"} ${name}`;
+  } else if (key === "parameters" && is?.some(({ name, required }) =>
+    required && !was?.some((old) => old.name === name))) {
+    yield `${path} has a new required one`;
+  } else if (was === undefined) {
+    if (isInput && (restricts.test(key) || is.required === true)) yield `${path} is new`;
+  } else if (is === undefined) {
+    if (!isInput || !restricts.test(key)) yield `${path} is gone`;
+  } else if (/^(min|max)/.test(key)) {
+    if (isInput && (key.startsWith("min") ? is > was : is < was)) yield `${path} is stricter`;
+  } else if (openLists.has(key)) {
+    for (const [i, item] of was.entries())
+      if (!is.some((other) => agrees(item, other, path, isInput)))
+        yield `${path}/${Object(item) === item ? i : item} is gone or has changed`;
+  } else if (maps.has(key)) {
+    for (const name in was)
+      yield* compare(was[name], is[name], `${path}/${name}`, isInput || /^command\./.test(name));
+  } else {
+    yield* compare(was, is, path, isInput);
+    // A looser condition can make the whole schema stricter.
+    if (key === "not" || key === "if") yield* compare(is, was, path, isInput);
+  }
+}
+
+function* compare(was, is, path, isInput) {
+  if (isDeepStrictEqual(was, is)) return;
+  if (Object(was) !== was || Object(is) !== is || was.length !== is.length)
+    return yield `${path} ${is === undefined ? "is gone" : "has changed"}`;
+  for (const key of Object.keys({ ...was, ...is }))
+    if (!prose.has(key))
+      yield* compareKeyword(key, was[key], is[key], `${path}/${key}`,
+        isInput || ["requestBody", "parameters", "security"].includes(key));
+}
+
+/// Returns one sentence for each change. Both arguments map "asyncapi.yaml" and
+/// "openapi.yaml" to the parsed files.
+export const breakingChanges = (released, current) =>
+  [...compare(surface(released), surface(current), "", false)];

@@ -1,0 +1,76 @@
+// ./dev freeze: writes the test data of a release (tests/releases/README.md).
+// Usage: freeze.mjs FOLDER
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { adminAt } from "../lib/caucus.mjs";
+import { readText } from "../lib/contract/contract_files.mjs";
+import { SlowDisks } from "../lib/faults/slow_disk.mjs";
+import { Node, run, tempDir } from "../lib/node.mjs";
+import { adminToken } from "../lib/token.mjs";
+import { until } from "../lib/wait.mjs";
+import { isTransient, missingRows } from "./rows.mjs";
+import { signOnArgs, startProvider } from "./sign_on.mjs";
+import { Story } from "./story.mjs";
+
+const release = process.argv[2];
+const formats = readText("tests/formats.txt");
+// A small daily quota is stored after a few messages.
+const args = [...signOnArgs, "--push-private", "--stream-silence", "1h",
+  "--registration", "open", "--user-bytes-per-day", "100000"];
+
+/// Waits until the node has all rows that are `wanted`, and leaves it frozen.
+async function freezeWithRows(node, wanted) {
+  let missing;
+  await until(() => `story.mjs to write these rows: ${missing}`, () => {
+    process.kill(node.pid, "SIGSTOP");
+    missing = missingRows(node.data, formats).filter(wanted);
+    if (missing.length > 0) process.kill(node.pid, "SIGCONT");
+    return missing.length === 0;
+  }, { pause: 300 });
+}
+
+/// The feed stores its bounds only after days, or if it was switched off.
+async function switchFeedOn(node) {
+  await freezeWithRows(node, (kind) => kind === "data_table feed_bounds");
+  await node.kill();
+  node.args = args;
+  await node.up();
+}
+
+function writeRelease(work, session) {
+  writeFileSync(join(work, "session.json"), JSON.stringify(session, null, 1));
+  mkdirSync(release);
+  execFileSync("tar", ["-C", work, "--owner=0", "--group=0", "--sort=name", "--hard-dereference",
+    "-cJf", join(release, "data.tar.xz"), "data", "backup", "session.json"]);
+  for (const file of
+    ["tests/formats.txt", "docs/reference/asyncapi.yaml", "docs/reference/openapi.yaml"])
+    writeFileSync(join(release, basename(file)), readText(file));
+}
+
+assert.equal((await run(["--version"])).stdout, `caucusd ${basename(release)}\n`);
+await startProvider();
+const work = tempDir();
+const disks = new SlowDisks();
+const node = await Node.start({ data: join(work, "data"), wrap: disks.wrap("disk"),
+  args: ["--feed-days", "0"] });
+try {
+  await switchFeedOn(node);
+  const story = new Story(node);
+  const exchanges = await story.tell();
+  await freezeWithRows(node, (kind) => !isTransient(kind));
+  process.kill(node.pid, "SIGCONT");
+  const backup = await adminAt(node, "backup", "--dir", join(work, "backup"));
+  assert.equal(backup.code, 0, backup.text);
+  await story.prepareWork();
+  disks.slow("disk", 2000);
+  const afterWork = story.startWork();
+  await freezeWithRows(node, () => true);
+  await node.kill();
+  writeRelease(work, { nowMs: Date.now(), args, operator: adminToken(node), exchanges, afterWork });
+} finally {
+  await node.kill();
+  disks.remove();
+  rmSync(work, { recursive: true });
+}

@@ -1,0 +1,55 @@
+// Today's contract keeps everything that the contract of a release has promised.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parsed } from "../lib/contract/contract_files.mjs";
+import { breakingChanges } from "./breaking_changes.mjs";
+import { releases } from "./releases.mjs";
+
+const contractIn = async (folder) => ({
+  "asyncapi.yaml": await parsed(`${folder}/asyncapi.yaml`),
+  "openapi.yaml": await parsed(`${folder}/openapi.yaml`),
+});
+const current = await contractIn("docs/reference");
+
+for (const { version } of releases)
+  test(`clients of ${version} go on working`, async () => {
+    assert.deepEqual(breakingChanges(await contractIn(`tests/releases/${version}`), current), []);
+  });
+
+/// The report after `change` has edited a copy of today's contract.
+function reportAfter(change) {
+  const files = structuredClone(current);
+  const { components: { schemas }, channels: { client } } = files["asyncapi.yaml"];
+  change({ ...schemas, client, paths: files["openapi.yaml"].paths });
+  return breakingChanges(current, files).join("\n");
+}
+
+test("the comparison allows additions and higher limits", () => {
+  assert.equal(reportAfter(({ MsgSendCommand, MsgSendReply, User, paths }) => {
+    MsgSendCommand.properties.language = MsgSendReply.properties.language = { type: "string" };
+    MsgSendCommand.required.pop();
+    MsgSendReply.required.push("language");
+    MsgSendCommand.properties.mentions.maxItems += 1;
+    User.description = "Other words";
+    paths["/api/v1/new"] = { get: {} };
+  }), "");
+});
+
+test("the comparison finds each kind of break", () => {
+  const report = reportAfter(({ MsgSendCommand, MsgSendReply, ConvCreateCommand, client, paths }) => {
+    delete client.messages["event.typing"];
+    delete ConvCreateCommand.properties.title;
+    delete paths["/api/v1/login"].post;
+    ConvCreateCommand.properties.kind = { type: "string", enum: ["group"] };
+    MsgSendCommand.required.push("language");
+    MsgSendCommand.properties.mentions.maxItems = 1;
+    MsgSendCommand.properties.mentions.uniqueItems = true;
+    MsgSendReply.required = ["re"];
+    MsgSendReply.properties.re.type = "boolean";
+    paths["/api/v1/nodes"].get.parameters = [{ name: "zone", in: "query", required: true }];
+  });
+  for (const line of ["event.typing is gone", "title is gone", "login/post is gone",
+    "enum/direct is gone", "has gained language", "maxItems is stricter", "uniqueItems is new",
+    "has lost ok", "re/type has changed", "has a new required one"])
+    assert(report.includes(line), `${line}:\n${report}`);
+});

@@ -1,0 +1,45 @@
+// Says which kinds of rows a data folder lacks. It reads the bytes with RocksDB's
+// own tool, as docs/reference/storage_format.md describes them.
+import { execFileSync } from "node:child_process";
+
+/// Only a cluster that began before 1.0 has this job.
+const unreachable = ["job_row directory_job"];
+
+function scan(data, family) {
+  const text = execFileSync("ldb", [`--db=${data}/db`, `--column_family=${family}`,
+    "--try_load_options=false", "--hex", "scan"], { encoding: "utf8", maxBuffer: 1 << 28 });
+  return [...text.matchAll(/^0x(\w+) \S+ 0x(\w*)$/gm)]
+    .map((row) => row.slice(1).map((hex) => Buffer.from(hex, "hex")));
+}
+
+const afterNumber = (value, at) => (value[at] < 128 ? at + 1 : afterNumber(value, at + 1));
+const afterName = (value, at) => at + 1 + value[at];
+const entryKind = (value) => `entry_content ${value[afterName(value, afterNumber(value, 1))]}`;
+
+/// The tables that hold a variant, and where its `wire_id` is.
+const variants = {
+  4: entryKind,
+  6: (value) => `outbox_row ${value[afterName(value, 1)]}`,
+  27: (value) => `job_row ${value[1]}`,
+  32: entryKind,
+};
+
+/// Returns names such as "data_table hook" or "entry_content pin_entry".
+/// `formats` is the text of a formats.txt, which lists all kinds.
+export function missingRows(data, formats) {
+  const found = new Set([
+    ...scan(data, "node").map(([key]) => `node_table ${key[0]}`),
+    ...scan(data, "raft").map(([key]) => `raft_table ${key[2]}`),
+    ...scan(data, "data").flatMap(([key, value]) =>
+      [`data_table ${key[6]}`, variants[key[6]]?.(value)]),
+  ]);
+  const kinds = /^(?:storage::)?(\w+_table|entry_content|outbox_row|job_row) [=#](\d+) (\S+)$/gm;
+  return [...formats.matchAll(kinds)]
+    .filter(([, family, number]) => !found.has(`${family} ${Number(number)}`))
+    .map(([, family, , name]) => `${family} ${name}`)
+    .filter((kind) => !unreachable.includes(kind));
+}
+
+/// Rows of work in progress live for milliseconds. Only a crash catches them all.
+export const isTransient = (kind) =>
+  /^(outbox_row .*|job_row .*|data_table (outbox|unpushed|job|released_file|sweep))$/.test(kind);

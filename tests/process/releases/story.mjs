@@ -1,0 +1,218 @@
+// What people and a back end do in the test data of a release. A new kind of row
+// needs a step here that writes it, and an exchange that depends on it.
+import assert from "node:assert/strict";
+import { addKey, backEnd } from "../lib/back_end.mjs";
+import { Client } from "../lib/client.mjs";
+import { password } from "../lib/node.mjs";
+import { removalEnds } from "../lib/removals.mjs";
+import { adminToken } from "../lib/token.mjs";
+import { addressOf, upload } from "../lib/uploads.mjs";
+import { parallel } from "../lib/wait.mjs";
+import { askWebhooks } from "../lib/webhook.mjs";
+import { command, replay, send } from "./exchanges.mjs";
+import { signOn } from "./sign_on.mjs";
+
+const nowhere = "http://127.0.0.1:9/";
+const device = { device: "phone", kind: "webhook", url: nowhere, secret: "s".repeat(32) };
+const conv = "a:team";
+const range = (count) => [...Array(count).keys()];
+
+export class Story {
+  #node;
+  #tokens = {};
+  /// Requests whose whole answers are recorded.
+  #reads = [];
+  /// Exchanges that change something, with the part of the answer that matters.
+  #writes = [];
+
+  constructor(node) { this.#node = node; }
+
+  async #ask(user, op, fields) {
+    const { answer } = await send(this.#node, command(this.#tokens[user], op, fields));
+    assert(answer.ok, `${op}: ${JSON.stringify(answer)}`);
+    return answer.ok;
+  }
+
+  #read(user, op, fields) { this.#reads.push(command(this.#tokens[user], op, fields)); }
+
+  #exchange(user, op, fields, ok = {}) {
+    return { ...command(this.#tokens[user], op, fields), status: 200, answer: { ok } };
+  }
+
+  #operate(path) { return backEnd(this.#node, adminToken(this.#node))("POST", `admin/${path}`); }
+
+  /// Writes all rows that last. Returns the exchanges that depend on them.
+  async tell() {
+    await this.#openAccounts();
+    await this.#removeThings();
+    await this.#meet();
+    await this.#talk();
+    await this.#shareFiles();
+    await this.#moderate();
+    await this.#openDoors();
+    await this.#setPreferences();
+    const recorded = await parallel(this.#reads, 1, async (request) => {
+      const { status, answer } = await send(this.#node, request);
+      assert(status === 200 && !answer.err, JSON.stringify([request, answer]));
+      delete answer.ok?.next; // a cursor belongs to one cluster
+      return { ...request, status, answer };
+    });
+    return [...recorded, ...this.#writes];
+  }
+
+  async #openAccounts() {
+    const node = this.#node;
+    for (const { user, token } of await node.accounts("ann", "bob", "cat", "dan", "eve", "fay"))
+      this.#tokens[user] = token;
+    this.#tokens.shop = await addKey(node, "shop");
+    await Client.open(node, await signOn(node, Date.now())); // stays online
+    await this.#ask("shop", "user.put", { user: "buyer", name: "A Buyer", data: { plan: 2 },
+      restricted: true, rights: { profile: true } });
+    await this.#ask("ann", "profile.set", { name: "Ann Åberg", about: "Tea" });
+    for (const user of ["ann", "buyer", "eve"]) this.#read("shop", "user.info", { user });
+    this.#read("bob", "user.search", { text: "aberg" });
+    this.#writes.push({ method: "POST", path: "/api/v1/login",
+      body: { user: "ann", password }, status: 200, answer: { user: "ann" } });
+  }
+
+  /// Comes early, because a purge empties the Raft logs.
+  async #removeThings() {
+    const node = this.#node;
+    const stolen = await addKey(node, "stolen");
+    await this.#operate("keys/stolen/revoke");
+    const { token: loggedOut } = await node.login("bob");
+    await send(node, { token: loggedOut, method: "POST", path: "/api/v1/logout", body: {} });
+    await this.#ask("shop", "user.remove", { user: "eve", messages: "erase" });
+    await removalEnds({ ask: (...args) => this.#ask("shop", ...args) }, "eve");
+    for (const token of [stolen, loggedOut, this.#tokens.eve])
+      this.#writes.push({ ...command(token, "conv.list"), status: 401, answer: {} });
+    await this.#ask("shop", "conv.put", { conv: "a:gone", members: ["ann"] });
+    await this.#ask("shop", "conv.delete", { conv: "a:gone" });
+    await this.#operate("purge");
+  }
+
+  async #meet() {
+    await this.#ask("bob", "push.register", device);
+    await this.#ask("shop", "conv.put", { conv, title: "Team", open: true, public: true,
+      members: ["ann", "bob", "cat", "dan"], data: { floor: 3 } });
+    await this.#ask("shop", "conv.update", { conv, members: ["ann"], role: "admin" });
+    const club = await this.#ask("ann", "conv.create",
+      { kind: "group", title: "Club", members: ["bob"] });
+    await this.#ask("ann", "conv.add", { conv: club.conv, members: ["cat"] });
+    await this.#ask("ann", "conv.update", { conv: club.conv, keep_messages_s: 30 * 86400 });
+    const direct = await this.#ask("ann", "conv.create", { kind: "direct", members: ["bob"] });
+    await this.#ask("ann", "msg.send", { conv: direct.conv, cid: "hi", body: { text: "Hi 👋" } });
+    await this.#ask("ann", "contact.add", { user: "bob" });
+    await this.#ask("bob", "block.add", { user: "dan" });
+    for (const id of [conv, club.conv, direct.conv])
+      for (const op of ["conv.info", "conv.members", "msg.history"])
+        this.#read("ann", op, { conv: id });
+    this.#read("ann", "contact.list");
+    this.#read("bob", "block.list");
+    this.#read("dan", "group.list", { text: "team" });
+  }
+
+  async #talk() {
+    const say = (user, cid, text, more) =>
+      this.#ask(user, "msg.send", { conv, cid, body: { text }, ...more });
+    await this.#ask("shop", "msg.import",
+      { conv, messages: [{ from: "ann", cid: "old", ts: 1e12, body: { text: "From 2001" } }] });
+    const first = { conv, cid: "first", body: { text: "Lunch?" }, mentions: ["bob"] };
+    const { seq } = await this.#ask("ann", "msg.send", first);
+    this.#read("ann", "msg.send", first); // a retry gets the first answer
+    await this.#ask("ann", "msg.edit", { conv, seq, body: { text: "Lunch at noon?" } });
+    await this.#ask("cat", "msg.react", { conv, seq, reaction: "👍" });
+    await this.#ask("ann", "msg.pin", { conv, seq });
+    await say("cat", "reply", "Yes", { reply_to: seq });
+    await this.#ask("cat", "msg.delete", { conv, seq: (await say("cat", "oops", "Oops")).seq });
+    await this.#ask("dan", "mark.read", { conv, seq });
+    const text = "word ".repeat(300);
+    const closed = await say("ann", "closed", text, { stream: true });
+    await this.#ask("ann", "msg.close", { conv, seq: closed.seq });
+    const open = await say("ann", "open", text, { stream: true });
+    this.#read("ann", "msg.history", { conv, entries: true });
+    this.#read("ann", "msg.history", { conv, thread: seq });
+    this.#read("ann", "conv.pins", { conv });
+    this.#read("ann", "msg.search", { text: "noon" });
+    this.#writes.push(this.#exchange("ann", "msg.append",
+      { conv, seq: open.seq, offset: text.length, text: "more" }));
+  }
+
+  async #shareFiles() {
+    const [node, token] = [this.#node, this.#tokens.ann];
+    const id = await upload(node, token, "Soup and bread", { conv, filename: "menu.txt" });
+    await this.#ask("ann", "msg.send", { conv, cid: "menu", body: {}, files: [{ id }] });
+    const unsent = { conv, cid: "unsent", size: 9, name: "later.txt" };
+    const begun = await this.#ask("ann", "file.begin", unsent);
+    this.#read("ann", "file.info", { id });
+    this.#reads.push({ method: "GET", path: new URL(await addressOf(node, token, id)).pathname });
+    this.#writes.push(this.#exchange("ann", "file.begin", unsent, { id: begun.id }));
+  }
+
+  async #moderate() {
+    const { seq } = await this.#ask("dan", "msg.send", { conv, cid: "ad", body: { text: "Buy!" } });
+    await this.#ask("cat", "msg.report", { conv, seq, reason: "spam" });
+    await this.#ask("ann", "conv.mute", { conv, user: "dan", until: 4e12 });
+    await this.#ask("dan", "conv.leave", { conv });
+    this.#read("shop", "report.list");
+    this.#writes.push(this.#exchange("dan", "conv.join", { conv }),
+      { ...this.#exchange("dan", "msg.send", { conv, cid: "again", body: {} }),
+        status: 403, answer: {} });
+  }
+
+  async #openDoors() {
+    const { code } = await this.#ask("ann", "invite.create", { conv, max_uses: 5 });
+    const hook = await this.#ask("ann", "hook.create", { conv, name: "CI" });
+    await askWebhooks(this.#node, this.#tokens.shop, "PUT", "/orders", { url: nowhere });
+    this.#read("ann", "invite.list", { conv });
+    this.#read("ann", "hook.list", { conv });
+    this.#writes.push(this.#exchange("fay", "invite.accept", { code }),
+      { method: "POST", path: hook.path, body: { text: "Green" }, status: 200, answer: "ok" },
+      { token: this.#tokens.shop, method: "GET", path: "/api/v1/webhooks", status: 200,
+        answer: { webhooks: [{ name: "orders", url: nowhere }] } });
+  }
+
+  async #setPreferences() {
+    await this.#ask("cat", "conv.notify", { conv, level: "mentions" });
+    await replay(this.#node, this.#exchange("dan", "conv.list", {}, { conversations: [] }));
+    for (const user of ["ann", "bob", "cat", "dan"]) this.#read(user, "conv.list");
+  }
+
+  /// Makes a conversation that is too large to delete in one step, and people
+  /// whom `tell` does not mention.
+  async prepareWork() {
+    for (const { user, token } of await this.#node.accounts("gus", "hal", "ivy", "jon"))
+      this.#tokens[user] = token;
+    await this.#ask("hal", "push.register", device);
+    await this.#ask("shop", "conv.put", { conv: "a:busy", members: ["gus", "hal"] });
+    const large = { conv: "a:large" };
+    await this.#ask("shop", "conv.put", { ...large, members: ["gus"] });
+    for (const page of range(20))
+      await this.#ask("shop", "msg.import", { ...large, messages: range(50).map((i) =>
+        ({ from: "gus", ts: 1, cid: `${page}-${i}`, body: {} })) });
+    for (const i of range(65)) {
+      const id = await upload(this.#node, this.#tokens.gus, "x", large);
+      await this.#ask("gus", "msg.send", { ...large, cid: `${i}`, body: {}, files: [{ id }] });
+    }
+  }
+
+  /// Starts each kind of work that goes on after its command. It does not wait,
+  /// because the node is about to be killed. Returns exchanges that show the
+  /// work done.
+  startWork() {
+    Promise.allSettled([
+      this.#ask("shop", "user.remove", { user: "jon", messages: "erase" }),
+      this.#ask("shop", "conv.delete", { conv: "a:large" }),
+      this.#ask("shop", "conv.add", { conv: "a:busy", members: ["ivy"] }),
+      this.#ask("gus", "msg.send", { conv: "a:busy", cid: "last", body: { text: "Last" } }),
+      this.#ask("gus", "push.register", device),
+      this.#ask("hal", "contact.add", { user: "gus" }),
+      this.#ask("ivy", "block.add", { user: "hal" }),
+      this.#operate("purge"),
+    ]);
+    const onlyBusy = { conversations: [{ conv: "a:busy" }] };
+    return [this.#exchange("gus", "conv.list", {}, onlyBusy),
+      this.#exchange("ivy", "conv.list", {}, onlyBusy),
+      this.#exchange("shop", "user.info", { user: "jon" }, { removal: { done: 64, total: 64 } })];
+  }
+}
