@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdint>
 #include <cstdlib>
 #include <memory>
@@ -115,6 +116,21 @@ bool shapes_previous(char32_t previous, char32_t point) {
          && previous >= 0x600 && !is_joiner(previous);
 }
 
+/// Returns the bytes of the broken character that begins the text: its first,
+/// and as many continuation bytes as that announces. Versions of libunistring
+/// disagree about this, and all nodes must mend a text in the same way.
+std::size_t broken_size(std::string_view text) {
+  const auto* bytes = bytes_of(text);
+  if (bytes[0] < 0xC2 || bytes[0] > 0xF7)
+    return 1;
+  const auto end
+    = std::min<std::size_t>(std::countl_one(bytes[0]), text.size());
+  std::size_t size = 1;
+  while (size < end && std::countl_one(bytes[size]) == 1)
+    ++size;
+  return size;
+}
+
 } // namespace
 
 bool valid_utf8(std::string_view text) noexcept {
@@ -123,10 +139,10 @@ bool valid_utf8(std::string_view text) noexcept {
 
 utf8_piece first_piece(std::string_view text) noexcept {
   ucs4_t point = 0;
-  const auto size
-    = static_cast<std::size_t>(u8_mbtouc(&point, bytes_of(text), text.size()));
-  // The library returns U+FFFD for a broken character.
-  return {size, point != 0xFFFD || valid_utf8(text.substr(0, size)), point};
+  const auto size = u8_mbtoucr(&point, bytes_of(text), text.size());
+  if (size < 0)
+    return {broken_size(text), false, 0xFFFD};
+  return {static_cast<std::size_t>(size), true, point};
 }
 
 void append_utf8(std::string& out, char32_t point) {
