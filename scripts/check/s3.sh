@@ -6,8 +6,8 @@
 . "$root/scripts/deps/garage.sh"
 . "$root/scripts/deps/node.sh"
 use_garage
-[ -n "${CAUCUSD:-}" ] || "$root/dev" build quick caucusd caucus
+[ -n "${CAUCUSD:-}" ] || "$root/dev" build
 use_node
 install_npm_packages "$root/tests/process"
-CAUCUSD="${CAUCUSD:-$root/build/quick/caucusd}" \
+CAUCUSD="${CAUCUSD:-$root/build/release/caucusd}" \
   node --test-reporter=spec "$root/tests/process/files/s3.mjs"
