@@ -463,9 +463,10 @@ void add_diagnosis(CLI::App& admin, admin_options& into) {
   add_query(admin, into, "status", print_status,
             "Shows the cluster's health, nodes and long jobs. Exit code 0: ok, "
             "1: warning, 2: critical, 3: unknown");
-  auto& explain = add_query(admin, into, "explain", explain_message,
-                            "Shows where a message is stored, and how far it "
-                            "has come to each member. Shows no text");
+  auto& explain
+    = add_query(admin, into, "explain", explain_message,
+                "Shows where a message is stored, and which members "
+                "have received it. Shows no text");
   explain
     .add_option("conv", into.conv, "Id of the conversation, such as d:ann:bob")
     ->required();
@@ -513,7 +514,7 @@ void add_upgrade(CLI::App& admin, admin_options& into) {
                 "Number of the node; default: any one")
     ->check(CLI::Range(0, limits::node_count_max - 1));
   check.add_option("--wait", into.wait_s,
-                   "Wait up to so many seconds for a yes");
+                   "Wait up to this many seconds for a yes");
   add_request(upgrade, into, "finish", finish_upgrade,
               "Raises the cluster version once all nodes run the new program. "
               "After that, no node can go back");

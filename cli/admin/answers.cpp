@@ -37,8 +37,9 @@ std::string field_text(const json& object, const char* field) {
   return value.is_string() ? value.get<std::string>() : value.dump();
 }
 
-std::string day_of(const json& object, const char* field,
-                   const char* format = "%Y-%m-%d") {
+/// A field with Unix milliseconds, in UTC. By default only the day.
+std::string field_time(const json& object, const char* field,
+                       const char* format = "%Y-%m-%d") {
   const auto ms = object.value(field, unix_ms{0});
   if (ms == 0)
     return "never";
@@ -48,7 +49,7 @@ std::string day_of(const json& object, const char* field,
   return out.str();
 }
 
-std::string joined(const json& shards) {
+std::string joined_shards(const json& shards) {
   std::string out;
   for (const auto& shard : shards)
     out += (out.empty() ? "" : ", ") + shard.dump();
@@ -118,7 +119,7 @@ std::string field_words(const json& object, const char* field) {
 }
 
 std::string timestamp_text(const json& object) {
-  return day_of(object, "ts", "%Y-%m-%d %H:%M:%S UTC");
+  return field_time(object, "ts", "%Y-%m-%d %H:%M:%S UTC");
 }
 
 std::string notes_on_member(const json& member) {
@@ -240,8 +241,8 @@ std::string table_of_keys(const json& answer) {
   std::vector<row> rows{{"NAME", "ROLE", "CREATED", "EXPIRES", "LAST USED"}};
   for (const auto& key : answer.at("keys"))
     rows.push_back({field_text(key, "name"), field_text(key, "role"),
-                    day_of(key, "created"), day_of(key, "expires"),
-                    day_of(key, "used")});
+                    field_time(key, "created"), field_time(key, "expires"),
+                    field_time(key, "used")});
   return aligned(rows);
 }
 
@@ -312,12 +313,12 @@ std::string lines_of_backup(const json& answer) {
   if (const auto& missing = answer.at("missing"); !missing.empty())
     return out
            + "INCOMPLETE, cannot be restored: no copy contains these shards: "
-           + joined(missing) + '\n';
+           + joined_shards(missing) + '\n';
   if (const auto& behind = answer.at("behind"); !behind.empty())
     return out
            + "every shard is there. No leader took part for these, so they "
              "may be behind: "
-           + joined(behind) + '\n';
+           + joined_shards(behind) + '\n';
   return out
          + "complete: contains everything that was acknowledged before the "
            "backup\n";
@@ -335,7 +336,7 @@ std::string lines_of_purge(const json& answer) {
     out += "node " + field_text(node, "node") + ": " + purge_text(node) + '\n';
   if (const auto& missing = answer.at("missing"); !missing.empty())
     return out + "INCOMPLETE: these shards have no leader that can write: "
-           + joined(missing) + '\n';
+           + joined_shards(missing) + '\n';
   switch (exit_code_of_purge(answer)) {
     case 0:
       return out

@@ -1,4 +1,4 @@
-// The admin commands that say how things are.
+// `caucus admin status`, `upgrade check` and `explain`.
 #include "cli/admin/diagnosis.hpp"
 
 #include "cli/admin/answers.hpp"

@@ -1,4 +1,5 @@
-// The admin commands that say how things are. Each returns its exit code.
+// `caucus admin status`, `upgrade check` and `explain`.
+// Each function returns the exit code.
 #pragma once
 
 #include "cli/admin/admin.hpp"

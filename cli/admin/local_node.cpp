@@ -1,4 +1,4 @@
-// Looks for the data folder in the same places as caucusd.
+// Finds the data folder of the node that is installed on this machine.
 #include "cli/admin/local_node.hpp"
 
 #include "cli/commands.hpp"

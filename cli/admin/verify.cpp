@@ -79,8 +79,7 @@ sigset_t block_end_signals() {
   return signals;
 }
 
-/// Returns the child's exit code. Any other signal than SIGCHLD kills the
-/// child.
+/// Returns the child's exit code. Any signal but SIGCHLD kills the child.
 int wait_for_child(pid_t child, const sigset_t& signals) {
   int status = 0;
   while (checked(::waitpid(child, &status, WNOHANG), "waitpid") == 0)
