@@ -111,7 +111,7 @@ private:
   /// A link keeps the frames of one leader in order, but a frame of the old
   /// leader may take a slower link and come after those of the new one.
   /// Dropping it loses nothing: the new leader tells the newest heads again
-  /// (actors/shard/missed_heads.cpp), and clients fetch what they lack.
+  /// (actors/shard/missed_changes.cpp), and clients fetch what they lack.
   [[nodiscard]] bool is_outdated(const frame_origin& by) {
     if (by.term == log_term{})
       return false; // not from a leader

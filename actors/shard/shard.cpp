@@ -10,7 +10,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
 #include "actors/shard/child_table.hpp"
-#include "actors/shard/missed_heads.hpp"
+#include "actors/shard/missed_changes.hpp"
 #include "actors/shard/user_commands.hpp"
 #include "model/limits.hpp"
 
@@ -244,7 +244,7 @@ private:
     self_->send(services_->router, leadership{shard_, true, true, term_});
     if (shard_ == control_shard)
       return;
-    tell_missed_heads(
+    tell_missed_changes(
       self_, services_, {shard_, term_},
       [this, term = term_] { return serving_ && term_ == term; },
       [this](std::set<user_id> users) { to_repeat_ = std::move(users); });

@@ -1,5 +1,5 @@
 // Tests how a shard starts and ends its actors, and follows leadership.
-#include "actors/shard/missed_heads.hpp"
+#include "actors/shard/missed_changes.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>

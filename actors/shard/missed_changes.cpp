@@ -1,6 +1,6 @@
-// Tells members the heads of the newest conversations after a change of
-// leaders.
-#include "actors/shard/missed_heads.hpp"
+// Reads the end of the log after a change of leaders, to find the heads and the
+// presence that clients may have missed.
+#include "actors/shard/missed_changes.hpp"
 
 #include "actors/messages/type_ids.hpp"
 #include "actors/services/event_frames.hpp"
@@ -15,11 +15,11 @@ namespace {
 /// Readers and replicas fail only when the node goes down.
 void ignore_failure(const caf::error&) {}
 
-class missed_heads : public std::enable_shared_from_this<missed_heads> {
+class missed_changes : public std::enable_shared_from_this<missed_changes> {
 public:
-  missed_heads(shard_actor::pointer self, services_ptr services,
-               const frame_origin& leadership, std::function<bool()> serves,
-               std::function<void(std::set<user_id>)> on_users)
+  missed_changes(shard_actor::pointer self, services_ptr services,
+                 const frame_origin& leadership, std::function<bool()> serves,
+                 std::function<void(std::set<user_id>)> on_users)
     : self_(self), services_(std::move(services)), leadership_(leadership),
       serves_(std::move(serves)), on_users_(std::move(on_users)),
       changed_(services_->now()) {}
@@ -57,7 +57,7 @@ private:
   /// Reads on until `last`: one read ends at limits::log_read_bytes_max.
   void collect(const std::vector<log_entry>& entries, log_index last) {
     changed_.add(entries);
-    if (!has_all_heads_ && changed_.too_many())
+    if (!has_collected_heads_ && changed_.too_many())
       return resync_all_clients(self_, *services_);
     if (entries.empty() || entries.back().index >= last)
       return read_earlier();
@@ -84,7 +84,7 @@ private:
   }
 
   void tell_heads() {
-    if (std::exchange(has_all_heads_, true))
+    if (std::exchange(has_collected_heads_, true))
       return;
     convs_ = changed_.take_conversations();
     tell_next();
@@ -137,22 +137,22 @@ private:
   log_index first_; // of the entries that were read
   log_index end_;
   recent_changes changed_;
-  bool has_all_heads_ = false;
+  bool has_collected_heads_ = false;
   std::vector<conv_id> convs_; // not told yet
 };
 
 } // namespace
 
-void tell_missed_heads(shard_actor::pointer self, services_ptr services,
-                       const frame_origin& leadership,
-                       std::function<bool()> serves,
-                       std::function<void(std::set<user_id>)> on_users) {
+void tell_missed_changes(shard_actor::pointer self, services_ptr services,
+                         const frame_origin& leadership,
+                         std::function<bool()> serves,
+                         std::function<void(std::set<user_id>)> on_users) {
   // Without a link, no other node led before us, and no client missed anything.
   bool alone = true;
   services->links.each([&](node_id, const link_actor&) { alone = false; });
   if (!alone)
-    std::make_shared<missed_heads>(self, std::move(services), leadership,
-                                   std::move(serves), std::move(on_users))
+    std::make_shared<missed_changes>(self, std::move(services), leadership,
+                                     std::move(serves), std::move(on_users))
       ->start();
 }
 

@@ -21,10 +21,10 @@ namespace caucus {
 /// Works in the background of the shard's actor `self`, until it is done or
 /// `serves` returns false: this node no longer leads in this term. Calls
 /// `on_users` at most once, with those whose presence has just changed.
-void tell_missed_heads(shard_actor::pointer self, services_ptr services,
-                       const frame_origin& leadership,
-                       std::function<bool()> serves,
-                       std::function<void(std::set<user_id>)> on_users);
+void tell_missed_changes(shard_actor::pointer self, services_ptr services,
+                         const frame_origin& leadership,
+                         std::function<bool()> serves,
+                         std::function<void(std::set<user_id>)> on_users);
 
 /// Conversations that got an entry or an append, or were created, and users
 /// whose presence has changed. Each is listed once. Plain class.
