@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # ./dev check: checks the sources; needs no build.
-# ./dev check all, sim, fuzz, tsan, s3: longer checks, see scripts/check/.
+# ./dev check NAME: runs a slow check, scripts/check/NAME.sh.
 
 long="${1:-}"
 long="${long#--}"

@@ -34,7 +34,7 @@ packages_of() {
       command -v ip >/dev/null || echo iproute2
       # python.sh installs the Python client.
       python3 -c 'import ensurepip' 2>/dev/null || echo python3-venv
-      # One test reads a node's files with sst_dump and ldb.
+      # Tests read a node's files with sst_dump and ldb.
       command -v sst_dump >/dev/null || echo rocksdb-tools
       # One test posts to an incoming hook with Apprise.
       echo apprise

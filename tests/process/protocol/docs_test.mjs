@@ -50,6 +50,20 @@ test("every file that these documents name exists", () => {
   assert.deepEqual(missing, []);
 });
 
+test("the architecture names every top-level folder", () => {
+  const folders = [...new Set(files.match(/^\w+\//gm))];
+  assert(folders.length > 15);
+  const page = read("docs/internals/architecture.md");
+  assert.deepEqual(folders.filter((folder) => !page.includes(`\`${folder}\``)), []);
+});
+
+test("CONTRIBUTING.md and ./dev help name every slow check", () => {
+  const checks = read("scripts/check/all.sh").match(/(?<=^step )check \w+/gm);
+  assert(checks.length > 5);
+  for (const page of ["CONTRIBUTING.md", "dev"])
+    assert.deepEqual(checks.filter((check) => !read(page).includes(check)), [], page);
+});
+
 test("the actors and tests that the case study names exist", () => {
   const page = read("docs/case_study.md");
   const actors = [...page.matchAll(/\[`(\w+)`\]\(\.\.\/(\S+\.cpp)\)/g)];
