@@ -38,9 +38,11 @@ function frontFrom(localAddress) {
 
 before(async () => {
   front = new TlsNode({ port: await freePort(), ca: makeCertificate(folder, "proxy").ca });
-  const options = /^caucusd \.\.\. (.*--trusted-proxy.*)$/m.exec(guide)[1]
-    .replace("https://chat.example", front.http).replace("10.0.0.9", "127.0.0.1").split(" ");
-  const args = [...options, "--unlimited-address", "127.0.0.2", "--connections-per-address", "1"];
+  const config = join(folder, "caucus.conf");
+  writeFileSync(config, /^client-url = .*\ntrusted-proxy = .*\n/m.exec(guide)[0]
+    .replace("https://chat.example", front.http).replace("10.0.0.9", "127.0.0.1"));
+  const args = ["--config", config, "--unlimited-address", "127.0.0.2",
+    "--connections-per-address", "1"];
   for (let i = 0; i < 3; ++i)
     await cluster.launch({ begins: i === 0, args });
   writeFileSync(join(folder, "haproxy.cfg"), configuration());
