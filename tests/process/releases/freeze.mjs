@@ -50,11 +50,11 @@ function writeRelease(work, session) {
 }
 
 assert.equal((await run(["--version"])).stdout, `caucusd ${basename(release)}\n`);
-await startProvider();
+const withProvider = await startProvider();
 const work = tempDir();
 const disks = new SlowDisks();
-const node = await Node.start({ data: join(work, "data"), wrap: disks.wrap("disk"),
-  args: ["--feed-days", "0"] });
+const node = await Node.start({ data: join(work, "data"),
+  wrap: [...disks.wrap("disk"), ...withProvider], args: ["--feed-days", "0"] });
 try {
   await switchFeedOn(node);
   const story = new Story(node);

@@ -13,7 +13,7 @@ import { releases } from "./releases.mjs";
 import { isTransient, missingRows } from "./rows.mjs";
 import { signOn, startProvider } from "./sign_on.mjs";
 
-await startProvider();
+const withProvider = await startProvider();
 const work = tempDir();
 const clocks = new WrongClocks();
 after(() => {
@@ -33,7 +33,8 @@ for (const { version, dir } of releases) {
 
   /// The node's clock goes back to the release, so that nothing has expired.
   async function serve(t, data, expected) {
-    const node = await Node.start({ data, args, wrap: clocks.wrap(version, nowMs - Date.now()) });
+    const wrap = [...clocks.wrap(version, nowMs - Date.now()), ...withProvider];
+    const node = await Node.start({ data, args, wrap });
     t.after(() => node.remove());
     for (const exchange of expected) await replay(node, exchange);
     assert.equal((await signOn(node, nowMs)).user, "sam");

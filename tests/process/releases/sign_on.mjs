@@ -1,12 +1,13 @@
-// The smallest OpenID Connect provider that a node accepts. Its port is fixed,
-// because the stored identities depend on the issuer.
+// The smallest OpenID Connect provider that a node accepts.
 import assert from "node:assert/strict";
 import { generateKeyPairSync, sign } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
+import { preload } from "../lib/faults/preload.mjs";
 import { part } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
+// Stored identities depend on the issuer, so its address must never change.
 const port = 10093;
 const issuer = `http://127.0.0.1:${port}`;
 export const signOnArgs = ["--oidc", `issuer=${issuer},client_id=chat`];
@@ -18,12 +19,15 @@ const pages = {
   "/keys": { keys: [{ ...publicKey.export({ format: "jwk" }), kid: "k", alg: "RS256" }] },
 };
 
-/// Runs until the process ends. Waits if another run of the tests has the port.
-export const startProvider = () => until(`port ${port}`, () => {
+/// Runs on a free port until the process ends. Returns the last part of a node's
+/// `wrap`, which sends the node's requests for the issuer to that port.
+export async function startProvider() {
   const server = createServer(({ url }, response) =>
     response.setHeader("connection", "close").end(JSON.stringify(pages[url])));
-  return once(server.listen(port, "127.0.0.1").unref(), "listening").catch(() => null);
-}, { ms: 600000 });
+  await once(server.listen(0, "127.0.0.1").unref(), "listening");
+  return ["env", `MOVED_FROM=${port}`, `MOVED_TO=${server.address().port}`,
+    "sh", "-c", 'LD_PRELOAD="$LD_PRELOAD $0" exec "$@"', preload("moved_port")];
+}
 
 /// Logs the provider's only person in. Returns { user, token }. `nowMs` is the
 /// time of the node's clock.
