@@ -3,12 +3,16 @@ import { execFile } from "node:child_process";
 import { dirname, join } from "node:path";
 import { binary } from "./node.mjs";
 
-/// Returns { code, text }; `text` is stdout followed by stderr.
+/// Returns { code, text }; `text` is stdout followed by stderr. Rejects if the
+/// program crashes or hangs, or if a sanitizer reports an error.
 export function caucus(...args) {
-  return new Promise((resolve) =>
+  return new Promise((resolve, reject) =>
     execFile(join(dirname(binary), "caucus"), args, { timeout: 120000 },
-      (error, stdout, stderr) =>
-        resolve({ code: error?.code ?? 0, text: stdout + stderr })));
+      (error, stdout, stderr) => {
+        if (error?.signal || /Sanitizer|runtime error:/.test(stderr))
+          reject(error ?? new Error(stderr));
+        else resolve({ code: error?.code ?? 0, text: stdout + stderr });
+      }));
 }
 
 /// Runs `caucus admin` against this node.

@@ -28,7 +28,7 @@ async function told(answer, op, fields = {}) {
     return await new Promise((resolve) =>
       execFile(process.execPath, ["--input-type=module", "-e", script],
         { timeout: 120000 }, (error, stdout, stderr) =>
-          resolve({ code: error?.code ?? 0, stdout, stderr })));
+          resolve({ code: error?.signal ?? error?.code ?? 0, stdout, stderr })));
   } finally {
     server.close();
     server.clients.forEach((socket) => socket.terminate());
