@@ -38,6 +38,8 @@ packages_of() {
       command -v sst_dump >/dev/null || echo rocksdb-tools
       # One test posts to an incoming hook with Apprise.
       echo apprise
+      # The test data of releases is compressed with it.
+      echo xz-utils
       ;;
     browser)
       # Without a font, Chromium draws text as empty boxes.
