@@ -6,6 +6,7 @@
 #include "cluster/key_rules.hpp"
 #include "files/backup.hpp"
 #include "files/backup_checksums.hpp"
+#include "files/folder.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "model/webhook.hpp"
@@ -95,6 +96,18 @@ std::unique_ptr<storage::database> open(const fs::path& dir,
   if (!opened.db)
     stop_with(opened.text);
   return std::move(opened.db);
+}
+
+/// A symbolic link would bring any file of this machine into the new folder, as
+/// an upload that somebody can download. Reading a pipe would never end.
+void refuse_special_files(const fs::path& dir) {
+  for (const auto* folder : {"db", files::local_folder}) {
+    if (!fs::exists(dir / folder))
+      continue;
+    for (const auto& entry : fs::directory_iterator{dir / folder})
+      if (entry.is_symlink() || entry.is_other())
+        stop_with(entry.path().string() + " is not a regular file");
+  }
 }
 
 /// Finds copies: `from` itself, or the folders node-N in it.
@@ -322,6 +335,8 @@ std::vector<fs::path> find_backup_copies(const std::vector<fs::path>& from,
   if (copies.size() > limits::restore_copies_max)
     stop_with("these are more than "
               + std::to_string(limits::restore_copies_max) + " copies");
+  for (const auto& dir : copies)
+    refuse_special_files(dir);
   return copies;
 }
 

@@ -37,7 +37,9 @@ folder_lock::outcome folder_lock::take(const std::filesystem::path& dir,
     return outcome::unwritable;
   };
   const auto name = dir / lock_file_name;
-  file_ = fd{::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)};
+  // Root may work in another user's folder, and we overwrite this file.
+  file_
+    = fd{::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600)};
   if (file_.raw() < 0)
     return fail();
   if (::flock(file_.raw(), LOCK_EX | LOCK_NB) != 0) {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFile, execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, readFileSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, readdirSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { Album, succeeds } from "../files/album.mjs";
@@ -80,6 +80,21 @@ test("a restore refuses a MANIFEST that was cut short", async () => {
     () => caucus("admin", "restore", "--from", backup, "--data", join(place, "data")));
   assert.equal(code, 1);
   assert.match(text, /MANIFEST-\d+ is damaged/);
+});
+
+test("a symbolic link in a backup is neither restored nor written to", async () => {
+  const [outside, lock] = [join(place, "outside"), join(copy, "caucus.lock")];
+  writeFileSync(outside, "secret");
+  const upload = filesIn(backup).find((file) => /[0-9a-f]{64}/.test(file));
+  const { code, text } = await withDamage(upload, null, () => {
+    symlinkSync(outside, upload);
+    return caucus("admin", "restore", "--from", backup, "--data", join(place, "data"));
+  });
+  assert.equal(code, 1);
+  assert.match(text, /is not a regular file/);
+  symlinkSync(outside, lock);
+  const run = await verify().finally(() => rmSync(lock));
+  assert.deepEqual([run.code, readFileSync(outside, "utf8")], [1, "secret"]);
 });
 
 test("an interrupted run removes its temporary folder", () => withDamage(checksums, null, async () => {
