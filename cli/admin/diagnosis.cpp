@@ -34,6 +34,21 @@ int print_missing_status(const admin_options& options, bool is_critical,
   return is_critical ? monitor_critical : monitor_unknown;
 }
 
+/// Asks again while the answer is critical. A shard has no leader for a moment
+/// whenever its leader moves, and that must not wake anybody.
+std::string ask_status(const admin_options& options) {
+  using std::chrono::steady_clock;
+  const auto until = steady_clock::now() + status_retry_time;
+  for (;; std::this_thread::sleep_for(limits::admin_poll)) {
+    auto text = ask(
+      options, "GET", "/api/v1/admin/cluster", json{}, admin_request_time,
+      std::chrono::ceil<std::chrono::seconds>(until - steady_clock::now()));
+    if (json::parse(text).at("health") != "critical"
+        || steady_clock::now() >= until)
+      return text;
+  }
+}
+
 /// A node that cannot be reached is an obstacle too: it may be restarting.
 json ask_stop_check(const admin_options& options) {
   std::string path = "/api/v1/admin/upgrade/check";
@@ -52,8 +67,7 @@ int print_status(const admin_options& options) {
   try {
     if (!options.data.empty())
       (void)authority_of(options.data); // a wrong folder is no dead node
-    const auto text = ask(options, "GET", "/api/v1/admin/cluster", json{},
-                          admin_request_time, status_retry_time);
+    const auto text = ask_status(options);
     const auto answer = json::parse(text);
     const auto health = answer.at("health").get<std::string>();
     std::cout << (options.json

@@ -1,8 +1,10 @@
 // `caucus admin status`, `upgrade check` and `explain`, while nodes come and go.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
-import { adminAt } from "../lib/caucus.mjs";
+import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { Receiver } from "../lib/receiver.mjs";
 import { shardOf } from "../lib/shards.mjs";
@@ -106,6 +108,15 @@ test("the next node may be stopped only when the last one is back", async () => 
   await untilSays(["explain", conv, seq], 0, RegExp(`node ${number} is down[^]*given up`));
   const [check] = await Promise.all([adminAt(stopped, "upgrade", "check", "--wait", 100), stopped.up()]);
   assert.equal(check.code, 0, check.text);
+});
+
+test("a moment without a leader is not critical", async () => {
+  const answers = ["critical", "warning"];
+  const server = createServer((_, response) => response.end(JSON.stringify({ health: answers.shift() })));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${server.address().port}`;
+  const run = await caucus("admin", "status", "--json", "--url", url, "--token", "t").finally(() => server.close());
+  assert.deepEqual([run.code, answers], [1, []], run.text);
 });
 
 test("the status is critical without a majority", async () => {
