@@ -30,6 +30,8 @@ function resolve(files, file, node) {
 function surface(files) {
   const { address, messages, "x-close-codes": codes } = files["asyncapi.yaml"].channels.client;
   return { ...resolve(files, "asyncapi.yaml", { address, messages, "x-close-codes": codes }),
+    securitySchemes: files["openapi.yaml"].components.securitySchemes,
+    security: files["openapi.yaml"].security,
     paths: resolve(files, "openapi.yaml", files["openapi.yaml"].paths) };
 }
 
@@ -52,6 +54,11 @@ function* compareKeyword(key, was, is, path, isInput) {
   } else if (/^(min|max)/.test(key)) {
     if (isInput && (key.startsWith("min") ? is > was : is < was)) yield `${path} is stricter`;
   } else if (openLists.has(key)) {
+    // Clients ignore an unknown event, but not a null in place of a string.
+    if (!isInput && key.endsWith("Of"))
+      for (const { type } of is)
+        if (type && type !== "object" && !was.some((old) => isDeepStrictEqual(old.type, type)))
+          yield `${path} may now be ${type}`;
     for (const [i, item] of was.entries())
       if (!is.some((other) => agrees(item, other, path, isInput)))
         yield `${path}/${Object(item) === item ? i : item} is gone or has changed`;
@@ -70,7 +77,7 @@ function* compare(was, is, path, isInput) {
   if (Object(was) !== was || Object(is) !== is || was.length !== is.length)
     return yield `${path} ${is === undefined ? "is gone" : "has changed"}`;
   for (const key of Object.keys({ ...was, ...is }))
-    if (!prose.has(key))
+    if (!prose.has(key) && was[key] !== is[key])
       yield* compareKeyword(key, was[key], is[key], `${path}/${key}`,
         isInput || ["requestBody", "parameters", "security"].includes(key));
 }

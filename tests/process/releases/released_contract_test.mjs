@@ -20,7 +20,7 @@ for (const { version } of releases)
 function reportAfter(change) {
   const files = structuredClone(current);
   const { components: { schemas }, channels: { client } } = files["asyncapi.yaml"];
-  change({ ...schemas, client, paths: files["openapi.yaml"].paths });
+  change({ ...schemas, client, api: files["openapi.yaml"], paths: files["openapi.yaml"].paths });
   return breakingChanges(current, files).join("\n");
 }
 
@@ -51,5 +51,15 @@ test("the comparison finds each kind of break", () => {
   for (const line of ["event.typing is gone", "title is gone", "login/post is gone",
     "enum/direct is gone", "has gained language", "maxItems is stricter", "uniqueItems is new",
     "has lost ok", "re/type has changed", "has a new required one"])
+    assert(report.includes(line), `${line}:\n${report}`);
+});
+
+test("the comparison finds another way to log in, and an answer of a new type", () => {
+  const report = reportAfter(({ api, ...schemas }) => {
+    api.security = [{ session: [] }];
+    api.components.securitySchemes.session.scheme = "basic";
+    for (const { oneOf } of Object.values(schemas)) oneOf?.push({ type: "null" });
+  });
+  for (const line of ["/security is new", "session/scheme has changed", "may now be null"])
     assert(report.includes(line), `${line}:\n${report}`);
 });
