@@ -86,16 +86,18 @@ export class Caucusd {
     return this.#end("SIGKILL");
   }
 
+  /** Also removes the folder. Fails if a sanitizer has reported an error. */
   async stop() {
     await this.#end("SIGTERM");
     await rm(this.folder, { recursive: true, force: true });
+    if (/Sanitizer|runtime error:/.test(this.#output)) throw new Error(this.#output);
   }
 
   async #end(signal) {
     if (!this.#process || this.#process.exitCode !== null
         || this.#process.signalCode !== null)
       return;
-    const gone = once(this.#process, "exit");
+    const gone = once(this.#process, "close");
     this.#process.kill(signal);
     await gone;
   }
