@@ -81,12 +81,22 @@ the_timer_makes_up_for_a_missed_backup_and_removes_old_ones() {
 }
 
 # Runs the very commands of the guide.
-root_restores_a_backup() {
+a_backup_is_restored_as_the_guide_says() {
   local made=("$machine$backups"/auto-2*) commands
   in_machine caucus admin key remove shop >/dev/null # only the backup has it now
   commands=$(sed -n '/^## Restore/,/^## /s/^sudo //p' "$root/docs/guides/packages.md")
+  commands=${commands//-u caucus/runuser -u caucus --} # a bare root has no sudo
   expect_output 'is ready' in_machine sh -ec "${commands//auto-TIME/${made[-1]##*/}}"
   expect_old_message
+}
+
+the_service_takes_over_files_of_root_but_follows_no_link() {
+  in_machine systemctl stop caucus
+  in_machine ln -s /etc /etc/passwd /var/lib/caucus/
+  in_machine chown -R root: /var/lib/caucus/data
+  in_machine systemctl start caucus
+  expect_old_message
+  expect_output '^root.root$' in_machine stat -c %U /etc /etc/passwd
 }
 
 backups_go_to_another_folder_as_the_guide_says() {
@@ -148,7 +158,8 @@ for suite in $(. /etc/os-release && printf '%s\n' "$VERSION_CODENAME" trixie | u
   run_test the_service_is_confined
   run_test the_service_survives_a_reload_and_returns_after_a_crash
   run_test the_timer_makes_up_for_a_missed_backup_and_removes_old_ones
-  run_test root_restores_a_backup
+  run_test a_backup_is_restored_as_the_guide_says
+  run_test the_service_takes_over_files_of_root_but_follows_no_link
   run_test backups_go_to_another_folder_as_the_guide_says
   run_test a_wrong_option_fails_the_restart
   run_test an_upgrade_restarts_the_node_and_keeps_all_settings
