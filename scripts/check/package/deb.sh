@@ -80,6 +80,14 @@ the_timer_makes_up_for_a_missed_backup_and_removes_old_ones() {
   expect_output 'Z.auto-recent.mine$' in_machine ls "$backups"
 }
 
+an_empty_number_of_days_removes_no_backup() {
+  in_machine install -d -o caucus /var/lib/caucus/other{,/auto-old}
+  in_machine touch -d '2 days ago' /var/lib/caucus/other/auto-old
+  expect_error 'must be a number' in_machine runuser -u caucus -- \
+    env -C / BACKUP_DIR=/var/lib/caucus/other BACKUP_DAYS= /usr/libexec/caucus/backup
+  expect_output 'auto-old.*erasures.jsonl' in_machine ls -R /var/lib/caucus/other
+}
+
 # Runs the very commands of the guide.
 a_backup_is_restored_as_the_guide_says() {
   local made=("$machine$backups"/auto-2*) commands
@@ -158,6 +166,7 @@ for suite in $(. /etc/os-release && printf '%s\n' "$VERSION_CODENAME" trixie | u
   run_test the_service_is_confined
   run_test the_service_survives_a_reload_and_returns_after_a_crash
   run_test the_timer_makes_up_for_a_missed_backup_and_removes_old_ones
+  run_test an_empty_number_of_days_removes_no_backup
   run_test a_backup_is_restored_as_the_guide_says
   run_test the_service_takes_over_files_of_root_but_follows_no_link
   run_test backups_go_to_another_folder_as_the_guide_says
