@@ -155,8 +155,7 @@ purging_leaves_only_the_data() {
 }
 
 make_next_package
-# A package that is built on Debian 13 needs its C library.
-for suite in $(. /etc/os-release && printf '%s\n' "$VERSION_CODENAME" trixie | uniq); do
+for suite in $(list_suites); do
   say "booting Debian $suite"
   boot_machine "$suite"
   # The tests restart the node more often than systemd allows.

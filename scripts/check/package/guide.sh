@@ -104,7 +104,7 @@ limits_count_each_visitor_by_their_own_address() {
     || fail "one visitor has used up the limit of another"
 }
 
-for suite in bookworm trixie; do
+for suite in $(list_suites); do
   say "the guide in $suite"
   boot_machine "$suite" caddy sudo
   trap 'show_machine_logs; stop_all' EXIT

@@ -3,6 +3,11 @@
 # Source assert.sh first.
 . "$root/scripts/deps/apt_private.sh"
 
+# Prints where the .deb installs. One that is built on Debian 13 needs its C library.
+list_suites() {
+  (. /etc/os-release && printf '%s\n' "$VERSION_CODENAME" trixie | uniq)
+}
+
 # Usage: make_bare_root SUITE FOLDER
 make_bare_root() {
   local mirror
