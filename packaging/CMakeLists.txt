@@ -18,7 +18,8 @@ include(manuals.cmake)
 
 caucus_install_manuals("${PROGRAMS}")
 install(FILES "${tree}/README.md" "${tree}/SECURITY.md" TYPE DOC)
-install(DIRECTORY "${tree}/docs/guides" "${tree}/docs/reference" TYPE DOC)
+# Laid out as in the source tree, so that the links between the documents work.
+install(DIRECTORY "${tree}/docs" TYPE DOC PATTERN screenshots EXCLUDE)
 install(DIRECTORY "${tree}/deploy/prometheus" "${tree}/deploy/grafana"
         DESTINATION share/caucus)
 
