@@ -1,5 +1,5 @@
 # The tarball brings everything that the programs need except the kernel.
-set(CPACK_GENERATOR TXZ)
+set(CPACK_GENERATOR TGZ) # scripts/package/tarball.sh turns it into xz
 set(CPACK_PACKAGE_FILE_NAME "caucus-${VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR}")
 
 install_stripped_programs(libexec)
