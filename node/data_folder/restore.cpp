@@ -43,6 +43,10 @@ std::string copy_shard(storage::database& from, storage::database& to,
   auto meta = from.snapshots().offer(shard, {}, now);
   if (meta.index == log_index{})
     return "it has gone from the copy";
+  const auto offered = meta.index;
+  // A shard that nobody has written to is at index 1. C-Raft takes a snapshot
+  // there for entry 1 itself, and would never send it to a new replica.
+  meta.index = std::max(offered, log_index{2});
   const auto replica = make_replica_id(self, random_number());
   meta.configuration = replication::encode_configuration({{replica, true}});
   meta.configuration_index = meta.index;
@@ -52,7 +56,7 @@ std::string copy_shard(storage::database& from, storage::database& to,
   storage::chunk_rows rows;
   while (!rows.complete) {
     const auto after = rows.last;
-    if (!from.snapshots().read(shard, meta.index, after, now, rows))
+    if (!from.snapshots().read(shard, offered, after, now, rows))
       return "the store let it go";
     snapshot_store::staging how{};
     if (auto status = to.snapshots().stage(shard, rows.rows, how); !status.ok())

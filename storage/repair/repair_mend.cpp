@@ -95,6 +95,14 @@ std::string barrier(log_term term) {
   return frame.head + frame.tail;
 }
 
+/// The value of entry 1, for tables that have applied nothing else.
+std::string first_entry_of(const shard_state& state) {
+  const auto frame = frame_of(
+    log_entry{state.applied, state.term, entry_kind::change,
+              std::make_shared<const std::string>(state.configuration)});
+  return frame.head + state.configuration + frame.tail;
+}
+
 void mend_log(const rocks_handles& handles, shard_id shard,
               repair_report& report) {
   const raft_keys keys{shard};
@@ -117,7 +125,10 @@ void mend_log(const rocks_handles& handles, shard_id shard,
   };
   visit_all(handles, handles.raft, keys.entry(log_index{next}),
             keys.entries_end(), take);
-  if (state) { // no older entry is needed, so none can be missing
+  if (now.configuration_index == log_index{1} && now.applied == log_index{1}) {
+    // C-Raft would never send a snapshot at index 1 to a new replica.
+    changes.Put(handles.raft, keys.entry(now.applied), first_entry_of(now));
+  } else if (state) { // no older entry is needed, so none can be missing
     changes.Put(handles.raft, keys.snapshot(), encode(now.as_snapshot()));
     changes.DeleteRange(handles.raft, keys.entry(log_index{0}),
                         keys.entry(log_index{now.applied.value() + 1}));

@@ -126,6 +126,27 @@ test("five nodes are backed up under load and restored into one", async () => {
   }
 });
 
+test("a restored node shares the shards that nobody has written to", async () => {
+  const place = tempDir();
+  const dir = join(place, "backup");
+  const data = join(place, "restored");
+  const restored = new Cluster();
+  const single = await Cluster.start(1);
+  try {
+    const made = await adminAt(single.nodes[0], "backup", "--dir", dir);
+    assert.equal(made.code, 0, made.text);
+    const back = await caucus("admin", "restore", "--from", dir, "--data", data);
+    assert.equal(back.code, 0, back.text);
+    await (await restored.launch({ data })).ready();
+    await (await restored.launch()).ready();
+    await restored.settled();
+  } finally {
+    await single.remove();
+    await restored.remove();
+    rmSync(place, { recursive: true, force: true });
+  }
+});
+
 test("a backup without one of the nodes says what is missing", async () => {
   const place = tempDir();
   const cluster = await Cluster.start(3);

@@ -5,6 +5,7 @@ import { closeSync, openSync, readdirSync, statSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Client } from "../lib/client.mjs";
+import { Cluster } from "../lib/cluster.mjs";
 import { readAll } from "../lib/log.mjs";
 import { Node, run } from "../lib/node.mjs";
 
@@ -83,3 +84,20 @@ test("a large gap loses the messages in it and keeps the others", () =>
     assert.equal((await client.send(conv, "after")).seq, count + 1);
     client.terminate();
   }));
+
+test("a repaired node shares the shards that nobody has written to", async () => {
+  const repaired = new Cluster();
+  const single = await Cluster.start(1);
+  try {
+    const [node] = single.nodes;
+    await node.stop();
+    const done = await run(["--repair", "--data", node.data]);
+    assert.equal(done.code, 0, done.stderr);
+    await (await repaired.launch({ data: node.data })).ready();
+    await (await repaired.launch()).ready();
+    await repaired.settled();
+  } finally {
+    await repaired.remove();
+    await single.remove();
+  }
+});
