@@ -14,8 +14,8 @@ step() {
   summary+=("$(printf '%-6s %5d s  ./dev %s' "$result" $((SECONDS - start)) "$*")")
 }
 
-step build release # with the benchmarks
-step build plain   # finds forgotten includes
+step build release caucusd caucus caucus-redis caucus_bench caucus_rooms caucus_fill
+step build plain # finds forgotten includes
 step test --sanitize process browser
 step check package
 step check upgrade
