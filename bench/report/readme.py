@@ -29,7 +29,7 @@ ROWS = (
     ("Deliveries a second, room of 100", ("deliveries_per_s",), "room-caucus-100",
      (("a chat on Redis", "room-redis_chat_durable-100"),
       ("Centrifugo", "room-centrifugo-100"))),
-    ("Time to confirm a message (less is better)", ("ack", "p50_us"), "room-caucus-2",
+    ("Time to confirm a message", ("ack", "p50_us"), "room-caucus-2",
      (("a chat on Redis", "room-redis_chat_durable-2"),
       ("Centrifugo", "room-centrifugo-2"))))
 
@@ -54,7 +54,7 @@ def rounded(value, digits):
 
 
 def times(ratio):
-    """One digit, because runs differ by a third. Two if the first is 1 or 2,
+    """One digit, because runs differ widely. Two if the first is 1 or 2,
     where rounding would change the ratio by as much."""
     return rounded(ratio, 2 if f"{ratio:e}"[0] in "12" else 1) + "×"
 
@@ -64,7 +64,8 @@ def ratio_rows(run):
            "does not wait")
     for name, path, ours, others in ROWS:
         value = measured(run, ours, *path)
-        yield name, *(f"**{times(value / measured(run, part, *path))}** {other}"
+        words = "as long as" if path[-1].endswith("_us") else "as many as"
+        yield name, *(f"**{times(value / measured(run, part, *path))}** {words} {other}"
                       for other, part in others)
 
 
@@ -88,8 +89,7 @@ def panel(run, top, title, key, bars):
         yield label(MARGIN, y, name, is_ours)
         yield bar(BAR_LEFT, y, width,
                   "ours" if is_ours else "synced" if syncs else "unsynced")
-        yield label(BAR_LEFT + width + 8, y,
-                    f"{rounded(value, 2)} ({times(value / values[0])})", is_ours)
+        yield label(BAR_LEFT + width + 8, y, rounded(value, 2), is_ours)
 
 
 def chart(run):
