@@ -81,6 +81,7 @@ private:
     session_id session;
     bool told_to_go = false;
     bool quiet = false;
+    bool greeted = false; // if not, the next leader greets it
     std::vector<cluster::channel> channels{}; // sorted; it subscribes to them
     user_id expected{};                       // see `expect_session`
   };
@@ -229,9 +230,12 @@ private:
   }
 
   void on_greeting(const session_greeting& greeting) {
-    for (const auto& conn : sessions_of(greeting.user))
-      if (clients_.at(conn.id()).session == greeting.session)
+    for (const auto& conn : sessions_of(greeting.user)) {
+      auto& client = clients_.at(conn.id());
+      if (client.session == greeting.session
+          && !std::exchange(client.greeted, true))
         post_shared(self_, conn, current_message(self_));
+    }
   }
 
   [[nodiscard]] const std::vector<connection_actor>&
@@ -250,8 +254,9 @@ private:
     for (const auto id : by_shard_.at(announcement.shard.value())) {
       const auto& client = clients_.at(id);
       if (!client.quiet)
-        self_->send(services_->router, session_up{client.user, client.session,
-                                                  services_->node, true});
+        self_->send(services_->router,
+                    session_up{client.user, client.session, services_->node,
+                               client.greeted});
       post_shared(self_, client.handle, caf::make_message(announcement));
     }
     self_->send(

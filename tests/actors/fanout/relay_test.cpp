@@ -41,6 +41,26 @@ TEST_CASE_FIXTURE(connection_fixture,
 }
 
 TEST_CASE_FIXTURE(connection_fixture,
+                  "a new leader greets a session that the old one has not") {
+  const user_id alice{"alice"};
+  const auto conn = enter("alice", out);
+  tell(relay, announce_sessions{shard_of(alice), log_term{2}});
+  run();
+  REQUIRE(script.ups.size() == 2);
+  CHECK_FALSE(script.ups.back().again);
+
+  const session_greeting greeting{alice,
+                                  script.ups.back().session,
+                                  {{user_id{"bob"}, presence_status::away}}};
+  tell(relay, greeting);
+  tell(relay, greeting); // the old leader's was only late
+  tell(relay, announce_sessions{shard_of(alice), log_term{3}});
+  run();
+  CHECK(out->take().size() == 1);
+  CHECK(script.ups.back().again);
+}
+
+TEST_CASE_FIXTURE(connection_fixture,
                   "a late greeting does not undo a newer presence event") {
   const auto conn = enter("alice", out);
   tell(conn, delivery{presence_frame({user_id{"bob"}, presence_status::busy})});
