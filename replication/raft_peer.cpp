@@ -80,6 +80,11 @@ output raft_peer::start(const shard_log& found, mono_ms now) {
   require(snapshot != nullptr || found.entries.empty()
             || found.entries.front().kind == entry_kind::change,
           "the log does not start with its configuration");
+  // The engine would send a new replica neither that snapshot nor the entry.
+  require(snapshot == nullptr || snapshot->index != log_index{1}
+            || (!found.entries.empty()
+                && found.entries.front().index == log_index{1}),
+          "a snapshot at index 1 has replaced entry 1");
   require(applied_ <= trail_.last(), "the tables are ahead of the log");
   // Entry 1 is the same on every replica, so it counts as committed.
   configurations_.apply(std::max(applied_, log_index{1}));

@@ -81,8 +81,14 @@ TEST_CASE("a store that contradicts itself ends the process at the start") {
   }
   SUBCASE("a gap between snapshot and log") {
     found.snapshot
+      = snapshot_meta{log_index{2}, log_term{1}, only_one(), log_index{1}};
+    found.entries[0] = entry(4, entry_kind::command, "");
+  }
+  SUBCASE("a snapshot that the engine would never send") {
+    found.snapshot
       = snapshot_meta{log_index{1}, log_term{1}, only_one(), log_index{1}};
-    found.entries[0] = entry(3, entry_kind::command, "");
+    CHECK_FALSE(dies(starts));
+    found.entries.clear();
   }
   CHECK(dies(starts));
 }
