@@ -25,7 +25,8 @@ public:
     node_id node{};
     /// The node became unreachable: the session may be gone.
     bool doubted = false;
-    /// The client was told who of the people it knows is online.
+    /// The relay has said that the client knows who is online. Otherwise each
+    /// new presence actor greets it, and the relay drops all but the first.
     bool greeted = false;
   };
 

@@ -333,11 +333,10 @@ private:
     self_->monitor(handle);
     const auto id = handle.id();
     users_.spawned(user, std::move(handle), id);
-    for (auto& session : entry.sessions) {
+    for (const auto& session : entry.sessions) {
       ++entry.forwarded;
-      const bool again = std::exchange(session.greeted, true);
       self_->send(entry.handle,
-                  session_up{user, session.id, session.node, again});
+                  session_up{user, session.id, session.node, session.greeted});
     }
   }
 
@@ -361,8 +360,6 @@ private:
       make_presence(message.user);
       return {};
     }
-    for (auto& session : entry.sessions)
-      session.greeted = session.greeted || session.id == message.session;
     ++entry.forwarded;
     return forward(self_, entry.handle, message);
   }

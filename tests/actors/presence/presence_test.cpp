@@ -198,13 +198,26 @@ TEST_CASE_FIXTURE(with_friends,
                   "sessions survive a crash of the presence actor") {
   up("ann", 1);
   kill_presence("ann");
-  forget();
   advance(2s);
+  forget();
   choose("ann", presence_status::busy);          // the new actor answers
   CHECK(heard_by("bob", "ann") == list{"busy"}); // bob did not know it yet
   down("ann", 1);
   advance(5s);
   CHECK(heard_by("bob", "ann").back() == "offline");
+}
+
+TEST_CASE_FIXTURE(with_friends,
+                  "a session is greeted although its presence actor crashes") {
+  up("bob", 1);
+  forget();
+  lead_only(shard_of(user_id{"bob"}), false);
+  up("ann", 2);
+  kill_presence("ann");
+  REQUIRE(heard_by("ann", "bob").empty());
+  lead_only(shard_of(user_id{"bob"}), true);
+  advance(2s);
+  CHECK(heard_by("ann", "bob") == list{"online"});
 }
 
 TEST_CASE_FIXTURE(with_friends, "a shard that is no longer led forgets its "
