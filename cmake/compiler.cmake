@@ -23,6 +23,9 @@ if(MOLD_PROGRAM)
   add_link_options(-fuse-ld=mold)
 endif()
 
+# Full RELRO: the table of library functions is read-only once a program runs.
+add_link_options(LINKER:-z,relro,-z,now)
+
 # GNU ar writes the index itself. ranlib would copy the archive once more.
 set(CMAKE_CXX_ARCHIVE_FINISH "")
 
