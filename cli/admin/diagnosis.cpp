@@ -19,8 +19,10 @@ namespace {
 
 using nlohmann::json;
 
-/// Longer than an election, and shorter than the 10 s that monitors allow.
+/// Longer than an election.
 constexpr std::chrono::seconds status_retry_time{7};
+/// For the last answer. Both together stay below the 10 s that monitors allow.
+constexpr std::chrono::seconds status_answer_time{2};
 
 /// Monitors show the first line of the standard output.
 int print_missing_status(const admin_options& options, bool is_critical,
@@ -40,9 +42,10 @@ std::string ask_status(const admin_options& options) {
   using std::chrono::steady_clock;
   const auto until = steady_clock::now() + status_retry_time;
   for (;; std::this_thread::sleep_for(limits::admin_poll)) {
-    auto text = ask(
-      options, "GET", "/api/v1/admin/cluster", json{}, admin_request_time,
-      std::chrono::ceil<std::chrono::seconds>(until - steady_clock::now()));
+    const auto left
+      = std::chrono::round<std::chrono::seconds>(until - steady_clock::now());
+    auto text = ask(options, "GET", "/api/v1/admin/cluster", json{},
+                    left + status_answer_time, left);
     if (json::parse(text).at("health") != "critical"
         || steady_clock::now() >= until)
       return text;
@@ -59,6 +62,16 @@ json ask_stop_check(const admin_options& options) {
   } catch (const unanswered_request& why) {
     return {{"may_stop", false}, {"obstacles", json::array({why.what()})}};
   }
+}
+
+/// Also takes an id from a message's link, which is percent-encoded, and the
+/// two names of a direct conversation in either order.
+conv_id parse_conversation(const std::string& text) {
+  const conv_id conv{net::path_decoded(text).value_or("")};
+  if (!valid_conv_id(conv.value()))
+    throw wrong_options{"give a conversation's id, such as d:ann:bob or g:123"};
+  const auto people = people_in(conv);
+  return people.empty() ? conv : direct_conv_id(people.front(), people.back());
 }
 
 } // namespace
@@ -105,12 +118,10 @@ int check_upgrade(const admin_options& options) {
 }
 
 int explain_message(const admin_options& options) {
-  // A message's link has the id percent-encoded.
-  if (!valid_conv_id(net::path_decoded(options.conv).value_or("")))
-    throw wrong_options{"give a conversation's id, such as d:ann:bob or g:123"};
+  const auto conv = parse_conversation(options.conv);
   if (!options.user.empty() && !valid_user_id(options.user))
     throw wrong_options{"--user must be the name of a user"};
-  const auto path = "/api/v1/admin/deliveries/" + options.conv + '/'
+  const auto path = "/api/v1/admin/deliveries/" + conv.value() + '/'
                     + std::to_string(options.seq) + "?user=" + options.user
                     + "&after=";
   auto all = json::parse(ask(options, "GET", path));

@@ -79,6 +79,13 @@ test("explain shows one member, and says what does not exist", async () => {
   assert.equal((await get("deliveries/a:none/1")).body.code, "conv_not_found");
 });
 
+test("explain takes the names of a direct conversation in either order", async () => {
+  await command(null, "user.put", { user: "cy", restricted: false });
+  const direct = await command("cy", "conv.create", { kind: "direct", members: ["phone|+1"] });
+  const sent = await command("cy", "msg.send", { conv: direct.conv, cid: "c", body: {} });
+  await untilSays(["explain", "d:phone|+1:cy", sent.seq], 0, /stored, from cy/);
+});
+
 test("explain lists more members than a page has", async () => {
   const crowd = Array.from({ length: 101 }, (_, i) => `u${100 + i}`);
   await parallel(crowd, 8, (user) => command(null, "user.put", { user }));
@@ -110,13 +117,23 @@ test("the next node may be stopped only when the last one is back", async () => 
   assert.equal(check.code, 0, check.text);
 });
 
-test("a moment without a leader is not critical", async () => {
-  const answers = ["critical", "warning"];
-  const server = createServer((_, response) => response.end(JSON.stringify({ health: answers.shift() })));
+/// Runs `caucus admin status` against a server with this handler.
+async function askStatusOf(handler) {
+  const server = createServer(handler);
   await once(server.listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${server.address().port}`;
-  const run = await caucus("admin", "status", "--json", "--url", url, "--token", "t").finally(() => server.close());
+  return caucus("admin", "status", "--json", "--url", url, "--token", "t").finally(() => server.close());
+}
+
+test("a moment without a leader is not critical", async () => {
+  const answers = ["critical", "warning"];
+  const run = await askStatusOf((_, response) => response.end(JSON.stringify({ health: answers.shift() })));
   assert.deepEqual([run.code, answers], [1, []], run.text);
+});
+
+test("the status does not wait for a node that hangs", async () => {
+  const run = await askStatusOf((_, response) => setTimeout(() => response.end('{"health":"ok"}'), 15000).unref());
+  assert.equal(run.code, 2, run.text);
 });
 
 test("the status is critical without a majority", async () => {
