@@ -2,6 +2,7 @@
 // temporary folder has everybody's messages, and must go however the work ends.
 #include "cli/admin/verify.hpp"
 
+#include "cli/admin/erasures.hpp"
 #include "node/data_folder/verify_backup.hpp"
 #include "support/file.hpp"
 
@@ -45,8 +46,17 @@ private:
   std::string path_;
 };
 
+/// The timer of the Debian package saves this list beside the copies.
+void check_erasures(const fs::path& backup) {
+  const auto list = backup / "erasures.jsonl";
+  if (fs::is_regular_file(list))
+    (void)read_erasures(list.string());
+}
+
 int read_backup(const admin_options& options, const fs::path& to) {
   try {
+    for (const auto& backup : options.from)
+      check_erasures(backup);
     const auto found = node::verify_backup(
       {options.from.begin(), options.from.end()}, to,
       [](const std::string& line) { std::cerr << "  " << line << '\n'; });

@@ -130,7 +130,7 @@ void find_copies(const fs::path& from, const restore_progress& progress,
     if (is_copy(i->path()))
       found.push_back(i->path());
     else
-      progress(i->path().string() + " is no whole copy: passed over");
+      progress(i->path().string() + " is incomplete and cannot be used");
   }
   if (error || found.empty())
     stop_with(from.string() + " is no backup"

@@ -210,7 +210,7 @@ TEST_CASE_FIXTURE(backups,
     REQUIRE(run({one.parent_path().string() + "/"}) == "");
     CHECK(said.front()
           == (one.parent_path() / "node-9").string()
-               + " is no whole copy: passed over");
+               + " is incomplete and cannot be used");
   }
   CHECK(std::count(said.begin(), said.end(),
                    "no copy contains the service keys and webhooks")

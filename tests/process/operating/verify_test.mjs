@@ -74,6 +74,14 @@ test("a backup that never had an attached file fails", async () => {
   assert.match(text, /no copy contains the uploaded file/);
 });
 
+test("a list of erasures that a restore would refuse is found", async () => {
+  const list = join(backup, "erasures.jsonl");
+  writeFileSync(list, '{"user":"ann","messages":"erase","ts":1}\n{"user":"bo');
+  const { code, text } = await verify().finally(() => rmSync(list));
+  assert.equal(code, 1);
+  assert.match(text, /erasures.jsonl, line 2/);
+});
+
 test("a restore refuses a MANIFEST that was cut short", async () => {
   const manifest = filesIn(backup).find((file) => file.includes("MANIFEST"));
   const { code, text } = await withDamage(manifest, readFileSync(manifest).subarray(0, -1),
