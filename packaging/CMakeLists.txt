@@ -17,8 +17,14 @@ include(contents.cmake)
 include(manuals.cmake)
 
 caucus_install_manuals("${PROGRAMS}")
-install(FILES "${tree}/README.md" "${tree}/SECURITY.md" TYPE DOC)
-# Laid out as in the source tree, so that the links between the documents work.
+# Laid out as in the source tree, so that the guides' links to these work. Links
+# to code need a clone.
+foreach(file README.md CHANGELOG.md SECURITY.md deploy/README.md
+             clients/javascript/README.md clients/python/README.md
+             docs/screenshots/group_desk_dark.png)
+  cmake_path(GET file PARENT_PATH folder)
+  install(FILES "${tree}/${file}" DESTINATION "${CMAKE_INSTALL_DOCDIR}/${folder}")
+endforeach()
 install(DIRECTORY "${tree}/docs" TYPE DOC PATTERN screenshots EXCLUDE)
 install(DIRECTORY "${tree}/deploy/prometheus" "${tree}/deploy/grafana"
         DESTINATION share/caucus)

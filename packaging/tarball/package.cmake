@@ -38,6 +38,5 @@ foreach(terminal l/linux s/screen s/screen-256color t/tmux t/tmux-256color
   install(FILES "${file_of_${terminal}}" DESTINATION share/terminfo/${letter})
 endforeach()
 
-install(FILES "${tree}/CHANGELOG.md" TYPE DOC)
 # Debian's copyright files refer to these.
 install(DIRECTORY /usr/share/common-licenses DESTINATION "${licences}")
