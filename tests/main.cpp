@@ -8,6 +8,8 @@
 #  include "actors/messages/type_ids.hpp"
 #endif
 
+#include <sys/resource.h>
+
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
@@ -17,6 +19,14 @@ namespace caucus::test {
 namespace {
 
 std::uint64_t seed_value = 1;
+
+/// A login shell allows 1,024 open files, and floods need thousands.
+void allow_many_files() {
+  if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
+    files.rlim_cur = files.rlim_max;
+    ::setrlimit(RLIMIT_NOFILE, &files);
+  }
+}
 
 } // namespace
 
@@ -31,6 +41,7 @@ int main(int argc, char** argv) {
   for (int i = 1; i + 1 < argc; ++i)
     if (std::string_view{argv[i]} == "--seed")
       caucus::test::seed_value = std::strtoull(argv[i + 1], nullptr, 10);
+  caucus::test::allow_many_files();
 #ifdef CAUCUS_TEST_WITH_CAF
   caucus::init_meta_objects(); // must come before any actor system
 #endif
