@@ -30,9 +30,14 @@ struct user_put {
   std::optional<right_patch> rights{};
   bool by_service = false; // INTERNAL: the connection sets it
 
-  static constexpr declaration declared{
-    "user.put",     runs_at::named_user, user_role::admin, needs::nothing,
-    effect::stores, answers::once,       overlaps::never,  audited::always};
+  static constexpr declaration declared{.name = "user.put",
+                                        .site = runs_at::named_user,
+                                        .sender = user_role::admin,
+                                        .rank = needs::nothing,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct user_reply;
 
   void describe(auto& d) {
@@ -82,10 +87,14 @@ struct user_info {
 
   user_id user;
 
-  static constexpr declaration declared{
-    "user.info",          runs_at::named_user,    user_role::admin,
-    needs::nothing,       effect::reads,          answers::once,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "user.info",
+                                        .site = runs_at::named_user,
+                                        .sender = user_role::admin,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct user_reply;
 
   void describe(auto& d) {
@@ -106,10 +115,14 @@ struct user_list {
   std::uint32_t limit = 0;
   std::string text{}; // as in `user_search`; empty: all users, by id
 
-  static constexpr declaration declared{
-    "user.list",          runs_at::all_shards,    user_role::admin,
-    needs::nothing,       effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "user.list",
+                                        .site = runs_at::all_shards,
+                                        .sender = user_role::admin,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct user_page;
 
   void describe(auto& d) {
@@ -130,9 +143,14 @@ struct user_token {
   user_id user;
   std::uint32_t ttl_s = 0; // 0: limits::token_lifetime
 
-  static constexpr declaration declared{
-    "user.token",    runs_at::named_user, user_role::service, needs::nothing,
-    effect::signals, answers::once,       overlaps::never,    audited::always};
+  static constexpr declaration declared{.name = "user.token",
+                                        .site = runs_at::named_user,
+                                        .sender = user_role::service,
+                                        .rank = needs::nothing,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct token_made;
 
   void describe(auto& d) {
@@ -162,9 +180,14 @@ struct user_reset {
   bool by_operator = false;
   token_facts by_token{};
 
-  static constexpr declaration declared{
-    "user.reset",    runs_at::named_user, user_role::admin, needs::nothing,
-    effect::signals, answers::once,       overlaps::never,  audited::always};
+  static constexpr declaration declared{.name = "user.reset",
+                                        .site = runs_at::named_user,
+                                        .sender = user_role::admin,
+                                        .rank = needs::nothing,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct reset_made;
 
   void describe(auto& d) {
@@ -184,9 +207,14 @@ struct user_logout {
   user_id user;
   bool by_operator = false; // INTERNAL: the connection sets it
 
-  static constexpr declaration declared{
-    "user.logout",      runs_at::named_user, user_role::admin, needs::nothing,
-    effect::takes_away, answers::once,       overlaps::never,  audited::always};
+  static constexpr declaration declared{.name = "user.logout",
+                                        .site = runs_at::named_user,
+                                        .sender = user_role::admin,
+                                        .rank = needs::nothing,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -212,9 +240,14 @@ struct conv_put {
   bool restore = false;   // also creates a group whose id another server made
   std::optional<policy_patch> policy{};
 
-  static constexpr declaration declared{
-    "conv.put",     runs_at::conversation, user_role::admin, needs::nothing,
-    effect::stores, answers::once,         overlaps::never,  audited::always};
+  static constexpr declaration declared{.name = "conv.put",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::admin,
+                                        .rank = needs::nothing,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct conv_created;
 
   void describe(auto& d) {
@@ -269,10 +302,14 @@ struct conv_delete {
 
   conv_id conv;
 
-  static constexpr declaration declared{
-    "conv.delete",   runs_at::conversation, user_role::admin,
-    needs::nothing,  effect::takes_away,    answers::once,
-    overlaps::never, audited::always};
+  static constexpr declaration declared{.name = "conv.delete",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::admin,
+                                        .rank = needs::nothing,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -293,10 +330,14 @@ struct event_list {
   std::vector<std::string> types{}; // names of events; empty: all
   std::uint32_t wait_s = 0;         // how long to wait for an event
 
-  static constexpr declaration declared{
-    "event.list",         runs_at::all_shards,    user_role::service,
-    needs::nothing,       effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "event.list",
+                                        .site = runs_at::all_shards,
+                                        .sender = user_role::service,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct event_page;
 
   void describe(auto& d) {
@@ -328,9 +369,14 @@ struct msg_import {
   conv_id conv;
   std::vector<imported_message> messages{};
 
-  static constexpr declaration declared{
-    "msg.import",   runs_at::conversation, user_role::service, needs::nothing,
-    effect::stores, answers::once,         overlaps::never,    audited::always};
+  static constexpr declaration declared{.name = "msg.import",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::service,
+                                        .rank = needs::nothing,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct import_done;
 
   void describe(auto& d) {

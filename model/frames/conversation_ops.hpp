@@ -22,9 +22,14 @@ struct conv_create {
   bool restore = false;   // as in conv_put
   std::optional<policy_patch> policy{}; // INTERNAL: `conv.put` sets it
 
-  static constexpr declaration declared{
-    "conv.create",  runs_at::conversation, user_role::member, needs::nothing,
-    effect::stores, answers::once,         overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "conv.create",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct conv_created;
 
   void describe(auto& d) {
@@ -67,11 +72,14 @@ struct conv_add {
   conv_id conv;
   std::vector<user_id> members;
 
-  static constexpr declaration declared{
-    "conv.add",        runs_at::conversation,
-    user_role::member, needs::admin_unless_open,
-    effect::stores,    answers::once,
-    overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "conv.add",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::admin_unless_open,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct entry_made;
 
   void describe(auto& d) {
@@ -101,10 +109,14 @@ struct conv_remove {
   conv_id conv;
   std::vector<user_id> members;
 
-  static constexpr declaration declared{
-    "conv.remove",   runs_at::conversation, user_role::member,
-    needs::admin,    effect::takes_away,    answers::once,
-    overlaps::never, audited::always};
+  static constexpr declaration declared{.name = "conv.remove",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::admin,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct entry_made;
 
   void describe(auto& d) {
@@ -135,9 +147,14 @@ struct conv_join {
 
   conv_id conv;
 
-  static constexpr declaration declared{
-    "conv.join",    runs_at::conversation, user_role::member, needs::open_group,
-    effect::stores, answers::once,         overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "conv.join",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::open_group,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct entry_made;
 
   void describe(auto& d) {
@@ -160,10 +177,14 @@ struct conv_leave {
 
   conv_id conv;
 
-  static constexpr declaration declared{
-    "conv.leave",    runs_at::conversation, user_role::member,
-    needs::member,   effect::takes_away,    answers::once,
-    overlaps::never, audited::always};
+  static constexpr declaration declared{.name = "conv.leave",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct entry_made;
 
   void describe(auto& d) {
@@ -191,9 +212,14 @@ struct conv_update {
   std::optional<file_id> avatar{}; // an empty id removes it
   std::optional<policy_patch> policy{};
 
-  static constexpr declaration declared{
-    "conv.update",  runs_at::conversation, user_role::member, needs::admin,
-    effect::stores, answers::once,         overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "conv.update",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::admin,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct entry_made;
 
   void describe(auto& d) {
@@ -245,9 +271,14 @@ struct conv_roles {
   std::vector<user_id> members;
   member_role role = member_role::member;
 
-  static constexpr declaration declared{
-    "conv.update",  runs_at::conversation, user_role::member, needs::owner,
-    effect::stores, answers::once,         overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "conv.update",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::owner,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   /// The decoder takes this struct if the command has this field.
   static constexpr std::string_view chosen_by = "role";
   using answer = struct entry_made;
@@ -278,10 +309,14 @@ struct conv_info {
 
   conv_id conv;
 
-  static constexpr declaration declared{
-    "conv.info",          runs_at::conversation,  user_role::member,
-    needs::member,        effect::reads,          answers::once,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "conv.info",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::reads,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct conv_summary;
 
   void describe(auto& d) {
@@ -302,10 +337,14 @@ struct conv_list {
   std::string after; // the `next` of the page before; empty: from the start
   std::uint32_t limit = 0;
 
-  static constexpr declaration declared{
-    "conv.list",          runs_at::own_user,      user_role::member,
-    needs::nothing,       effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "conv.list",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct conv_page;
 
   void describe(auto& d) {
@@ -327,10 +366,14 @@ struct conv_members {
   std::string after;
   std::uint32_t limit = 0;
 
-  static constexpr declaration declared{
-    "conv.members",       runs_at::conversation,  user_role::member,
-    needs::member,        effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "conv.members",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct member_page;
 
   void describe(auto& d) {

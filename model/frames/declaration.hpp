@@ -46,13 +46,6 @@ enum class effect : std::uint8_t {
   last = takes_away,
 };
 
-enum class answers : std::uint8_t {
-  once,
-  /// With a page, which may have hundreds of kilobytes. Only
-  /// limits::pages_in_flight_max of them may be under way.
-  in_pages,
-};
-
 /// Which commands of a connection about the same conversation or user may be
 /// under way together. All others wait for the answers to earlier ones.
 enum class overlaps : std::uint8_t {
@@ -74,19 +67,15 @@ enum class audited : std::uint8_t {
   last = unless_service,
 };
 
+/// No field has a default, so the compiler warns if a command leaves one out.
 struct declaration {
-  /// Takes every value, so that no command gets a default by accident.
-  constexpr declaration(std::string_view name, runs_at site, user_role sender,
-                        needs rank, effect does, answers size, overlaps overlap,
-                        audited audit) noexcept
-    : name(name), site(site), sender(sender), rank(rank), does(does),
-      is_paged(size == answers::in_pages), overlap(overlap), audit(audit) {}
-
   std::string_view name; // the `op` on the wire
   runs_at site;
-  user_role sender; // the lowest role that may send it
+  user_role sender; // the lowest role on the server that may send it
   needs rank;
   effect does;
+  /// The answer is a page, which may have hundreds of kilobytes. Only
+  /// limits::pages_in_flight_max of them may be under way.
   bool is_paged;
   overlaps overlap;
   audited audit;

@@ -15,9 +15,14 @@ struct profile_set {
   std::optional<std::string> about{};
   std::optional<file_id> avatar{}; // an empty id removes it
 
-  static constexpr declaration declared{
-    "profile.set",  runs_at::own_user, user_role::member, needs::nothing,
-    effect::stores, answers::once,     overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "profile.set",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct profile;
 
   void describe(auto& d) {
@@ -46,10 +51,14 @@ struct profile_get {
   /// INTERNAL: where to look first for the fellows of a user without `find`.
   std::vector<conv_id> recent{};
 
-  static constexpr declaration declared{
-    "profile.get",        runs_at::all_shards,    user_role::member,
-    needs::nothing,       effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "profile.get",
+                                        .site = runs_at::all_shards,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct profile_page;
 
   void describe(auto& d) {
@@ -70,10 +79,14 @@ struct user_search {
   conv_id conv{}; // only its members; empty: all whom the sender may find
   std::uint32_t limit = 0;
 
-  static constexpr declaration declared{
-    "user.search",        runs_at::all_shards,    user_role::member,
-    needs::nothing,       effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "user.search",
+                                        .site = runs_at::all_shards,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct search_page;
 
   void describe(auto& d) {
@@ -104,10 +117,14 @@ struct group_list {
     return with_direct ? "`with_direct`" : "";
   }
 
-  static constexpr declaration declared{
-    "group.list",         runs_at::all_shards,    user_role::member,
-    needs::nothing,       effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "group.list",
+                                        .site = runs_at::all_shards,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct group_page;
 
   void describe(auto& d) {

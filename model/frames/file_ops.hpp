@@ -19,10 +19,14 @@ struct file_begin {
   std::string type{};
   std::string cid{}; // empty: a repeat begins another upload
 
-  static constexpr declaration declared{
-    "file.begin",    runs_at::conversation,  user_role::member,
-    needs::member,   effect::stores,         answers::once,
-    overlaps::never, audited::unless_service};
+  static constexpr declaration declared{.name = "file.begin",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
   using answer = struct file_status;
 
   void describe(auto& d) {
@@ -59,10 +63,14 @@ struct file_info {
 
   file_id id{};
 
-  static constexpr declaration declared{
-    "file.info",          runs_at::own_user,      user_role::member,
-    needs::nothing,       effect::reads,          answers::once,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "file.info",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct file_status;
 
   void describe(auto& d) {
@@ -83,10 +91,14 @@ struct file_cancel {
 
   file_id id{};
 
-  static constexpr declaration declared{
-    "file.cancel",   runs_at::own_user,      user_role::member,
-    needs::nothing,  effect::takes_away,     answers::once,
-    overlaps::never, audited::unless_service};
+  static constexpr declaration declared{.name = "file.cancel",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -108,10 +120,14 @@ struct file_link {
   std::vector<file_id> ids{}; // sorted, without duplicates
   conv_id conv{};             // INTERNAL: for the audit log
 
-  static constexpr declaration declared{
-    "file.link",          runs_at::all_shards,    user_role::member,
-    needs::nothing,       effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "file.link",
+                                        .site = runs_at::all_shards,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct file_links;
 
   void describe(auto& d) {

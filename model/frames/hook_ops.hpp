@@ -15,9 +15,14 @@ struct hook_create {
   conv_id conv{};
   std::string name{};
 
-  static constexpr declaration declared{
-    "hook.create",  runs_at::conversation, user_role::member, needs::admin,
-    effect::stores, answers::once,         overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "hook.create",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::admin,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct hook_info;
 
   void describe(auto& d) {
@@ -47,10 +52,14 @@ struct hook_list {
 
   conv_id conv{};
 
-  static constexpr declaration declared{
-    "hook.list",          runs_at::conversation, user_role::member,
-    needs::admin,         effect::reads,         answers::once,
-    overlaps::with_reads, audited::always};
+  static constexpr declaration declared{.name = "hook.list",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::admin,
+                                        .does = effect::reads,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::always};
   using answer = struct hook_page;
 
   void describe(auto& d) {
@@ -70,10 +79,14 @@ struct hook_revoke {
   conv_id conv{};
   std::string id{};
 
-  static constexpr declaration declared{
-    "hook.revoke",   runs_at::conversation, user_role::member,
-    needs::admin,    effect::takes_away,    answers::once,
-    overlaps::never, audited::always};
+  static constexpr declaration declared{.name = "hook.revoke",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::admin,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct done;
 
   void describe(auto& d) {

@@ -19,10 +19,14 @@ struct invite_create {
   /// A retry with the same `cid` gets the same link. Empty: always a new one.
   std::string cid{};
 
-  static constexpr declaration declared{
-    "invite.create",          runs_at::conversation, user_role::member,
-    needs::admin_unless_open, effect::stores,        answers::once,
-    overlaps::never,          audited::always};
+  static constexpr declaration declared{.name = "invite.create",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::admin_unless_open,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct invite_info;
 
   void describe(auto& d) {
@@ -54,9 +58,14 @@ struct invite_list {
   std::string after{};
   std::uint32_t limit = 0;
 
-  static constexpr declaration declared{
-    "invite.list", runs_at::all_shards, user_role::member,    needs::nothing,
-    effect::reads, answers::in_pages,   overlaps::with_reads, audited::always};
+  static constexpr declaration declared{.name = "invite.list",
+                                        .site = runs_at::all_shards,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::always};
   using answer = struct invite_page;
 
   void describe(auto& d) {
@@ -82,9 +91,14 @@ struct invite_revoke {
   conv_id conv{};
   user_id user{};
 
-  static constexpr declaration declared{
-    "invite.revoke",    runs_at::own_user, user_role::member, needs::nothing,
-    effect::takes_away, answers::once,     overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "invite.revoke",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -107,9 +121,14 @@ struct invite_accept {
 
   std::string code{};
 
-  static constexpr declaration declared{
-    "invite.accept", runs_at::own_user, user_role::member, needs::nothing,
-    effect::stores,  answers::once,     overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "invite.accept",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct invite_accepted;
 
   void describe(auto& d) {

@@ -22,10 +22,14 @@ struct msg_send {
   std::string hook{}; // INTERNAL: as in `append_message`
   std::optional<stream_start> stream{};
 
-  static constexpr declaration declared{
-    "msg.send",           runs_at::conversation,  user_role::member,
-    needs::member,        effect::stores,         answers::once,
-    overlaps::with_sends, audited::unless_service};
+  static constexpr declaration declared{.name = "msg.send",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_sends,
+                                        .audit = audited::unless_service};
   using answer = struct msg_sent;
 
   void describe(auto& d) {
@@ -92,10 +96,14 @@ struct msg_edit {
   std::string body;
   std::string cid{}; // empty: none
 
-  static constexpr declaration declared{
-    "msg.edit",      runs_at::conversation,  user_role::member,
-    needs::author,   effect::stores,         answers::once,
-    overlaps::never, audited::unless_service};
+  static constexpr declaration declared{.name = "msg.edit",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::author,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
   using answer = struct entry_made;
 
   void describe(auto& d) {
@@ -130,10 +138,14 @@ struct msg_delete {
   conv_id conv;
   message_seq seq;
 
-  static constexpr declaration declared{
-    "msg.delete",           runs_at::conversation, user_role::member,
-    needs::author_or_admin, effect::takes_away,    answers::once,
-    overlaps::never,        audited::always};
+  static constexpr declaration declared{.name = "msg.delete",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::author_or_admin,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct entry_made;
 
   void describe(auto& d) {
@@ -160,10 +172,14 @@ struct msg_react {
   bool on = true;
   std::string cid{}; // empty: none
 
-  static constexpr declaration declared{
-    "msg.react",     runs_at::conversation,  user_role::member,
-    needs::member,   effect::stores,         answers::once,
-    overlaps::never, audited::unless_service};
+  static constexpr declaration declared{.name = "msg.react",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
   using answer = struct entry_made;
 
   void describe(auto& d) {
@@ -196,11 +212,14 @@ struct msg_pin {
   message_seq seq;
   bool on = true;
 
-  static constexpr declaration declared{
-    "msg.pin",         runs_at::conversation,
-    user_role::member, needs::admin_unless_open,
-    effect::stores,    answers::once,
-    overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "msg.pin",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::admin_unless_open,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct entry_made;
 
   void describe(auto& d) {
@@ -235,10 +254,14 @@ struct msg_history {
   bool entries = false;
   std::optional<message_seq> thread{};
 
-  static constexpr declaration declared{
-    "msg.history",        runs_at::conversation,  user_role::member,
-    needs::member,        effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "msg.history",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct ranged_page;
 
   void describe(auto& d) {
@@ -276,14 +299,14 @@ struct msg_get {
   std::vector<message_seq> seqs{};
   std::optional<message_seq> seen{}; // as in msg_history
 
-  static constexpr declaration declared{"msg.get",
-                                        runs_at::conversation,
-                                        user_role::member,
-                                        needs::member,
-                                        effect::reads,
-                                        answers::in_pages,
-                                        overlaps::with_reads,
-                                        audited::unless_service};
+  static constexpr declaration declared{.name = "msg.get",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct history_page;
 
   void describe(auto& d) {
@@ -307,10 +330,14 @@ struct conv_pins {
   std::optional<message_seq> before{};
   std::optional<message_seq> seen{}; // as in msg_history
 
-  static constexpr declaration declared{
-    "conv.pins",          runs_at::conversation,  user_role::member,
-    needs::member,        effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "conv.pins",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct history_page;
 
   void describe(auto& d) {
@@ -333,10 +360,14 @@ struct mark_delivered {
   conv_id conv;
   message_seq seq;
 
-  static constexpr declaration declared{
-    "mark.delivered",     runs_at::conversation,  user_role::member,
-    needs::member,        effect::signals,        answers::once,
-    overlaps::with_sends, audited::unless_service};
+  static constexpr declaration declared{.name = "mark.delivered",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_sends,
+                                        .audit = audited::unless_service};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -358,10 +389,14 @@ struct mark_read {
   conv_id conv;
   message_seq seq;
 
-  static constexpr declaration declared{
-    "mark.read",          runs_at::conversation,  user_role::member,
-    needs::member,        effect::signals,        answers::once,
-    overlaps::with_sends, audited::unless_service};
+  static constexpr declaration declared{.name = "mark.read",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_sends,
+                                        .audit = audited::unless_service};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -383,14 +418,14 @@ struct typing_set {
   conv_id conv;
   bool on = false;
 
-  static constexpr declaration declared{"typing",
-                                        runs_at::conversation,
-                                        user_role::member,
-                                        needs::member,
-                                        effect::signals,
-                                        answers::once,
-                                        overlaps::with_sends,
-                                        audited::unless_service};
+  static constexpr declaration declared{.name = "typing",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_sends,
+                                        .audit = audited::unless_service};
   using answer = struct done;
 
   void describe(auto& d) {

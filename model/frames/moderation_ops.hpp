@@ -15,10 +15,14 @@ struct conv_mute {
   user_id user;
   unix_ms until_ms = 0; // 0 ends the mute
 
-  static constexpr declaration declared{
-    "conv.mute",     runs_at::conversation, user_role::member,
-    needs::admin,    effect::takes_away,    answers::once,
-    overlaps::never, audited::always};
+  static constexpr declaration declared{.name = "conv.mute",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::admin,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct entry_made;
 
   void describe(auto& d) {

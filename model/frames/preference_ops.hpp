@@ -14,9 +14,14 @@ struct block_add {
 
   user_id user;
 
-  static constexpr declaration declared{
-    "block.add",        runs_at::own_user, user_role::member, needs::nothing,
-    effect::takes_away, answers::once,     overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "block.add",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -37,9 +42,14 @@ struct block_remove {
 
   user_id user;
 
-  static constexpr declaration declared{
-    "block.remove", runs_at::own_user, user_role::member, needs::nothing,
-    effect::stores, answers::once,     overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "block.remove",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -60,10 +70,14 @@ struct block_list {
   std::string after; // the `next` of the page before; empty: from the start
   std::uint32_t limit = 0;
 
-  static constexpr declaration declared{
-    "block.list",         runs_at::own_user,      user_role::member,
-    needs::nothing,       effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "block.list",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct block_page;
 
   void describe(auto& d) {
@@ -85,10 +99,14 @@ struct conv_notify {
   notify_level level = notify_level::all;
   unix_ms until_ms = 0; // 0: no end
 
-  static constexpr declaration declared{
-    "conv.notify",   runs_at::conversation,  user_role::member,
-    needs::member,   effect::signals,        answers::once,
-    overlaps::never, audited::unless_service};
+  static constexpr declaration declared{.name = "conv.notify",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -111,10 +129,14 @@ struct mark_unread {
   conv_id conv;
   message_seq seq;
 
-  static constexpr declaration declared{
-    "mark.unread",   runs_at::conversation,  user_role::member,
-    needs::member,   effect::signals,        answers::once,
-    overlaps::never, audited::unless_service};
+  static constexpr declaration declared{.name = "mark.unread",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
   using answer = struct done;
 
   void describe(auto& d) {

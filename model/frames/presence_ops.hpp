@@ -13,9 +13,14 @@ struct presence_set {
 
   presence_status status = presence_status::online;
 
-  static constexpr declaration declared{
-    "presence.set",  runs_at::own_user, user_role::member, needs::nothing,
-    effect::signals, answers::once,     overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "presence.set",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -36,10 +41,14 @@ struct presence_watch {
   std::vector<user_id> users;
   conv_id conv{};
 
-  static constexpr declaration declared{
-    "presence.watch", runs_at::session,       user_role::member,
-    needs::member,    effect::reads,          answers::once,
-    overlaps::never,  audited::unless_service};
+  static constexpr declaration declared{.name = "presence.watch",
+                                        .site = runs_at::session,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::reads,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
   using answer = struct presence_list;
 
   void describe(auto& d) {
@@ -72,10 +81,14 @@ struct presence_unwatch {
   std::vector<user_id> users;
   conv_id conv{};
 
-  static constexpr declaration declared{
-    "presence.unwatch", runs_at::session,       user_role::member,
-    needs::nothing,     effect::signals,        answers::once,
-    overlaps::never,    audited::unless_service};
+  static constexpr declaration declared{.name = "presence.unwatch",
+                                        .site = runs_at::session,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -98,9 +111,14 @@ struct contact_add {
 
   user_id user;
 
-  static constexpr declaration declared{
-    "contact.add",  runs_at::own_user, user_role::member, needs::nothing,
-    effect::stores, answers::once,     overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "contact.add",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct presence_row;
 
   void describe(auto& d) {
@@ -123,9 +141,14 @@ struct contact_remove {
 
   user_id user;
 
-  static constexpr declaration declared{
-    "contact.remove",   runs_at::own_user, user_role::member, needs::nothing,
-    effect::takes_away, answers::once,     overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "contact.remove",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -145,10 +168,14 @@ struct contact_list {
   std::string after; // the `next` of the page before; empty: from the start
   std::uint32_t limit = 0;
 
-  static constexpr declaration declared{
-    "contact.list",       runs_at::own_user,      user_role::member,
-    needs::nothing,       effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "contact.list",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct contact_page;
 
   void describe(auto& d) {

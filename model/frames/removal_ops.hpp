@@ -18,9 +18,14 @@ struct user_remove {
   user_id user{};
   removal_mode mode = removal_mode::keep;
 
-  static constexpr declaration declared{
-    "user.remove",      runs_at::named_user, user_role::admin, needs::nothing,
-    effect::takes_away, answers::once,       overlaps::never,  audited::always};
+  static constexpr declaration declared{.name = "user.remove",
+                                        .site = runs_at::named_user,
+                                        .sender = user_role::admin,
+                                        .rank = needs::nothing,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct user_reply;
 
   void describe(auto& d) {
@@ -42,9 +47,14 @@ struct account_remove {
 
   removal_mode mode = removal_mode::keep;
 
-  static constexpr declaration declared{
-    "account.remove",   runs_at::own_user, user_role::member, needs::nothing,
-    effect::takes_away, answers::once,     overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "account.remove",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct user_reply;
 
   void describe(auto& d) {

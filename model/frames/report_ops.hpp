@@ -18,9 +18,14 @@ struct msg_report {
   message_seq seq{};
   std::string reason{};
 
-  static constexpr declaration declared{
-    "msg.report",   runs_at::conversation, user_role::member, needs::member,
-    effect::stores, answers::once,         overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "msg.report",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -47,9 +52,14 @@ struct report_list {
   std::string after{};
   std::uint32_t limit = 0;
 
-  static constexpr declaration declared{
-    "report.list", runs_at::all_shards, user_role::admin,     needs::nothing,
-    effect::reads, answers::in_pages,   overlaps::with_reads, audited::always};
+  static constexpr declaration declared{.name = "report.list",
+                                        .site = runs_at::all_shards,
+                                        .sender = user_role::admin,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::always};
   using answer = struct report_page;
 
   void describe(auto& d) {
@@ -70,10 +80,14 @@ struct report_close {
   message_seq seq{};
   bool delete_message = false; // only if it has an open report
 
-  static constexpr declaration declared{
-    "report.close",  runs_at::conversation, user_role::admin,
-    needs::nothing,  effect::takes_away,    answers::once,
-    overlaps::never, audited::always};
+  static constexpr declaration declared{.name = "report.close",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::admin,
+                                        .rank = needs::nothing,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct done;
 
   void describe(auto& d) {

@@ -19,10 +19,14 @@ struct msg_search {
   std::string before{}; // the `next` of the page before
   std::uint32_t limit = 0;
 
-  static constexpr declaration declared{
-    "msg.search",         runs_at::all_shards,    user_role::member,
-    needs::nothing,       effect::reads,          answers::in_pages,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "msg.search",
+                                        .site = runs_at::all_shards,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct match_page;
 
   void describe(auto& d) {

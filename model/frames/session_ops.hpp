@@ -21,14 +21,14 @@ struct hello {
   bool quiet = false;
   std::optional<presence_status> status{};
 
-  static constexpr declaration declared{"hello",
-                                        runs_at::session,
-                                        user_role::member,
-                                        needs::nothing,
-                                        effect::signals,
-                                        answers::once,
-                                        overlaps::with_reads,
-                                        audited::unless_service};
+  static constexpr declaration declared{.name = "hello",
+                                        .site = runs_at::session,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct hello_ok;
 
   void describe(auto& d) {
@@ -60,10 +60,14 @@ struct token_renew {
 
   std::string token;
 
-  static constexpr declaration declared{
-    "token.renew",        runs_at::session,       user_role::member,
-    needs::nothing,       effect::signals,        answers::once,
-    overlaps::with_reads, audited::unless_service};
+  static constexpr declaration declared{.name = "token.renew",
+                                        .site = runs_at::session,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct token_renewed;
 
   void describe(auto& d) {
@@ -87,14 +91,14 @@ struct sync {
   since_list since;
   std::string after; // the `next` of the page before; empty: from the start
 
-  static constexpr declaration declared{"sync",
-                                        runs_at::own_user,
-                                        user_role::member,
-                                        needs::nothing,
-                                        effect::reads,
-                                        answers::in_pages,
-                                        overlaps::with_reads,
-                                        audited::unless_service};
+  static constexpr declaration declared{.name = "sync",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
   using answer = struct sync_page;
 
   void describe(auto& d) {
@@ -123,9 +127,14 @@ struct push_register {
 
   push_device device;
 
-  static constexpr declaration declared{
-    "push.register", runs_at::own_user, user_role::member, needs::nothing,
-    effect::stores,  answers::once,     overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "push.register",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct done;
 
   void describe(auto& d) {
@@ -173,9 +182,14 @@ struct push_unregister {
 
   std::string device;
 
-  static constexpr declaration declared{
-    "push.unregister",  runs_at::own_user, user_role::member, needs::nothing,
-    effect::takes_away, answers::once,     overlaps::never,   audited::always};
+  static constexpr declaration declared{.name = "push.unregister",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
   using answer = struct done;
 
   void describe(auto& d) {

@@ -18,10 +18,14 @@ struct msg_append {
   std::string text{};
   user_id from{}; // as in msg_send
 
-  static constexpr declaration declared{
-    "msg.append",           runs_at::conversation,  user_role::member,
-    needs::author,          effect::stores,         answers::once,
-    overlaps::with_appends, audited::unless_service};
+  static constexpr declaration declared{.name = "msg.append",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::author,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_appends,
+                                        .audit = audited::unless_service};
   using answer = struct stream_reply;
 
   void describe(auto& d) {
@@ -65,10 +69,14 @@ struct msg_close {
   std::optional<stream_status> status{}; // as in close_message
   user_id from{};                        // as in msg_send
 
-  static constexpr declaration declared{
-    "msg.close",     runs_at::conversation,  user_role::member,
-    needs::member,   effect::takes_away,     answers::once,
-    overlaps::never, audited::unless_service};
+  static constexpr declaration declared{.name = "msg.close",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::takes_away,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
   using answer = struct closed_stream;
 
   void describe(auto& d) {
