@@ -667,7 +667,7 @@ struct account_commands : state_machine {
 
 } // namespace
 
-apply_result state_machine::handle(any_of<commands_of_accounts> command) {
+apply_result state_machine::handle(command_view<commands_of_accounts> command) {
   return command.pass_to(account_commands{*this});
 }
 

@@ -196,7 +196,7 @@ struct control_commands : state_machine {
 
 } // namespace
 
-apply_result state_machine::handle(any_of<commands_of_control> command) {
+apply_result state_machine::handle(command_view<commands_of_control> command) {
   return command.pass_to(control_commands{*this});
 }
 

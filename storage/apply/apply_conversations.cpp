@@ -655,7 +655,8 @@ struct conversation_commands : state_machine {
 
 } // namespace
 
-apply_result state_machine::handle(any_of<commands_of_conversations> command) {
+apply_result
+state_machine::handle(command_view<commands_of_conversations> command) {
   return command.pass_to(conversation_commands{*this});
 }
 

@@ -120,7 +120,8 @@ void state_machine::index_older_rows(directory_job& work, job_row& job) {
   }
 }
 
-apply_result state_machine::handle(any_of<commands_of_directory> command) {
+apply_result
+state_machine::handle(command_view<commands_of_directory> command) {
   return command.pass_to(directory_commands{*this});
 }
 

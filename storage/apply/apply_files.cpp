@@ -322,7 +322,7 @@ void state_machine::release_held_files(const release_files_job& work,
   job.total = job.done + (count == limits::file_step_max ? 1 : 0);
 }
 
-apply_result state_machine::handle(any_of<commands_of_files> command) {
+apply_result state_machine::handle(command_view<commands_of_files> command) {
   return command.pass_to(file_commands{*this});
 }
 

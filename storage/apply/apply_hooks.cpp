@@ -131,7 +131,7 @@ void state_machine::erase_hooks_of(const conv_id& conv) {
     hooks.erase_hook(hook);
 }
 
-apply_result state_machine::handle(any_of<commands_of_hooks> command) {
+apply_result state_machine::handle(command_view<commands_of_hooks> command) {
   return command.pass_to(hook_commands{*this});
 }
 

@@ -218,7 +218,7 @@ apply_result state_machine::use_invite(const add_people& command,
   return invites.store(invite);
 }
 
-apply_result state_machine::handle(any_of<commands_of_invites> command) {
+apply_result state_machine::handle(command_view<commands_of_invites> command) {
   return command.pass_to(invite_commands{*this});
 }
 

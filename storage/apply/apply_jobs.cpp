@@ -120,7 +120,7 @@ void state_machine::note_removed_text(unix_ms at_ms) {
   view_.put(keys_.job_queue(), queue);
 }
 
-apply_result state_machine::handle(any_of<commands_of_jobs> command) {
+apply_result state_machine::handle(command_view<commands_of_jobs> command) {
   return command.pass_to(job_commands{*this});
 }
 

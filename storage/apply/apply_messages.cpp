@@ -598,7 +598,7 @@ struct message_commands : state_machine {
 
 } // namespace
 
-apply_result state_machine::handle(any_of<commands_of_messages> command) {
+apply_result state_machine::handle(command_view<commands_of_messages> command) {
   return command.pass_to(message_commands{*this});
 }
 

@@ -124,7 +124,8 @@ void state_machine::note_mentions(const conv_id& conv, const conv_entry& entry,
   }
 }
 
-apply_result state_machine::handle(any_of<commands_of_preferences> command) {
+apply_result
+state_machine::handle(command_view<commands_of_preferences> command) {
   return command.pass_to(preference_commands{*this});
 }
 

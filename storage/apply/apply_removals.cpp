@@ -146,7 +146,7 @@ bool state_machine::erase_reaction_text(const conv_id& conv, message_seq seq,
   return true;
 }
 
-apply_result state_machine::handle(any_of<commands_of_removals> command) {
+apply_result state_machine::handle(command_view<commands_of_removals> command) {
   return command.pass_to(removal_commands{*this});
 }
 

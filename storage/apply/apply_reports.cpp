@@ -98,7 +98,7 @@ bool state_machine::is_evidence(const conv_id& conv, message_seq seq) {
          && !report_commands{*this}.find_reports(conv, seq).empty();
 }
 
-apply_result state_machine::handle(any_of<commands_of_reports> command) {
+apply_result state_machine::handle(command_view<commands_of_reports> command) {
   return command.pass_to(report_commands{*this});
 }
 

@@ -45,7 +45,8 @@ struct retention_commands : state_machine {
 
 } // namespace
 
-apply_result state_machine::handle(any_of<commands_of_retention> command) {
+apply_result
+state_machine::handle(command_view<commands_of_retention> command) {
   return command.pass_to(retention_commands{*this});
 }
 

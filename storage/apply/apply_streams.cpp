@@ -227,7 +227,7 @@ std::uint32_t state_machine::fill_open_message(const conv_id& conv,
                             commands.chunks_of(conv, entry.seq));
 }
 
-apply_result state_machine::handle(any_of<commands_of_streams> command) {
+apply_result state_machine::handle(command_view<commands_of_streams> command) {
   return command.pass_to(stream_commands{*this});
 }
 

@@ -305,7 +305,7 @@ struct user_commands : state_machine {
 
 } // namespace
 
-apply_result state_machine::handle(any_of<commands_of_users> command) {
+apply_result state_machine::handle(command_view<commands_of_users> command) {
   return command.pass_to(user_commands{*this});
 }
 

@@ -52,17 +52,20 @@ template <class Command>
           .ts = command.ts};
 }
 
-/// Refers to a command of one subject, such as `commands_of_hooks`.
+/// Points to a command of one subject, such as `commands_of_hooks`. A command
+/// converts only to the view of its own subject, so `handle(command)` finds the
+/// right apply_*.cpp without a copy.
 template <class Subject>
-class any_of;
+class command_view;
 
 template <class... Commands>
-class any_of<std::variant<Commands...>> {
+class command_view<std::variant<Commands...>> {
 public:
   template <class Command>
   requires is_alternative<Command, std::variant<Commands...>>
-  any_of(const Command& command) : command_(&command) {}
+  command_view(const Command& command) : command_(&command) {}
 
+  /// Calls `handlers.on` with the command's own type.
   apply_result pass_to(auto handlers) const {
     return std::visit(
       [&](const auto* command) { return handlers.on(*command); }, command_);
@@ -281,21 +284,21 @@ protected:
 
 private:
   // One function in each apply_*.cpp.
-  apply_result handle(any_of<commands_of_accounts> command);
-  apply_result handle(any_of<commands_of_control> command);
-  apply_result handle(any_of<commands_of_conversations> command);
-  apply_result handle(any_of<commands_of_directory> command);
-  apply_result handle(any_of<commands_of_files> command);
-  apply_result handle(any_of<commands_of_hooks> command);
-  apply_result handle(any_of<commands_of_invites> command);
-  apply_result handle(any_of<commands_of_jobs> command);
-  apply_result handle(any_of<commands_of_messages> command);
-  apply_result handle(any_of<commands_of_preferences> command);
-  apply_result handle(any_of<commands_of_removals> command);
-  apply_result handle(any_of<commands_of_reports> command);
-  apply_result handle(any_of<commands_of_retention> command);
-  apply_result handle(any_of<commands_of_streams> command);
-  apply_result handle(any_of<commands_of_users> command);
+  apply_result handle(command_view<commands_of_accounts> command);
+  apply_result handle(command_view<commands_of_control> command);
+  apply_result handle(command_view<commands_of_conversations> command);
+  apply_result handle(command_view<commands_of_directory> command);
+  apply_result handle(command_view<commands_of_files> command);
+  apply_result handle(command_view<commands_of_hooks> command);
+  apply_result handle(command_view<commands_of_invites> command);
+  apply_result handle(command_view<commands_of_jobs> command);
+  apply_result handle(command_view<commands_of_messages> command);
+  apply_result handle(command_view<commands_of_preferences> command);
+  apply_result handle(command_view<commands_of_removals> command);
+  apply_result handle(command_view<commands_of_reports> command);
+  apply_result handle(command_view<commands_of_retention> command);
+  apply_result handle(command_view<commands_of_streams> command);
+  apply_result handle(command_view<commands_of_users> command);
 };
 
 } // namespace caucus::storage
