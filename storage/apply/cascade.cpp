@@ -24,7 +24,7 @@ struct owner_cascade : state_machine {
     static_assert(rule.how != fate::with
                     || (owners_of(rule.parent).*Rule).is_set(),
                   "`with` names a table that has no rule for this owner");
-    if (version_ < rule.first_version)
+    if (version_ < rule.added_in)
       return;
     if constexpr (rule.how == fate::erased)
       erase_rows<Table>(owner);

@@ -1,5 +1,15 @@
 // The rules of table_list.hpp: what happens to a table's rows when their owner
-// goes (docs/internals/decisions/0092-a-table-names-its-owners.md).
+// goes (docs/internals/decisions/0092-a-table-names-its-owners.md). For
+// example,
+//
+//   .conversation = erased,
+//   .person = by_sweep.except("in direct conversations")
+//
+// says: the rows go at once with their conversation. When a person is removed,
+// the sweep takes their rows later, but leaves those in direct conversations.
+//
+// Only `erased` and `by_handler` make apply/cascade.cpp act. The other rules
+// describe code elsewhere, and owners_test.cpp checks that they are true.
 #pragma once
 
 #include "storage/format/keys.hpp"
@@ -10,14 +20,16 @@ namespace caucus::storage {
 enum class fate { none, erased, by_handler, by_command, by_sweep, with, kept };
 
 struct owner_rule {
-  fate how = fate::none;      // `none`: the rows have no such owner
-  std::string_view remains{}; // what still names the owner afterwards, or why
-  data_table parent{};        // of `with`
-  version_number first_version = 0;
+  fate how = fate::none; // `none`: the rows have no such owner
+  /// For the reference: what stays, or why. Empty: nothing may stay.
+  std::string_view remains{};
+  data_table parent{};         // only for `fate::with`
+  version_number added_in = 0; // older log entries skip the rule
 
   [[nodiscard]] constexpr bool is_set() const { return how != fate::none; }
+  /// Says in words what the rule leaves behind. Does not change what it does.
   [[nodiscard]] constexpr owner_rule except(std::string_view text) const {
-    return {how, text, parent, first_version};
+    return {how, text, parent, added_in};
   }
   /// A new rule for a released table needs this, or replicas would differ.
   [[nodiscard]] constexpr owner_rule since(version_number version) const {
@@ -48,12 +60,14 @@ inline constexpr owner_rule by_sweep{fate::by_sweep};
 constexpr owner_rule with(data_table parent) {
   return {fate::with, {}, parent};
 }
+/// The rows outlive their owner.
 constexpr owner_rule kept(std::string_view reason) {
   return {fate::kept, reason};
 }
 
 } // namespace owner_rules
 
+/// The rules that table_list.hpp gives `table`.
 constexpr ownership owners_of(data_table table) {
   using namespace owner_rules;
   switch (table) {
@@ -65,15 +79,16 @@ constexpr ownership owners_of(data_table table) {
   return {};
 }
 
-/// Whether a table has an owner, and a rule for each owner in its key.
+/// A table must have either an owner or `of_shard`, and a rule for each owner
+/// that its key names.
 template <class... Parts>
-constexpr bool is_complete(const ownership& owners,
-                           key_layout<void(Parts...)>) {
+constexpr bool has_all_rules(const ownership& owners,
+                             key_layout<void(Parts...)>) {
   const bool has_conv = (std::is_same_v<Parts, conv_id> || ...);
   const bool has_user = (std::is_same_v<Parts, user_id> || ...);
   const bool has_seq = (std::is_convertible_v<message_seq, Parts> || ...);
-  return owners.of_shard
-           != (owners.conversation.is_set() || owners.person.is_set())
+  const bool has_owner = owners.conversation.is_set() || owners.person.is_set();
+  return has_owner != owners.of_shard
          && (!has_conv || owners.conversation.is_set())
          && (!has_user || owners.person.is_set())
          && (!has_seq
@@ -83,7 +98,7 @@ constexpr bool is_complete(const ownership& owners,
 
 #define CAUCUS_TABLE(number, name, row, key, ...)                              \
   static_assert(                                                               \
-    is_complete(owners_of(data_table::name), key_layout<void key>{}),          \
+    has_all_rules(owners_of(data_table::name), key_layout<void key>{}),        \
     "the table " #name " must say what happens when its owners go");
 #include "storage/format/table_list.hpp"
 
