@@ -183,7 +183,7 @@ private:
             on_failure(id, caf::make_error(result.error, result.reason));
         },
         [this, id](const caf::error& why) {
-          on_failure(id, caf::make_error(outcome_of(why), text_of(why)));
+          on_failure(id, caf::make_error(to_errc(why), text_of(why)));
         });
   }
 

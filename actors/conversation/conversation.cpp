@@ -221,7 +221,7 @@ private:
       .then([this, query,
              promise](const apply_result&) { pass_to_reader(query, promise); },
             [this, promise](const caf::error& why) {
-              context_.refuse(promise, outcome_of(why));
+              context_.refuse(promise, to_errc(why));
             });
   }
 

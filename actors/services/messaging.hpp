@@ -24,14 +24,6 @@ auto pass_error_to(caf::typed_response_promise<T> to) {
 
 // -- to a shard's log ---------------------------------------------------------
 
-/// What an error of a proposal means. A replica that crashed may have committed
-/// the command all the same: the outcome is unknown (`timeout`).
-[[nodiscard]] inline errc outcome_of(const caf::error& why) noexcept {
-  if (why == caf::sec::broken_promise)
-    return errc::timeout;
-  return to_errc(why);
-}
-
 [[nodiscard]] inline propose
 make_proposal(shard_id shard, const command& command, log_term term = {}) {
   version_number needs = 0;
@@ -49,7 +41,7 @@ void propose_to(Self* self, const Handle& receiver, propose proposal, F f) {
     .then([f](const apply_result& result) mutable { f(result); },
           [f](const caf::error& why) mutable {
             apply_result result;
-            result.error = outcome_of(why);
+            result.error = to_errc(why);
             result.reason = text_of(why);
             f(result);
           });

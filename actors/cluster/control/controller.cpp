@@ -339,7 +339,7 @@ private:
     if (answer)
       result = *answer;
     else
-      result.error = outcome_of(answer.error());
+      result.error = to_errc(answer.error());
     // `unavailable` may mean that our map is out of date.
     if (result.error == errc::none || result.error == errc::unavailable) {
       const auto found

@@ -239,11 +239,7 @@ struct erasure {
   void describe(auto& d) const {
     d.object("Erasure", "A person who was removed.");
     d.required("user", user);
-    d.required("ts", removal.at_ms, api::time);
-    d.required("messages", removal.mode, api::removal);
-    d.required("done", removal.shards_done(), "Shards that have finished.");
-    d.required("total", limits::shard_count,
-               "The removal has ended when `done` reaches this.");
+    d.include(removal);
   }
 };
 
