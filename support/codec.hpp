@@ -54,6 +54,20 @@ consteval bool has_distinct_wire_ids() {
   return std::adjacent_find(ids.begin(), ids.end()) == ids.end();
 }
 
+/// The first field of type `Field` in `x`, or in a struct that is a plain field
+/// of `x`. Null: there is none. Does not look into lists and optionals.
+template <class Field, class T>
+const Field* find_field([[maybe_unused]] const T& x) {
+  const Field* found = nullptr;
+  if constexpr (std::is_same_v<T, Field>)
+    found = &x;
+  else if constexpr (std::is_aggregate_v<T>)
+    boost::pfr::for_each_field(x, [&found](const auto& field) {
+      found = found ? found : find_field<Field>(field);
+    });
+  return found;
+}
+
 /// Appends values to a string that the caller owns.
 class encoder {
 public:

@@ -5,28 +5,11 @@
 #include "model/limits.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
+#include "support/codec.hpp"
 
 #include <algorithm>
 
 namespace caucus::storage {
-
-namespace {
-
-/// Null: the command gives nobody access.
-const key_list* provenance_of([[maybe_unused]] const auto& command) {
-  if constexpr (requires { command.provenance; })
-    return &command.provenance;
-  else if constexpr (requires { command.hook.provenance; })
-    return &command.hook.provenance;
-  else if constexpr (requires { command.invite.provenance; })
-    return &command.invite.provenance;
-  else if constexpr (requires { command.reset.provenance; })
-    return &command.reset.provenance;
-  else
-    return nullptr;
-}
-
-} // namespace
 
 apply_result state_machine::apply(const command& command, log_index index,
                                   version_number version) {
@@ -38,7 +21,9 @@ apply_result state_machine::apply(const command& command, log_index index,
       if (is_alternative<Command,
                          commands_of_control> != (shard_ == control_shard))
         return {.error = errc::internal};
-      if (const auto* keys = provenance_of(chosen); keys && is_fenced(*keys))
+      // A command that gives access carries the service keys behind it.
+      const auto* keys = find_field<key_list>(chosen);
+      if (keys && is_fenced(*keys))
         return refused(errc::forbidden, revoked_key_text);
       return handle(chosen);
     },
