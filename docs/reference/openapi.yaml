@@ -1662,7 +1662,7 @@ paths:
         name: oidc.start
         sender: visitor
         effect: reads
-        price: login
+        price: sign_on
         audit: "no"
       parameters: []
       requestBody:
@@ -1715,7 +1715,7 @@ paths:
         name: oidc.finish
         sender: visitor
         effect: stores
-        price: login
+        price: sign_on
         audit: "no"
       parameters: []
       requestBody:

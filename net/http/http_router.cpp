@@ -56,19 +56,18 @@ void answer_metrics(http_service& service, const http_request& request,
 
 } // namespace
 
-bool is_about_account(const http_request& request) noexcept {
+http_ops::price declared_price(const http_request& request) noexcept {
   const auto path = path_of(request.target);
-  return std::ranges::any_of(http_ops::all_routes(), [&](const auto& route) {
-    return route.method == request.method
-           && http_ops::declaration_of(route).cost == http_ops::price::login
-           && fits_path(route.path, path);
-  });
+  for (const auto& route : http_ops::all_routes())
+    if (route.method == request.method && fits_path(route.path, path))
+      return http_ops::declaration_of(route).cost;
+  return http_ops::price::request;
 }
 
 bool may_have_large_body(const http_request& head) noexcept {
   return head.target.starts_with(hooks_prefix)
-         || !(bearer_token(head.authorization).empty()
-              || is_about_account(head));
+         || (!bearer_token(head.authorization).empty()
+             && declared_price(head) == http_ops::price::request);
 }
 
 http_router::http_router(http_service& service, static_files files,

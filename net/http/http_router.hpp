@@ -4,6 +4,7 @@
 #include "net/http/allowed_origins.hpp"
 #include "net/http/http_message.hpp"
 #include "net/http/http_service.hpp"
+#include "net/http/operations/declaration.hpp"
 #include "support/synchronized.hpp"
 
 #include <functional>
@@ -14,8 +15,9 @@ namespace caucus::net {
 
 inline constexpr std::string_view admin_prefix = "/api/v1/admin/";
 
-/// Whether the request is for an operation with `price::login`.
-[[nodiscard]] bool is_about_account(const http_request& request) noexcept;
+/// The price of the request's operation. Any other path has `price::request`.
+[[nodiscard]] http_ops::price
+declared_price(const http_request& request) noexcept;
 
 /// Whether a request with this head may exceed limits::small_body_bytes_max.
 [[nodiscard]] bool may_have_large_body(const http_request& head) noexcept;

@@ -143,7 +143,7 @@ private:
       stream_.address(), forwarded_for(),
       {.is_upgrade = boost::beast::websocket::is_upgrade(parser_->get()),
        .has_large_body = !is_small && bytes > limits::small_body_bytes_max,
-       .is_sign_on = path_of(head.target).starts_with("/api/v1/oidc/")},
+       .is_sign_on = declared_price(head) == http_ops::price::sign_on},
       now());
     set_payer(admitted_.payer);
     if (admitted_.wait_ms == 0
@@ -305,7 +305,7 @@ private:
     if (request.method == http_method::options
         && origins().may_read(request.origin, request.target))
       return done({});
-    if (is_about_account(request))
+    if (declared_price(request) != http_ops::price::request)
       return change_account(request, std::move(done));
     if (request.target.starts_with(hooks_prefix))
       request.from.address

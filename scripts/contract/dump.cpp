@@ -129,7 +129,7 @@ json declaration_json(const http_ops::declaration& declared) {
       name_of(sender,
               "accounts accounts accounts operators operators webhooks")},
      {"effect", effect_json(declared.does)},
-     {"price", name_of(declared.cost, "request login")},
+     {"price", name_of(declared.cost, "request login sign_on")},
      {"audit", name_of(declared.audit, "no yes by_handler")}});
 }
 

@@ -272,7 +272,7 @@ struct sign_on_step : net::sign_on_request {
 
 struct sign_on_start : sign_on_step {
   static constexpr declaration declared{
-    "oidc.start", access::visitor, effect::reads, price::login, logged::no};
+    "oidc.start", access::visitor, effect::reads, price::sign_on, logged::no};
   using answer = address;
 
   void describe(auto& d) {
@@ -285,7 +285,7 @@ struct sign_on_start : sign_on_step {
 
 struct sign_on_finish : sign_on_step {
   static constexpr declaration declared{
-    "oidc.finish", access::visitor, effect::stores, price::login, logged::no};
+    "oidc.finish", access::visitor, effect::stores, price::sign_on, logged::no};
   using answer = login;
 
   void describe(auto& d) {

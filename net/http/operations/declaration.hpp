@@ -26,8 +26,9 @@ enum class access : std::uint8_t {
 /// What the sender's address pays.
 enum class price : std::uint8_t {
   request,
-  login, // also one of its few logins per minute
-  last = login,
+  login,   // also one of its few logins per minute
+  sign_on, // a login, and a slot while it waits for the provider
+  last = sign_on,
 };
 
 /// Whether the operation leaves a line in the audit log before it runs.

@@ -250,5 +250,5 @@ test("law 2: exactly the operations that declare it cost a login", async () => {
     (await call(node, "", method, path.replace(/\{\w+\}/g, "1"))).status === 429;
   await until("the limit", () => isLimited({ method: "POST", path: "login" }));
   for (const operation of operations)
-    assert.equal(await isLimited(operation), operation.price === "login", operation.name);
+    assert.equal(await isLimited(operation), operation.price !== "request", operation.name);
 });

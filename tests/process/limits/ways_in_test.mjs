@@ -29,7 +29,7 @@ test("each path of openapi.yaml and of the sources is on the list", () => {
   const inSources = readdirSync(new URL("../../../net", import.meta.url), { recursive: true })
     .filter((file) => file.endsWith("pp") && !file.startsWith("outbound/"))
     .flatMap((file) => readText(`net/${file}`).match(/(?<=")\/[a-z.][^"]*(?=")/g) ?? [])
-    .filter((text) => !["/api/", "/api/v1/oidc/"].includes(text)); // only parts of paths
+    .filter((text) => text !== "/api/"); // only a part of a path
   assert(inSources.includes("/healthz"));
   const isListed = (path) => ways.flatMap(({ paths }) => paths).some((listed) =>
     listed.endsWith("*") ? path.startsWith(listed.slice(0, -1)) : path === listed);
