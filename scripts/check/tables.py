@@ -27,7 +27,7 @@ def describe_tables(notes):
     for number, name, row, key, rest in re.findall(
             r"^CAUCUS_TABLE\((\d+), (\w+), (\w+),\s+\((.*?)\),(.*?\))$", source, re.M | re.S):
         rules = [describe_rule(*rule) for rule in re.findall(r"\.(\w+) = (.*)[,)]$", rest, re.M)
-                 if rule[0] != "of_shard"]
+                 if rule[0] not in ("of_shard", "purge")]
         cells = [f"{number} {name}", key and f"`{key}`", f"`{row}`", "<br>".join(rules),
                  notes.get(number, "")]
         yield f"| {' | '.join(cells)} |\n"

@@ -37,6 +37,14 @@ struct owner_rule {
   }
 };
 
+/// Which older versions of a table's rows a purge must take out of the files.
+enum class purged {
+  with_text,   // if erased, or overwritten in a batch that removes text
+  always,      // if erased or overwritten: the row has a copy of a name
+  when_erased, // an edit or a deletion overwrites the row, but not its text
+  never,       // the rows change all the time, and only point to text
+};
+
 /// One rule for each way in which an owner goes.
 struct ownership {
   owner_rule conversation{};
@@ -44,6 +52,7 @@ struct ownership {
   owner_rule expired_message{};
   owner_rule person{};
   bool of_shard = false; // the rows have no other owner
+  purged purge = purged::with_text;
 };
 
 namespace owner_rules {

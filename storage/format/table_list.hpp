@@ -16,7 +16,8 @@ CAUCUS_TABLE(2, conversation, conversation_row, (conv_id conv),
   .conversation = by_command,
   .deleted_message = by_handler,
   .expired_message = by_handler,
-  .person = kept("the creator, and the people of a direct conversation"))
+  .person = kept("the creator, and the people of a direct conversation"),
+  .purge = purged::when_erased)
 CAUCUS_TABLE(25, former, former_row, (conv_id conv),
   .conversation = kept("a new conversation with this id continues here"))
 CAUCUS_TABLE(55, expiring_group, expiring_group_row, (conv_id conv),
@@ -24,7 +25,8 @@ CAUCUS_TABLE(55, expiring_group, expiring_group_row, (conv_id conv),
 CAUCUS_TABLE(3, member, member_row, (conv_id conv, user_id user),
   .conversation = erased,
   .deleted_message = by_handler,
-  .person = by_sweep.except("in direct conversations, and in `mentioned_by`"))
+  .person = by_sweep.except("in direct conversations, and in `mentioned_by`"),
+  .purge = purged::when_erased)
 CAUCUS_TABLE(63, mute, mute_row, (conv_id conv, user_id user),
   .conversation = erased,
   .person = by_sweep)
@@ -42,7 +44,8 @@ CAUCUS_TABLE(76, reaction, reaction_index_row,
   (conv_id conv, message_seq target, message_seq seq),
   .conversation = erased,
   .deleted_message = by_handler.since(cascade_version),
-  .expired_message = by_handler.since(cascade_version))
+  .expired_message = by_handler.since(cascade_version),
+  .purge = purged::never)
 CAUCUS_TABLE(33, reply, reply_row,
   (conv_id conv, message_seq root, message_seq seq),
   .conversation = erased,
@@ -60,12 +63,14 @@ CAUCUS_TABLE(65, stream_chunk, stream_chunk_row,
   .expired_message = erased)
 CAUCUS_TABLE(23, deleted, deleted_row, (conv_id conv, uint64_t run),
   .conversation = erased,
-  .expired_message = by_handler)
+  .expired_message = by_handler,
+  .purge = purged::when_erased)
 CAUCUS_TABLE(5, dedupe, dedupe_row, (conv_id conv, user_id from, key_text cid),
   .conversation = erased,
   .deleted_message = kept("a retry must not bring it back"),
   .expired_message = by_handler,
-  .person = kept("expires"))
+  .person = kept("expires"),
+  .purge = purged::when_erased)
 
 // -- people -------------------------------------------------------------------
 
@@ -82,7 +87,8 @@ CAUCUS_TABLE(57, sweep, sweep_row, (user_id user),
 CAUCUS_TABLE(22, written, written_row, (user_id user),
   .person = erased)
 CAUCUS_TABLE(10, online, online_row, (user_id user),
-  .person = kept("until the sessions have ended"))
+  .person = kept("until the sessions have ended"),
+  .purge = purged::never)
 CAUCUS_TABLE(9, user_conversation, membership_row, (user_id user, conv_id conv),
   .conversation = with(data_table::member),
   .person = with(data_table::member).except("direct ones, and as `adder`"))
@@ -110,13 +116,15 @@ CAUCUS_TABLE(17, devices, devices_row, (user_id user),
   .person = erased)
 CAUCUS_TABLE(18, push, push_row, (user_id user, conv_id conv),
   .conversation = kept("until the pusher reads it"),
-  .person = erased.since(cascade_version))
+  .person = erased.since(cascade_version),
+  .purge = purged::never)
 CAUCUS_TABLE(19, reach, reach_row, (conv_id conv, user_id user),
   .conversation = erased,
   .person = with(data_table::member).except("in direct conversations"))
 CAUCUS_TABLE(20, unpushed, unpushed_row, (conv_id conv),
   .conversation = erased,
-  .person = kept("until the pusher reads it"))
+  .person = kept("until the pusher reads it"),
+  .purge = purged::never)
 
 // -- files --------------------------------------------------------------------
 
@@ -175,7 +183,8 @@ CAUCUS_TABLE(38, reporter, reporter_row, (user_id user),
 // `id` is that of a user or a group.
 CAUCUS_TABLE(40, listing, listing_row, (key_text id),
   .conversation = by_handler,
-  .person = with(data_table::user).except("the id, for admins"))
+  .person = with(data_table::user).except("the id, for admins"),
+  .purge = purged::always)
 CAUCUS_TABLE(39, term, directory_row,
   (directory_section section, key_text position),
   .conversation = with(data_table::listing),
@@ -184,16 +193,23 @@ CAUCUS_TABLE(41, directory, directory_row, (key_text mark), .of_shard = true)
 
 // -- the shard's own work -----------------------------------------------------
 
-CAUCUS_TABLE(6, outbox, outbox_row, (uint64_t row), .of_shard = true)
+CAUCUS_TABLE(6, outbox, outbox_row, (uint64_t row), .of_shard = true,
+  .purge = purged::never)
 CAUCUS_TABLE(24, feed, feed_row, (feed_position position),
   .conversation = kept("expires"),
-  .person = kept("expires"))
-CAUCUS_TABLE(26, feed_bounds, feed_bounds, (), .of_shard = true)
-CAUCUS_TABLE(27, job, job_row, (uint64_t number), .of_shard = true)
-CAUCUS_TABLE(28, job_queue, job_queue, (), .of_shard = true)
+  .person = kept("expires"),
+  .purge = purged::never)
+CAUCUS_TABLE(26, feed_bounds, feed_bounds, (), .of_shard = true,
+  .purge = purged::never)
+CAUCUS_TABLE(27, job, job_row, (uint64_t number), .of_shard = true,
+  .purge = purged::never)
+CAUCUS_TABLE(28, job_queue, job_queue, (), .of_shard = true,
+  .purge = purged::never)
 CAUCUS_TABLE(29, fence, fence_row, (key_text service_key), .of_shard = true)
-CAUCUS_TABLE(21, log_clock, log_clock, (), .of_shard = true)
-CAUCUS_TABLE(1, counters, shard_counters, (), .of_shard = true)
+CAUCUS_TABLE(21, log_clock, log_clock, (), .of_shard = true,
+  .purge = purged::never)
+CAUCUS_TABLE(1, counters, shard_counters, (), .of_shard = true,
+  .purge = purged::never)
 // Only in generation 0.
 CAUCUS_TABLE(0, shard_state, shard_state, (), .of_shard = true)
 

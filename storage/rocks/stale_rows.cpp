@@ -5,6 +5,7 @@
 #include "model/limits/jobs.hpp"
 #include "storage/apply/apply_view.hpp"
 #include "storage/format/keys.hpp"
+#include "storage/format/ownership.hpp"
 
 #include <algorithm>
 #include <bitset>
@@ -13,30 +14,12 @@ namespace caucus::storage {
 
 namespace {
 
-// These two functions name the exceptions, so a new table is purged.
-
-/// These rows change all the time, and only point to text.
-bool is_bookkeeping(data_table table) {
-  using enum data_table;
-  constexpr std::array tables{feed,     feed_bounds, unpushed,  push,
-                              outbox,   job,         job_queue, log_clock,
-                              counters, online,      reaction};
-  return std::ranges::count(tables, table) > 0;
-}
-
 /// False for the rows that an edit or a deletion writes beside its message.
 bool may_replace_text(data_table table, std::string_view value) {
-  switch (table) {
-    case data_table::conversation:
-    case data_table::member:
-    case data_table::dedupe:
-    case data_table::deleted: return false;
-    case data_table::change: {
-      conv_entry entry;
-      return !decode(value, entry) || entry.as<reaction_entry>() != nullptr;
-    }
-    default: return !is_bookkeeping(table);
-  }
+  if (table != data_table::change)
+    return owners_of(table).purge == purged::with_text;
+  conv_entry entry;
+  return !decode(value, entry) || entry.as<reaction_entry>() != nullptr;
 }
 
 /// The key of the conversation whose id follows the head of `key`.
@@ -125,7 +108,7 @@ void note_stale_rows(apply_view& batch, std::span<stale_rows> by_shard) {
   // Any erased row counts. It may be a copy of text that is removed later, as
   // the chunks of a streamed message are.
   for (const auto& [begin, end] : batch.erased())
-    if (!is_bookkeeping(*table_of(begin)))
+    if (owners_of(*table_of(begin)).purge != purged::never)
       note(&stale_rows::erased, begin, end);
   std::bitset<limits::raft_group_count> removes_text;
   for (const auto& [key, value] : batch.changes())
@@ -134,9 +117,9 @@ void note_stale_rows(apply_view& batch, std::span<stale_rows> by_shard) {
     else if (table == data_table::former) // a new row may hide the deletion
       note(&stale_rows::erased, conversation_key_of(key),
            conversation_key_of(key));
-    else if (!value && !is_bookkeeping(table))
+    else if (!value && owners_of(table).purge != purged::never)
       note(&stale_rows::erased, key, key);
-    else if (table == data_table::listing) // has a copy of a name or a title
+    else if (owners_of(table).purge == purged::always)
       note(&stale_rows::overwritten, key, key);
   if (removes_text.none())
     return;
