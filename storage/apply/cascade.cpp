@@ -124,6 +124,7 @@ struct owner_cascade : state_machine {
     }
   }
 
+  /// One row covers a run of messages, so it goes with the last of them.
   void on(rows_of<data_table::deleted>, const gone_messages& gone) {
     for (const auto& entry : gone.messages)
       if (const auto run = deleted_row::run_of(entry.ordinal);
@@ -161,6 +162,7 @@ struct owner_cascade : state_machine {
 
   // -- `by_handler`, for a person ---------------------------------------------
 
+  /// A person holds files under seq 0, so the job ends before 1.
   void on(rows_of<data_table::held_file>, const start_sweep& gone) {
     start_job(
       {.work = release_files_job{gone.user.value(), message_seq{1}, index_},

@@ -64,6 +64,8 @@ files_by_level(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family) {
 
 // -- one purge ----------------------------------------------------------------
 
+/// Flushes RocksDB's memory, compacts the erased rows away, rewrites the files
+/// with overwritten rows, and waits until RocksDB has deleted the old files.
 class purge_store::run {
 public:
   struct started_task {
@@ -192,7 +194,7 @@ private:
     else if (status.IsAborted()
              || (status.IsInvalidArgument()
                  && levels != files_by_level(db_, walk.family)))
-      out = progress::waiting;
+      out = progress::waiting; // for a frozen state, or another compaction
     else
       return status_of(status);
     return {};
@@ -368,8 +370,8 @@ io_status purge_store::begin(const std::vector<purge_task>& ready) {
     rows.add(std::exchange(table_.stale()[task.shard.value()], {}));
     for (auto* set : {&rows.erased, &rows.overwritten})
       set->coarsen(limits::stale_spans_max);
-    if (read_purge_mark(handles_, task.shard)
-          .dropped) // perhaps before a restart
+    // Only the mark remembers a replica that was dropped before a restart.
+    if (read_purge_mark(handles_, task.shard).dropped)
       rows.add_shard(task.shard);
     stale.add(rows);
     started.push_back({task, table_.drops(task.shard)});
