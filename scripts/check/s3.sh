@@ -5,6 +5,7 @@
 [ $# = 0 ] || fail "usage: ./dev check s3"
 . "$root/scripts/deps/garage.sh"
 . "$root/scripts/deps/node.sh"
+"$root/scripts/deps/install.sh" node
 use_garage
 [ -n "${CAUCUSD:-}" ] || "$root/dev" build
 use_node

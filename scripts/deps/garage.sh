@@ -7,9 +7,17 @@ use_garage() {
   local dir="$caucus_cache/garage-$version"
   PATH="$PATH:$dir/bin"
   ! command -v garage >/dev/null || return 0
-  command -v micromamba >/dev/null \
-    || fail "this needs Garage $version on the PATH, or micromamba to install it"
   say "installing Garage $version from conda-forge"
-  micromamba create -q -y -p "$dir" --override-channels -c conda-forge "garage=$version" \
-    || fail "micromamba could not install Garage, see its errors above"
+  # Debian has no conda client either. Rattler is the conda project's library.
+  python3 -m venv --clear "$dir-installer"
+  "$dir-installer/bin/pip" install --quiet --disable-pip-version-check --no-compile py-rattler==0.28.0
+  "$dir-installer/bin/python" - "garage=$version" "$dir" <<'PYTHON'
+import asyncio, sys
+from rattler import VirtualPackage, install, solve
+
+wanted, folder = sys.argv[1:]
+packages = asyncio.run(solve(["conda-forge"], [wanted], virtual_packages=VirtualPackage.detect()))
+asyncio.run(install(packages, folder, show_progress=False))
+PYTHON
+  rm -r "$dir-installer"
 }
