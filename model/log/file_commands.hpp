@@ -4,6 +4,7 @@
 
 #include "model/files/file.hpp"
 #include "model/rights/user_rights.hpp"
+#include "support/version_marks.hpp"
 
 #include <variant>
 
@@ -42,13 +43,18 @@ struct finish_storing {
 };
 
 /// Releases the file, if `from` has one with this id. `conflict`: it is
-/// attached, and `from` can delete its message or avatar, or it is reported.
+/// attached, and `from` can delete its message or avatar, or lacks the right
+/// `delete`, or it is reported.
 struct cancel_file {
   static constexpr unsigned wire_id = 73;
 
   file_id id{};
   user_id from{};
   unix_ms now_ms = 0;
+  std::optional<user_rights> rights{}; // absent: an attached file always stays
+
+  static constexpr std::tuple added_fields{
+    added_field{&cancel_file::rights, 3}};
 };
 
 /// Releases up to limits::file_step_max files that expired before `now_ms`.

@@ -158,19 +158,20 @@ struct file_commands : state_machine {
     return put_file(*file);
   }
 
-  /// Whether the file is in a message that its owner can no longer delete. The
+  /// Whether the owner may free a file whose message is out of their reach. The
   /// quota stays charged until the file goes, or leaving would make room for
   /// free.
-  bool is_out_of_reach(const file_row& file) {
+  bool may_detach(const file_row& file,
+                  const std::optional<user_rights>& rights) {
     const auto at = find_context(file.conv, file.owner);
-    if (version_ < cascade_version || at.conv == nullptr)
+    if (!rights || at.conv == nullptr)
       return false;
     // A service is no member either, and its aborted retry must delete nothing.
     const bool has_left = at.self == nullptr
                             ? view_.exists(keys_.mute(file.conv, file.owner))
                             : at.hides(file.seq);
     return has_left
-           && rights_in(at.conv->row, {}, false).has(right::delete_message)
+           && rights_in(at.conv->row, rights, false).has(right::delete_message)
            && file.id != at.conv->row.avatar
            && !is_evidence(file.conv, file.seq);
   }
@@ -179,7 +180,8 @@ struct file_commands : state_machine {
     const auto file = find_file(command.id);
     if (!file || file->is_released() || file->owner != command.from)
       return {};
-    if (file->state == file_state::attached && !is_out_of_reach(*file))
+    if (file->state == file_state::attached
+        && !may_detach(*file, command.rights))
       return refused(errc::conflict,
                      "this file is in use: delete its message or avatar");
     note_removed_text(command.now_ms);

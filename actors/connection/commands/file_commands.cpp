@@ -4,6 +4,7 @@
 #include "auth/key_registry.hpp"
 #include "auth/signed_codes.hpp"
 #include "model/limits/files.hpp"
+#include "model/log/removal_commands.hpp"
 #include "support/encoding/base64.hpp"
 
 #include <set>
@@ -114,18 +115,10 @@ reply_task run_in_connection(command_context context,
 
 reply_task run_in_connection(command_context context,
                              frame::file_cancel request) {
-  // Otherwise leaving the group would be a way around this right.
-  if (!own_rights(context.by.rights).has(right::delete_message)) {
-    const auto reply
-      = AWAIT(context.call_list({files_query{{request.id}, context.by.user}}));
-    for (const auto& row : std::get<frame::file_page>(reply).files)
-      if (row.file.owner == context.by.user
-          && row.file.state == file_state::attached)
-        co_return error_with(errc::conflict, "this file is in use");
-  }
-  co_return AWAIT(
-    context.call_log(shard_of(request.id),
-                     cancel_file{request.id, context.by.user, context.now()}));
+  cancel_file cancel{request.id, context.by.user, context.now()};
+  if (context.client.node().settings.cluster_version() >= cascade_version)
+    cancel.rights = context.by.rights.value_or(user_rights{});
+  return context.call_log(shard_of(request.id), cancel);
 }
 
 reply_task run_in_connection(command_context context,

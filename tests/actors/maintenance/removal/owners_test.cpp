@@ -351,13 +351,15 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(full_tables, "owners: a former member can free a file") {
-  const cancel_file cancel{attached, alice, now};
+  const cancel_file cancel{attached, alice, now, user_rights{}};
   CHECK(filler.put(shard, cancel).error == errc::conflict);
   run(shard, set_roles{group, alice, {bruno}, member_role::owner});
   run(shard, remove_people{group, alice, {alice}});
   run(shard, report_message{group, bruno, sent.front(), "evidence", now});
   CHECK(filler.put(shard, cancel).error == errc::conflict);
   run(shard, close_reports{group, sent.front(), now});
+  const cancel_file of_rc1{attached, alice, now};
+  CHECK(filler.put(shard, of_rc1).error == errc::conflict);
   run(shard, cancel);
   finish_work();
   CHECK_FALSE(tables_with("").contains(data_table::file_usage));
