@@ -12,6 +12,7 @@
 #include "model/rights/conv_policy.hpp"
 #include "model/time.hpp"
 #include "support/bytes.hpp"
+#include "support/version_marks.hpp"
 
 #include <memory>
 #include <optional>
@@ -294,6 +295,12 @@ struct push_device {
   std::string key{};
   /// webpush: the browser's secret (16 bytes). Else empty.
   std::string auth{};
+  /// Whether `key` is encrypted with `token.key`.
+  bool is_encrypted = false;
+
+  static constexpr version_number encrypted_since = 3;
+  static constexpr std::tuple added_fields{
+    added_field{&push_device::is_encrypted, encrypted_since}};
 
   bool operator==(const push_device&) const = default;
 };

@@ -6,6 +6,7 @@
 #include "model/ids.hpp"
 #include "model/key_grant.hpp"
 #include "model/time.hpp"
+#include "support/version_marks.hpp"
 
 #include <optional>
 #include <string>
@@ -22,9 +23,18 @@ struct webhook {
   std::string secret{};                 // signs the requests: `whsec_...`
   key_list provenance{};                // they created it, or changed its `url`
   std::optional<check_policy> check{};  // a check gets no events
+  bool is_encrypted = false;            // `secret`, with `token.key`
+
+  static constexpr version_number encrypted_since = 3;
+  static constexpr std::tuple added_fields{
+    added_field{&webhook::is_encrypted, encrypted_since}};
 
   bool operator==(const webhook&) const = default;
 };
+
+inline constexpr const char* unreadable_secret_text
+  = "another token.key has encrypted its secret; bring that file back, or "
+    "remove the webhook and add it again";
 
 /// How much of the feed a webhook has received. A setting of its own, because
 /// it changes often.

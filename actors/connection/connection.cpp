@@ -495,6 +495,18 @@ private:
     session_.on_renew(ref, request);
   }
 
+  /// Encrypts the secret of a webhook. The row of another kind of device is not
+  /// enough to send it a push.
+  void on(command_ref ref, const person& by, frame::push_register& request) {
+    auto& device = request.device;
+    device.is_encrypted = device.kind == push_kind::webhook
+                          && client_.node().settings.cluster_version()
+                               >= push_device::encrypted_since;
+    if (device.is_encrypted)
+      device.key = client_.services->tokens->encrypt(device.key);
+    calls_.call_own_user(ref, by, std::move(request));
+  }
+
   /// The id of the conversation that the command creates.
   [[nodiscard]] conv_id id_of(const frame::conv_create& request,
                               const user_id& creator) const {

@@ -335,9 +335,9 @@ void node::start_pusher() {
     [this] { return fcm_account_.get(); },
     outbound::start_sender({is_private_allowed, options_.proxy}), now_ms);
   services_->actors.pusher = keep(spawn_pusher(
-    *system_,
-    {services_->actors, services_->now, &db_->state(), std::move(sender),
-     [this] { return push_maker_.get(); }, push_stats_, random_seed()}));
+    *system_, {services_->actors, services_->now, &db_->state(),
+               std::move(sender), [this] { return push_maker_.get(); },
+               push_stats_, tokens_, random_seed()}));
 }
 
 /// Its own sender, so that slow receivers do not delay pushes.
@@ -347,8 +347,8 @@ void node::start_webhooks() {
      = [this] { return services_->settings.get().allows_private_webhooks(); },
      .proxy = options_.proxy,
      .has_operator_urls = true});
-  services_->actors.webhooks
-    = keep(spawn_webhooks(*system_, {services_, sender, random_seed()}));
+  services_->actors.webhooks = keep(
+    spawn_webhooks(*system_, {services_, sender, tokens_, random_seed()}));
   services_->actors.checker = keep(spawn_checker(*system_, services_, sender));
 }
 

@@ -381,8 +381,20 @@ private:
       by_user_.erase(user);
   }
 
+  /// Empty also if another `token.key` has encrypted the device's secret.
+  std::optional<outbound::request>
+  make_request(push_device device, const outbound::notice& notice) const {
+    if (device.is_encrypted) {
+      const auto key = deps_.tokens->decrypt(device.key);
+      if (!key)
+        return std::nullopt;
+      device.key = *key;
+    }
+    return deps_.maker()->make(device, notice, deps_.now());
+  }
+
   void send_one(std::uint64_t number, const request_row& row) {
-    auto request = deps_.maker()->make(row.device, row.notice, deps_.now());
+    auto request = make_request(row.device, row.notice);
     if (!request) {
       outbound::answer none{.forbidden = true, .text = "no way to this device"};
       self_->send(self_, push_done{number, std::move(none)});

@@ -3,6 +3,7 @@
 
 #include "actors/delivery/push/push_stats.hpp"
 #include "actors/services/actor_registry.hpp"
+#include "auth/token.hpp"
 #include "net/outbound/request_maker.hpp"
 #include "storage/rocks/state_store.hpp"
 
@@ -16,6 +17,7 @@ struct pusher_deps {
   /// Returns the maker with the accounts that hold now.
   std::function<std::shared_ptr<const outbound::request_maker>()> maker;
   std::shared_ptr<push_stats> stats;
+  std::shared_ptr<const auth::token_authority> tokens;
   std::uint32_t seed = 0; // for the jitter of retries
 };
 

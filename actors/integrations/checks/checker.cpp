@@ -125,6 +125,8 @@ private:
   void send_request(job_number number, const webhook& definition) {
     auto& started = jobs_.at(number);
     started.on_failure = definition.check->on_failure;
+    if (definition.secret.empty())
+      return fail_job(take_job(number), unreadable_secret_text);
     auto headers
       = outbound::webhook_headers(definition.secret, outbound::new_webhook_id(),
                                   services_->now(), started.call.request);

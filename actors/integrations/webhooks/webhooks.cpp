@@ -13,6 +13,7 @@
 #include <map>
 #include <memory>
 #include <random>
+#include <utility>
 
 namespace caucus {
 
@@ -178,6 +179,7 @@ private:
         change.progress = jobs_.at(change.name)->job.progress();
       const auto old = std::exchange(*found, call.definition);
       found->secret = old.secret;
+      found->is_encrypted = old.is_encrypted;
       found->provenance = old.provenance;
       if (found->url != old.url)
         merge_keys(found->provenance, call.definition.provenance);
@@ -186,11 +188,29 @@ private:
       change.all.push_back(call.definition);
       change.all.back().secret = outbound::new_webhook_secret();
     }
+    // Encrypted secrets are longer, and a removal must always fit.
+    if (call.op == webhook_op::put)
+      encrypt_secrets(change.all);
     if (change.all.size() > limits::webhooks_max
         || to_bytes(change.all).size() > limits::setting_value_bytes_max)
       return refuse(errc::too_large, "the webhooks are too many or too large");
     begin(std::make_shared<change_job>(std::move(change)));
     return {};
+  }
+
+  void encrypt_secrets(std::vector<webhook>& all) const {
+    if (deps_.services->settings.cluster_version() < webhook::encrypted_since)
+      return;
+    for (auto& definition : all)
+      if (!std::exchange(definition.is_encrypted, true))
+        definition.secret = deps_.tokens->encrypt(definition.secret);
+  }
+
+  /// The secret is empty if another `token.key` has encrypted it.
+  [[nodiscard]] webhook decrypt_secret(webhook definition) const {
+    if (std::exchange(definition.is_encrypted, false))
+      definition.secret = deps_.tokens->decrypt(definition.secret).value_or("");
+    return definition;
   }
 
   /// Stores the progress first: a webhook without it would begin at the wrong
@@ -251,7 +271,9 @@ private:
     for (const auto& [name, running] : jobs_)
       out.webhooks.push_back(running->job.status());
     for (auto& entry : out.webhooks)
-      if (entry.definition.name != fresh)
+      if (entry.definition.secret.empty())
+        entry.error = unreadable_secret_text;
+      else if (entry.definition.name != fresh)
         entry.definition.secret.clear();
     return out;
   }
@@ -260,7 +282,7 @@ private:
     webhook_answer out;
     for (const auto& definition : webhooks_)
       if (definition.check)
-        out.webhooks.push_back({definition});
+        out.webhooks.push_back({decrypt_secret(definition)});
     return out;
   }
 
@@ -270,8 +292,11 @@ private:
     if (definition.check)
       return;
     const auto job = std::make_shared<running_job>(
-      ++last_number_, webhook_job{definition, std::move(progress)});
+      ++last_number_,
+      webhook_job{decrypt_secret(definition), std::move(progress)});
     jobs_[definition.name] = job;
+    if (job->job.definition().secret.empty())
+      warn(job, "webhook_failed", unreadable_secret_text);
     run(job);
   }
 
@@ -302,6 +327,8 @@ private:
     if (!is_current(job))
       return;
     update_lag();
+    if (job->job.definition().secret.empty())
+      return; // the events wait in the feed
     const auto now = mono_now(self_);
     switch (job->job.next(now)) {
       case webhook_job::step::wait:
@@ -392,7 +419,7 @@ private:
   std::size_t loading_ = 0; // settings that were not read yet
   bool writes_ = false;     // a change is under way
   std::deque<std::pair<webhook_call, promise>> waiting_;
-  std::vector<webhook> webhooks_;
+  std::vector<webhook> webhooks_;       // as they are stored
   std::map<std::string, job_ptr> jobs_; // by name
   std::uint64_t last_number_ = 0;
 };

@@ -96,6 +96,17 @@ TEST_CASE_FIXTURE(pusher_fixture,
   CHECK(waiting() == 0);
 }
 
+TEST_CASE_FIXTURE(pusher_fixture,
+                  "a secret of another token.key signs no push") {
+  run_at(shard_of(bob),
+         register_device{
+           bob, {.device = "phone", .key = "box", .is_encrypted = true}});
+  say();
+  settle();
+  CHECK(sender->requests.empty());
+  CHECK(stats->failed == 1);
+}
+
 TEST_CASE_FIXTURE(
   pusher_fixture,
   "a push that can never succeed is given up and listed for the operator") {

@@ -1,6 +1,8 @@
 // Tests the actor that sends the event feed to webhooks, with a real replica of
 // the control group.
 #include "actors/integrations/webhooks/webhooks.hpp"
+#include "net/outbound/webhook_signature.hpp"
+#include "support/codec.hpp"
 #include "tests/fixtures/cluster/replica_node.hpp"
 
 #include <doctest/doctest.h>
@@ -95,7 +97,13 @@ struct fixture : test::replica_node {
     services->now = [] { return unix_ms{1'800'000'000'000}; };
     services->actors.router
       = spawn<router_actor::stateful_impl<feed_router_state>>(replicas, script);
-    webhooks = keep(spawn_webhooks(system(), {services, sender, 1}));
+    start_with_key('k');
+  }
+
+  void start_with_key(char letter) {
+    const auto tokens
+      = std::make_shared<auth::token_authority>(std::string(32, letter));
+    webhooks = keep(spawn_webhooks(system(), {services, sender, tokens, 1}));
     lead(true);
   }
 
@@ -159,6 +167,46 @@ TEST_CASE_FIXTURE(fixture,
   script->asked.clear();
   lead(true);
   CHECK(script->asked == std::vector<std::string>{"c1"});
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "a secret of rc.1 signs, and the next put encrypts it") {
+  const auto secret = outbound::new_webhook_secret();
+  const auto stored
+    = to_bytes(std::vector{webhook{.name = "crm", .secret = secret}});
+  lead(false);
+  REQUIRE(
+    ask<apply_result>(replicas->at(control_shard),
+                      to(control_shard, set_setting{"webhooks", stored})));
+  add_events("a", "c1");
+  lead(true);
+  for (int i = 0; i < 2; ++i) { // the second one meets an encrypted secret
+    add_events("a", "c1");
+    REQUIRE(call(webhook_op::put, "crm"));
+  }
+  CHECK(disk.db->state().setting("webhooks")->find(secret)
+        == std::string::npos);
+  REQUIRE(sender->held.size() == 3);
+  for (const auto& held : sender->held) {
+    const auto& sent = held.first;
+    const auto id = sent.headers.at(1).substr(sent.headers.at(1).find("msg_"));
+    CHECK(sent.headers
+          == outbound::webhook_headers(secret, id, services->now(), sent.body));
+  }
+}
+
+TEST_CASE_FIXTURE(fixture, "a webhook's events wait for the right token.key") {
+  REQUIRE(call(webhook_op::put, "crm"));
+  lead(false);
+  add_events("a", "c1");
+  start_with_key('x');
+  const auto all = call(webhook_op::put, "crm");
+  REQUIRE(all);
+  CHECK(all->webhooks.at(0).error == unreadable_secret_text);
+  CHECK(sender->held.empty());
+  lead(false);
+  start_with_key('k');
+  CHECK(answer(200) == R"({"events":[{"ev":"a"}]})");
 }
 
 TEST_CASE_FIXTURE(fixture, "a slow receiver delays no other") {
