@@ -110,10 +110,19 @@ struct files_query {
   user_id viewer{};           // only for `readable_as`
 };
 
+/// The files that count for a user's quota. The rows have only their ids.
+struct charged_files_query {
+  static constexpr unsigned wire_id = 9;
+  static constexpr version_number added_in = 3;
+  using page = frame::file_page;
+
+  user_id owner{};
+};
+
 using list_query
   = std::variant<all_users_query, matching_users_query, people_query,
                  profiles_query, groups_query, invites_query, reports_query,
-                 files_query, messages_query, hooks_query>;
+                 files_query, charged_files_query, messages_query, hooks_query>;
 
 // -- reading a page -----------------------------------------------------------
 

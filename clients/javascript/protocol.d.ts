@@ -1603,12 +1603,17 @@ export interface FileBeginFields {
   cid?: string;
 }
 
-/** The answer to `file.begin` and `file.info`. */
+/** A file, as its owner sees it. */
 export interface UploadState {
   /** The last segment of an upload's address. */
   id: string;
   /** A user's id. Case matters. `.` and `..` are not allowed. */
   user: string;
+  /** Absent: the file is the owner's picture. */
+  conv?: string;
+  /** The entry that has the file. */
+  seq?: number;
+  name?: string;
   /** In bytes. */
   size: number;
   stored: boolean;
@@ -1626,6 +1631,21 @@ export interface FileInfoFields {
 export interface FileCancelFields {
   /** The last segment of an upload's address. */
   id: string;
+}
+
+/** Returns a page of the caller's files, by id. */
+export interface FileListFields {
+  /** The `next` of the previous page. */
+  after?: string;
+  /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+  limit?: number;
+}
+
+/** The answer to `file.list`. */
+export interface UploadPage {
+  files: UploadState[];
+  /** Present if more rows follow. Pass it as `after`. */
+  next?: string;
 }
 
 /** Returns signed addresses of files. */
@@ -2858,6 +2878,7 @@ export interface Commands<B = Body> {
   "file.begin": [FileBeginFields, UploadState];
   "file.info": [FileInfoFields, UploadState];
   "file.cancel": [FileCancelFields, Empty];
+  "file.list": [FileListFields, UploadPage];
   "file.link": [FileLinkFields, FileLinkList];
   "invite.create": [InviteCreateFields, Invite];
   "invite.list": [InviteListFields, InvitePage];
@@ -3343,6 +3364,15 @@ export interface Methods<B = Body> {
    * Fails with `conflict`: The file is in use.
    * @param id The last segment of an upload's address. */
   cancelUpload(id: string): Promise<Empty>;
+  /** Returns a page of the caller's files, by id.
+   *
+   * Includes those in groups that the caller has left. */
+  listUploads(options?: {
+    /** The `next` of the previous page. */
+    after?: string;
+    /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+    limit?: number;
+  }): Promise<UploadPage>;
   /** Returns signed addresses of files.
    *
    * Leaves out the files that the caller may not read, like unknown ones. */

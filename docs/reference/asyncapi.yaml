@@ -275,6 +275,10 @@ channels:
         $ref: "#/components/messages/command.file.cancel"
       reply.file.cancel:
         $ref: "#/components/messages/reply.file.cancel"
+      command.file.list:
+        $ref: "#/components/messages/command.file.list"
+      reply.file.list:
+        $ref: "#/components/messages/reply.file.list"
       command.file.link:
         $ref: "#/components/messages/command.file.link"
       reply.file.link:
@@ -1287,6 +1291,21 @@ operations:
       messages:
         - $ref: "#/channels/client/messages/reply.file.cancel"
         - $ref: "#/channels/client/messages/reply.error"
+  file.list:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Returns a page of the caller's files, by id.
+    description: Includes those in groups that the caller has left.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.file.list"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.file.list"
+        - $ref: "#/channels/client/messages/reply.error"
   file.link:
     action: receive
     channel:
@@ -2157,6 +2176,16 @@ components:
         $ref: "#/components/schemas/FileCancelReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.file.list:
+      payload:
+        $ref: "#/components/schemas/FileListCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.file.list:
+      payload:
+        $ref: "#/components/schemas/FileListReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     command.file.link:
       payload:
         $ref: "#/components/schemas/FileLinkCommand"
@@ -2775,6 +2804,7 @@ components:
         - $ref: "#/components/schemas/FileBeginCommand"
         - $ref: "#/components/schemas/FileInfoCommand"
         - $ref: "#/components/schemas/FileCancelCommand"
+        - $ref: "#/components/schemas/FileListCommand"
         - $ref: "#/components/schemas/FileLinkCommand"
         - $ref: "#/components/schemas/InviteCreateCommand"
         - $ref: "#/components/schemas/InviteListCommand"
@@ -4393,6 +4423,36 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/FileLinkList"
+    FileListCommand:
+      type: object
+      description: Returns a page of the caller's files, by id.
+      properties:
+        op:
+          type: string
+          const: file.list
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        after:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The `next` of the previous page.
+        limit:
+          $ref: "#/components/schemas/Limit"
+      required:
+        - op
+    FileListReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/UploadPage"
     FileRef:
       type: object
       description: What the sender says about a file.
@@ -7577,9 +7637,22 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Empty"
+    UploadPage:
+      type: object
+      description: The answer to `file.list`.
+      required:
+        - files
+      properties:
+        files:
+          type: array
+          maxItems: 100
+          items:
+            $ref: "#/components/schemas/UploadState"
+        next:
+          $ref: "#/components/schemas/Next"
     UploadState:
       type: object
-      description: The answer to `file.begin` and `file.info`.
+      description: A file, as its owner sees it.
       required:
         - id
         - user
@@ -7590,6 +7663,15 @@ components:
           $ref: "#/components/schemas/FileId"
         user:
           $ref: "#/components/schemas/UserId"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+          description: "Absent: the file is the owner's picture."
+        seq:
+          $ref: "#/components/schemas/Seq"
+          description: The entry that has the file.
+        name:
+          type: string
+          maxLength: 4096
         size:
           type: integer
           minimum: 0

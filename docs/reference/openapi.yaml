@@ -3819,6 +3819,7 @@ components:
         - $ref: "#/components/schemas/FileBeginCommand"
         - $ref: "#/components/schemas/FileInfoCommand"
         - $ref: "#/components/schemas/FileCancelCommand"
+        - $ref: "#/components/schemas/FileListCommand"
         - $ref: "#/components/schemas/FileLinkCommand"
         - $ref: "#/components/schemas/InviteCreateCommand"
         - $ref: "#/components/schemas/InviteListCommand"
@@ -3888,6 +3889,7 @@ components:
           file.begin: "#/components/schemas/FileBeginCommand"
           file.info: "#/components/schemas/FileInfoCommand"
           file.cancel: "#/components/schemas/FileCancelCommand"
+          file.list: "#/components/schemas/FileListCommand"
           file.link: "#/components/schemas/FileLinkCommand"
           invite.create: "#/components/schemas/InviteCreateCommand"
           invite.list: "#/components/schemas/InviteListCommand"
@@ -5258,6 +5260,26 @@ components:
           maxItems: 100
           items:
             $ref: "#/components/schemas/FileId"
+    FileListCommand:
+      type: object
+      description: Returns a page of the caller's files, by id.
+      properties:
+        op:
+          type: string
+          const: file.list
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        after:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The `next` of the previous page.
+        limit:
+          $ref: "#/components/schemas/Limit"
+      required:
+        - op
     FileRef:
       type: object
       description: What the sender says about a file.

@@ -5,6 +5,7 @@
 #include "model/files/file.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
+#include "support/version_marks.hpp"
 
 #include <variant>
 
@@ -114,6 +115,36 @@ struct file_cancel {
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
 
+struct file_list {
+  static constexpr unsigned wire_id = 65;
+  static constexpr version_number added_in = 3;
+
+  std::string after{};
+  std::uint32_t limit = 0;
+
+  static constexpr declaration declared{.name = "file.list",
+                                        .site = runs_at::all_shards,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
+  using answer = struct file_page;
+
+  void describe(auto& d) {
+    d.about("Returns a page of the caller's files, by id.",
+            "Includes those in groups that the caller has left.");
+    d.method("listUploads()");
+    d.optional("after", after, api::list_after);
+    d.optional("limit", limit, api::limit);
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
 struct file_link {
   static constexpr unsigned wire_id = 64;
 
@@ -145,7 +176,8 @@ struct file_link {
   }
 };
 
-using file_ops = std::variant<file_begin, file_info, file_cancel, file_link>;
+using file_ops
+  = std::variant<file_begin, file_info, file_cancel, file_list, file_link>;
 
 // -- replies ------------------------------------------------------------------
 
@@ -173,9 +205,12 @@ struct file_status {
   std::optional<user_role> readable_as{};
 
   void describe(auto& d) const {
-    d.object("UploadState", "The answer to `file.begin` and `file.info`.");
+    d.object("UploadState", "A file, as its owner sees it.");
     d.required("id", file.id);
     d.required("user", file.owner);
+    d.optional("conv", file.conv, "Absent: the file is the owner's picture.");
+    d.optional("seq", file.seq, "The entry that has the file.");
+    d.optional("name", file.name, api::opaque(0, limits::file_label_bytes_max));
     d.required("size", file.size, "In bytes.");
     d.required("stored", file.state != file_state::begun);
     d.optional("expires",
@@ -184,7 +219,6 @@ struct file_status {
   }
 };
 
-/// INTERNAL: the page of `files_query`.
 struct file_page {
   static constexpr unsigned wire_id = 38;
 
@@ -192,8 +226,9 @@ struct file_page {
   std::string next{};
 
   void describe(auto& d) const {
-    // Only to measure the page.
-    d.required("files", files);
+    d.object("UploadPage", "The answer to `file.list`.");
+    d.required("files", files, api::rows);
+    d.optional("next", next, api::next);
   }
 };
 

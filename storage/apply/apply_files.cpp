@@ -237,7 +237,7 @@ struct file_commands : state_machine {
     if (command.quota != 0 && total > command.quota)
       return refused(errc::quota_exceeded,
                      "your space for files is full: delete some of your "
-                     "messages with files first");
+                     "files first");
     view_.put(key, file_usage_row{command.size});
     return put_usage(command.user, total);
   }

@@ -2,6 +2,7 @@
 
 import { ADMIN_URL } from "../admin/admin_page.js";
 import { levelText } from "../alerts/level_menu.js";
+import { showOwnFiles } from "../files/own_files.js";
 import { firstSteps } from "../invites/first_steps.js";
 import { showInvites } from "../invites/invites.js";
 import { showKeys } from "../keyboard/shortcuts.js";
@@ -113,6 +114,7 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   const profile = item("person", "Your profile", () => editProfile(store));
   const admin = item("people", "Administration", () => location.assign(ADMIN_URL));
   const invite = item("link", "Invite people", () => showInvites(store));
+  const files = item("file", "Your files", () => showOwnFiles(store));
   const download = item("download", "Download my data", () => showExport(store));
   const remove = item("trash", "Delete account", onRemove);
   const switches = alertSwitches(alerts);
@@ -129,7 +131,7 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   !isTouchScreen() && item("keyboard", "Keyboard shortcuts", showKeys),
   onPassword && item("key", "Change password", onPassword),
   item("logout", "Log out", onLogout),
-  item("devices", "Log out everywhere", onLogoutEverywhere), download, remove));
+  item("devices", "Log out everywhere", onLogoutEverywhere), files, download, remove));
   const face = h("span");
   const statusText = h("span", { class: "me-status" });
   const name = h("span", { class: "me-name" });
@@ -141,6 +143,7 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   let drawn = "";
   function draw() {
     const { status } = store.client;
+    files.hidden = !store.client.knows("file.list");
     download.hidden = !store.client.knows("file.link");
     remove.hidden = !store.client.knows("account.remove") || !store.may("account");
     profile.hidden = !store.may("profile");

@@ -121,6 +121,30 @@ reply_task run_in_connection(command_context context,
   return context.call_log(shard_of(request.id), cancel);
 }
 
+/// The owner's shard has the ids, and the shard of each file has its row.
+reply_task run_in_connection(command_context context,
+                             frame::file_list request) {
+  const auto& owner = context.by.user;
+  // The key without an id has the sum, and "0" is between it and all others.
+  const read_list charges{charged_files_query{owner},
+                          request.after.empty() ? to_base64url("0")
+                                                : request.after,
+                          request.limit,
+                          {shard_of(owner)}};
+  const auto first = AWAIT(context.call_list(charges));
+  const auto& charged = std::get<frame::file_page>(first);
+  if (charged.files.empty())
+    co_return charged;
+  files_query wanted{.viewer = owner};
+  for (const auto& row : charged.files)
+    wanted.ids.push_back(row.file.id);
+  auto page = std::get<frame::file_page>(AWAIT(context.call_list({wanted})));
+  // Both lists are sorted by id, so they share their cursors.
+  if (page.next.empty())
+    page.next = charged.next;
+  co_return page;
+}
+
 reply_task run_in_connection(command_context context,
                              frame::file_link request) {
   auto reply

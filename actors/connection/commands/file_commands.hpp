@@ -15,6 +15,7 @@ reply_task run_in_connection(command_context context,
 reply_task run_in_connection(command_context context, frame::file_info request);
 reply_task run_in_connection(command_context context,
                              frame::file_cancel request);
+reply_task run_in_connection(command_context context, frame::file_list request);
 reply_task run_in_connection(command_context context, frame::file_link request);
 
 } // namespace caucus

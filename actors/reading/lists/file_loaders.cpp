@@ -55,4 +55,13 @@ std::optional<frame::file_status> load_row(list_source source,
                             find_role_to_download(source, *file, query.viewer)};
 }
 
+list_ranges ranges_of(const charged_files_query& query) {
+  return {{storage::data_table::file_usage, query.owner.value() + '\0'}};
+}
+
+std::optional<frame::file_status>
+load_row(list_source, const charged_files_query&, const std::string& position) {
+  return frame::file_status{{.id = file_id{position}}};
+}
+
 } // namespace caucus

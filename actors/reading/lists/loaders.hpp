@@ -79,6 +79,11 @@ std::optional<frame::file_status> load_row(list_source source,
                                            const files_query& query,
                                            const std::string& position);
 
+list_ranges ranges_of(const charged_files_query& query);
+std::optional<frame::file_status> load_row(list_source source,
+                                           const charged_files_query& query,
+                                           const std::string& position);
+
 // -- reports: report_loaders.cpp ----------------------------------------------
 
 list_ranges ranges_of(const reports_query& query);

@@ -207,6 +207,11 @@ export class Commands {
     return this._write("file.cancel", { id });
   }
 
+  async listUploads(options = {}) {
+    return this._read("file.list", {},
+      checkedOptions(options, "after", "limit"));
+  }
+
   async fileLinks(ids) {
     return this._read("file.link", { ids });
   }

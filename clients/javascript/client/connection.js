@@ -16,7 +16,7 @@ const PAGES_IN_FLIGHT_MAX = 4;
 const PAGE_OPS = new Set([
   "msg.history", "msg.get", "conv.list", "conv.members", "conv.pins", "sync",
   "contact.list", "block.list", "profile.get", "user.search", "user.list",
-  "msg.search", "file.link",
+  "msg.search", "file.link", "file.list",
   "group.list", "invite.list", "report.list", "event.list"]);
 /** Longer than the node's own limit of 15 s for a command. */
 const REPLY_TIMEOUT_MS = 17_000;

@@ -42,6 +42,26 @@ withClub("files", ["--max-file", "2MB"], club => {
     return { ...file, seq, bytes: Buffer.from(await (await fetch(url)).arrayBuffer()) };
   }
 
+  it("a former member deletes a file under Your files", async () => {
+    const { conv, ann, page } = await openGroup();
+    await page.locator("input[type=file][multiple]").first().setInputFiles(pdf("route.pdf", 2000));
+    await ann.write("");
+    await page.locator(".tick.sent").waitFor();
+    const { id } = await receive(conv);
+    const row = page.getByRole("dialog").locator("li", { hasText: "route.pdf" });
+    await ann.choose("Your files");
+    await button(row, "Show").click();
+    await club.ask("ann", "conv.leave", { conv });
+    await ann.row("Hiking").waitFor({ state: "detached" });
+    await ann.choose("Your files");
+    await row.waitFor();
+    await checkScreen(page, "own_files");
+    await button(row, "Delete").click();
+    await button(page.locator("dialog.ask"), "Delete").click();
+    await page.getByText("You have no files.").waitFor();
+    assert.deepEqual((await benOverHttp().fileLinks([id])).links, []);
+  });
+
   it("a pasted photo has its size at once, and camera data only as an original", async () => {
     const { conv, ann, page } = await openGroup();
     const photo = await makePhoto(page, "tower.jpg", { orientation: 6 });

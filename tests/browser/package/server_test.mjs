@@ -139,7 +139,7 @@ describe("a wrong argument of the back end's client", () => {
       .flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype))
       .filter(name => !name.startsWith("_"))
       .filter(name => !["users", "events", "command", "setProfile", "groups",
-                        "blocks", "reports", "beginUpload", "create", "listConversations",
+                        "blocks", "reports", "beginUpload", "listUploads", "create", "listConversations",
                         "sync", "setStatus", "contacts", "registerPush",
                         "unregisterPush", "removeAccount", "webhooks"].includes(name));
     for (const name of names)

@@ -395,6 +395,11 @@ struct meaning {
     return {{"op", "file.cancel"}, {"id", request.id.value()}};
   }
 
+  json operator()(const frame::file_list& request) const {
+    return {
+      {"op", "file.list"}, {"after", request.after}, {"limit", request.limit}};
+  }
+
   json operator()(const frame::file_link& request) const {
     json result{{"op", "file.link"}};
     for (const auto& id : request.ids)

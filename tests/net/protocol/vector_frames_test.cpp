@@ -411,6 +411,18 @@ std::optional<frame::reply> file_reply(const std::string& op,
                                .state = from.at("stored") == true
                                           ? file_state::stored
                                           : file_state::begun}};
+  if (op == "file.list") {
+    frame::file_page page{{}, text(from, "next")};
+    for (const auto& row : from.at("files"))
+      page.files.push_back({{.id = file_id{text(row, "id")},
+                             .owner = user(row, "user"),
+                             .conv = conv(row),
+                             .size = number(row, "size"),
+                             .name = text(row, "name"),
+                             .state = file_state::attached,
+                             .seq = message_seq{number(row, "seq")}}});
+    return page;
+  }
   if (op != "file.link")
     return std::nullopt;
   frame::file_links reply;

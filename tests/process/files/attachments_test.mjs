@@ -104,6 +104,24 @@ test("a former member can free a file, but only with the right to delete", async
   await until("the collector", () => !isStored(id));
 });
 
+test("people list their own files in pages, also those in groups that they have left", async () => {
+  const ask = (op, fields) => shop.ask(op, { as: "lea", ...fields });
+  await shop.ask("user.put", { user: "lea" });
+  assert.deepEqual(await ask("file.list"), { files: [] });
+  const files = [];
+  for (const conv of ["a:one", "a:two", "a:three"]) {
+    await shop.ask("conv.put", { conv, members: ["lea", "bob"] });
+    files.push(await ask("file.begin", { conv, size: 1, name: "tea.txt" }));
+  }
+  await ask("conv.leave", { conv: "a:one" });
+  files.sort((a, b) => a.id < b.id ? -1 : 1);
+  const first = await ask("file.list", { limit: 2 });
+  assert.deepEqual(first.files, files.slice(0, 2));
+  assert.deepEqual(await ask("file.list", { after: first.next }), { files: files.slice(2) });
+  await ask("file.cancel", { id: files[0].id });
+  assert.deepEqual(await ask("file.list"), { files: files.slice(1) });
+});
+
 test("the quota comes back when a file goes, and services have none", async () => {
   const size = 2 << 20;
   const { conv } = await eve.ask("conv.create", { kind: "group", members: ["eve"] });

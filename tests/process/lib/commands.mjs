@@ -99,6 +99,7 @@ const cases = {
   "file.begin": { fields: ({ conv, cid }) => ({ conv, cid, size: 1, name: "n".repeat(255) }) },
   "file.info": { fields: ({ file }) => ({ id: file }), needsFile: true },
   "file.cancel": { fields: ({ file }) => ({ id: file }), needsFile: true },
+  "file.list": { fields: () => ({}), needsFile: true },
   "file.link": { fields: ({ file }) => ({ ids: [file] }), needsFile: true },
   "report.list": { fields: () => ({}) },
   "report.close": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "msg.report" },

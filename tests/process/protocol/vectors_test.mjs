@@ -82,7 +82,7 @@ describe("the examples in tests/vectors", () => {
       "user.remove": ["removal"], "account.remove": ["removal"],
       "hook.create": ["path"],
       "msg.search": ["incomplete"],
-      "file.begin": ["expires"], "file.info": ["expires"],
+      "file.begin": ["expires"], "file.info": ["expires"], "file.list": ["conv", "seq", "name"],
       "msg.get": ["files", "width", "height", "preview"],
       "report.list": ["title", "reason"] };
     let lacking = 0;

@@ -827,6 +827,17 @@ class Commands(Sender):
             "id": id,
         }))
 
+    def list_uploads(
+        self,
+    ) -> AsyncIterator[types.UploadState]:
+        """Returns a page of the caller's files, by id.
+
+        Includes those in groups that the caller has left.
+
+        Yields the rows of all pages."""
+        return self._rows("file.list", "files", **{
+        })
+
     async def file_links(
         self,
         ids: Iterable[str],

@@ -19,7 +19,7 @@ _ANSWER_S = 20.0
 _PAGE_OPS = {"msg.history", "conv.pins", "conv.list", "conv.members",
              "contact.list", "sync", "msg.get", "user.list", "block.list",
              "profile.get", "user.search", "group.list", "invite.list", "report.list",
-             "msg.search", "file.link"}
+             "msg.search", "file.link", "file.list"}
 _PAGES_IN_FLIGHT_MAX = 4
 
 

@@ -1331,16 +1331,29 @@ MatchPage = TypedDict("MatchPage", {
 UploadState = TypedDict("UploadState", {
     "id": str,
     "user": str,
+    "conv": NotRequired[str],
+    "seq": NotRequired[int],
+    "name": NotRequired[str],
     "size": int,
     "stored": bool,
     "expires": NotRequired[int],
 })
-"""The answer to `file.begin` and `file.info`.
+"""A file, as its owner sees it.
 
 `id`: The last segment of an upload's address.
 `user`: A user's id. Case matters. `.` and `..` are not allowed.
+`conv`: Absent: the file is the owner's picture.
+`seq`: The entry that has the file.
 `size`: In bytes.
 `expires`: Milliseconds since 1970-01-01 UTC."""
+
+UploadPage = TypedDict("UploadPage", {
+    "files": list[UploadState],
+    "next": NotRequired[str],
+})
+"""The answer to `file.list`.
+
+`next`: Present if more rows follow. Pass it as `after`."""
 
 FileLink = TypedDict("FileLink", {
     "id": str,
