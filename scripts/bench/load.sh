@@ -42,7 +42,6 @@ probe() {
 scenarios() {
   local n
   load groups --scenario groups --connections 400 --seconds 4
-  load mixed --scenario mixed --connections 400 --rate 1000 --seconds 5
   load history --scenario history --depth 5000 --seconds 4
   load storm --scenario storm --connections 2000 --seconds 4
   for n in 2 10 30 300 1000 3000 10000; do

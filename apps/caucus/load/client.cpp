@@ -18,6 +18,12 @@ namespace {
 constexpr std::size_t parallel_requests = 4;
 constexpr const char* password = "only for a load test";
 
+bool asks_for_page(std::string_view op) {
+  return op.ends_with(".list") || op == "msg.history" || op == "msg.search"
+         || op == "conv.members" || op == "conv.pins" || op == "profile.get"
+         || op == "sync";
+}
+
 account make_one(http_client& client, const std::string& user) {
   const auto who
     = nlohmann::json{{"user", user}, {"password", password}}.dump();
@@ -58,23 +64,33 @@ std::vector<account> make_accounts(const cli::target& target,
 }
 
 void client::open(loop& on) {
+  cut();
+  session_ = on.open(*this);
+}
+
+void client::cut() {
   if (session_)
     session_->cut();
   asked_.clear();
   pages_ = {pages_.in_flight_max};
   others_ = {others_.in_flight_max};
-  session_ = on.open(*this);
 }
 
 void client::ask(std::string_view op, std::string_view fields, answer then) {
   const auto rid = next_rid_++;
-  auto& queue = op == "msg.history" || op == "conv.list" ? pages_ : others_;
+  auto& queue = asks_for_page(op) ? pages_ : others_;
   asked_.emplace(rid, request{&queue, std::move(then)});
   std::string text = R"({"op":")";
   text.append(op).append(R"(","rid":)").append(std::to_string(rid));
   text.append(fields).append("}");
   queue.held.push_back(std::move(text));
   send_held(queue);
+}
+
+void client::tell(std::string_view op, std::string_view fields) {
+  std::string text = R"({"op":")";
+  text.append(op).append("\"").append(fields).append("}");
+  session_->send(std::move(text));
 }
 
 void client::send_held(request_queue& queue) {
@@ -86,6 +102,8 @@ void client::send_held(request_queue& queue) {
 }
 
 void client::on_open() {
+  if (crowd_.greet)
+    return crowd_.greet(*this);
   ask("hello", R"(,"device":"load","token":")" + who_.token + '"',
       [this](const frame_item& item) {
         if (item.type == frame_item::kind::failure)

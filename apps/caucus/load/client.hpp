@@ -41,14 +41,20 @@ public:
   client(crowd& all, std::size_t number, const account& who)
     : number(number), crowd_(all), who_(who) {}
 
-  /// Connects. Closes an older socket at once, and drops the requests that wait
-  /// for an answer there: their callbacks are never called.
+  /// Cuts an older socket, and connects.
   void open(loop& on);
+  /// Closes the socket at once, and drops the requests that wait for an answer:
+  /// their callbacks are never called.
+  void cut();
 
   /// Sends `{"op":OP,"rid":...FIELDS}` and calls `then` with the answer. FIELDS
   /// begins with a comma, or is empty. Holds the request back while the session
   /// has as many in flight as the protocol allows, as real clients do.
   void ask(std::string_view op, std::string_view fields, answer then);
+  /// Sends a command that asks for no answer.
+  void tell(std::string_view op, std::string_view fields);
+
+  [[nodiscard]] std::size_t unanswered() const { return asked_.size(); }
 
   const std::size_t number;
 
@@ -109,6 +115,8 @@ public:
 
   /// Called with each event that a session receives.
   std::function<void(const client&, const frame_item&)> on_event;
+  /// If set, it says `hello` on each new socket. Then do not use `open`.
+  std::function<void(const client&)> greet;
 
 private:
   friend class client;

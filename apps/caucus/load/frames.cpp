@@ -117,7 +117,8 @@ frame_item::kind kind_of(std::string_view text) noexcept {
                                               : frame_item::kind::other;
 }
 
-/// The text behind a quoted key. Empty if there is none.
+} // namespace
+
 std::string_view value_after(std::string_view text,
                              std::string_view key) noexcept {
   const auto found = text.find(key);
@@ -126,8 +127,6 @@ std::string_view value_after(std::string_view text,
   text.remove_prefix(found + key.size());
   return text.substr(std::min(text.find_first_not_of(" :"), text.size()));
 }
-
-} // namespace
 
 bool take_item(std::string_view& frame, frame_item& item) noexcept {
   frame.remove_prefix(std::min(frame.find_first_not_of("[,"), frame.size()));

@@ -55,6 +55,10 @@ struct frame_item {
 [[nodiscard]] bool take_item(std::string_view& frame,
                              frame_item& item) noexcept;
 
+/// All the text behind the first `"key":`. Empty if there is none.
+[[nodiscard]] std::string_view
+value_after(std::string_view text, std::string_view quoted_key) noexcept;
+
 /// The number behind `"key":`, or 0. Takes the first match anywhere in `text`,
 /// so the key must be there only once.
 [[nodiscard]] std::uint64_t number_after(std::string_view text,

@@ -52,10 +52,13 @@ std::string error_text(const char* doing, int error) {
 // -- the loop -----------------------------------------------------------------
 
 loop::loop(const cli::target& target, dialing how)
-  : how_(std::move(how)), upgrade_(upgrade_request(target, how_)),
-    poll_(static_cast<int>(
-      checked(::epoll_create1(EPOLL_CLOEXEC), "epoll_create1"))),
+  : how_(std::move(how)), poll_(static_cast<int>(checked(
+                            ::epoll_create1(EPOLL_CLOEXEC), "epoll_create1"))),
     buffer_(read_bytes, '\0') {
+  add_target(target);
+}
+
+void loop::add_target(const cli::target& target) {
   addrinfo wanted{};
   wanted.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
@@ -64,14 +67,16 @@ loop::loop(const cli::target& target, dialing how)
   if (failed != 0)
     throw std::runtime_error{"cannot resolve " + target.host + ": "
                              + ::gai_strerror(failed)};
-  std::memcpy(&address_, found->ai_addr, found->ai_addrlen);
-  address_bytes_ = found->ai_addrlen;
+  auto& node = endpoints_.emplace_back();
+  node.upgrade = upgrade_request(target, how_);
+  std::memcpy(&node.address, found->ai_addr, found->ai_addrlen);
+  node.address_bytes = found->ai_addrlen;
   ::freeaddrinfo(found);
 }
 
 std::shared_ptr<lean_session> loop::open(session_owner& owner) {
   auto made = std::make_shared<lean_session>(*this, owner);
-  made->connect();
+  made->connect(endpoints_[opened_++ % endpoints_.size()]);
   return made;
 }
 
@@ -122,18 +127,18 @@ void loop::wait(clock::time_point until) {
 
 // -- a session ----------------------------------------------------------------
 
-void lean_session::connect() {
+void lean_session::connect(const loop::endpoint& node) {
   socket_ = fd{static_cast<int>(
-    checked(::socket(loop_.address_.ss_family,
+    checked(::socket(node.address.ss_family,
                      SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0),
             "socket"))};
   const int on = 1;
   checked(::setsockopt(socket_.raw(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on),
           "TCP_NODELAY");
-  const auto* to = reinterpret_cast<const sockaddr*>(&loop_.address_);
+  const auto* to = reinterpret_cast<const sockaddr*>(&node.address);
   // `flush` reports an error, so `on_closed` never comes during this call.
-  (void)::connect(socket_.raw(), to, loop_.address_bytes_);
-  leaving_ = loop_.upgrade_;
+  (void)::connect(socket_.raw(), to, node.address_bytes);
+  leaving_ = node.upgrade;
   epoll_event event{};
   event.events = EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET;
   event.data.ptr = this;

@@ -44,8 +44,12 @@ public:
   /// Resolves the host name. Throws std::runtime_error if that fails.
   explicit loop(const cli::target& target, dialing how = {});
 
-  /// Starts to connect. `on_open` or `on_closed` follows, not during this call.
-  /// The owner may drop the session only outside of `run_until`, or in `done`.
+  /// Adds another node of the same cluster. Throws as the constructor does.
+  void add_target(const cli::target& target);
+
+  /// Starts to connect, to each target in turn. `on_open` or `on_closed`
+  /// follows, not during this call. The owner must not drop the session during
+  /// a callback of any session.
   std::shared_ptr<lean_session> open(session_owner& owner);
 
   /// Calls `task` at the time `when`, or at once if that has passed.
@@ -64,15 +68,20 @@ public:
 private:
   friend class lean_session;
 
+  struct endpoint {
+    std::string upgrade; // the HTTP request, the same for all sessions
+    sockaddr_storage address{};
+    socklen_t address_bytes = 0;
+  };
+
   void pace_on(clock::time_point due, clock::duration step,
                const std::shared_ptr<paced_task>& task);
   void flush_all();
   void wait(clock::time_point until);
 
   dialing how_;
-  std::string upgrade_; // the HTTP request, the same for all sessions
-  sockaddr_storage address_{};
-  socklen_t address_bytes_ = 0;
+  std::vector<endpoint> endpoints_;
+  std::size_t opened_ = 0;
   fd poll_;                                          // the epoll descriptor
   std::string buffer_;                               // target of every recv()
   std::vector<std::shared_ptr<lean_session>> eager_; // have something to send
@@ -92,7 +101,7 @@ public:
 private:
   friend class loop;
 
-  void connect();
+  void connect(const loop::endpoint& node);
   void on_events(std::uint32_t events);
   /// Sends waiting commands until the socket takes no more.
   void flush();

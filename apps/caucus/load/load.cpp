@@ -19,12 +19,26 @@ namespace caucus::cli {
 namespace {
 
 constexpr std::size_t connections_max = 25'000; // an address has 28,000 ports
-constexpr double mixed_rate_default = 500;
+
+std::string complete_day(load_options& options) {
+  if (options.connections > 0 || options.members > 0 || options.window > 0
+      || options.rate > 0 || options.marks || options.read_back
+      || !options.conv.empty())
+    return "only --users and --speed change the load of the day";
+  if (options.key.empty())
+    return "day needs a --key, from `caucus admin key add`";
+  if (options.users == 0)
+    options.users = traits_of(scenario::day).users_max;
+  options.connections = options.users;
+  return options.users > connections_max * options.urls.size()
+           ? "--users may be at most " + std::to_string(connections_max)
+               + " for each --url"
+           : "";
+}
 
 /// Completes the options of scenarios that send messages.
 std::string complete_talk(load_options& options) {
   const auto& traits = traits_of(options.workload);
-  const auto mixed = options.workload == scenario::mixed;
   const auto history = options.workload == scenario::history;
   if (options.window > 0 && options.rate > 0)
     return "give --window or --rate, not both";
@@ -32,12 +46,6 @@ std::string complete_talk(load_options& options) {
     return "history takes a --window, not a --rate";
   if (!history && !options.conv.empty())
     return "only history takes a --conv";
-  if (mixed && options.window > 0)
-    return "mixed takes a --rate, not a --window";
-  if (mixed && (options.connections < 4 || options.users < 4))
-    return "mixed needs at least 4 sessions and 4 users";
-  if (mixed && options.rate == 0)
-    options.rate = mixed_rate_default;
   if (options.rate == 0 && options.window == 0)
     options.window = traits.window;
   if (traits.members == 0)
@@ -76,17 +84,16 @@ void add_load_shape(CLI::App& load, load_options& into) {
     ->check(count);
   load
     .add_option("--users", into.users,
-                "Number of accounts that share the sessions. They are "
-                "registered first, and the node hashes a password for each (0: "
+                "day: number of people (0: 900). Otherwise the accounts that "
+                "share the sessions; the node hashes a password for each (0: "
                 "one for each session, at most 100; 16 for idle and storm)")
     ->check(count);
   load.add_option("--user-prefix", into.user_prefix,
                   "Names the accounts PREFIX-0, PREFIX-1, ... and uses those "
                   "that exist (default: a new prefix)");
   load
-    .add_option(
-      "--members", into.members,
-      "Sessions in each group (0: 100 for fanout, 8 for groups and mixed)")
+    .add_option("--members", into.members,
+                "Sessions in each group (0: 100 for fanout, 8 for groups)")
     ->check(count);
   load
     .add_option("--depth", into.depth,
@@ -111,6 +118,19 @@ void add_load_shape(CLI::App& load, load_options& into) {
     ->check(CLI::Range(0.1, 3600.0));
 }
 
+void add_day_options(CLI::App& load, load_options& into) {
+  load
+    .add_option("--key", into.key,
+                "day: key of a service, from `caucus admin key add`")
+    ->envname("CAUCUS_KEY");
+  load
+    .add_option("--speed", into.speed,
+                "day: people act this many times as fast")
+    ->check(CLI::Range(0.01, 1000.0));
+  // Hidden: it is for the test that compares the day with the real page.
+  load.add_flag("--scripted", into.scripted)->group("");
+}
+
 } // namespace
 
 const scenario_traits& traits_of(scenario workload) noexcept {
@@ -122,16 +142,20 @@ const scenario_traits& traits_of(scenario workload) noexcept {
     {"idle", "session and second", 1000, 16, 0, 0},
     {"storm", "session that came back", 1000, 16, 0, 0},
     {"history", "page", 32, 100, connections_max, 64}, // one group for all
-    {"mixed", "answer or event", 200, 100, 8, 0}};
+    {"day", "person and second", 0, 900, 0, 0}};
   return all[static_cast<std::size_t>(workload)];
 }
 
 std::string complete(load_options& options) {
-  const auto target = parse_url(options.url);
-  if (!target || target->tls)
-    return "--url must be ws://HOST:PORT";
-  if (!options.allow_remote && is_exposed(*target))
-    return "the target is another machine; allow that with --allow-remote";
+  for (const auto& url : options.urls) {
+    const auto target = parse_url(url);
+    if (!target || target->tls)
+      return "--url must be ws://HOST:PORT";
+    if (!options.allow_remote && is_exposed(*target))
+      return "the target is another machine; allow that with --allow-remote";
+  }
+  if (options.workload == scenario::day)
+    return complete_day(options);
   const auto& traits = traits_of(options.workload);
   if (options.connections == 0)
     options.connections = traits.connections;
@@ -152,21 +176,25 @@ runner add_load(CLI::App& app) {
   auto& into = *options;
   auto& load = *app.add_subcommand(
     "load", "Loads a node through WebSockets and measures it");
-  load.add_option("--url", into.url, "ws://HOST:PORT of the node")
+  load
+    .add_option("--url", into.urls,
+                "ws://HOST:PORT of a node; repeat it to spread the sessions")
     ->capture_default_str();
   std::map<std::string, scenario> scenarios;
   for (auto each :
        {scenario::send, scenario::fanout, scenario::groups, scenario::idle,
-        scenario::storm, scenario::history, scenario::mixed})
+        scenario::storm, scenario::history, scenario::day})
     scenarios.emplace(traits_of(each).name, each);
   add_choice(
     load, "--scenario", into.workload, scenarios,
     "send: pairs talk; fanout: a few large groups; groups: many small groups; "
     "idle: sessions only answer pings; storm: all sessions reconnect at once; "
-    "history: sessions read pages at random positions; mixed: an ordinary day");
+    "history: sessions read pages at random positions; day: people use the "
+    "page");
   add_load_shape(load, into);
+  add_day_options(load, into);
   load.add_flag("--marks", into.marks,
-                "Receivers confirm each message, as real clients do: one more "
+                "Receivers confirm each message: one more "
                 "command for each delivery");
   load.add_flag("--read-back", into.read_back,
                 "Read all messages after the run, and check that each "
@@ -176,7 +204,7 @@ runner add_load(CLI::App& app) {
                 "Measure CPU and memory of this process; can be repeated")
     ->check(CLI::Range(1, std::numeric_limits<int>::max()));
   load.add_option("--json", into.json_file,
-                  "Also write the result to this file");
+                  "Write all figures to this file, for scripts");
   load.add_flag("--allow-remote", into.allow_remote,
                 "Allow a target that is not this machine");
   return [options] { return run_and_report(*options); };

@@ -21,8 +21,8 @@ enum class scenario : std::uint8_t {
   storm,
   /// Sessions read pages at random positions of a long conversation.
   history,
-  /// An ordinary day: pairs and groups send, type, read and scroll, at a rate.
-  mixed,
+  /// People use the page, at the rates of day/habits.hpp.
+  day,
 };
 
 /// The properties of a scenario. The numbers are defaults for `load_options`.
@@ -39,7 +39,7 @@ struct scenario_traits {
 
 /// For numbers, 0 means the default of the scenario; `complete` fills it in.
 struct load_options {
-  std::string url = "ws://127.0.0.1:8080";
+  std::vector<std::string> urls{"ws://127.0.0.1:8080"};
   scenario workload = scenario::send;
   std::size_t connections = 0;
   std::size_t users = 0;
@@ -48,12 +48,15 @@ struct load_options {
   std::size_t window = 0;     // unanswered sends, all sessions together
   double rate = 0;            // sends per second, all together; 0: use `window`
   double seconds = 10;
+  double speed = 1;          // day: people act this many times as fast
+  std::string key{};         // day: of the service that creates the people
   std::string user_prefix{}; // of account names; empty: a random one
   std::vector<int> server{}; // pids of the node; empty: do not measure it
   std::string conv{};        // history: a conversation with `depth` messages
   std::string json_file{};   // empty: write no file
   bool marks = false;        // receivers send `mark.delivered`
   bool read_back = false;    // read all messages after the run and count them
+  bool scripted = false;     // day: standard input says what people do
   bool allow_remote = false;
 };
 

@@ -39,9 +39,9 @@ void add_pairs(load_plan& plan, std::size_t sessions, std::size_t users) {
 }
 
 /// Adds groups of `members` sessions. The last one also gets the sessions that
-/// remain. Its users begin with `first_user`.
+/// remain.
 void add_groups(load_plan& plan, std::size_t sessions, std::size_t members,
-                std::size_t first_user, std::size_t users) {
+                std::size_t users) {
   // Several senders: the node limits how fast a single session may send.
   constexpr std::size_t speakers_per_group = 4;
   const auto groups
@@ -53,8 +53,7 @@ void add_groups(load_plan& plan, std::size_t sessions, std::size_t members,
     const auto conversation = plan.conversations.size();
     plan.conversations.push_back({.users = {}, .creator = creator});
     for (std::size_t i = 0; i < size; ++i) {
-      const auto user
-        = first_user + group * users_per_group + i % users_per_group;
+      const auto user = group * users_per_group + i % users_per_group;
       if (i < users_per_group)
         plan.conversations.back().users.push_back(user);
       plan.user_of_session.push_back(user);
@@ -74,19 +73,13 @@ load_plan make_plan(const load_options& options) {
   const auto users = options.users;
   switch (options.workload) {
     case scenario::send: add_pairs(plan, sessions, users); break;
-    case scenario::mixed: {
-      const auto rest = sessions - sessions / 2;
-      add_pairs(plan, sessions / 2, users / 2);
-      add_groups(plan, rest, std::min(options.members, rest), users / 2,
-                 users - users / 2);
-      break;
-    }
+    case scenario::day:
     case scenario::idle:
     case scenario::storm:
       for (std::size_t i = 0; i < sessions; ++i)
         plan.user_of_session.push_back(i % users);
       break;
-    default: add_groups(plan, sessions, options.members, 0, users);
+    default: add_groups(plan, sessions, options.members, users);
   }
   count_listeners(plan);
   return plan;

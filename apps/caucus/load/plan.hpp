@@ -37,8 +37,7 @@ struct load_plan {
 /// send: sessions 2k and 2k+1 share a direct conversation, and both send.
 /// fanout, groups, history: every `members` sessions form a group with its own
 /// users, so a message reaches exactly these sessions; up to four sessions of
-/// each group send. mixed: half of the sessions form pairs, the others groups.
-/// idle, storm: nobody sends.
+/// each group send. idle, storm: nobody sends. day: see day/company.hpp.
 [[nodiscard]] load_plan make_plan(const load_options& options);
 
 } // namespace caucus::cli

@@ -31,11 +31,11 @@ double cpu_us_per_unit(const load_report& report, const usage_span& usage) {
       case scenario::send: return acked;
       case scenario::fanout:
       case scenario::groups: return delivered;
+      case scenario::day:
       case scenario::idle:
         return static_cast<double>(report.options.connections) * report.seconds;
       case scenario::storm:
       case scenario::history: return errands;
-      case scenario::mixed: return acked + delivered + errands;
     }
     return 0.0;
   };
@@ -53,6 +53,59 @@ nlohmann::json usage_json(const load_report& report, const usage_span& usage) {
           {"cpu_share", per(usage.cpu_seconds(), report.seconds)},
           {"cpu_us_per_unit", cpu_us_per_unit(report, usage)},
           {"rss_bytes", usage.end.rss_bytes}};
+}
+
+nlohmann::json timeline_json(const load_report& report) {
+  auto samples = nlohmann::json::array();
+  for (const auto& [seconds, delivery, server] : report.timeline)
+    samples.push_back(
+      {{"seconds", seconds},
+       {"delivery", delivery},
+       {"cpu_s", server.cpu_seconds - report.server.begin.cpu_seconds},
+       {"rss_bytes", server.rss_bytes}});
+  return samples;
+}
+
+/// Empty if nothing of this kind was measured.
+std::string latency_row(std::string_view title, double per_second,
+                        const nlohmann::json& latency) {
+  if (latency["count"] == 0)
+    return {};
+  const auto ms
+    = [&](const char* key) { return latency[key].get<double>() / 1000; };
+  return fmt::format("  {:<14}{:>8.0f} /s{:>9.1f} ms{:>9.1f} ms{:>9.1f} ms\n",
+                     title, per_second, ms("p50_us"), ms("p99_us"),
+                     ms("max_us"));
+}
+
+std::string usage_row(const nlohmann::json& report, const char* process) {
+  if (!report.contains(process))
+    return {};
+  const auto& usage = report[process];
+  return fmt::format(
+    "  {:<14}{:.2f} cores, {:.0f} MB, {:.1f} us for each {}\n", process,
+    usage["cpu_share"].get<double>(), usage["rss_bytes"].get<double>() / 1e6,
+    usage["cpu_us_per_unit"].get<double>(), report["unit"].get<std::string>());
+}
+
+/// What was checked, and what went wrong.
+std::string outcome_rows(const nlohmann::json& report) {
+  std::string text;
+  if (report["expected"] != 0)
+    text += fmt::format("  delivered     {} of {}\n",
+                        report["delivered"].dump(), report["expected"].dump());
+  if (const auto found = report.value("read_back", nlohmann::json{});
+      !found.is_null())
+    text += found["whole"] == true
+              ? fmt::format("  read back     {} lost, {} doubled\n",
+                            found["lost"].dump(), found["doubled"].dump())
+              : "  read back     not finished\n";
+  for (const auto* key : {"heads", "unanswered", "sessions_lost"})
+    if (report[key] != 0)
+      text += fmt::format("  {:<14}{}\n", key, report[key].dump());
+  for (const auto& [code, count] : report["errors"].items())
+    text += fmt::format("  errors        {} {}\n", count.dump(), code);
+  return text;
 }
 
 } // namespace
@@ -89,11 +142,14 @@ read_back_counts tally::counts() const {
 bool good(const load_report& report) {
   const auto& totals = report.totals;
   const auto found = report.found.value_or(read_back_counts{});
+  // Only the people of the day load what a `heads` event leaves out.
+  const auto may_skip
+    = totals.heads > 0 && report.options.workload != scenario::day;
   return totals.sessions_lost == 0 && totals.errors.empty()
          && totals.unanswered == 0 && found.lost == 0 && found.doubled == 0
          && found.whole
          && (totals.delivered == totals.expected
-             || (totals.heads > 0 && totals.delivered < totals.expected));
+             || (may_skip && totals.delivered < totals.expected));
 }
 
 nlohmann::json to_json(const load_report& report) {
@@ -121,6 +177,8 @@ nlohmann::json to_json(const load_report& report) {
                         {"unanswered", totals.unanswered},
                         {"sessions_lost", totals.sessions_lost},
                         {"generator", usage_json(report, report.own)}};
+  if (!report.timeline.empty())
+    result["timeline"] = timeline_json(report);
   if (!options.server.empty()) {
     result["server"] = usage_json(report, report.server);
     result["rss_bytes_per_session"] = rss_per_session(report);
@@ -137,10 +195,23 @@ nlohmann::json to_json(const load_report& report) {
 }
 
 std::string to_table(const nlohmann::json& report) {
-  std::string text;
-  for (const auto& [name, value] : report.items())
-    text += fmt::format("  {:<22} {}\n", name, value.dump());
-  return text;
+  auto text = fmt::format(
+    "{}: {} sessions for {:.1f} s\n", report["scenario"].get<std::string>(),
+    report["connections"].dump(), report["seconds"].get<double>());
+  const auto rows
+    = latency_row("sends", report["acks_per_s"].get<double>(), report["ack"])
+      + latency_row("deliveries", report["deliveries_per_s"].get<double>(),
+                    report["delivery"])
+      + latency_row("other answers", report["errands_per_s"].get<double>(),
+                    report["errand"]);
+  if (!rows.empty())
+    text += fmt::format("{:>27}{:>12}{:>12}{:>12}\n{}", "rate", "median",
+                        "99 %", "longest", rows);
+  text += usage_row(report, "server") + usage_row(report, "generator");
+  if (report["scenario"] == "idle" && report.contains("server"))
+    text += fmt::format("  a session     {:.1f} KB\n",
+                        report["rss_bytes_per_session"].get<double>() / 1000);
+  return text + outcome_rows(report);
 }
 
 } // namespace caucus::cli

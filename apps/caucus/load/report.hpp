@@ -61,6 +61,13 @@ private:
   std::vector<std::uint32_t> found_;
 };
 
+/// One interval of the measured time.
+struct load_sample {
+  double seconds = 0; // from the start to the end of the interval
+  std::map<std::string, double> delivery; // see histogram::latencies
+  process_usage server;                   // at the end of the interval
+};
+
 /// Latencies are in nanoseconds, from when a request was due. The latencies,
 /// `acked` and `delivered` cover only the measured time.
 struct load_report {
@@ -71,6 +78,8 @@ struct load_report {
   histogram errand;   // other requests; storm: sessions that reconnected
   std::uint64_t acked = 0;
   std::uint64_t delivered = 0;
+  std::vector<load_sample> timeline;
+  histogram recent_delivery; // since the last sample
   load_totals totals;
   std::optional<read_back_counts> found;
   usage_span own;
@@ -92,7 +101,7 @@ struct load_report {
 /// Returns one object. Latencies are in microseconds.
 [[nodiscard]] nlohmann::json to_json(const load_report& report);
 
-/// The fields of `to_json` for a terminal, each on its own line.
+/// The main figures of `to_json` for a terminal, rounded and with units.
 [[nodiscard]] std::string to_table(const nlohmann::json& report);
 
 } // namespace caucus::cli

@@ -1,6 +1,8 @@
-// Runs one load and measures it. `talk` sends the messages, `errands` all other
-// requests. Everything runs on the loop's thread.
+// Runs one load and measures it. `talk` sends the messages, `errands` reads
+// pages. Everything runs on the loop's thread.
 #include "apps/caucus/load/client.hpp"
+#include "apps/caucus/load/context.hpp"
+#include "apps/caucus/load/day/busy_day.hpp"
 #include "apps/caucus/load/plan.hpp"
 #include "apps/caucus/load/progress.hpp"
 #include "apps/caucus/load/report.hpp"
@@ -17,42 +19,16 @@ namespace {
 
 using clock = loop::clock;
 
-constexpr auto setup_max = std::chrono::seconds{120};
 /// The wait for the last answers ends when nothing has arrived for this long.
 constexpr auto silence_max = std::chrono::seconds{5};
 constexpr auto reconnect_max = std::chrono::seconds{60};
 constexpr double warm_up_share = 0.1;
-constexpr std::size_t opening_max = 64; // sessions that open at a time
+constexpr auto sample_interval = std::chrono::seconds{10};
 /// The pause after an error, so that errors do not become the load.
 constexpr auto pause_after_error = std::chrono::milliseconds{20};
 /// Marks in flight for each session. A later message's mark covers the rest.
 constexpr std::size_t marks_max = 64;
 constexpr std::size_t padding_bytes = 74; // a body of 100 bytes in JSON
-constexpr auto pause_after_refusal = std::chrono::milliseconds{100};
-/// Requests without an answer. At this limit the node is too slow for the rate.
-constexpr std::size_t waiting_max = 4096;
-
-/// What the parts of a load run share.
-struct load_context {
-  const load_options& options;
-  cli::target target = parse_url(options.url).value();
-  load_plan plan = make_plan(options);
-  load_report report{};
-  std::vector<account> accounts{};
-  cli::loop loop{target};
-  cli::crowd crowd{}; // must be destroyed before the loop
-  // The measured time. The end is unknown until it has passed.
-  clock::time_point from = clock::time_point::max();
-  clock::time_point to = clock::time_point::max();
-
-  [[nodiscard]] bool measures(clock::time_point when) const {
-    return when >= from && when < to;
-  }
-  void count_error(const frame_item& failure) {
-    ++report.totals
-        .errors[std::string{string_after(failure.text, R"("code")")}];
-  }
-};
 
 /// Lets the senders of a plan send. With a window, each answer starts the next
 /// message. With a rate, messages are due at fixed times and latency counts
@@ -205,15 +181,9 @@ private:
         });
       return;
     }
-    auto& report = context_.report;
     sent_[number].acknowledged = true;
-    ++report.totals.acked;
-    report.totals.expected += context_.plan.speakers[speaker].listeners;
     ++head_[context_.plan.speakers[speaker].conversation];
-    if (context_.measures(now))
-      ++report.acked;
-    if (context_.measures(due))
-      report.ack.record_span(now - due);
+    context_.count_ack(due, now, context_.plan.speakers[speaker].listeners);
     if (sending_ && !paced)
       send(speaker, now);
   }
@@ -232,12 +202,7 @@ private:
     const auto& speaker = context_.plan.speakers[message.speaker];
     if (speaker.session == listener.number)
       return; // whether a sender gets its own message depends on the server
-    const auto now = clock::now();
-    ++report.totals.delivered;
-    if (context_.measures(now))
-      ++report.delivered;
-    if (context_.measures(message.due))
-      report.delivery.record_span(now - message.due);
+    context_.count_delivery(message.due, clock::now());
     if (context_.options.marks)
       mark(listener.number, speaker.conversation,
            number_after(item.text, R"("seq")"));
@@ -296,10 +261,8 @@ private:
   bool sending_ = false;
 };
 
-/// Sends requests for random sessions. In the scenario `history`, each answer
-/// starts the next request, for a page at a random position in the
-/// conversation. In `mixed`, requests have a fixed rate: marks, typing, pages
-/// and lists.
+/// The scenario `history`: each answer starts the next request, for a page at a
+/// random position in the conversation.
 class errands {
 public:
   /// `talking` has the ids of the conversations.
@@ -309,16 +272,6 @@ public:
   void start() {
     running_ = true;
     const auto sessions = context_.crowd.size();
-    if (context_.options.workload == scenario::mixed)
-      return context_.loop.pace(context_.options.rate,
-                                [=, this](clock::time_point) {
-                                  if (!running_)
-                                    return pace_step::end;
-                                  if (waiting_ == waiting_max)
-                                    return pace_step::wait;
-                                  ask_anything(below(sessions), clock::now());
-                                  return pace_step::next;
-                                });
     // More pages than this would only wait in the generator.
     const auto max = sessions * limits::pages_in_flight_max;
     for (std::size_t i = 0; i < std::min(context_.options.window, max); ++i)
@@ -330,34 +283,9 @@ public:
   [[nodiscard]] std::size_t unanswered() const { return waiting_; }
 
 private:
-  /// Of 10 requests on average, 4 mark, 3 type, 2 read a page and 1 reads a
-  /// list.
-  void ask_anything(std::size_t session, clock::time_point due) {
-    const auto conversation = context_.plan.conversation_of_session[session];
-    const auto conv = talk_.conv_field(conversation);
-    // The first message brings the other person into a direct conversation.
-    const auto dice = talk_.head(conversation) == 0 ? 9 : below(10);
-    if (dice < 4)
-      ask(session, due, "mark.read",
-          conv + R"(,"seq":)" + std::to_string(talk_.head(conversation)));
-    else if (dice < 7)
-      ask(session, due, "typing", conv + R"(,"on":true)");
-    else if (dice < 9)
-      ask_page(session, due);
-    else
-      ask(session, due, "conv.list", R"(,"limit":20)");
-  }
-
   void ask_page(std::size_t session, clock::time_point due) {
     const auto conversation = context_.plan.conversation_of_session[session];
     const auto before = 1 + below(talk_.head(conversation) + 1);
-    ask(session, due, "msg.history",
-        talk_.conv_field(conversation) + R"(,"limit":50,"before":)"
-          + std::to_string(before));
-  }
-
-  void ask(std::size_t session, clock::time_point due, std::string_view op,
-           const std::string& fields) {
     ++waiting_;
     const auto on_answer = [this, session, due](const frame_item& item) {
       --waiting_;
@@ -366,10 +294,14 @@ private:
       const auto now = clock::now();
       if (context_.measures(now))
         context_.report.errand.record_span(now - due);
-      if (running_ && context_.options.workload == scenario::history)
+      if (running_)
         ask_page(session, now);
     };
-    context_.crowd[session].ask(op, fields, on_answer);
+    context_.crowd[session].ask("msg.history",
+                                talk_.conv_field(conversation)
+                                  + R"(,"limit":50,"before":)"
+                                  + std::to_string(before),
+                                on_answer);
   }
 
   /// A random number from 0 to `bound - 1`.
@@ -412,6 +344,20 @@ void reconnect_all(load_context& run, double seconds) {
       run.report.errand.record_span(clock::now() - began);
     });
   }
+}
+
+/// Adds a sample to the timeline after each interval of the measured time.
+void schedule_sample(load_context& run) {
+  run.loop.at(clock::now() + sample_interval, [&run] {
+    const auto now = clock::now();
+    if (!run.measures(now))
+      return;
+    run.report.timeline.push_back(
+      {std::chrono::duration<double>{now - run.from}.count(),
+       run.report.recent_delivery.latencies(), usage_of(run.options.server)});
+    run.report.recent_delivery = {};
+    schedule_sample(run);
+  });
 }
 
 /// Lets `work` run for the measured time.
@@ -462,10 +408,10 @@ void talk_and_listen(load_context& run) {
   const auto history = run.options.workload == scenario::history;
   if (history && run.options.conv.empty())
     write_history(run, talking);
-  if (!history)
-    talking.start();
-  if (history || run.options.workload == scenario::mixed)
+  if (history)
     running.start();
+  else
+    talking.start();
   warm_up(run);
   measure(run, pass_time);
   talking.stop();
@@ -476,15 +422,25 @@ void talk_and_listen(load_context& run) {
     run.report.found = talking.read_back(clock::now() + setup_max);
 }
 
-} // namespace
+void run_day(load_context& run, const std::string& prefix) {
+  busy_day day{run, prefix};
+  if (run.options.scripted)
+    return day.follow_input();
+  run.report.sessions.begin = usage_of(run.options.server);
+  day.connect_all();
+  run.report.sessions.end = usage_of(run.options.server);
+  day.start();
+  pass_time(run, habits::typing_seconds / run.options.speed);
+  warm_up(run);
+  schedule_sample(run);
+  measure(run, pass_time);
+  day.stop();
+  drain(run, [&day] { return day.is_quiet(); });
+  day.count_losses();
+}
 
-load_report run_load(const load_options& options) {
-  load_context run{options};
-  run.report.options = options;
-  // Users of earlier runs may still be in the store.
-  const auto prefix = options.user_prefix.empty()
-                        ? "load-" + std::to_string(std::random_device{}())
-                        : options.user_prefix;
+void run_plan(load_context& run, const std::string& prefix) {
+  const auto& options = run.options;
   run.accounts = make_accounts(run.target, prefix, options.users, setup_max);
   run.report.sessions.begin = usage_of(options.server);
   run.crowd.add(run.accounts, run.plan.user_of_session);
@@ -501,6 +457,23 @@ load_report run_load(const load_options& options) {
     measure(run, reconnect_all);
   else
     talk_and_listen(run);
+}
+
+} // namespace
+
+load_report run_load(const load_options& options) {
+  load_context run{options};
+  run.report.options = options;
+  for (std::size_t i = 1; i < options.urls.size(); ++i)
+    run.loop.add_target(parse_url(options.urls[i]).value());
+  // Users of earlier runs may still be in the store.
+  const auto prefix = options.user_prefix.empty()
+                        ? "load-" + std::to_string(std::random_device{}())
+                        : options.user_prefix;
+  if (options.workload == scenario::day)
+    run_day(run, prefix);
+  else
+    run_plan(run, prefix);
   run.report.totals.sessions_lost = run.crowd.lost();
   if (run.crowd.lost() > 0)
     std::cerr << "  a session was lost: " << run.crowd.failure() << '\n';

@@ -8,7 +8,7 @@ namespace options_test {
 using namespace caucus::cli;
 
 TEST_CASE("a remote target is refused unless it is allowed") {
-  load_options options{.url = "ws://10.0.0.1:80"};
+  load_options options{.urls = {"ws://10.0.0.1:80"}};
   CHECK(!complete(options).empty());
   options.allow_remote = true;
   CHECK(complete(options).empty());
@@ -50,18 +50,22 @@ TEST_CASE("more sessions than ports are refused") {
   CHECK(!complete(options).empty());
 }
 
-TEST_CASE("the mixed scenario has a rate, and page scenarios have a window") {
-  load_options day{.workload = scenario::mixed};
+TEST_CASE("the day needs a key, and has one session for each person") {
+  load_options day{.workload = scenario::day, .users = 5000};
+  CHECK(!complete(day).empty());
+  day.key = "key";
+  auto paced = day;
+  paced.rate = 100;
+  CHECK(!complete(paced).empty());
   REQUIRE(complete(day).empty());
-  CHECK(day.rate > 0);
-  CHECK(day.window == 0);
+  CHECK(day.connections == 5000);
+}
+
+TEST_CASE("the scenario history has a window and one group") {
   load_options pages{.workload = scenario::history};
   REQUIRE(complete(pages).empty());
   CHECK(pages.window == 64);
   CHECK(pages.members == pages.connections);
-  day.rate = 0;
-  day.window = 4;
-  CHECK(!complete(day).empty());
 }
 
 } // namespace options_test

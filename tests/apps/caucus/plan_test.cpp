@@ -1,4 +1,5 @@
 // Behaviour of apps/caucus/load/plan.hpp.
+#include "apps/caucus/load/day/company.hpp"
 #include "apps/caucus/load/plan.hpp"
 
 #include <doctest/doctest.h>
@@ -91,25 +92,16 @@ TEST_CASE("idle sessions share their users and send nothing") {
   CHECK(plan.speakers.empty());
 }
 
-TEST_CASE("in the mixed scenario, half of the sessions are pairs and the "
-          "others in groups") {
-  auto plan = plan_of({.workload = scenario::mixed,
-                       .connections = 40,
-                       .users = 40,
-                       .members = 10});
-  REQUIRE(plan.user_of_session.size() == 40);
-  REQUIRE(plan.conversation_of_session.size() == 40);
-  REQUIRE(plan.conversations.size() == 10 + 2);
-  CHECK(plan.conversations[9].direct);
-  CHECK_FALSE(plan.conversations[10].direct);
-  CHECK(plan.conversations[10].creator == 20);
-  CHECK(plan.speakers[0].listeners == 1);
-  CHECK(plan.speakers[20].listeners == 9);
-  for (std::size_t i = 0; i < 40; ++i) {
-    const auto& users
-      = plan.conversations[plan.conversation_of_session[i]].users;
-    CHECK(std::count(users.begin(), users.end(), plan.user_of_session[i]) == 1);
-  }
+TEST_CASE("every person of the day has the same kinds of conversations") {
+  const auto companies = plan_companies("p", habits::company_size + 1);
+  REQUIRE(companies.size() == 2);
+  CHECK(companies[1].size == 1);
+  std::vector<double> shares(habits::company_size);
+  for (const auto& room : companies[0].rooms)
+    for (const auto person : room.members)
+      shares[person] += room.share;
+  for (const auto share : shares)
+    CHECK(share == doctest::Approx(100));
 }
 
 } // namespace plan_test

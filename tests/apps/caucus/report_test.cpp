@@ -41,6 +41,16 @@ TEST_CASE("rates and costs are per second and per delivery") {
   CHECK(json["good"] == true);
 }
 
+TEST_CASE("the table has rounded figures with units") {
+  CHECK(to_table(to_json(*sample())) == R"(fanout: 10 sessions for 2.0 s
+                       rate      median        99 %     longest
+  sends               10 /s      3.0 ms      3.0 ms      3.0 ms
+  server        0.00 cores, 1 MB, 10.0 us for each delivery
+  generator     0.00 cores, 0 MB, 0.0 us for each delivery
+  delivered     400 of 400
+)");
+}
+
 TEST_CASE("the number of lost messages is unknown if a page was not read") {
   auto report = sample();
   report->found = {.acknowledged = 20, .lost = 5, .whole = false};
@@ -89,7 +99,7 @@ TEST_CASE("an extra delivery, a refusal or a lost session is an error") {
   auto refused = sample();
   refused->totals.errors["rate_limited"] = 2;
   CHECK(!good(*refused));
-  CHECK(to_table(to_json(*refused)).find(R"({"rate_limited":2})")
+  CHECK(to_table(to_json(*refused)).find("2 rate_limited")
         != std::string::npos);
   auto lost = sample();
   lost->totals.sessions_lost = 1;

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { addKey } from "../lib/back_end.mjs";
 import { caucus } from "../lib/caucus.mjs";
 import { Node } from "../lib/node.mjs";
 
@@ -28,7 +29,7 @@ async function load(scenario, ...more) {
 }
 
 for (const [scenario, ...more] of [["groups", "--members", "4", "--marks"],
-  ["fanout", "--members", "8"], ["mixed", "--rate", "100"]])
+  ["fanout", "--members", "8"]])
   test(`${scenario}: everything that was sent is delivered and can be read`, async () => {
     const report = await load(scenario, "--connections", "8", "--read-back", ...more);
     assert(report.read_back.acknowledged > 0);
@@ -36,8 +37,13 @@ for (const [scenario, ...more] of [["groups", "--members", "4", "--marks"],
   });
 
 test("a burst waits in the generator and does not exceed a session's limits", async () => {
-  const report = await load("mixed", "--connections", "4", "--rate", "3000", "--seconds", "0.1");
+  const report = await load("send", "--connections", "2", "--window", "600", "--seconds", "0.1");
   assert.deepEqual(report.errors, {});
+});
+
+test("day: everybody gets every message, also across reconnects", async () => {
+  const report = await load("day", "--key", await addKey(node, "day"), "--speed", "1000");
+  assert(report.delivered > 0);
 });
 
 test("history: sessions read pages", async () => {

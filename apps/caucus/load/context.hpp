@@ -1,0 +1,63 @@
+// What the parts of a load run share.
+#pragma once
+
+#include "apps/caucus/load/client.hpp"
+#include "apps/caucus/load/plan.hpp"
+#include "apps/caucus/load/report.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace caucus::cli {
+
+/// The limit for each step before and after the measured time.
+inline constexpr auto setup_max = std::chrono::seconds{120};
+inline constexpr auto pause_after_refusal = std::chrono::milliseconds{100};
+inline constexpr std::size_t opening_max = 64; // sessions that open at a time
+
+struct load_context {
+  using clock = timer_queue::clock;
+
+  const load_options& options;
+  cli::target target = parse_url(options.urls.front()).value();
+  load_plan plan = make_plan(options);
+  load_report report{};
+  std::vector<account> accounts{};
+  cli::loop loop{target};
+  cli::crowd crowd{}; // must be destroyed before the loop
+  // The measured time. The end is unknown until it has passed.
+  clock::time_point from = clock::time_point::max();
+  clock::time_point to = clock::time_point::max();
+
+  [[nodiscard]] bool measures(clock::time_point when) const {
+    return when >= from && when < to;
+  }
+  void count_error(const frame_item& failure) {
+    ++report.totals
+        .errors[std::string{string_after(failure.text, R"("code")")}];
+  }
+  /// Counts a message that was due at `due`, and is acknowledged `now`.
+  void count_ack(clock::time_point due, clock::time_point now,
+                 std::size_t listeners) {
+    ++report.totals.acked;
+    report.totals.expected += listeners;
+    if (measures(now))
+      ++report.acked;
+    if (measures(due))
+      report.ack.record_span(now - due);
+  }
+  /// Counts a message that was due at `due`, and reaches a listener `now`.
+  void count_delivery(clock::time_point due, clock::time_point now) {
+    ++report.totals.delivered;
+    if (measures(now)) {
+      ++report.delivered;
+      report.recent_delivery.record_span(now - due);
+    }
+    if (measures(due))
+      report.delivery.record_span(now - due);
+  }
+};
+
+} // namespace caucus::cli

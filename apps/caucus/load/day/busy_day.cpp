@@ -1,0 +1,210 @@
+// The scenario `day`: decides who acts when, by the rates in habits.hpp.
+#include "apps/caucus/load/day/busy_day.hpp"
+
+#include "apps/caucus/load/progress.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <poll.h>
+#include <sstream>
+#include <stdexcept>
+#include <unistd.h>
+#include <utility>
+
+namespace caucus::cli {
+
+namespace {
+
+/// As in web/views/composer.js.
+constexpr double typing_repeat_seconds = 3;
+constexpr auto input_poll_interval = std::chrono::milliseconds{10};
+
+} // namespace
+
+busy_day::busy_day(load_context& run, const std::string& prefix)
+  : run_(run), companies_(plan_companies(prefix, run.options.users)) {
+  run.accounts = create_companies(run, companies_);
+  run.crowd.add(run.accounts, run.plan.user_of_session);
+  for (auto& firm : companies_)
+    for (std::size_t person = 0; person < firm.size; ++person)
+      pages_.emplace_back(run, run.crowd[pages_.size()], firm, person);
+  run.crowd.greet
+    = [this](const client& session) { pages_[session.number].on_open(); };
+  run.crowd.on_event = [this](const client& session, const frame_item& event) {
+    pages_[session.number].on_event(event);
+  };
+}
+
+void busy_day::connect_all() {
+  progress meter{"people online"};
+  const auto& errors = run_.report.totals.errors;
+  std::size_t started = 0;
+  std::size_t ready = 0;
+  (void)run_.loop.run_until(loop::clock::now() + setup_max, [&] {
+    while (ready < started && pages_[ready].is_idle())
+      meter.show(++ready, pages_.size());
+    for (; started < std::min(pages_.size(), ready + opening_max); ++started) {
+      open_by_share(pages_[started]);
+      pages_[started].connect();
+    }
+    return ready == pages_.size() || run_.crowd.lost() > 0 || !errors.empty();
+  });
+  if (ready < pages_.size())
+    throw std::runtime_error{
+      "only " + std::to_string(ready) + " people came online "
+      + (errors.empty() ? run_.crowd.failure() : errors.begin()->first)};
+}
+
+void busy_day::start() {
+  is_running_ = true;
+  for (const auto& habit : habits::rates)
+    schedule(habit, loop::clock::now());
+}
+
+void busy_day::stop() {
+  is_running_ = false;
+  for (const auto person : std::exchange(away_, {}))
+    pages_[person].connect();
+}
+
+bool busy_day::is_quiet() const {
+  return std::ranges::all_of(pages_, [](const web_page& page) {
+    return page.is_idle() && page.count_missing() == 0;
+  });
+}
+
+void busy_day::count_losses() {
+  auto& totals = run_.report.totals;
+  // This includes the messages that came while somebody was away.
+  totals.delivered = totals.expected;
+  for (std::size_t i = 0; i < pages_.size(); ++i) {
+    totals.delivered -= std::min(totals.delivered, pages_[i].count_missing());
+    totals.unanswered += run_.crowd[i].unanswered();
+  }
+}
+
+busy_day::time_point busy_day::add_seconds(time_point start,
+                                           double seconds) const {
+  return start + span_of(seconds / run_.options.speed);
+}
+
+void busy_day::schedule(habits::habit habit, time_point previous) {
+  std::exponential_distribution<> pause{
+    habit.per_hour * static_cast<double>(pages_.size()) / 3600};
+  const auto due = add_seconds(previous, pause(random_));
+  run_.loop.at(due, [this, habit, due] {
+    if (!is_running_)
+      return;
+    schedule(habit, due);
+    // The next person stands in for one who is busy, so the rate holds.
+    const std::size_t first = random_();
+    for (std::size_t i = 0; i < pages_.size(); ++i)
+      if (const auto person = (first + i) % pages_.size();
+          pages_[person].is_idle() && !typing_.contains(person))
+        return perform(habit.does, person, due);
+  });
+}
+
+void busy_day::perform(habits::action action, std::size_t person,
+                       time_point due) {
+  auto& page = pages_[person];
+  switch (action) {
+    case habits::action::write: return write(person, due);
+    case habits::action::read: return open_unread(page);
+    case habits::action::scroll: return page.scroll();
+    case habits::action::search: return page.search(random_word(random_));
+    case habits::action::roam:
+      page.disconnect();
+      return return_at(add_seconds(due, habits::roaming_seconds), person);
+    case habits::action::leave:
+      page.close();
+      return return_at(add_seconds(due, habits::absence_seconds), person);
+  }
+}
+
+void busy_day::write(std::size_t person, time_point due) {
+  auto& page = pages_[person];
+  open_by_share(page);
+  typing_.insert(person);
+  for (double at = 0; at < habits::typing_seconds; at += typing_repeat_seconds)
+    run_.loop.at(add_seconds(due, at), [&page] { page.type(); });
+  const auto typed = add_seconds(due, habits::typing_seconds);
+  run_.loop.at(typed, [this, person, typed] {
+    typing_.erase(person);
+    if (is_running_)
+      pages_[person].send(random_sentence(random_), typed);
+  });
+}
+
+void busy_day::open_unread(web_page& page) {
+  std::vector<std::size_t> unread;
+  for (std::size_t i = 0; i < page.chats().size(); ++i)
+    if (page.chats()[i].unread > 0)
+      unread.push_back(i);
+  if (unread.empty())
+    open_by_share(page);
+  else
+    page.open(unread[random_() % unread.size()]);
+}
+
+void busy_day::open_by_share(web_page& page) {
+  std::vector<double> shares;
+  for (const auto& each : page.chats())
+    shares.push_back(each.room->share);
+  page.open(std::discrete_distribution<std::size_t>(shares.begin(),
+                                                    shares.end())(random_));
+}
+
+void busy_day::return_at(time_point when, std::size_t person) {
+  away_.insert(person);
+  run_.loop.at(when, [this, person] {
+    if (away_.erase(person) > 0)
+      pages_[person].connect();
+  });
+}
+
+void busy_day::follow_input() {
+  pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
+  std::string line;
+  for (char next = 0;;)
+    if (::poll(&input, 1, 0) <= 0)
+      (void)run_.loop.run_until(loop::clock::now() + input_poll_interval,
+                                [] { return false; });
+    else if (::read(input.fd, &next, 1) != 1)
+      return;
+    else if (next == '\n')
+      perform_line(std::exchange(line, {}));
+    else
+      line += next;
+}
+
+void busy_day::perform_line(const std::string& line) {
+  std::size_t person = 0;
+  std::string verb;
+  std::string word;
+  std::istringstream{line} >> person >> verb >> word;
+  auto& page = pages_.at(person);
+  if (verb == "connect")
+    return page.connect();
+  // The answers to the line before may still be on their way.
+  (void)run_.loop.run_until(loop::clock::now() + setup_max,
+                            [&page] { return page.is_idle(); });
+  if (verb == "disconnect")
+    return page.disconnect();
+  if (verb == "close")
+    return page.close();
+  if (verb == "type")
+    return page.type();
+  if (verb == "send")
+    return page.send(word, loop::clock::now());
+  if (verb == "scroll")
+    return page.scroll();
+  if (verb == "search")
+    return page.search(word);
+  for (std::size_t i = 0; i < page.chats().size(); ++i)
+    if (verb == "open" && page.chats()[i].room->conv == word)
+      return page.open(i);
+  throw std::runtime_error{"unknown action: " + line};
+}
+
+} // namespace caucus::cli

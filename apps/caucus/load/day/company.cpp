@@ -1,0 +1,210 @@
+// The people and conversations of the scenario `day`, and how they are created.
+#include "apps/caucus/load/day/company.hpp"
+
+#include "apps/caucus/load/progress.hpp"
+#include "model/limits.hpp"
+#include "support/text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <numeric>
+#include <set>
+#include <stdexcept>
+#include <utility>
+
+namespace caucus::cli {
+
+namespace {
+
+void plan_rooms(company& firm) {
+  std::set<std::pair<std::size_t, std::size_t>> pairs;
+  for (std::size_t person = 0; person < firm.size; ++person)
+    for (std::size_t step = 1; step <= habits::partners / 2; ++step)
+      if (const auto other = (person + step) % firm.size; other != person)
+        pairs.emplace(std::min(person, other), std::max(person, other));
+  for (const auto& [low, high] : pairs)
+    firm.rooms.push_back({"d:" + firm.user_of(low) + ':' + firm.user_of(high),
+                          {low, high},
+                          habits::direct.share / habits::partners,
+                          habits::direct.history});
+  for (const auto& kind : habits::groups)
+    for (std::size_t first = 0; first < firm.size; first += kind.members) {
+      std::vector<std::size_t> members(
+        std::min(kind.members, firm.size - first));
+      std::iota(members.begin(), members.end(), first);
+      firm.rooms.push_back(
+        {fmt::format("a:{}-{}-{}", firm.name, kind.members, first),
+         std::move(members), kind.share, kind.history});
+    }
+}
+
+/// A service's session that creates companies.
+class company_founder {
+public:
+  explicit company_founder(load_context& run)
+    : run_(run), service_{account{.user = "", .token = run.options.key}} {
+    session_.add(service_, {0});
+    session_.open(run.loop, 1, loop::clock::now() + setup_max, [] {});
+  }
+
+  void create(const company& firm) {
+    // A user with the company's name says that the company is complete.
+    const auto marker = R"(,"user":")" + firm.name + '"';
+    bool exists = false;
+    session_[0].ask("user.info", marker, [&exists](const frame_item& answer) {
+      exists = answer.type == frame_item::kind::reply;
+    });
+    await_answers();
+    if (exists)
+      return;
+    for (std::size_t person = 0; person < firm.size; ++person)
+      insist(
+        "user.put",
+        fmt::format(R"(,"user":"{}","name":"Person {}","restricted":false)",
+                    firm.user_of(person), person));
+    await_answers();
+    for (const auto& room : firm.rooms)
+      insist("conv.put", fields_of(firm, room),
+             [this, &firm, &room](const frame_item&) { fill(firm, room, 0); });
+    await_answers();
+    insist("user.put", marker);
+    await_answers();
+  }
+
+  void add_accounts(const company& firm, std::vector<account>& accounts) {
+    for (std::size_t person = 0; person < firm.size; ++person) {
+      const auto index = accounts.size();
+      accounts.push_back({.user = firm.user_of(person), .token = ""});
+      insist("user.token", R"(,"user":")" + accounts.back().user + '"',
+             [&accounts, index](const frame_item& answer) {
+               accounts[index].token = string_after(answer.text, R"("token")");
+             });
+    }
+    await_answers();
+  }
+
+private:
+  static std::string fields_of(const company& firm, const company::room& room) {
+    if (room.is_direct())
+      return fmt::format(R"(,"conv":"{}")", room.conv);
+    std::vector<std::string> users;
+    for (const auto person : room.members)
+      users.push_back(firm.user_of(person));
+    return fmt::format(R"(,"conv":"{}","title":"Team","members":["{}"])",
+                       room.conv, fmt::join(users, R"(",")"));
+  }
+
+  /// Imports the history from the message `first` on.
+  void fill(const company& firm, const company::room& room, std::size_t first) {
+    const auto end
+      = std::min(room.history, first + limits::import_messages_max);
+    const auto now_ms = std::chrono::system_clock::now().time_since_epoch()
+                        / std::chrono::milliseconds{1};
+    std::vector<std::string> messages;
+    for (auto i = first; i < end; ++i)
+      messages.push_back(fmt::format(
+        R"({{"from":"{}","ts":{},"cid":"old-{}-{}","body":{{"text":"{}"}}}})",
+        firm.user_of(room.members[i % room.members.size()]), now_ms, now_ms, i,
+        random_sentence(random_)));
+    insist("msg.import",
+           fmt::format(R"(,"conv":"{}","messages":[{}])", room.conv,
+                       fmt::join(messages, ",")),
+           [this, &firm, &room, end](const frame_item&) {
+             if (end < room.history)
+               fill(firm, room, end);
+           });
+  }
+
+  /// Repeats a command while the node says that this may help.
+  void insist(const std::string& op, const std::string& fields,
+              const client::answer& then = {}) {
+    session_[0].ask(op, fields, [=, this](const frame_item& answer) {
+      if (answer.type == frame_item::kind::reply)
+        return then ? then(answer) : void();
+      if (answer.text.find(R"("retry":true)") == std::string_view::npos)
+        throw std::runtime_error{op + " answers " + std::string{answer.text}};
+      ++paused_;
+      run_.loop.at(loop::clock::now() + pause_after_refusal, [=, this] {
+        --paused_;
+        insist(op, fields, then);
+      });
+    });
+  }
+
+  void await_answers() {
+    const auto in_time
+      = run_.loop.run_until(loop::clock::now() + setup_max, [this] {
+          return session_[0].unanswered() + paused_ == 0 || session_.lost() > 0;
+        });
+    if (!in_time || session_.lost() > 0)
+      throw std::runtime_error{"people were not created in time "
+                               + session_.failure()};
+  }
+
+  load_context& run_;
+  std::vector<account> service_;
+  crowd session_;
+  std::mt19937 random_{1};
+  std::size_t paused_ = 0; // commands that wait for their next attempt
+};
+
+} // namespace
+
+std::string company::user_of(std::size_t person) const {
+  // With the zeros, ids sort as numbers do. A direct conversation needs that.
+  return fmt::format("{}-{:03}", name, person);
+}
+
+std::size_t company::person_of(std::string_view user) const {
+  if (user.size() <= name.size() || !user.starts_with(name))
+    return size;
+  return std::min<std::size_t>(leading_number(user.substr(name.size() + 1)),
+                               size);
+}
+
+std::vector<company> plan_companies(const std::string& prefix,
+                                    std::size_t people) {
+  std::vector<company> companies;
+  for (std::size_t first = 0; first < people; first += habits::company_size) {
+    const auto size = std::min(habits::company_size, people - first);
+    companies.push_back({fmt::format("{}-c{}", prefix, first + size), size});
+    plan_rooms(companies.back());
+  }
+  return companies;
+}
+
+std::vector<account> create_companies(load_context& run,
+                                      const std::vector<company>& companies) {
+  company_founder founder{run};
+  progress meter{"people and their conversations"};
+  std::vector<account> accounts;
+  for (const auto& firm : companies) {
+    founder.create(firm);
+    founder.add_accounts(firm, accounts);
+    meter.show(accounts.size(), run.options.users);
+  }
+  return accounts;
+}
+
+std::string random_word(std::mt19937& random) {
+  const auto rank = static_cast<std::uint64_t>(
+    std::pow(habits::vocabulary, std::uniform_real_distribution<>{}(random)));
+  std::string word;
+  // Knuth's multiplicative hash spreads the words over the alphabet.
+  for (auto rest = rank * 2654435761U; word.size() < 5; rest /= 26)
+    word += static_cast<char>('a' + rest % 26);
+  return word;
+}
+
+std::string random_sentence(std::mt19937& random) {
+  std::string text;
+  while (text.size() < habits::text_bytes)
+    text += random_word(random) + ' ';
+  text.resize(habits::text_bytes);
+  return text;
+}
+
+} // namespace caucus::cli

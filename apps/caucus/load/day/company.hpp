@@ -1,0 +1,52 @@
+// The people and conversations of the scenario `day`, and how they are created.
+#pragma once
+
+#include "apps/caucus/load/context.hpp"
+#include "apps/caucus/load/day/habits.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <random>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace caucus::cli {
+
+/// People who talk only to each other. They are numbered from 0.
+struct company {
+  struct room {
+    std::string conv;
+    std::vector<std::size_t> members;
+    double share;            // of each member's messages, in percent
+    std::size_t history;     // messages that exist before the run
+    std::uint64_t acked = 0; // the highest seq that a sender was told
+
+    [[nodiscard]] bool is_direct() const { return conv.starts_with("d:"); }
+  };
+
+  std::string name;
+  std::size_t size = 0;
+  std::vector<room> rooms{};
+
+  [[nodiscard]] std::string user_of(std::size_t person) const;
+  /// The reverse of `user_of`. Returns `size` for a stranger.
+  [[nodiscard]] std::size_t person_of(std::string_view user) const;
+};
+
+/// Divides people into companies. Only the last one may be smaller than
+/// habits::company_size. Companies with the same name are equal.
+[[nodiscard]] std::vector<company> plan_companies(const std::string& prefix,
+                                                  std::size_t people);
+
+/// Creates the companies that an earlier run has not created, with the key of
+/// the options. Returns all accounts in order. Throws std::runtime_error if the
+/// node refuses, or a step takes longer than `setup_max`.
+[[nodiscard]] std::vector<account>
+create_companies(load_context& run, const std::vector<company>& companies);
+
+[[nodiscard]] std::string random_word(std::mt19937& random);
+/// Returns habits::text_bytes of words.
+[[nodiscard]] std::string random_sentence(std::mt19937& random);
+
+} // namespace caucus::cli

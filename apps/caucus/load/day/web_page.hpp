@@ -1,0 +1,122 @@
+// One person's page in the scenario `day`. It sends the commands that web/ and
+// the JavaScript client send, but keeps only numbers instead of messages.
+// tests/process/clients/day_test.mjs compares the two.
+#pragma once
+
+#include "apps/caucus/load/context.hpp"
+#include "apps/caucus/load/day/company.hpp"
+
+#include <bitset>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace caucus::cli {
+
+/// Unlike the real page, it repeats no command: an error fails the run. Its
+/// callbacks point to it, so it must stay in its place.
+class web_page {
+public:
+  /// People of the company. The bit behind the last person is for strangers.
+  using people = std::bitset<habits::company_size + 1>;
+
+  /// What the page knows about one conversation.
+  struct chat {
+    company::room* room;
+    // The page has the entries (base, seen], and knows that `head` exists.
+    std::uint64_t base = 0;
+    std::uint64_t seen = 0;
+    std::uint64_t head = 0;
+    std::set<std::uint64_t> held{}; // entries behind a hole
+    std::uint64_t last = 0;         // the newest message
+    std::size_t last_author = 0;
+    people authors{};
+    std::uint64_t delivered = 0;
+    std::uint64_t read = 0;
+    std::uint64_t unread = 0;
+    bool is_known = false;
+    bool is_loading = false;
+    bool is_filling = false;
+    bool has_members = false;
+    bool has_rights = false;
+  };
+
+  /// `session` and `firm` must outlive the page.
+  web_page(load_context& run, client& session, company& firm,
+           std::size_t person);
+  web_page(const web_page&) = delete;
+  web_page& operator=(const web_page&) = delete;
+
+  // -- what the person does
+  // -----------------------------------------------------
+
+  /// Connects, and resumes unless the page is new or was closed.
+  void connect();
+  void disconnect();
+  /// Disconnects, and forgets everything but which conversation is open.
+  void close();
+  /// Shows the conversation with this index in `chats()`.
+  void open(std::size_t index);
+  // These need a connection, and all but `search` an open conversation.
+  void type();
+  void send(const std::string& text, loop::clock::time_point due);
+  void scroll();
+  void search(const std::string& word);
+
+  // -- what the node does
+  // -------------------------------------------------------
+
+  void on_open();
+  void on_event(const frame_item& event);
+
+  [[nodiscard]] const std::vector<chat>& chats() const { return chats_; }
+  /// Whether it is online and waits for no answer.
+  [[nodiscard]] bool is_idle() const;
+  /// How many acknowledged messages it lacks.
+  [[nodiscard]] std::uint64_t count_missing() const;
+
+private:
+  using reader = std::function<void(std::string_view answer)>;
+
+  void ask(std::string_view op, const std::string& fields, reader then = {});
+  [[nodiscard]] chat* find_chat(std::string_view object);
+
+  // As in clients/javascript/.
+  [[nodiscard]] std::string since_field() const;
+  void sync(std::string_view after);
+  void take_sync(std::string_view page);
+  void load_list();
+  void load_row(const chat& shown);
+  void take_row(std::string_view row);
+  void take_message(chat& shown, std::string_view message, bool is_timed);
+  void take_entry(chat& shown, std::uint64_t seq, std::size_t author);
+  void fill_hole(chat& shown);
+  void confirm(chat& shown);
+  void tell_mark(std::string_view op, const chat& shown, std::uint64_t seq);
+
+  // As in web/.
+  void on_ready();
+  void enter_current();
+  void draw();
+  void prepare(chat& shown);
+  void load_older(chat& shown, std::uint64_t limit);
+  void load_names();
+
+  load_context& run_;
+  client& session_;
+  const company& firm_;
+  std::size_t me_;
+  std::vector<chat> chats_;
+  chat* current_ = nullptr;
+  people named_;  // their profiles are loaded, or under way
+  people wanted_; // their profiles are needed
+  bool is_loading_names_ = false;
+  bool is_online_ = false;
+  bool resumes_ = false;
+};
+
+} // namespace caucus::cli

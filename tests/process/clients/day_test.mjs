@@ -1,0 +1,120 @@
+// `caucus load --scenario day` must send the commands that the real client and
+// page send. Two equal companies do the same: the generator plays one, and the
+// page plays the other. If this fails, adapt apps/caucus/load/day/web_page.cpp.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { dirname, join } from "node:path";
+import { after, before, test } from "node:test";
+import { isDeepStrictEqual } from "node:util";
+import { addKey } from "../lib/back_end.mjs";
+import { Client } from "../lib/client.mjs";
+import { Node, binary } from "../lib/node.mjs";
+import { mint } from "../lib/token.mjs";
+import { ClientTap } from "../lib/traffic/client_tap.mjs";
+import { HeadlessPage } from "../lib/traffic/headless_page.mjs";
+import { until } from "../lib/wait.mjs";
+
+const PEOPLE = 101; // the smallest company with a large group
+const CONVERSATIONS = 11; // of each person
+const [REAL, GENERATED] = ["real", "generated"].map((prefix) => `${prefix}-c${PEOPLE}`);
+// @ stands for the company.
+const [DIRECT, SMALL, LARGE] = ["d:@-000:@-001", "a:@-4-0", "a:@-300-0"];
+
+/// Each step is an action of person 0 or 1, and the commands to wait for.
+const STORY = {
+  "the first visit": [["0 connect", "0 contact.list"], ["1 connect", "1 contact.list"]],
+  "writing to one person": [[`0 open ${DIRECT}`, "0 msg.history"], ["0 type", "0 typing"],
+    ["0 send hello", "1 mark.delivered"]],
+  "reading": [[`1 open ${DIRECT}`, "1 mark.read"], ["1 type", "1 typing"],
+    ["1 send hi", "0 mark.read"]],
+  "a small group": [[`0 open ${SMALL}`, "0 msg.history"], ["0 type", "0 typing"],
+    ["0 send tea", "1 mark.delivered"], [`1 open ${SMALL}`, "1 mark.read"]],
+  "a large group": [[`0 open ${LARGE}`, "0 presence.watch"], [`1 open ${LARGE}`, "1 msg.history"],
+    ["0 type", "0 typing"], ["0 send news", "1 mark.read"]],
+  "scrolling": [["0 scroll", "0 msg.history"]],
+  "searching": [["0 search tea", "0 msg.search"]],
+  "a second look": [[`0 open ${DIRECT}`, "0 conv.pins"]],
+  "a reconnect": [["1 disconnect", "1 closed"], ["0 type", "0 typing"],
+    ["0 send missed", "0 msg.send"], ["1 connect", "1 mark.delivered"]],
+  "a later visit": [["1 close", "1 closed"], ["1 connect", "1 msg.history"]],
+};
+
+let node, tap, generator, pages;
+
+const startGenerator = (url, key, prefix) => spawn(join(dirname(binary), "caucus"),
+  ["load", "--scenario", "day", "--users", PEOPLE, "--scripted", "--url", url,
+    "--key", key, "--user-prefix", prefix], { stdio: ["pipe", "ignore", "inherit"] });
+
+async function createCompany(key, prefix) {
+  const child = startGenerator(node.ws, key, prefix);
+  child.stdin.end();
+  assert.deepEqual(await once(child, "close"), [0, null]);
+  for (const person of [0, 1]) {
+    const client = await Client.open(node, mint(node, `${prefix}-c${PEOPLE}-00${person}`));
+    await until("all memberships", async () =>
+      (await client.ask("conv.list")).conversations.length === CONVERSATIONS);
+    await client.close();
+  }
+}
+
+before(async () => {
+  node = await Node.start({ args: ["--user-commands-per-second", "0"] });
+  tap = await ClientTap.start(node);
+  const key = await addKey(node, "day");
+  await Promise.all(["real", "generated"].map((prefix) => createCompany(key, prefix)));
+  generator = startGenerator(tap.ws, key, "generated");
+  pages = [0, 1].map((person) => new HeadlessPage(tap.ws, mint(node, `${REAL}-00${person}`).token));
+});
+
+after(async () => {
+  generator?.kill();
+  pages?.forEach((page) => page.disconnect());
+  tap?.stop();
+  await node?.remove();
+});
+
+/// Sorts the keys, and hides the values that must differ.
+function canonical(key, value) {
+  if (["rid", "token", "device", "agent", "cid"].includes(key)) return "*";
+  return value?.constructor === Object ? Object.fromEntries(Object.entries(value).sort()) : value;
+}
+
+/// Timing decides which names share a request, and whether a mark is repeated.
+/// So each name and each mark counts once for a connection.
+function linesOf({ commands, isClosed }) {
+  const lines = commands.flatMap(({ op, ...fields }) =>
+    (op === "profile.get" ? fields.users : [fields])
+      .map((part) => `${op} ${JSON.stringify(part, canonical)}`));
+  return lines.filter((line, i) => !/^(profile|mark)\./.test(line) || lines.indexOf(line) === i)
+    .concat(isClosed ? ["closed"] : []);
+}
+
+/// Everything that the people of a company have sent so far.
+const commandsOf = (company) => tap.sessions.filter(({ user }) => user?.startsWith(company))
+  .flatMap((session) => linesOf(session).map((line) =>
+    `${session.user.at(-1)} ${line.replaceAll(company, "@")}`)).sort();
+
+const countOf = (start) => commandsOf(REAL).filter((line) => line.startsWith(start)).length;
+
+async function perform(action, ...awaited) {
+  const counts = awaited.map(countOf);
+  const [person, verb, word] = action.replaceAll("@", REAL).split(" ");
+  generator.stdin.write(`${action.replaceAll("@", GENERATED)}\n`);
+  await pages[person][verb](word);
+  try {
+    await until(`${awaited} after ${action}`, async () =>
+      awaited.every((start, i) => countOf(start) > counts[i])
+      && isDeepStrictEqual(commandsOf(GENERATED), commandsOf(REAL)) && await tap.isQuiet());
+  } catch (error) {
+    assert.deepEqual(commandsOf(GENERATED), commandsOf(REAL));
+    throw error;
+  }
+}
+
+test("for each action, the generator sends the commands of the real page", async (t) => {
+  for (const [title, steps] of Object.entries(STORY)) {
+    t.diagnostic(title);
+    for (const step of steps) await perform(...step);
+  }
+});

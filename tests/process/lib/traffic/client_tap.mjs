@@ -1,0 +1,71 @@
+// A WebSocket proxy that records what clients and a node say to each other.
+import { once } from "node:events";
+import WebSocket, { WebSocketServer } from "ws";
+import { freePort } from "../node.mjs";
+
+const itemsOf = (data) => [JSON.parse(data)].flat();
+
+export class ClientTap {
+  /// { user, commands, isClosed } of each connection so far.
+  sessions = [];
+  #server;
+
+  /// Clients connect to `ws`.
+  static async start(node) {
+    const tap = new ClientTap();
+    const port = await freePort();
+    tap.ws = `ws://127.0.0.1:${port}/ws`;
+    tap.#server = new WebSocketServer({ host: "127.0.0.1", port });
+    tap.#server.on("connection", (client) =>
+      tap.#relay(client, new WebSocket(node.ws, client.protocol)));
+    await once(tap.#server, "listening");
+    return tap;
+  }
+
+  #relay(client, node) {
+    const session = { commands: [], isClosed: false, unanswered: new Set() };
+    this.sessions.push(session);
+    const opened = new Promise((resolve) => node.once("open", resolve));
+    client.on("message", (data) => {
+      for (const command of itemsOf(data)) {
+        session.commands.push(command);
+        if (command.rid) session.unanswered.add(command.rid);
+      }
+      opened.then(() => node.send(String(data)));
+    });
+    node.on("message", (data) => {
+      for (const { re, ok } of itemsOf(data)) {
+        session.unanswered.delete(re);
+        session.user ??= ok?.user;
+      }
+      client.send(String(data));
+    });
+    for (const [from, to] of [[client, node], [node, client]]) {
+      from.on("error", () => {}); // a `close` event follows
+      from.on("close", () => {
+        session.isClosed = true;
+        to.close();
+      });
+    }
+  }
+
+  /// Whether the clients have handled all answers, and have asked for nothing more.
+  async isQuiet() {
+    const count = () => this.sessions.flatMap(({ commands }) => commands).length;
+    const before = count();
+    if (this.sessions.some(({ isClosed, unanswered }) => !isClosed && unanswered.size > 0))
+      return false;
+    // The first pong may overtake the commands that an answer has caused.
+    for (let round = 0; round < 2; ++round)
+      await Promise.all([...this.#server.clients].map((client) => new Promise((resolve) => {
+        const end = () => resolve(client.off("pong", end).off("close", end));
+        client.on("pong", end).on("close", end).ping();
+      })));
+    return count() === before;
+  }
+
+  stop() {
+    for (const client of this.#server.clients) client.terminate();
+    this.#server.close();
+  }
+}

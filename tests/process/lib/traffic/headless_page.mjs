@@ -1,0 +1,53 @@
+// The real JavaScript client and the real state of the page, without a browser.
+// The methods do what the views in web/ do.
+import WebSocket from "ws";
+import { CaucusClient } from "../../../../clients/javascript/caucus.js";
+import { Store } from "../../../../web/state/store.js";
+
+export class HeadlessPage {
+  #options;
+
+  /// `options` are for the client.
+  constructor(url, token, options) {
+    this.#options = { url, token, WebSocket, roams: false, ...options };
+    this.#load();
+  }
+
+  #load() {
+    this.client = new CaucusClient(this.#options);
+    this.store = new Store(this.client);
+    this.store.on("change", () => this.#draw());
+  }
+
+  /// Looks up the names that the sidebar and the timeline show, and reads.
+  #draw() {
+    const { store } = this;
+    store.profiles.bareNameOf(store.me);
+    for (const conversation of store.sorted()) {
+      store.titleOf(conversation);
+      if (conversation.last) store.profiles.authorOf(conversation.last);
+    }
+    for (const line of store.current?.log.lines ?? []) store.profiles.authorOf(line);
+    if (store.isPrepared(store.openConv)) store.markSeen();
+  }
+
+  connect() { this.client.connect(); }
+  disconnect() { this.client.close(); }
+  open(conv) { this.store.open(conv); }
+  type() { this.client.typing(this.store.openConv, true); }
+  scroll() { this.store.loadOlder(this.store.openConv); }
+  search(text) { return this.client.searchMessages({ text }); }
+
+  send(text) {
+    this.client.typing(this.store.openConv, false);
+    this.store.send(text);
+  }
+
+  /// Forgets everything but the address, which names the open conversation.
+  close() {
+    const { openConv } = this.store;
+    this.disconnect();
+    this.#load();
+    this.open(openConv);
+  }
+}
