@@ -9,6 +9,7 @@ Usage: python3 bench/report begin FOLDER     notes the state of the machine
        python3 bench/report compare BEFORE.json AFTER.json
        python3 bench/report document NUMBERS.json   updates scaling.md
        python3 bench/report readme FOLDER    updates README.md and docs/speed
+       python3 bench/report timelines FOLDER TO     draws each long day
 """
 import json
 import pathlib
@@ -21,6 +22,7 @@ from page import page
 from readme import readme_files
 from run import Run, facts_of_here
 from tables import as_text, figure_rows, peer_rows, scenario_rows
+from timeline import timeline
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
@@ -69,6 +71,10 @@ def main(arguments):
             for path, text in readme_files(ROOT, run).items():
                 path.write_text(text, "utf-8")
             run.save(ROOT / "docs/speed/run.json")
+        case ["timelines", folder, charts]:
+            for name, part in Run.of_folder(folder).measured.items():
+                if name.startswith("long-day-"):
+                    pathlib.Path(charts, f"{name}.svg").write_text(timeline(part))
         case _:
             sys.exit(__doc__)
     return 0

@@ -66,7 +66,7 @@ def scenario_rows(run):
     yield ("scenario", "sessions", "sends", "deliveries", "answers", "p50",
            "p99", "p99.9", "server CPU per unit", "generator's CPU")
     most = run.largest("start")
-    for name in ("send-256", "fanout-100", "fanout-1000", "groups", "mixed",
+    for name in ("day-1", "day-3", "send-256", "fanout-100", "fanout-1000", "groups",
                  "history", "storm", f"full-send-{most}", f"full-history-{most}"):
         part = run.get(name)
         if not part:

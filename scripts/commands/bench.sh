@@ -2,11 +2,12 @@
 # ./dev bench: a few benchmarks of actors, then of nodes through sockets.
 # ./dev bench --full: all benchmarks; writes bench/report.html and report.json.
 # ./dev bench --compare A B: shows two such .json files side by side.
+# ./dev bench --day: people online for each core; see scripts/bench/day.sh.
 # ./dev bench --choose: prints the table of docs/guides/choose.md.
 # ./dev bench --readme: rewrites the figures and the chart of README.md.
 
 if [ "${1:-}" = --help ] || [ "${1:-}" = -h ]; then
-  echo "Usage: ./dev bench [--full | --choose | --readme | --compare BEFORE.json AFTER.json]"
+  echo "Usage: ./dev bench [--full | --day | --choose | --readme | --compare BEFORE.json AFTER.json]"
   echo "Other options, such as --benchmark_filter=REGEX, are Google Benchmark's."
   exit 0
 fi
@@ -27,6 +28,7 @@ if [ "${1:-}" = --choose ]; then
   exit 0
 fi
 
+[ "${1:-}" != --day ] || exec "$root/scripts/bench/day.sh" "$root/build/release" "${@:2}"
 [ "${1:-}" != --readme ] || exec "$root/scripts/bench/readme.sh"
 
 # Runs one part. If it fails, the other parts still run, and the report shows
@@ -46,6 +48,7 @@ if [ "${1:-}" = --full ]; then
   python3 "$root/bench/report" begin "$CAUCUS_BENCH_RESULTS"
   part "actors" "$bench" --benchmark_min_time=0.2 --benchmark_out_format=json \
     --benchmark_out="$CAUCUS_BENCH_RESULTS/actors.json"
+  part "the day" "$root/scripts/bench/day.sh"
   part "one node" "$root/scripts/bench/load.sh" "$root/build/release" full
   part "clusters" "$root/scripts/bench/cluster.sh" "$root/build/release" full
   part "people on all nodes" "$root/scripts/bench/spread.sh" "$root/build/release" full

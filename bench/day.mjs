@@ -1,0 +1,125 @@
+// Finds how many people can be online for each core, while 99 % of the deliveries
+// take at most 100 ms. All nodes share one core, and the generator has another.
+// scripts/bench/day.sh runs it, and explains the options.
+import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { parseArgs } from "node:util";
+import { addKey } from "../tests/process/lib/back_end.mjs";
+import { adminAt } from "../tests/process/lib/caucus.mjs";
+import { Client } from "../tests/process/lib/client.mjs";
+import { Cluster } from "../tests/process/lib/cluster.mjs";
+import { binary } from "../tests/process/lib/node.mjs";
+import { parallel, rest } from "../tests/process/lib/wait.mjs";
+
+const P99_MAX_US = 100_000;
+const COMPANY = 300; // habits::company_size
+/// The search ends when the bounds are this close, or one company apart.
+const PRECISION = 0.12;
+/// Each person needs a descriptor and a port in the generator.
+const PEOPLE_MAX = COMPANY * Math.floor(Math.min(25_000,
+  0.9 * execFileSync("sh", ["-c", "ulimit -n"])) / COMPANY);
+
+const { positionals: [results], values: options } = parseArgs({ allowPositionals: true, options: {
+  nodes: { type: "string", default: "1,3" }, users: { type: "string", default: "1800" },
+  seconds: { type: "string", default: "20" }, minutes: { type: "string" } } });
+
+const cores = /Cpus_allowed_list:\s*(.*)/.exec(readFileSync("/proc/self/status"))[1].split(/\D/);
+assert(cores.length > 1, "this benchmark needs two cores");
+const save = (name, report) => writeFileSync(join(results, `${name}.json`), JSON.stringify(report));
+
+/// Returns the report of `caucus load`, or null if the people could not come online.
+/// Later runs reuse the people of earlier ones.
+async function runDay({ nodes, key }, users, seconds, onOnline = () => {}) {
+  const file = join(nodes[0].data, "day.json");
+  rmSync(file, { force: true });
+  const load = spawn("taskset", ["-c", cores[0], join(dirname(binary), "caucus"), "load",
+    "--scenario", "day", "--users", users, "--seconds", seconds, "--key", key,
+    "--user-prefix", "day", "--json", file,
+    ...nodes.flatMap(({ ws, pid }) => ["--url", ws, "--server-pid", pid])],
+  { stdio: ["ignore", "inherit", "pipe"] });
+  let said = "";
+  load.stderr.on("data", (text) => {
+    said = (said + text).slice(-300);
+    if (text.includes("acknowledged")) onOnline();
+  });
+  const [code] = await once(load, "close");
+  if (code !== 0) console.log(said);
+  return existsSync(file) ? JSON.parse(readFileSync(file)) : null;
+}
+
+/// The next number of people to try, or 0 at the end. `best` is the report of the
+/// largest run that passed, and `failed` the size of the smallest that did not.
+function chooseSize(best, failed) {
+  const passed = best?.users ?? 0;
+  if (failed - passed <= Math.max(COMPANY, PRECISION * passed) || passed >= PEOPLE_MAX) return 0;
+  // Waits grow quickly once the core is four fifths busy.
+  const guess = failed < Infinity ? (passed + failed) / 2
+    : passed * Math.min(3, Math.max(1.2, 0.8 / best.server.cpu_share));
+  return Math.min(PEOPLE_MAX, Math.max(passed + COMPANY, COMPANY * Math.round(guess / COMPANY)));
+}
+
+async function findCapacity(server) {
+  let best = null;
+  let failed = Infinity;
+  for (let users = Number(options.users); users > 0; users = chooseSize(best, failed)) {
+    const report = await runDay(server, users, options.seconds);
+    if (report?.good && report.delivery.p99_us <= P99_MAX_US) best = report;
+    else failed = users;
+  }
+  assert(best, "even the smallest run was too slow");
+  const count = server.nodes.length;
+  console.log(`\n${count} node(s): ${best.users} people online for each core (${failed < Infinity
+    ? `${failed} are too many` : "the generator can open no more sessions"})\n`);
+  save(`day-${count}`, { ...best, too_many: failed });
+}
+
+/// Writes messages all over the shards. Returns a function that deletes and purges them.
+async function preparePurge({ nodes: [node], key }) {
+  const client = await Client.open(node, { user: "day", token: key });
+  const messages = await parallel(Array.from({ length: 100 }), 8, async (_, i) => {
+    const { conv } = await client.ask("conv.put", { conv: `a:purged-${i}` });
+    return { conv, seq: (await client.send(conv, "a secret")).seq };
+  });
+  return async () => {
+    await parallel(messages, 8, (message) => client.ask("msg.delete", message));
+    const { code, text } = await adminAt(node, "purge");
+    assert.equal(code, 0, text);
+  };
+}
+
+/// One long run with a purge in the middle.
+async function recordTimeline(server) {
+  const seconds = 60 * options.minutes;
+  const purge = await preparePurge(server);
+  const purgeLater = async () => {
+    await rest(seconds * 500);
+    const began = Date.now();
+    await purge();
+    return [seconds / 2, seconds / 2 + (Date.now() - began) / 1000];
+  };
+  let purged;
+  const report = await runDay(server, options.users, seconds, () => { purged ??= purgeLater(); });
+  assert(report, "the people did not come online");
+  const nodes = server.nodes.length;
+  save(`long-day-${nodes}`, { ...report, nodes, purge_s: await purged });
+  assert(report.good, "the run had errors or losses");
+}
+
+for (const count of options.nodes.split(",")) {
+  const cluster = new Cluster();
+  try {
+    for (let i = 0; i < count; ++i)
+      await cluster.launch({ begins: i === 0, wrap: ["taskset", "-c", cores.at(-1)],
+        // One service creates all people.
+        args: ["--commands-per-second", "0", "--user-commands-per-second", "0"] });
+    await cluster.ready();
+    await cluster.leadersPlaced();
+    const server = { nodes: cluster.nodes, key: await addKey(cluster.nodes[0], "day") };
+    await (options.minutes ? recordTimeline : findCapacity)(server);
+  } finally {
+    await cluster.remove();
+  }
+}

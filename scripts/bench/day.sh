@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# Finds how many people can be online for each core, while 99 % of the deliveries
+# take at most 100 ms.
+#
+# Usage: day.sh [BUILD_DIR [OPTION]...]     (any folder with caucusd and caucus)
+#   --nodes 1,3     the sizes of the clusters
+#   --users 1800    the first number of people to try
+#   --seconds 20    the length of each attempt
+#   --minutes N     does not search, but runs --users people for so long, with a
+#                   purge in the middle. Draws bench/long-day-NODES.svg
+set -euo pipefail
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
+. "$root/scripts/lib.sh"
+. "$root/scripts/bench/javascript.sh"
+
+code=0
+run_benchmark day "${@:2}" || code=1
+python3 "$root/bench/report" timelines "$results" "$root/bench"
+exit "$code"
