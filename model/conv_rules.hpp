@@ -23,6 +23,11 @@ namespace caucus {
   return conv.unannounced && !peer_in(conv.conv, user).value().empty();
 }
 
+/// The marks that other members see.
+[[nodiscard]] inline mark_pair shown_marks(const member_row& member) {
+  return member.shown.value_or(mark_pair{member.delivered, member.read});
+}
+
 /// Moves the marks forward, at most to `head`, and returns whether the row has
 /// changed. A read mark moves the delivered mark too. Others see `hidden` marks
 /// only together with the next one that is not hidden.

@@ -192,6 +192,11 @@ struct conv_entry {
   unix_ms ts = 0;
   /// How many entries so far `is_counted`, including this one.
   std::uint64_t ordinal = 0;
+  /// The log entry that added it: see `stamps_version`.
+  log_index added_at{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&conv_entry::added_at, 3}};
 
   /// Null: the entry is of another kind.
   template <class Kind>

@@ -40,7 +40,7 @@ enum class errc : std::uint8_t {
   message_not_found = 26, // or it was deleted
   quota_exceeded = 27,    // `retry_after_ms` says when the next day begins
   overloaded = 28,      // INTERNAL: too many reads wait. Becomes `unavailable`
-  cursor_expired = 29,  // of the event feed
+  cursor_expired = 29,  // of the event feed, or of `sync`
   upgrade_pending = 30, // needs a higher cluster version; nothing was done
   incompatible = 31,    // INTERNAL: the asking node's program does not fit
   // Clients get these as the `reason` of `bad_token`.

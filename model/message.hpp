@@ -61,6 +61,13 @@ enum class conv_kind : std::uint8_t {
   return name_in({"owner", "admin", "member"}, role);
 }
 
+/// The order of a user's list of conversations.
+enum class list_order : std::uint8_t { id = 0, recent = 1, last = recent };
+
+[[nodiscard]] constexpr std::string_view to_string(list_order order) noexcept {
+  return name_in({"id", "recent"}, order);
+}
+
 /// How present a user is. Numbers are on disk: never renumber. Others never see
 /// `invisible`: they see `offline`.
 enum class presence_status : std::uint8_t {
@@ -92,6 +99,10 @@ enum class user_role : std::uint8_t {
   return name_in({"member", "admin", "service"}, role);
 }
 
+/// From this version on, apply stamps rows with the index of the log entry that
+/// changes them, for `sync`. A stamp of 0 is older than every cursor.
+inline constexpr version_number stamps_version = 3;
+
 /// How far a member has received and read a conversation.
 struct mark_pair {
   message_seq delivered{};
@@ -119,6 +130,11 @@ struct member_row {
   /// Earlier entries are hidden from the member: see `seen_by`. 0: none are.
   message_seq first_seq{};
   unix_ms muted_until_ms = 0; // may be in the past
+  /// The stamp of the last mark or preference.
+  log_index changed_at{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&member_row::changed_at, 3}};
 
   bool operator==(const member_row&) const = default;
 };
@@ -168,6 +184,18 @@ struct conversation_row {
   file_id avatar{};                    // empty: none
   std::optional<conv_policy> policy{}; // read it with `policy_of`
   std::vector<message_seq> streams{};  // the open messages, the oldest first
+  /// The stamp of the last entry, or of the last expiry.
+  log_index changed_at{};
+  /// The stamp of the last mark that other members see. Only the row on disk is
+  /// up to date.
+  log_index marked_at{};
+  /// The time of `last_message`. 0: none, or it is older than stamps.
+  unix_ms last_message_ms = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&conversation_row::changed_at, 3},
+    added_field{&conversation_row::marked_at, 3},
+    added_field{&conversation_row::last_message_ms, 3}};
 
   bool operator==(const conversation_row&) const = default;
 };
@@ -194,6 +222,11 @@ struct membership_row {
   /// Whose share of the user's list this row takes: see `conversation_counts`.
   /// Empty: nobody's, because a back end or a direct message has added it.
   user_id adder{};
+  /// The stamp of the user's shard.
+  log_index changed_at{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&membership_row::changed_at, 3}};
 
   bool operator==(const membership_row&) const = default;
 };

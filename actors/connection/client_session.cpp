@@ -19,9 +19,8 @@ struct client_session::pending_hello {
   bool quiet = false;
   bool has_created_user = false;
   bool is_admitted = false;
-  std::uint32_t units = 0;    // the price of the user's presence
-  bool stores_status = false; // `status` is being written to disk
-  std::optional<frame::since_list> since;
+  std::uint32_t units = 0;               // the price of the user's presence
+  bool stores_status = false;            // `status` is being written to disk
   std::optional<presence_status> status; // set it before the session begins
   std::vector<frame::command> behind{};  // came during the check
   std::optional<password_reset> last_reset{};
@@ -72,7 +71,6 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
                   .user = std::move(claims.user),
                   .expires_ms = claims.expires_ms,
                   .quiet = hello.quiet,
-                  .since = hello.since,
                   .status = hello.status});
   if (client_.node().actors.broker && client_.out
       && client_.out->wants_events())
@@ -159,8 +157,7 @@ bool client_session::admit_user() {
   frame::failure why{errc::rate_limited, "too many connections of this user",
                      admitted.wait_ms};
   // An HTTP request causes nothing before its command.
-  if (why.retry_after_ms == 0
-      && (!hello_->quiet || hello_->since || hello_->status))
+  if (why.retry_after_ms == 0 && (!hello_->quiet || hello_->status))
     why = {errc::rate_limited, {}, client_.prepay(hello_->units)};
   if (why.retry_after_ms == 0)
     return true;
@@ -202,8 +199,6 @@ void client_session::begin_session() {
                                 hello->quiet || client_.is_program()},
                      connection_actor{client_.self});
   commands_.answer(hello->ref, make_welcome(*hello));
-  if (hello->since)
-    resume(*hello->since);
   released_ = std::move(hello->behind);
 }
 
@@ -215,7 +210,6 @@ frame::hello_ok client_session::make_welcome(const pending_hello& hello) {
     client_.session,
     client_.node().actors.node,
     static_cast<std::uint32_t>(ping_s),
-    hello.since.has_value(),
     set_expiry(hello.expires_ms),
     settings.clients,
     client_.status,
@@ -289,28 +283,6 @@ void client_session::create_external_user() {
 void client_session::turn_away(command_ref ref, errc why, std::string text) {
   commands_.fail(ref, {why, std::move(text)});
   client_.close(net::close_code::unauthorized);
-}
-
-/// Sends the client what it missed, without a further command. If that fails,
-/// tells it to sync itself.
-void client_session::resume(const frame::since_list& since) {
-  frame::op op = frame::sync{since, {}};
-  const auto now = client_.now();
-  client_.charge(frame::cost_of(op).units);
-  client_.bucket.owe(
-    rate::per_second(client_.node().settings.get().clients.commands_per_second),
-    now, 1);
-  calls_.call_user(
-    {}, client_.user, std::move(op),
-    [this](const frame::reply* reply, const caf::error&) {
-      const auto* page = std::get_if<frame::sync_page>(reply);
-      if (page == nullptr)
-        return client_.push(net::encode_event(frame::resync_event{
-          static_cast<std::uint32_t>(in_ms(limits::resync_spread))}));
-      auto text = net::encode_event(frame::sync_event{*page});
-      client_.charge(reading{.bytes = text.size()}.units());
-      client_.push(std::move(text));
-    });
 }
 
 // -- how long the session may last --------------------------------------------

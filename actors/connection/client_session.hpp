@@ -62,7 +62,6 @@ private:
   void on_hello_check_failed(errc why, std::string text = {});
   void create_external_user();
   void turn_away(command_ref ref, errc why, std::string text = {});
-  void resume(const frame::since_list& since);
   std::uint32_t set_expiry(unix_ms expires_ms);
 
   client_context& client_;

@@ -65,13 +65,14 @@ void member_state::on(const conv_call& call, const frame::conv_info&,
   context_.ask(
     context_.services->actors.reader(),
     read_summaries{call.user, {membership}, {}, call.privileged}, promise,
-    [this, promise,
+    [this, promise, is_member = context_.cached->member(call.user) != nullptr,
      rights = usable_rights(call)](std::vector<frame::conv_summary>& rows) {
       if (rows.empty())
         return context_.refuse(promise,
                                errc::conv_not_found); // the user has left
       rows.front().rights = rights;
-      rows.front().last.reset();
+      if (!is_member)
+        rows.front().last.reset();
       context_.finish(promise, std::move(rows.front()));
     });
 }
@@ -133,7 +134,7 @@ void member_state::send_preferences(const user_id& user) {
           context_.ephemeral("preferences", user));
       },
       [](const caf::error&) {
-        // The node is overloaded. The next `conv.list` has the change.
+        // The node is overloaded. The next `sync` has the change.
       });
 }
 

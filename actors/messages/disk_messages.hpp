@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace caucus {
@@ -50,6 +51,9 @@ struct read_memberships {
   std::size_t limit = 0;
   /// Instead of a page: answers those of them that the user has left.
   std::vector<conv_id> left_among{};
+  /// Not 0: the page also has those that the user has left after this entry of
+  /// the log, and perhaps earlier ones.
+  log_index left_after{};
 };
 
 /// Answers one frame::conv_summary per membership whose conversation exists
@@ -69,13 +73,23 @@ struct read_sync {
   std::vector<membership_row> memberships;
   frame::since_list since;
   cancel_token by{};
+  /// Those of a `sync_cursor`, or none. With them, the router leaves out shards
+  /// that do not answer, instead of failing.
+  std::vector<log_index> positions{};
+  bool only_times = false; // answers `times` instead of `rows`
 };
+
+/// The time of a conversation's newest message, or else of the user's joining.
+using conv_time = std::pair<unix_ms, conv_id>;
 
 /// The rows of a frame::sync_page, and whether a limit cut them short.
 struct sync_rows {
   std::vector<frame::sync_row> rows;
   bool more = false;
   reading work{}; // also for conversations without changes
+  /// The shards that were read, and what they had applied before that.
+  std::vector<std::pair<shard_id, log_index>> applied{};
+  std::vector<conv_time> times{};
 };
 
 /// Answers the rows of those users that exist.

@@ -58,8 +58,11 @@ sync_rows merge_sync(const shares<membership_row>& asked,
                      std::vector<sync_rows> parts) {
   std::vector<std::size_t> next(parts.size(), 0);
   sync_rows out;
-  for (const auto& part : parts)
+  for (auto& part : parts) {
     out.work += part.work;
+    std::ranges::move(part.applied, std::back_inserter(out.applied));
+    std::ranges::move(part.times, std::back_inserter(out.times));
+  }
   for (std::size_t i = 0; i < memberships.size(); ++i) {
     auto& part = parts[asked.part_of[i]];
     auto& at = next[asked.part_of[i]];

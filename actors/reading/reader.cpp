@@ -99,10 +99,24 @@ std::vector<user_id> load_hidden_users(storage::state_store& store,
   return sorted_unique(std::move(hidden));
 }
 
+std::vector<membership_row> load_list_page(storage::state_store& store,
+                                           const read_memberships& query) {
+  auto page = store.conversations_of(query.user, query.after, query.limit);
+  if (query.left_after == log_index{}
+      || !store.may_have_left(query.user, query.left_after))
+    return page;
+  for (auto& left :
+       store.conversations_left_by(query.user, query.after, query.limit))
+    page.push_back(std::move(left));
+  std::ranges::sort(page, {}, &membership_row::conv);
+  page.resize(std::min(page.size(), query.limit));
+  return page;
+}
+
 std::vector<membership_row> load_memberships(storage::state_store& store,
                                              const read_memberships& query) {
   if (query.left_among.empty())
-    return store.conversations_of(query.user, query.after, query.limit);
+    return load_list_page(store, query);
   std::vector<membership_row> out;
   for (const auto& conv : query.left_among)
     if (auto membership = store.left(query.user, conv))

@@ -7,6 +7,8 @@
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/rights/moderation.hpp"
+#include "model/snowflake.hpp"
+#include "model/sync_cursor.hpp"
 #include "net/protocol/frame_codec.hpp"
 
 #include <algorithm>
@@ -48,13 +50,38 @@ std::uint64_t passed_ordinal(storage::state_store& store,
   return first ? first->ordinal - (first->is_counted() ? 1 : 0) : conv.ordinal;
 }
 
-/// A row of `conv.list`, without the last message. Empty if the conversation
+/// A row of `conv.list`, without the last message.
+frame::conv_summary summarize(storage::state_store& store,
+                              conversation_row conv, const member_row& self,
+                              const membership_row& membership) {
+  frame::conv_summary out;
+  out.conv = std::move(conv);
+  out.peer = peer_in(membership.conv, self.user); // empty for a group
+  if (out.conv.unannounced) // the other user may have created it earlier
+    out.conv.created_ms = membership.since_ms;
+  // The row was read first: the marks may be newer than the head.
+  out.conv.head = std::max({out.conv.head, self.read, self.delivered});
+  out.delivered = self.delivered;
+  out.read = self.read;
+  out.role = self.role;
+  out.muted_until_ms = self.muted_until_ms;
+  out.notify = self.notify;
+  out.unread_from = self.unread.value_or(unread_mark{}).from;
+  out.mentioned_by = self.mentioned_by;
+  drop_up_to(out.mentioned_by, previous_seq(out.conv.first_seq));
+  const auto passed = passed_ordinal(store, out.conv, self);
+  const auto counted
+    = passed + store.deleted_between(membership.conv, passed, out.conv.ordinal);
+  out.unread = out.conv.ordinal - std::min(out.conv.ordinal, counted);
+  return out;
+}
+
+/// Reads the rows for `summarize`. Empty if the conversation
 /// does not exist here or the user is not in it. A service or an admin who is
 /// not in it gets the row of a new member, who has nothing unread.
-std::optional<frame::conv_summary> summarize(storage::state_store& store,
-                                             const user_id& user,
-                                             const membership_row& membership,
-                                             bool privileged = false) {
+std::optional<frame::conv_summary>
+load_summary(storage::state_store& store, const user_id& user,
+             const membership_row& membership, bool privileged) {
   auto row = store.conversation(membership.conv);
   if (!row)
     return std::nullopt;
@@ -66,26 +93,9 @@ std::optional<frame::conv_summary> summarize(storage::state_store& store,
                       .read_ordinal = row->ordinal};
   if (!self)
     return std::nullopt;
-  frame::conv_summary out;
-  out.conv = privileged ? std::move(*row) : seen_by(std::move(*row), *self);
-  out.peer = peer_in(membership.conv, user); // empty for a group
-  if (out.conv.unannounced) // the other user may have created it earlier
-    out.conv.created_ms = membership.since_ms;
-  // The row was read first: the marks may be newer than the head.
-  out.conv.head = std::max({out.conv.head, self->read, self->delivered});
-  out.delivered = self->delivered;
-  out.read = self->read;
-  out.role = self->role;
-  out.muted_until_ms = self->muted_until_ms;
-  out.notify = self->notify;
-  out.unread_from = self->unread.value_or(unread_mark{}).from;
-  out.mentioned_by = self->mentioned_by;
-  drop_up_to(out.mentioned_by, previous_seq(out.conv.first_seq));
-  const auto passed = passed_ordinal(store, out.conv, *self);
-  const auto counted
-    = passed + store.deleted_between(membership.conv, passed, out.conv.ordinal);
-  out.unread = out.conv.ordinal - std::min(out.conv.ordinal, counted);
-  return out;
+  return summarize(
+    store, privileged ? std::move(*row) : seen_by(std::move(*row), *self),
+    *self, membership);
 }
 
 } // namespace
@@ -95,7 +105,7 @@ std::vector<frame::conv_summary> load_summaries(storage::state_store& store,
   std::vector<frame::conv_summary> out;
   page_budget budget;
   for (const auto& membership : query.memberships) {
-    auto row = summarize(store, query.user, membership, query.privileged);
+    auto row = load_summary(store, query.user, membership, query.privileged);
     if (!row)
       continue;
     row->last = store.message(row->conv, row->conv.last_message);
@@ -158,73 +168,185 @@ void add_unfinished(history_reader& reader, frame::sync_row& row) {
   row.more_unfinished = page.more;
 }
 
-/// Catches up from `since`, as far as it fits. Without `since` the client does
-/// not know the conversation: adds the newest messages.
-reading fill(storage::state_store& store, std::optional<message_seq> since,
-             page_budget& budget, frame::sync_row& row) {
-  const auto& conv = row.summary.conv;
-  history_reader reader{store, conv, budget};
-  auto page
-    = since ? reader.read_after(*since, budget.messages())
-            : reader.read_before(
-              next_seq(conv.head),
-              std::min(budget.messages(), limits::sync_unknown_messages_max));
-  row.messages = std::move(page.messages);
-  row.changed = std::move(page.changed);
-  row.range = *page.range;
-  row.complete = !page.more;
-  if (!conv.streams.empty())
-    add_unfinished(reader, row);
-  return reader.work();
-}
+/// Reads one node's rows for a page of `sync`.
+class sync_reader {
+public:
+  sync_reader(storage::state_store& store, const read_sync& query,
+              sync_rows& out)
+    : store_(store), query_(query), out_(out),
+      since_(query.since.begin(), query.since.end()) {}
 
-using since_map = std::unordered_map<conv_id, message_seq>;
+  /// Adds the membership's row, if it has changes. Answers whether the page is
+  /// full.
+  bool add(const membership_row& membership) {
+    const auto known = find_known(membership);
+    if (!known.seq && known.position
+        && !store_.may_have_changed(membership.conv, *known.position))
+      return false;
+    out_.work.rows += summary_rows;
+    auto conv = store_.conversation(membership.conv);
+    const auto self = store_.member(membership.conv, query_.user);
+    if (!conv || !self)
+      return false;
+    conv = seen_by(std::move(*conv), *self);
+    return has_changes(*conv, *self, known)
+           && add_row(summarize(store_, std::move(*conv), *self, membership),
+                      known);
+  }
 
-/// Adds the membership's row, if it has changes. Answers whether the page is
-/// full.
-bool add_row(storage::state_store& store, const since_map& since,
-             page_budget& budget, frame::conv_summary summary, sync_rows& out) {
-  const auto& conv = summary.conv;
-  const auto known = since.find(conv.conv);
-  const bool has_open
-    = !conv.streams.empty() && conv.streams.back() >= conv.first_seq;
-  if (known != since.end() && conv.head == known->second && !has_open)
-    return false;
-  // If the client knows more than the head, an older backup was restored.
-  const bool is_known = known != since.end() && known->second <= conv.head
-                        && !is_former(conv, known->second);
-  // Without its messages, but with room for all other fields.
-  frame::sync_row row{.summary = {},
-                      .messages = {},
-                      .range = {next_seq(conv.head), conv.head},
-                      .changed = std::vector<conv_entry>{}};
-  row.summary = std::move(summary);
-  if (!budget.take(net::encoded_size(row)))
-    return true;
-  out.work += fill(
-    store, is_known ? std::optional{known->second} : std::nullopt, budget, row);
-  if (row.range.size() == 0 && !row.complete && !out.rows.empty())
-    return true; // no room for even one
-  if (row.more_unfinished && !out.rows.empty())
-    return true; // the next page has more room
-  // A known row is cut only where the page is full.
-  const bool cut = is_known && !row.complete;
-  out.rows.push_back(std::move(row));
-  return cut;
+private:
+  /// What the client has of a conversation.
+  struct known_state {
+    std::optional<message_seq> seq;    // from `since`
+    std::optional<log_index> position; // empty: the cursor does not cover it
+  };
+
+  [[nodiscard]] bool has_cursor() const {
+    return query_.positions.size() == sync_cursor::slot_count;
+  }
+
+  [[nodiscard]] known_state find_known(const membership_row& membership) const {
+    known_state known;
+    if (const auto named = since_.find(membership.conv); named != since_.end())
+      known.seq = named->second;
+    if (has_cursor()
+        && membership.changed_at <= query_.positions[sync_cursor::list_slot])
+      if (const auto position
+          = query_.positions[shard_of(membership.conv).value()];
+          position != log_index{})
+        known.position = position;
+    return known;
+  }
+
+  /// Large groups have no read receipts.
+  [[nodiscard]] bool has_new_marks(const conversation_row& conv,
+                                   const known_state& known) const {
+    return has_cursor() && conv.member_count <= limits::small_group_members_max
+           && conv.marked_at > known.position.value_or(log_index{});
+  }
+
+  [[nodiscard]] bool has_changes(const conversation_row& conv,
+                                 const member_row& self,
+                                 const known_state& known) const {
+    const bool has_open
+      = !conv.streams.empty() && conv.streams.back() >= conv.first_seq;
+    if (has_open || (known.seq && *known.seq != conv.head))
+      return true;
+    if (!known.position)
+      return has_cursor() || !known.seq;
+    return std::max(conv.changed_at, self.changed_at) > *known.position
+           || has_new_marks(conv, known);
+  }
+
+  /// The conversation's head when the log ended at `position`. Stamps rise with
+  /// the seq. The steps back double, because few entries are new as a rule.
+  message_seq find_head_at(const conversation_row& conv, log_index position) {
+    auto low = previous_seq(conv.first_seq).value();
+    auto high = conv.head.value();
+    for (std::uint64_t step = 0; low < high; step = 2 * step + 1) {
+      const auto probe = high - std::min(step, (high - low) / 2);
+      const auto entry = store_.entry(conv, message_seq{probe});
+      ++out_.work.rows;
+      if (entry && entry->added_at > position)
+        high = probe - 1;
+      else
+        low = probe;
+    }
+    return message_seq{low};
+  }
+
+  bool add_row(frame::conv_summary summary, const known_state& known) {
+    // Without its messages, but with room for all other fields.
+    frame::sync_row row{.summary = std::move(summary),
+                        .messages = {},
+                        .changed = std::vector<conv_entry>{}};
+    const auto& conv = row.summary.conv;
+    row.range = {next_seq(conv.head), conv.head};
+    row.marks_changed = has_new_marks(conv, known);
+    // If the client knows more than the head, an older backup was restored.
+    const bool is_named
+      = known.seq && *known.seq <= conv.head && !is_former(conv, *known.seq);
+    auto after = is_named ? known.seq : std::nullopt;
+    if (!known.seq && known.position) {
+      after = find_head_at(conv, *known.position);
+      // The client may not have listed the conversation yet.
+      row.summary.last = store_.message(conv, conv.last_message);
+    }
+    if (!budget_.take(net::encoded_size(row)))
+      return true;
+    fill(row, after,
+         is_named ? limits::sync_messages_max
+                  : limits::sync_unknown_messages_max);
+    if (row.range.size() == 0 && !row.complete && !out_.rows.empty())
+      return true; // no room for even one
+    if (row.more_unfinished && !out_.rows.empty())
+      return true; // the next page has more room
+    // A named row is cut only where the page is full.
+    const bool is_cut = is_named && !row.complete;
+    out_.rows.push_back(std::move(row));
+    return is_cut;
+  }
+
+  /// Catches up from `after`, as far as it fits. Without `after` the client
+  /// does not know the conversation: adds the newest messages.
+  void fill(frame::sync_row& row, std::optional<message_seq> after,
+            std::size_t messages_max) {
+    const auto& conv = row.summary.conv;
+    history_reader reader{store_, conv, budget_};
+    const auto limit = std::min(budget_.messages(), messages_max);
+    auto page = after ? reader.read_after(*after, limit)
+                      : reader.read_before(next_seq(conv.head), limit);
+    row.messages = std::move(page.messages);
+    row.changed = std::move(page.changed);
+    row.range = *page.range;
+    row.complete = !page.more;
+    if (row.range.from <= conv.last_message
+        && conv.last_message <= row.range.to)
+      row.summary.last.reset();
+    if (!conv.streams.empty())
+      add_unfinished(reader, row);
+    out_.work += reader.work();
+  }
+
+  storage::state_store& store_;
+  const read_sync& query_;
+  sync_rows& out_;
+  std::unordered_map<conv_id, message_seq> since_;
+  page_budget budget_ = page_budget::of_sync();
+};
+
+void add_conv_time(storage::state_store& store,
+                   const membership_row& membership, sync_rows& out) {
+  ++out.work.rows;
+  const auto conv = store.conversation(membership.conv);
+  if (!conv)
+    return;
+  auto time = conv->last_message_ms;
+  if (time == 0) {
+    const auto last = store.message(*conv, conv->last_message);
+    out.work.rows += last ? 1 : 0;
+    time = last ? snowflake::display_time(last->id, last->ts)
+                : membership.since_ms;
+  }
+  out.times.emplace_back(time, membership.conv);
 }
 
 } // namespace
 
 sync_rows load_sync(storage::state_store& store, const read_sync& query) {
-  const since_map since{query.since.begin(), query.since.end()};
   sync_rows out;
-  auto budget = page_budget::of_sync();
+  std::set<shard_id> shards;
+  // Before the rows. So a change may come twice, but is never skipped.
+  for (const auto& membership : query.memberships)
+    if (const auto shard = shard_of(membership.conv);
+        shards.insert(shard).second)
+      out.applied.emplace_back(shard, store.applied(shard));
+  sync_reader reader{store, query, out};
   for (const auto& membership : query.memberships) {
-    out.work.rows += summary_rows;
-    auto summary = summarize(store, query.user, membership);
-    if (!summary)
-      continue;
-    out.more = add_row(store, since, budget, std::move(*summary), out);
+    if (query.only_times)
+      add_conv_time(store, membership, out);
+    else
+      out.more = reader.add(membership);
     if (out.more)
       break;
   }

@@ -36,9 +36,10 @@ load_summaries(storage::state_store& store, const read_summaries& query);
 }
 
 /// The rows of a `sync` page; see `read_sync`. A conversation in `since`
-/// catches up from its seq there. Any other gets its newest
-/// limits::sync_unknown_messages_max. `more`: the `page_budget` is used up, and
-/// memberships after the last row were not read.
+/// catches up from its seq there. Any other gets at most
+/// limits::sync_unknown_messages_max: those after the cursor, or else the
+/// newest. `more`: the `page_budget` is used up, and memberships after the last
+/// row were not read.
 [[nodiscard]] sync_rows load_sync(storage::state_store& store,
                                   const read_sync& query);
 

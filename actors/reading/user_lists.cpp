@@ -3,36 +3,212 @@
 
 #include "actors/services/requests.hpp"
 #include "model/limits.hpp"
+#include "model/sync_cursor.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
 
 namespace caucus {
 
 using memberships = std::vector<membership_row>;
 
-// -- conv.list ----------------------------------------------------------------
-// Reads a page of the user's memberships, then the summary of each
-// conversation.
+// -- the cursor ---------------------------------------------------------------
 
-task<frame::reply> list_conversations(caf::scheduled_actor* self,
-                                      const actor_registry& actors,
-                                      user_id user, cancel_token by,
+namespace {
+
+caf::error expired_cursor() {
+  return error_with(
+    errc::cursor_expired,
+    "The server has lost what this cursor covers, as after a restore. Forget "
+    "what you have, and begin again without it.");
+}
+
+/// 0: the node has just started.
+cluster_id cluster_of(const list_owner& owner) {
+  const auto map = owner.services->settings.map.get();
+  return map ? map->cluster : cluster_id{};
+}
+
+/// Call it before the list is read. While apply writes no stamps, there is no
+/// round, and so no cursor.
+void begin_round(const list_owner& owner, sync_cursor& cursor) {
+  if (owner.services->settings.cluster_version() < stamps_version
+      || cluster_of(owner) == cluster_id{})
+    return;
+  cursor.begin_round();
+  cursor.note_read(sync_cursor::list_slot,
+                   owner.services->status.reads.readable(shard_of(owner.user)));
+}
+
+/// Tells the cursor how far `rows` cover `asked`. False: a shard is missing.
+bool note_answer(sync_cursor& cursor, const memberships& asked,
+                 const sync_rows& rows) {
+  const std::map<shard_id, log_index> applied{rows.applied.begin(),
+                                              rows.applied.end()};
+  const auto& positions = cursor.positions();
+  bool is_whole = true;
+  for (const auto& membership : asked) {
+    const auto shard = shard_of(membership.conv);
+    if (const auto read = applied.find(shard); read != applied.end()) {
+      cursor.note_read(shard.value(), read->second);
+      continue;
+    }
+    is_whole = false;
+    cursor.hold(shard.value());
+    // The list follows through the outbox, so the shard's position may be past
+    // the joining already. Then only the list says that this one is new.
+    if (positions[shard.value()] != log_index{}
+        && membership.changed_at > positions[sync_cursor::list_slot])
+      cursor.hold(sync_cursor::list_slot);
+  }
+  return is_whole;
+}
+
+/// A position beyond what this node has heard of is forged, or the log has lost
+/// entries (errc::cursor_expired), or this node is behind. Only a commit can
+/// tell. False: that has failed.
+task<bool> confirm_positions(list_owner owner,
+                             std::vector<log_index> positions) {
+  for (std::uint16_t slot = 0; slot < sync_cursor::slot_count; ++slot) {
+    const auto shard
+      = slot == sync_cursor::list_slot ? shard_of(owner.user) : shard_id{slot};
+    if (positions[slot] <= owner.services->status.reads.known(shard))
+      continue;
+    const auto barrier = AWAIT_RESULT(
+      ask(owner.self, owner.services->actors.router, read_barrier{shard}));
+    if (!barrier || barrier->error != errc::none)
+      co_return false;
+    if (positions[slot] > owner.services->status.reads.known(shard))
+      co_return expired_cursor();
+  }
+  co_return true;
+}
+
+task<memberships> read_own_list(const list_owner& owner,
+                                read_memberships query) {
+  if (owner.by.has_left())
+    return failed_task<memberships>(error_with(errc::overloaded));
+  return ask(owner.self, owner.services->actors.reader(), std::move(query));
+}
+
+// -- conv.list ----------------------------------------------------------------
+// Chooses the page's memberships, then reads the summary of each conversation.
+
+/// What a page of `conv.list` will show.
+struct list_choice {
+  memberships chosen{};
+  std::map<conv_id, std::string> next{}; // for a page that ends there
+  bool has_more = false;
+  frame::conv_page page{}; // without rows and `next`
+  reading work{};
+};
+
+task<list_choice> choose_by_id(list_owner owner, frame::conv_list request) {
+  const read_memberships query{owner.user, request.after,
+                               page_rows(request.limit)};
+  list_choice choice;
+  choice.chosen = AWAIT(read_own_list(owner, query));
+  choice.has_more = choice.chosen.size() == query.limit;
+  for (const auto& membership : choice.chosen)
+    choice.next[membership.conv] = membership.conv.value();
+  co_return choice;
+}
+
+/// Keeps the newest conversations after those of the page before.
+class newest_conversations {
+public:
+  explicit newest_conversations(std::size_t limit) : limit_(limit) {}
+
+  /// False: `after` is not the `next` of such a page.
+  bool begin_after(const std::string& after) {
+    const auto colon = after.find(':');
+    const auto time = parse_number<unix_ms>(after.substr(0, colon));
+    if (time && colon != std::string::npos)
+      after_.emplace(*time, conv_id{after.substr(colon + 1)});
+    return after_ || after.empty();
+  }
+
+  void add(const memberships& asked, const std::vector<conv_time>& times) {
+    for (const auto& time : times) {
+      const auto membership = std::ranges::lower_bound(asked, time.second, {},
+                                                       &membership_row::conv);
+      if (membership != asked.end() && (!after_ || time < *after_))
+        kept_.emplace(time, *membership);
+    }
+    for (; kept_.size() > limit_; has_more_ = true)
+      kept_.erase(--kept_.end());
+  }
+
+  void finish(list_choice& choice) const {
+    choice.has_more = has_more_;
+    for (const auto& [time, membership] : kept_) {
+      choice.chosen.push_back(membership);
+      choice.next[time.second]
+        = std::to_string(time.first) + ':' + time.second.value();
+    }
+  }
+
+private:
+  std::size_t limit_;
+  std::optional<conv_time> after_;
+  std::map<conv_time, membership_row, std::greater<>> kept_;
+  bool has_more_ = false;
+};
+
+/// No table has this order, because a message writes nothing for each member.
+/// So each page reads the times of all the user's conversations.
+task<list_choice> choose_newest(list_owner owner, frame::conv_list request) {
+  newest_conversations newest{page_rows(request.limit)};
+  if (!newest.begin_after(request.after))
+    co_return error_with(errc::bad_request,
+                         "`after` must be the `next` of a page");
+  sync_cursor cursor;
+  if (request.after.empty())
+    begin_round(owner, cursor);
+  list_choice choice;
+  read_memberships step{owner.user, {}, limits::sync_step_rows};
+  read_sync query{owner.user, {}, {}, owner.by, cursor.positions(), true};
+  do {
+    query.memberships = AWAIT(read_own_list(owner, step));
+    if (query.memberships.empty())
+      break;
+    step.after = query.memberships.back().conv.value();
+    const auto rows
+      = AWAIT(ask(owner.self, owner.services->actors.router, query));
+    choice.page.is_partial |= !note_answer(cursor, query.memberships, rows);
+    choice.work += rows.work;
+    choice.work.messages += query.memberships.size();
+    newest.add(query.memberships, rows.times);
+  } while (query.memberships.size() == step.limit);
+  newest.finish(choice);
+  cursor.end_round();
+  choice.page.cursor = cursor.to_text(owner.user, cluster_of(owner));
+  co_return choice;
+}
+
+} // namespace
+
+task<frame::reply> list_conversations(list_owner owner,
                                       frame::conv_list request) {
-  const auto limit = page_rows(request.limit);
-  const auto found = AWAIT(
-    ask(self, actors.reader(), read_memberships{user, request.after, limit}));
-  frame::conv_page page;
-  if (found.empty())
-    co_return page;
-  auto rows = AWAIT(ask(self, actors.router, read_summaries{user, found, by}));
+  const auto choose
+    = request.order == list_order::recent ? choose_newest : choose_by_id;
+  auto choice = AWAIT(choose(owner, request));
+  if (choice.chosen.empty())
+    co_return frame::with_units(std::move(choice.page), choice.work.units());
+  const read_summaries query{owner.user, choice.chosen, owner.by};
+  auto rows = AWAIT(ask(owner.self, owner.services->actors.router, query));
   // Some rows did not fit or do not exist: go on after the last one.
-  if (!rows.empty() && rows.back().conv.conv != found.back().conv)
-    page.next = rows.back().conv.conv.value();
-  else if (found.size() == limit)
-    page.next = found.back().conv.value();
-  page.conversations = std::move(rows);
-  const reading work{.rows = found.size() * summary_rows};
-  co_return frame::with_units(std::move(page), work.units());
+  if (!rows.empty() && rows.back().conv.conv != choice.chosen.back().conv)
+    choice.page.next = choice.next[rows.back().conv.conv];
+  else if (choice.has_more)
+    choice.page.next = choice.next[choice.chosen.back().conv];
+  choice.page.conversations = std::move(rows);
+  choice.work.rows += choice.chosen.size() * summary_rows;
+  co_return frame::with_units(std::move(choice.page), choice.work.units());
 }
 
 // -- sync ---------------------------------------------------------------------
@@ -43,60 +219,106 @@ namespace {
 /// Decides what one `sync` reads, and makes its answer.
 class sync_progress {
 public:
-  explicit sync_progress(frame::sync request)
+  sync_progress(const user_id& user, frame::sync request, sync_cursor cursor)
     : since_(std::move(request.since)), begin_(request.after),
-      after_(request.after) {}
+      cursor_(std::move(cursor)),
+      step_{user,
+            request.after,
+            cursor_.has_positions() ? limits::sync_step_rows
+                                    : limits::list_page_max,
+            {},
+            cursor_.positions()[sync_cursor::list_slot]} {}
 
-  [[nodiscard]] const std::string& after() const { return after_; }
+  [[nodiscard]] const read_memberships& next_step() const { return step_; }
 
-  /// Takes a page of memberships. Returns what the client has of them.
-  frame::since_list add(const memberships& found) {
-    at_end_ = found.size() < limits::list_page_max;
+  /// Takes a page of memberships. Returns the query for what is new in them.
+  read_sync add(memberships found, const cancel_token& by) {
+    at_end_ = found.size() < step_.limit;
     if (!found.empty())
-      after_ = found.back().conv.value();
+      step_.after = found.back().conv.value();
     work_.messages += found.size(); // they lie side by side, as messages do
     looked_at_ += found.size();
-    frame::since_list since;
-    for (const auto& membership : found)
+    read_sync query{step_.user, {}, {}, by};
+    if (cursor_.has_positions())
+      query.positions = cursor_.positions();
+    for (auto& membership : found) {
+      if (membership.gone) {
+        if (membership.changed_at > step_.left_after)
+          gone_.insert(membership.conv);
+        continue;
+      }
       if (const auto seq = known(membership.conv)) {
-        since.emplace_back(membership.conv, *seq);
+        query.since.emplace_back(membership.conv, *seq);
         listed_.push_back(membership.conv);
       }
-    return since;
+      membership.peer = membership.adder = {}; // they need not cross a link
+      query.memberships.push_back(std::move(membership));
+    }
+    return query;
   }
 
-  /// Takes what is new in that page. Returns whether to read on.
-  bool add(sync_rows rows) {
+  /// Takes the answer to that query. Returns whether to read on.
+  bool add(const read_sync& query, sync_rows rows) {
+    is_partial_ |= !note_answer(cursor_, query.memberships, rows);
     work_ += rows.work;
     if (!budget_.add(std::move(rows)) || at_end_)
       return false;
-    stops_early_ = looked_at_ >= limits::sync_conversations_max;
+    stops_early_ = looked_at_ >= limits::sync_conversations_max
+                   || gone_.size() >= limits::sync_step_rows;
     return !stops_early_;
   }
+
+  void set_partial() { is_partial_ = true; }
 
   /// The conversations that the client knows, but the user's list lacks.
   [[nodiscard]] std::vector<conv_id> find_unlisted() const {
     std::vector<conv_id> unlisted;
     for (const auto& [conv, seq] : since_)
-      if (conv.value() > begin_ && (at_end_ || conv.value() <= after_)
+      if (conv.value() > begin_ && (at_end_ || conv.value() <= step_.after)
           && !std::ranges::binary_search(listed_, conv))
         unlisted.push_back(conv);
     return unlisted;
   }
 
   /// `left`: those of the unlisted conversations that the user has left.
-  frame::reply finish(const memberships& left) {
+  void add_left(const memberships& left) {
+    for (const auto& membership : left)
+      gone_.insert(membership.conv);
+  }
+
+  /// The list follows through the outbox, so the user may be back in these. A
+  /// client with a cursor syncs at any moment, and would drop unsent messages.
+  [[nodiscard]] memberships find_doubtful() const {
+    memberships doubtful;
+    if (cursor_.has_positions())
+      for (const auto& conv : gone_)
+        doubtful.push_back({.conv = conv});
+    return doubtful;
+  }
+
+  /// `current`: those of them that the user is in. Their rows come when the
+  /// list has them again.
+  void keep(const std::vector<frame::conv_summary>& current) {
+    work_.rows += gone_.size() * summary_rows;
+    for (const auto& row : current)
+      gone_.erase(row.conv.conv);
+  }
+
+  frame::reply finish(cluster_id cluster) {
     auto page = budget_.take();
     if (stops_early_) {
       page.more = true;
-      page.next = after_;
+      page.next = step_.after;
     }
-    for (const auto& membership : left)
-      page.gone.push_back(membership.conv);
     for (const auto& row : page.conversations)
       if (is_former(row.summary.conv,
                     known(row.summary.conv.conv).value_or(message_seq{})))
-        page.gone.push_back(row.summary.conv.conv);
+        gone_.insert(row.summary.conv.conv);
+    page.gone.assign(gone_.begin(), gone_.end());
+    if (!page.more)
+      cursor_.end_round();
+    page.cursor = cursor_.to_text(step_.user, cluster);
+    page.is_partial = is_partial_;
     return frame::with_units(std::move(page), work_.units());
   }
 
@@ -112,42 +334,64 @@ private:
 
   frame::since_list since_;
   std::string begin_; // the request's `after`
-  std::string after_; // the last membership that was read
+  sync_cursor cursor_;
+  read_memberships step_;
+  std::set<conv_id> gone_;
   sync_budget budget_;
   std::vector<conv_id> listed_; // those of `since_` that the user is in; sorted
   std::size_t looked_at_ = 0;
   bool at_end_ = false;      // of the memberships
-  bool stops_early_ = false; // at limits::sync_conversations_max
+  bool stops_early_ = false; // although the page has room for rows
+  bool is_partial_ = false;
   reading work_;
 };
 
+/// Finds the rest of `gone`, and makes the answer.
+task<frame::reply> finish_sync(list_owner owner, sync_progress progress) {
+  const read_memberships unlisted{owner.user, {}, 0, progress.find_unlisted()};
+  if (!unlisted.left_among.empty()) {
+    const auto left = AWAIT(read_own_list(owner, unlisted));
+    progress.add_left(left);
+  }
+  const read_summaries doubtful{owner.user, progress.find_doubtful(), owner.by};
+  if (!doubtful.memberships.empty()) {
+    const auto current
+      = AWAIT_RESULT(ask(owner.self, owner.services->actors.router, doubtful));
+    if (current) // otherwise the list counts
+      progress.keep(*current);
+  }
+  co_return progress.finish(cluster_of(owner));
+}
+
 } // namespace
 
-task<frame::reply> sync_conversations(caf::scheduled_actor* self,
-                                      const actor_registry& actors,
-                                      user_id user, cancel_token by,
-                                      frame::sync request) {
-  sync_progress progress{std::move(request)};
-  for (bool reads_on = true; reads_on;) {
-    if (by.has_left())
-      co_return error_with(errc::overloaded);
-    auto found = AWAIT(
-      ask(self, actors.reader(),
-          read_memberships{user, progress.after(), limits::list_page_max}));
-    auto since = progress.add(found);
-    if (found.empty())
-      break;
-    auto rows
-      = AWAIT(ask(self, actors.router,
-                  read_sync{user, std::move(found), std::move(since), by}));
-    reads_on = progress.add(std::move(rows));
+task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
+  sync_cursor cursor;
+  if (!request.cursor.empty()) {
+    if (cluster_of(owner) == cluster_id{})
+      co_return error_with(errc::unavailable);
+    const auto why
+      = cursor.parse(request.cursor, owner.user, cluster_of(owner));
+    if (why == errc::bad_request)
+      co_return error_with(why, "`cursor` is damaged, or is another user's");
+    if (why != errc::none)
+      co_return expired_cursor();
   }
-  read_memberships query{user, {}};
-  query.left_among = progress.find_unlisted();
-  memberships left;
-  if (!query.left_among.empty())
-    left = AWAIT(ask(self, actors.reader(), std::move(query)));
-  co_return progress.finish(left);
+  const bool is_confirmed = AWAIT(confirm_positions(owner, cursor.positions()));
+  if (request.after.empty())
+    begin_round(owner, cursor);
+  sync_progress progress{owner.user, std::move(request), std::move(cursor)};
+  if (!is_confirmed)
+    progress.set_partial();
+  for (bool reads_on = true; reads_on;) {
+    auto found = AWAIT(read_own_list(owner, progress.next_step()));
+    const auto query = progress.add(std::move(found), owner.by);
+    sync_rows rows;
+    if (!query.memberships.empty())
+      rows = AWAIT(ask(owner.self, owner.services->actors.router, query));
+    reads_on = progress.add(query, std::move(rows));
+  }
+  co_return AWAIT(finish_sync(owner, std::move(progress)));
 }
 
 } // namespace caucus

@@ -4,7 +4,7 @@
 #include "actors/reading/page_budget.hpp"
 #include "actors/reading/reader_queries.hpp"
 #include "actors/runtime/task.hpp"
-#include "actors/services/actor_registry.hpp"
+#include "actors/services/services.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
 
@@ -18,19 +18,23 @@ namespace caucus {
                     : std::min(limit, limits::list_page_max);
 }
 
-/// Answers `conv.list`: a page of the user's conversations. The shard's actor
-/// `self` waits for the readers.
-task<frame::reply> list_conversations(caf::scheduled_actor* self,
-                                      const actor_registry& actors,
-                                      user_id user, cancel_token by,
+/// Whose list is read. `self`, the actor of the user's shard, waits for the
+/// readers.
+struct list_owner {
+  caf::scheduled_actor* self;
+  services_ptr services;
+  user_id user;
+  cancel_token by;
+};
+
+/// Answers `conv.list`: a page of the user's conversations.
+task<frame::reply> list_conversations(list_owner owner,
                                       frame::conv_list request);
 
 /// Answers `sync`: everything that is new for this client, until the page is
-/// full.
-task<frame::reply> sync_conversations(caf::scheduled_actor* self,
-                                      const actor_registry& actors,
-                                      user_id user, cancel_token by,
-                                      frame::sync request);
+/// full. Fails as `sync_cursor::parse` does, and with errc::cursor_expired if
+/// the cursor is ahead of a log.
+task<frame::reply> sync_conversations(list_owner owner, frame::sync request);
 
 /// Collects rows for an answer to `sync` until it is full.
 class sync_budget {

@@ -75,6 +75,12 @@ public:
              : log_index{std::max(shard->heard.load(), shard->shown.load())};
   }
 
+  /// Our tables have at least the entries up to here.
+  [[nodiscard]] log_index readable(shard_id id) const noexcept {
+    const auto* shard = find(id);
+    return log_index{shard == nullptr ? 0 : shard->applied.load()};
+  }
+
   /// Empty if our tables cannot answer now. Otherwise a value for `intact`.
   [[nodiscard]] std::optional<life> admit(shard_id id) const noexcept {
     const auto* shard = find(id);

@@ -54,12 +54,12 @@ task<frame::reply> user_commands::commit_and_confirm(caller call,
 }
 
 task<frame::reply> user_commands::on(caller call, frame::conv_list request) {
-  return list_conversations(self_, services_->actors, call.user, call.by,
+  return list_conversations({self_, services_, call.user, call.by},
                             std::move(request));
 }
 
 task<frame::reply> user_commands::on(caller call, frame::sync request) {
-  return sync_conversations(self_, services_->actors, call.user, call.by,
+  return sync_conversations({self_, services_, call.user, call.by},
                             std::move(request));
 }
 

@@ -184,15 +184,12 @@ private:
     ok.ping_s = static_cast<std::uint32_t>(in_ms(limits::ping_interval) / 1000);
     ok.token_s = static_cast<std::uint32_t>(left.count() / 1000);
     ok.limits = services_.limits;
-    ok.resumed = hello.since.has_value();
     const auto chosen = status_of(found[0].text);
     if (hello.status || chosen != presence_status::offline)
       ok.status = hello.status.value_or(chosen);
     auto text = net::encode_reply(rid.value_or(0), ok);
     text.insert(text.size() - 2, known_commands); // into `ok`
     push(std::move(text));
-    if (hello.since) // it asks for what it has missed
-      push(net::encode_event(frame::resync_event{0}));
     for (const auto& room : found[1].items)
       services_.here.add_room(*user_, room.text);
     user_->sockets.push_back(socket_.get());

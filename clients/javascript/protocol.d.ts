@@ -435,6 +435,87 @@ export interface ConvRemovedEvent {
   conv: string;
 }
 
+/** A user's status as others see it. */
+export type Status = "offline" | "online" | "away" | "busy";
+
+/** A user's presence. */
+export interface Presence {
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  user: string;
+  /** A user's status as others see it. */
+  status: Status;
+  /** Milliseconds since 1970-01-01 UTC; 0 for someone who was never online. */
+  last_seen: number;
+}
+
+/** Changes of presence in a watched group. */
+export interface PresenceBatchEvent {
+  ev: "presence.batch";
+  /** A position in the event feed. Events that come from there have it, others do not. */
+  cursor?: string;
+  /** A conversation's id, opaque to clients. */
+  conv: string;
+  /** At most 500 rows. */
+  presence: Presence[];
+}
+
+/** What a user may do on the server. `admin`: what an owner may do, in every group.
+ * `service`: a program, which may also act for others. */
+export type UserRole = "member" | "admin" | "service";
+
+/** What becomes of the messages of a removed person. */
+export type RemovalMode = "keep" | "erase";
+
+/** The user was removed. */
+export interface Removal {
+  /** Milliseconds since 1970-01-01 UTC. */
+  ts: number;
+  /** What becomes of the messages of a removed person. */
+  messages: RemovalMode;
+  /** Shards that have finished. */
+  done: number;
+  /** The removal has ended when `done` reaches this. */
+  total: number;
+}
+
+/** A user is new or has changed. */
+export interface UserChangedEvent {
+  ev: "user.changed";
+  /** A position in the event feed. Events that come from there have it, others do not. */
+  cursor?: string;
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  user: string;
+  /** A display name. */
+  name: string;
+  /** A line that users write about themselves. */
+  about?: string;
+  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  avatar?: string;
+  /** What a user may do on the server. `admin`: what an owner may do, in every group.
+   * `service`: a program, which may also act for others. */
+  role: UserRole;
+  /** This admin is also an operator. */
+  operator?: true;
+  /** The user cannot log in. */
+  disabled: boolean;
+  /** The account has been given a way to log in. */
+  claimed: boolean;
+  /** The user has only the right `send` by default, and is not in the directory. */
+  restricted?: true;
+  /** The rights that a back end has given or taken. */
+  right_overrides?: RightsOverrides;
+  /** Who created the account. With it, `user.put` changes no account of another origin or none. */
+  origin?: string;
+  /** Milliseconds since 1970-01-01 UTC. */
+  created: number;
+  /** Milliseconds since 1970-01-01 UTC; 0 for someone who was never online. */
+  last_seen: number;
+  /** The product's own object, of at most 4 KiB. */
+  data?: Data;
+  /** The user was removed. */
+  removal?: Removal;
+}
+
 /** Which messages notify the user. */
 export type NotifyLevel = "all" | "mentions" | "nothing";
 
@@ -446,6 +527,200 @@ export interface Notify {
   until?: number;
   /** Which messages notify the user. */
   then?: NotifyLevel;
+}
+
+/** The user's own level or unread mark has changed. */
+export interface ConvPreferencesEvent {
+  ev: "conv.preferences";
+  /** A position in the event feed. Events that come from there have it, others do not. */
+  cursor?: string;
+  /** A conversation's id, opaque to clients. */
+  conv: string;
+  /** The level is `level` before `until`, and `then` afterwards. */
+  notify?: Notify;
+  /** An entry's position in its conversation's log. */
+  unread_from?: number;
+  unread: number;
+  /** A seq, or 0 for none. */
+  head: number;
+}
+
+/** The user has started or ended a block. */
+export interface BlockEvent {
+  ev: "block";
+  /** A position in the event feed. Events that come from there have it, others do not. */
+  cursor?: string;
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  user: string;
+  on: boolean;
+}
+
+/** A profile has changed. */
+export interface ProfileEvent {
+  ev: "profile";
+  /** A position in the event feed. Events that come from there have it, others do not. */
+  cursor?: string;
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  user: string;
+  /** A display name. */
+  name: string;
+  /** A line that users write about themselves. */
+  about: string;
+  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  avatar?: string;
+  /** Show this person as a former member. */
+  removed?: true;
+}
+
+/** Old entries were removed. */
+export interface ConvExpiredEvent {
+  ev: "conv.expired";
+  /** A position in the event feed. Events that come from there have it, others do not. */
+  cursor?: string;
+  /** A conversation's id, opaque to clients. */
+  conv: string;
+  /** The conversation has no entry before this seq. */
+  first_seq: number;
+}
+
+/** An open message has grown. */
+export interface MsgAppendedEvent {
+  ev: "msg.appended";
+  /** A position in the event feed. Events that come from there have it, others do not. */
+  cursor?: string;
+  /** A conversation's id, opaque to clients. */
+  conv: string;
+  /** An entry's position in its conversation's log. */
+  seq: number;
+  /** In bytes of UTF-8. */
+  offset: number;
+  text: string;
+}
+
+/** Any event. `ev` says which one. */
+export type Event<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageClosedEvent<B> | MarkEvent | RightsChangedEvent | PresenceEvent | TypingEvent | ConvAddedEvent | HeadsEvent | ResyncEvent | GoawayEvent | ErrorEvent | ConvRemovedEvent | PresenceBatchEvent | UserChangedEvent | ConvPreferencesEvent | BlockEvent | ProfileEvent | ConvExpiredEvent | MsgAppendedEvent;
+
+/** The status that a user chooses. Others see `invisible` as `offline`. */
+export type OwnStatus = "online" | "away" | "busy" | "invisible";
+
+/** Logs in with a token. */
+export interface HelloFields {
+  /** From `POST /api/v1/login`, or from a trusted issuer. */
+  token: string;
+  /** The client's own name for this device. */
+  device?: string;
+  /** The client program. */
+  agent?: string;
+  /** As `presence.set`, but before anyone learns of the session. */
+  status?: OwnStatus;
+}
+
+/** The limits of this node that a client needs to know. In the rates, the burst and
+ * `user_connections`, 0 means no limit. */
+export interface Limits {
+  frame_bytes: number;
+  frame_commands: number;
+  body_bytes: number;
+  cid_bytes: number;
+  title_bytes: number;
+  mentions: number;
+  members: number;
+  since: number;
+  contacts: number;
+  watches: number;
+  history_page: number;
+  list_page: number;
+  in_flight: number;
+  pages_in_flight: number;
+  commands_per_s: number;
+  commands_burst: number;
+  user_commands_per_s: number;
+  user_connections: number;
+  stream_silence_s?: number;
+  stream_body_bytes?: number;
+}
+
+/** Whom members can find. Absent: the server has no profiles. */
+export type DirectoryMode = "all" | "shared" | "off";
+
+/** Either `off`, or the limits of uploads. */
+export interface UploadTerms {
+  /** Why there are no uploads. */
+  off?: string;
+  /** In bytes. */
+  max_file?: number;
+  /** In bytes. 0 is no limit. */
+  quota?: number;
+}
+
+/** A reset link has replaced the password in the last 30 days. Show it to the user. */
+export interface PasswordReset {
+  /** Who made the link. Absent: an operator at a terminal. */
+  by?: string;
+  /** Milliseconds since 1970-01-01 UTC. */
+  ts: number;
+}
+
+/** The answer to `hello`. */
+export interface Hello {
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  user: string;
+  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  session: string;
+  node: number;
+  /** Seconds between two pings of the node. */
+  ping_s: number;
+  /** The limits of this node that a client needs to know. In the rates, the burst and
+   * `user_connections`, 0 means no limit. */
+  limits: Limits;
+  /** Seconds until the session's token expires, and the session with it. */
+  token_s: number;
+  /** The status that the user chose, on any device. */
+  status: OwnStatus;
+  /** Whom members can find. Absent: the server has no profiles. */
+  directory?: DirectoryMode;
+  /** What a user may do on the server. `admin`: what an owner may do, in every group.
+   * `service`: a program, which may also act for others. */
+  role: UserRole;
+  /** The user may invite people to the server. */
+  may_invite: boolean;
+  /** The rights that the user has now. */
+  rights?: Right[];
+  /** Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit. */
+  keep_messages_s?: number;
+  /** Either `off`, or the limits of uploads. */
+  uploads?: UploadTerms;
+  /** `msg.search` works. */
+  search?: true;
+  /** This admin is also an operator. */
+  operator?: true;
+  /** A reset link has replaced the password in the last 30 days. Show it to the user. */
+  password_reset?: PasswordReset;
+  /** The commands that this server knows. Absent: all of them. */
+  commands?: string[];
+}
+
+/** Replaces the session's token. */
+export interface TokenRenewFields {
+  /** From `POST /api/v1/login`, or from a trusted issuer. */
+  token: string;
+}
+
+/** The answer to `token.renew`. */
+export interface TokenRenewed {
+  /** Seconds until the session's token expires, and the session with it. */
+  token_s: number;
+}
+
+/** Returns the conversations that have changed. */
+export interface SyncFields {
+  /** For each conversation, the highest seq up to which the client has everything; 0 if it has
+   * nothing. */
+  since?: Record<string, number>;
+  /** The `next` of the previous page. */
+  after?: string;
+  /** What a client knows of all its conversations. Pass the newest one to `sync`. */
+  cursor?: string;
 }
 
 /** An unread message that mentions the caller. */
@@ -554,7 +829,7 @@ export interface SyncRow<B = Body> {
   avatar?: string;
   /** The product's own object, of at most 4 KiB. */
   data?: Data;
-  /** Only in `conv.list`: the newest message. */
+  /** The newest message. Only for members, and in `sync` only if the client may lack it. */
   last?: Message<B>;
   /** As in `msg.history`. */
   messages: Entry<B>[];
@@ -570,297 +845,8 @@ export interface SyncRow<B = Body> {
   unfinished?: Message<B>[];
   /** Not all of them fit. */
   more_unfinished?: true;
-}
-
-/** What changed since the `since` of `hello`. */
-export interface SyncEvent<B = Body> {
-  ev: "sync";
-  /** A position in the event feed. Events that come from there have it, others do not. */
-  cursor?: string;
-  conversations: SyncRow<B>[];
-  /** The page is full. */
-  more: boolean;
-  /** Present if more rows follow. Pass it as `after`. */
-  next?: string;
-  /** Conversations from `since`, behind `after`, that the caller has left or that were deleted. */
-  gone?: string[];
-}
-
-/** A user's status as others see it. */
-export type Status = "offline" | "online" | "away" | "busy";
-
-/** A user's presence. */
-export interface Presence {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
-  user: string;
-  /** A user's status as others see it. */
-  status: Status;
-  /** Milliseconds since 1970-01-01 UTC; 0 for someone who was never online. */
-  last_seen: number;
-}
-
-/** Changes of presence in a watched group. */
-export interface PresenceBatchEvent {
-  ev: "presence.batch";
-  /** A position in the event feed. Events that come from there have it, others do not. */
-  cursor?: string;
-  /** A conversation's id, opaque to clients. */
-  conv: string;
-  /** At most 500 rows. */
-  presence: Presence[];
-}
-
-/** What a user may do on the server. `admin`: what an owner may do, in every group.
- * `service`: a program, which may also act for others. */
-export type UserRole = "member" | "admin" | "service";
-
-/** What becomes of the messages of a removed person. */
-export type RemovalMode = "keep" | "erase";
-
-/** The user was removed. */
-export interface Removal {
-  /** Milliseconds since 1970-01-01 UTC. */
-  ts: number;
-  /** What becomes of the messages of a removed person. */
-  messages: RemovalMode;
-  /** Shards that have finished. */
-  done: number;
-  /** The removal has ended when `done` reaches this. */
-  total: number;
-}
-
-/** A user is new or has changed. */
-export interface UserChangedEvent {
-  ev: "user.changed";
-  /** A position in the event feed. Events that come from there have it, others do not. */
-  cursor?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
-  user: string;
-  /** A display name. */
-  name: string;
-  /** A line that users write about themselves. */
-  about?: string;
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
-  avatar?: string;
-  /** What a user may do on the server. `admin`: what an owner may do, in every group.
-   * `service`: a program, which may also act for others. */
-  role: UserRole;
-  /** This admin is also an operator. */
-  operator?: true;
-  /** The user cannot log in. */
-  disabled: boolean;
-  /** The account has been given a way to log in. */
-  claimed: boolean;
-  /** The user has only the right `send` by default, and is not in the directory. */
-  restricted?: true;
-  /** The rights that a back end has given or taken. */
-  right_overrides?: RightsOverrides;
-  /** Who created the account. With it, `user.put` changes no account of another origin or none. */
-  origin?: string;
-  /** Milliseconds since 1970-01-01 UTC. */
-  created: number;
-  /** Milliseconds since 1970-01-01 UTC; 0 for someone who was never online. */
-  last_seen: number;
-  /** The product's own object, of at most 4 KiB. */
-  data?: Data;
-  /** The user was removed. */
-  removal?: Removal;
-}
-
-/** The user's own level or unread mark has changed. */
-export interface ConvPreferencesEvent {
-  ev: "conv.preferences";
-  /** A position in the event feed. Events that come from there have it, others do not. */
-  cursor?: string;
-  /** A conversation's id, opaque to clients. */
-  conv: string;
-  /** The level is `level` before `until`, and `then` afterwards. */
-  notify?: Notify;
-  /** An entry's position in its conversation's log. */
-  unread_from?: number;
-  unread: number;
-  /** A seq, or 0 for none. */
-  head: number;
-}
-
-/** The user has started or ended a block. */
-export interface BlockEvent {
-  ev: "block";
-  /** A position in the event feed. Events that come from there have it, others do not. */
-  cursor?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
-  user: string;
-  on: boolean;
-}
-
-/** A profile has changed. */
-export interface ProfileEvent {
-  ev: "profile";
-  /** A position in the event feed. Events that come from there have it, others do not. */
-  cursor?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
-  user: string;
-  /** A display name. */
-  name: string;
-  /** A line that users write about themselves. */
-  about: string;
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
-  avatar?: string;
-  /** Show this person as a former member. */
-  removed?: true;
-}
-
-/** Old entries were removed. */
-export interface ConvExpiredEvent {
-  ev: "conv.expired";
-  /** A position in the event feed. Events that come from there have it, others do not. */
-  cursor?: string;
-  /** A conversation's id, opaque to clients. */
-  conv: string;
-  /** The conversation has no entry before this seq. */
-  first_seq: number;
-}
-
-/** An open message has grown. */
-export interface MsgAppendedEvent {
-  ev: "msg.appended";
-  /** A position in the event feed. Events that come from there have it, others do not. */
-  cursor?: string;
-  /** A conversation's id, opaque to clients. */
-  conv: string;
-  /** An entry's position in its conversation's log. */
-  seq: number;
-  /** In bytes of UTF-8. */
-  offset: number;
-  text: string;
-}
-
-/** Any event. `ev` says which one. */
-export type Event<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageClosedEvent<B> | MarkEvent | RightsChangedEvent | PresenceEvent | TypingEvent | ConvAddedEvent | HeadsEvent | ResyncEvent | GoawayEvent | ErrorEvent | ConvRemovedEvent | SyncEvent<B> | PresenceBatchEvent | UserChangedEvent | ConvPreferencesEvent | BlockEvent | ProfileEvent | ConvExpiredEvent | MsgAppendedEvent;
-
-/** The status that a user chooses. Others see `invisible` as `offline`. */
-export type OwnStatus = "online" | "away" | "busy" | "invisible";
-
-/** Logs in with a token. */
-export interface HelloFields {
-  /** From `POST /api/v1/login`, or from a trusted issuer. */
-  token: string;
-  /** The client's own name for this device. */
-  device?: string;
-  /** The client program. */
-  agent?: string;
-  /** As in `sync`. */
-  since?: Record<string, number>;
-  /** As `presence.set`, but before anyone learns of the session. */
-  status?: OwnStatus;
-}
-
-/** The limits of this node that a client needs to know. In the rates, the burst and
- * `user_connections`, 0 means no limit. */
-export interface Limits {
-  frame_bytes: number;
-  frame_commands: number;
-  body_bytes: number;
-  cid_bytes: number;
-  title_bytes: number;
-  mentions: number;
-  members: number;
-  since: number;
-  contacts: number;
-  watches: number;
-  history_page: number;
-  list_page: number;
-  in_flight: number;
-  pages_in_flight: number;
-  commands_per_s: number;
-  commands_burst: number;
-  user_commands_per_s: number;
-  user_connections: number;
-  stream_silence_s?: number;
-  stream_body_bytes?: number;
-}
-
-/** Whom members can find. Absent: the server has no profiles. */
-export type DirectoryMode = "all" | "shared" | "off";
-
-/** Either `off`, or the limits of uploads. */
-export interface UploadTerms {
-  /** Why there are no uploads. */
-  off?: string;
-  /** In bytes. */
-  max_file?: number;
-  /** In bytes. 0 is no limit. */
-  quota?: number;
-}
-
-/** A reset link has replaced the password in the last 30 days. Show it to the user. */
-export interface PasswordReset {
-  /** Who made the link. Absent: an operator at a terminal. */
-  by?: string;
-  /** Milliseconds since 1970-01-01 UTC. */
-  ts: number;
-}
-
-/** The answer to `hello`. */
-export interface Hello {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
-  user: string;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
-  session: string;
-  node: number;
-  /** Seconds between two pings of the node. */
-  ping_s: number;
-  /** The limits of this node that a client needs to know. In the rates, the burst and
-   * `user_connections`, 0 means no limit. */
-  limits: Limits;
-  /** An event `sync` follows. */
-  resumed: boolean;
-  /** Seconds until the session's token expires, and the session with it. */
-  token_s: number;
-  /** The status that the user chose, on any device. */
-  status: OwnStatus;
-  /** Whom members can find. Absent: the server has no profiles. */
-  directory?: DirectoryMode;
-  /** What a user may do on the server. `admin`: what an owner may do, in every group.
-   * `service`: a program, which may also act for others. */
-  role: UserRole;
-  /** The user may invite people to the server. */
-  may_invite: boolean;
-  /** The rights that the user has now. */
-  rights?: Right[];
-  /** Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit. */
-  keep_messages_s?: number;
-  /** Either `off`, or the limits of uploads. */
-  uploads?: UploadTerms;
-  /** `msg.search` works. */
-  search?: true;
-  /** This admin is also an operator. */
-  operator?: true;
-  /** A reset link has replaced the password in the last 30 days. Show it to the user. */
-  password_reset?: PasswordReset;
-  /** The commands that this server knows. Absent: all of them. */
-  commands?: string[];
-}
-
-/** Replaces the session's token. */
-export interface TokenRenewFields {
-  /** From `POST /api/v1/login`, or from a trusted issuer. */
-  token: string;
-}
-
-/** The answer to `token.renew`. */
-export interface TokenRenewed {
-  /** Seconds until the session's token expires, and the session with it. */
-  token_s: number;
-}
-
-/** Returns the conversations that have changed. */
-export interface SyncFields {
-  /** For each conversation, the highest seq up to which the client has everything; 0 if it has
-   * nothing. */
-  since?: Record<string, number>;
-  /** The `next` of the previous page. */
-  after?: string;
+  /** Marks in `conv.members` have moved since the cursor. */
+  marks_changed?: true;
 }
 
 /** The answer to `sync`. */
@@ -870,8 +856,13 @@ export interface SyncPage<B = Body> {
   more: boolean;
   /** Present if more rows follow. Pass it as `after`. */
   next?: string;
-  /** Conversations from `since`, behind `after`, that the caller has left or that were deleted. */
+  /** Conversations that the caller has left or that were deleted: since the cursor, or among
+   * those in `since`. */
   gone?: string[];
+  /** What a client knows of all its conversations. Pass the newest one to `sync`. */
+  cursor?: string;
+  /** A shard did not answer. Call `sync` again soon. */
+  partial?: true;
 }
 
 /** The service that reaches a device. */
@@ -1267,9 +1258,13 @@ export interface ConversationRow<B = Body> {
   avatar?: string;
   /** The product's own object, of at most 4 KiB. */
   data?: Data;
-  /** Only in `conv.list`: the newest message. */
+  /** The newest message. Only for members, and in `sync` only if the client may lack it. */
   last?: Message<B>;
 }
+
+/** `id` is the default. `recent` begins with the newest message, and its first page has a
+ * `cursor`. */
+export type ListOrder = "id" | "recent";
 
 /** Reads a page of the caller's conversations. */
 export interface ConvListFields {
@@ -1277,6 +1272,9 @@ export interface ConvListFields {
   after?: string;
   /** Rows of a page. 0 means the default. Values above 100 count as 100. */
   limit?: number;
+  /** `id` is the default. `recent` begins with the newest message, and its first page has a
+   * `cursor`. */
+  order?: ListOrder;
 }
 
 /** The answer to `conv.list`. */
@@ -1284,6 +1282,10 @@ export interface ConversationPage<B = Body> {
   conversations: ConversationRow<B>[];
   /** Present if more rows follow. Pass it as `after`. */
   next?: string;
+  /** What a client knows of all its conversations. Pass the newest one to `sync`. */
+  cursor?: string;
+  /** Rows are missing, because a shard did not answer. */
+  partial?: true;
 }
 
 /** Reads a page of a conversation's members. */
@@ -2926,7 +2928,6 @@ export interface Events<B = Body> {
   "goaway": GoawayEvent;
   "error": ErrorEvent;
   "conv.removed": ConvRemovedEvent;
-  "sync": SyncEvent<B>;
   "presence.batch": PresenceBatchEvent;
   "user.changed": UserChangedEvent;
   "conv.preferences": ConvPreferencesEvent;
@@ -2940,13 +2941,17 @@ export interface Events<B = Body> {
 export interface Methods<B = Body> {
   /** Returns the conversations that have changed.
    *
-   * Rows are ordered by `conv` (its bytes), and each conversation comes at most once. A
-   * conversation that `since` does not name comes with its newest messages, at most 50.
+   * Rows are ordered by `conv` (its bytes), and each conversation comes at most once. One that
+   * neither `cursor` nor `since` covers comes with its newest messages, at most 50.
+   *
+   * Fails with `cursor_expired`: The cursor is from before a restore. Forget everything.
    * @param since For each conversation, the highest seq up to which the client has everything;
    * 0 if it has nothing. */
   sync(since?: Record<string, number>, options?: {
     /** The `next` of the previous page. */
     after?: string;
+    /** What a client knows of all its conversations. Pass the newest one to `sync`. */
+    cursor?: string;
   }): Promise<SyncPage<B>>;
   /** Registers a device for pushes.
    *
@@ -3221,6 +3226,9 @@ export interface Methods<B = Body> {
     after?: string;
     /** Rows of a page. 0 means the default. Values above 100 count as 100. */
     limit?: number;
+    /** `id` is the default. `recent` begins with the newest message, and its first page has a
+     * `cursor`. */
+    order?: ListOrder;
   }): Promise<ConversationPage<B>>;
   /** Reads a page of a conversation's members.
    * @param conv A conversation's id, opaque to clients. */

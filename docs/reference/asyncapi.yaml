@@ -411,8 +411,6 @@ channels:
         $ref: "#/components/messages/event.error"
       event.conv.removed:
         $ref: "#/components/messages/event.conv.removed"
-      event.sync:
-        $ref: "#/components/messages/event.sync"
       event.presence.batch:
         $ref: "#/components/messages/event.presence.batch"
       event.user.changed:
@@ -454,7 +452,6 @@ operations:
       - $ref: "#/channels/client/messages/event.goaway"
       - $ref: "#/channels/client/messages/event.error"
       - $ref: "#/channels/client/messages/event.conv.removed"
-      - $ref: "#/channels/client/messages/event.sync"
       - $ref: "#/channels/client/messages/event.presence.batch"
       - $ref: "#/channels/client/messages/event.user.changed"
       - $ref: "#/channels/client/messages/event.conv.preferences"
@@ -468,7 +465,7 @@ operations:
       $ref: "#/channels/client"
     summary: Logs in with a token.
     description: |-
-      Must come first, within 10 s, and only once. With `since`, the first page of `sync` follows as an event.
+      Must come first, within 10 s, and only once.
 
       - `bad_token`: The token is wrong or revoked.
       - `token_expired`: The token has expired.
@@ -511,8 +508,12 @@ operations:
     channel:
       $ref: "#/channels/client"
     summary: Returns the conversations that have changed.
-    description: Rows are ordered by `conv` (its bytes), and each conversation comes at most once. A conversation that `since` does not name comes with its newest messages, at most 50.
-    x-errors: []
+    description: |-
+      Rows are ordered by `conv` (its bytes), and each conversation comes at most once. One that neither `cursor` nor `since` covers comes with its newest messages, at most 50.
+
+      - `cursor_expired`: The cursor is from before a restore. Forget everything.
+    x-errors:
+      - cursor_expired
     messages:
       - $ref: "#/channels/client/messages/command.sync"
     reply:
@@ -2487,7 +2488,7 @@ components:
         $ref: "#/components/schemas/ConvAddedEvent"
     event.heads:
       summary: The newest seq of conversations whose messages were left out.
-      description: The client read too slowly, or a back end has imported messages. An unknown conversation is new. One that answers `conv_not_found` is gone.
+      description: The client read too slowly, a leader has changed, or a back end has imported messages. Marks may be missing too, so call `sync`. An unknown conversation is new. One that answers `conv_not_found` is gone.
       payload:
         $ref: "#/components/schemas/HeadsEvent"
     event.resync:
@@ -2509,11 +2510,6 @@ components:
       description: May come twice.
       payload:
         $ref: "#/components/schemas/ConvRemovedEvent"
-    event.sync:
-      summary: What changed since the `since` of `hello`.
-      description: The first page. If it has `next`, continue with the command `sync`.
-      payload:
-        $ref: "#/components/schemas/SyncEvent"
     event.presence.batch:
       summary: Changes of presence in a watched group.
       description: Changes in a group that is watched with `presence.watch`, at most once a second for each group.
@@ -3216,11 +3212,13 @@ components:
           $ref: "#/components/schemas/As"
         after:
           type: string
-          maxLength: 160
+          maxLength: 512
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: The `next` of the previous page.
         limit:
           $ref: "#/components/schemas/Limit"
+        order:
+          $ref: "#/components/schemas/ListOrder"
       required:
         - op
     ConvListReply:
@@ -3770,6 +3768,12 @@ components:
             $ref: "#/components/schemas/ConversationRow"
         next:
           $ref: "#/components/schemas/Next"
+        cursor:
+          $ref: "#/components/schemas/SyncCursor"
+        partial:
+          type: boolean
+          const: true
+          description: Rows are missing, because a shard did not answer.
     ConversationRow:
       type: object
       description: A conversation as the caller sees it.
@@ -3852,7 +3856,7 @@ components:
           $ref: "#/components/schemas/Data"
         last:
           $ref: "#/components/schemas/Message"
-          description: "Only in `conv.list`: the newest message."
+          description: The newest message. Only for members, and in `sync` only if the client may lack it.
       allOf:
         - if:
             required:
@@ -4120,7 +4124,6 @@ components:
         - $ref: "#/components/schemas/GoawayEvent"
         - $ref: "#/components/schemas/ErrorEvent"
         - $ref: "#/components/schemas/ConvRemovedEvent"
-        - $ref: "#/components/schemas/SyncEvent"
         - $ref: "#/components/schemas/PresenceBatchEvent"
         - $ref: "#/components/schemas/UserChangedEvent"
         - $ref: "#/components/schemas/ConvPreferencesEvent"
@@ -4585,7 +4588,6 @@ components:
         - node
         - ping_s
         - limits
-        - resumed
         - token_s
         - status
         - role
@@ -4605,9 +4607,6 @@ components:
           description: Seconds between two pings of the node.
         limits:
           $ref: "#/components/schemas/Limits"
-        resumed:
-          type: boolean
-          description: An event `sync` follows.
         token_s:
           $ref: "#/components/schemas/TokenTime"
         status:
@@ -4670,14 +4669,6 @@ components:
           maxLength: 128
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: The client program.
-        since:
-          type: object
-          maxProperties: 1000
-          propertyNames:
-            $ref: "#/components/schemas/ConvId"
-          additionalProperties:
-            $ref: "#/components/schemas/Head"
-          description: As in `sync`.
         status:
           $ref: "#/components/schemas/OwnStatus"
           description: As `presence.set`, but before anyone learns of the session.
@@ -5205,6 +5196,12 @@ components:
         stream_body_bytes:
           type: integer
           minimum: 0
+    ListOrder:
+      type: string
+      enum:
+        - id
+        - recent
+      description: "`id` is the default. `recent` begins with the newest message, and its first page has a `cursor`."
     ListedGroup:
       type: object
       description: A group in the directory.
@@ -7279,52 +7276,15 @@ components:
           maxLength: 160
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: The `next` of the previous page.
+        cursor:
+          $ref: "#/components/schemas/SyncCursor"
       required:
         - op
-    SyncEvent:
-      type: object
-      description: What changed since the `since` of `hello`.
-      required:
-        - ev
-        - conversations
-        - more
-      properties:
-        ev:
-          type: string
-          const: sync
-        cursor:
-          $ref: "#/components/schemas/Cursor"
-        conversations:
-          type: array
-          items:
-            $ref: "#/components/schemas/SyncRow"
-        more:
-          type: boolean
-          description: The page is full.
-        next:
-          $ref: "#/components/schemas/Next"
-        gone:
-          type: array
-          minItems: 1
-          items:
-            $ref: "#/components/schemas/ConvId"
-          description: Conversations from `since`, behind `after`, that the caller has left or that were deleted.
-      allOf:
-        - if:
-            required:
-              - more
-            properties:
-              more:
-                enum:
-                  - true
-          then:
-            required:
-              - next
-          else:
-            not:
-              anyOf:
-                - required:
-                    - next
+    SyncCursor:
+      type: string
+      maxLength: 2048
+      pattern: ^[^\u0000-\u001f\u007f]*$
+      description: What a client knows of all its conversations. Pass the newest one to `sync`.
     SyncPage:
       type: object
       description: The answer to `sync`.
@@ -7346,7 +7306,13 @@ components:
           minItems: 1
           items:
             $ref: "#/components/schemas/ConvId"
-          description: Conversations from `since`, behind `after`, that the caller has left or that were deleted.
+          description: "Conversations that the caller has left or that were deleted: since the cursor, or among those in `since`."
+        cursor:
+          $ref: "#/components/schemas/SyncCursor"
+        partial:
+          type: boolean
+          const: true
+          description: A shard did not answer. Call `sync` again soon.
       allOf:
         - if:
             required:
@@ -7459,7 +7425,7 @@ components:
           $ref: "#/components/schemas/Data"
         last:
           $ref: "#/components/schemas/Message"
-          description: "Only in `conv.list`: the newest message."
+          description: The newest message. Only for members, and in `sync` only if the client may lack it.
         messages:
           type: array
           items:
@@ -7486,6 +7452,10 @@ components:
           type: boolean
           const: true
           description: Not all of them fit.
+        marks_changed:
+          type: boolean
+          const: true
+          description: Marks in `conv.members` have moved since the cursor.
       allOf:
         - if:
             required:

@@ -399,7 +399,10 @@ paths:
       tags:
         - commands
       summary: Returns the conversations that have changed.
-      description: Rows are ordered by `conv` (its bytes), and each conversation comes at most once. A conversation that `since` does not name comes with its newest messages, at most 50.
+      description: |-
+        Rows are ordered by `conv` (its bytes), and each conversation comes at most once. One that neither `cursor` nor `since` covers comes with its newest messages, at most 50.
+
+        - `cursor_expired`: The cursor is from before a restore. Forget everything.
       security:
         - session: []
       parameters:
@@ -426,6 +429,12 @@ paths:
             maxLength: 160
             pattern: ^[^\u0000-\u001f\u007f]*$
             description: The `next` of the previous page.
+        - name: cursor
+          in: query
+          required: false
+          description: What a client knows of all its conversations. Pass the newest one to `sync`.
+          schema:
+            $ref: "#/components/schemas/SyncCursor"
         - name: wait_s
           in: query
           schema:
@@ -468,7 +477,10 @@ paths:
       tags:
         - commands
       summary: Returns the conversations that have changed.
-      description: Rows are ordered by `conv` (its bytes), and each conversation comes at most once. A conversation that `since` does not name comes with its newest messages, at most 50.
+      description: |-
+        Rows are ordered by `conv` (its bytes), and each conversation comes at most once. One that neither `cursor` nor `since` covers comes with its newest messages, at most 50.
+
+        - `cursor_expired`: The cursor is from before a restore. Forget everything.
       security:
         - session: []
       parameters:
@@ -4190,11 +4202,13 @@ components:
           $ref: "#/components/schemas/As"
         after:
           type: string
-          maxLength: 160
+          maxLength: 512
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: The `next` of the previous page.
         limit:
           $ref: "#/components/schemas/Limit"
+        order:
+          $ref: "#/components/schemas/ListOrder"
       required:
         - op
     ConvMemberAddedEvent:
@@ -4671,7 +4685,7 @@ components:
           $ref: "#/components/schemas/Data"
         last:
           $ref: "#/components/schemas/Message"
-          description: "Only in `conv.list`: the newest message."
+          description: The newest message. Only for members, and in `sync` only if the client may lack it.
     Cursor:
       type: string
       maxLength: 2048
@@ -5040,7 +5054,6 @@ components:
         - $ref: "#/components/schemas/GoawayEvent"
         - $ref: "#/components/schemas/ErrorEvent"
         - $ref: "#/components/schemas/ConvRemovedEvent"
-        - $ref: "#/components/schemas/SyncEvent"
         - $ref: "#/components/schemas/PresenceBatchEvent"
         - $ref: "#/components/schemas/UserChangedEvent"
         - $ref: "#/components/schemas/ConvPreferencesEvent"
@@ -5071,7 +5084,6 @@ components:
           goaway: "#/components/schemas/GoawayEvent"
           error: "#/components/schemas/ErrorEvent"
           conv.removed: "#/components/schemas/ConvRemovedEvent"
-          sync: "#/components/schemas/SyncEvent"
           presence.batch: "#/components/schemas/PresenceBatchEvent"
           user.changed: "#/components/schemas/UserChangedEvent"
           conv.preferences: "#/components/schemas/ConvPreferencesEvent"
@@ -5782,6 +5794,12 @@ components:
       minimum: 0
       description: Rows of a page. 0 means the default. Values above 100 count as 100.
       format: int64
+    ListOrder:
+      type: string
+      enum:
+        - id
+        - recent
+      description: "`id` is the default. `recent` begins with the newest message, and its first page has a `cursor`."
     Login:
       type: object
       description: A token, and when it expires.
@@ -7852,36 +7870,15 @@ components:
           maxLength: 160
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: The `next` of the previous page.
+        cursor:
+          $ref: "#/components/schemas/SyncCursor"
       required:
         - op
-    SyncEvent:
-      type: object
-      description: What changed since the `since` of `hello`.
-      required:
-        - ev
-        - conversations
-        - more
-      properties:
-        ev:
-          type: string
-          const: sync
-        cursor:
-          $ref: "#/components/schemas/Cursor"
-        conversations:
-          type: array
-          items:
-            $ref: "#/components/schemas/SyncRow"
-        more:
-          type: boolean
-          description: The page is full.
-        next:
-          $ref: "#/components/schemas/Next"
-        gone:
-          type: array
-          minItems: 1
-          items:
-            $ref: "#/components/schemas/ConvId"
-          description: Conversations from `since`, behind `after`, that the caller has left or that were deleted.
+    SyncCursor:
+      type: string
+      maxLength: 2048
+      pattern: ^[^\u0000-\u001f\u007f]*$
+      description: What a client knows of all its conversations. Pass the newest one to `sync`.
     SyncLongRequest:
       type: object
       properties:
@@ -7898,6 +7895,8 @@ components:
           maxLength: 160
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: The `next` of the previous page.
+        cursor:
+          $ref: "#/components/schemas/SyncCursor"
         wait_s:
           description: How many seconds to wait for changes, plus up to one more. Values above 30 count as 30.
           type: integer
@@ -7924,7 +7923,12 @@ components:
           minItems: 1
           items:
             $ref: "#/components/schemas/ConvId"
-          description: Conversations from `since`, behind `after`, that the caller has left or that were deleted.
+          description: "Conversations that the caller has left or that were deleted: since the cursor, or among those in `since`."
+        cursor:
+          $ref: "#/components/schemas/SyncCursor"
+        partial:
+          type: boolean
+          description: A shard did not answer. Call `sync` again soon.
     SyncRow:
       type: object
       description: A conversation that changed. It covers the entries from `from_seq` to `to_seq`.
@@ -8012,7 +8016,7 @@ components:
           $ref: "#/components/schemas/Data"
         last:
           $ref: "#/components/schemas/Message"
-          description: "Only in `conv.list`: the newest message."
+          description: The newest message. Only for members, and in `sync` only if the client may lack it.
         messages:
           type: array
           items:
@@ -8038,6 +8042,9 @@ components:
         more_unfinished:
           type: boolean
           description: Not all of them fit.
+        marks_changed:
+          type: boolean
+          description: Marks in `conv.members` have moved since the cursor.
     Time:
       type: integer
       minimum: 1704067200000

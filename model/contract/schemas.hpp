@@ -76,6 +76,10 @@ inline constexpr auto cursor
   = text(0, limits::cursor_bytes_max)
       .named("Cursor", "A position in the event feed. Events that come from "
                        "there have it, others do not.");
+inline constexpr auto resume_cursor
+  = text(0, limits::cursor_bytes_max)
+      .named("SyncCursor", "What a client knows of all its conversations. Pass "
+                           "the newest one to `sync`.");
 inline constexpr auto event_types
   = schema{form::event_name, 1}.list(0, limits::event_types_max);
 

@@ -336,6 +336,7 @@ struct conv_list {
 
   std::string after; // the `next` of the page before; empty: from the start
   std::uint32_t limit = 0;
+  list_order order = list_order::id;
 
   static constexpr declaration declared{.name = "conv.list",
                                         .site = runs_at::own_user,
@@ -350,8 +351,13 @@ struct conv_list {
   void describe(auto& d) {
     d.about("Reads a page of the caller's conversations.");
     d.method("listConversations()");
-    d.optional("after", after, api::after(limits::conv_bytes_max));
+    d.optional("after", after, api::list_after);
     d.optional("limit", limit, api::limit);
+    d.optional(
+      "order", order,
+      api::by_type.named("ListOrder",
+                         "`id` is the default. `recent` begins with the newest "
+                         "message, and its first page has a `cursor`."));
   }
 
   void named_rights(auto&) const {}

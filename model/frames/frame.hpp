@@ -165,21 +165,11 @@ struct heads_event {
   void describe(auto& d) const {
     d.event("heads",
             "The newest seq of conversations whose messages were left out.",
-            "The client read too slowly, or a back end has imported messages. "
+            "The client read too slowly, a leader has changed, or a back end "
+            "has imported messages. Marks may be missing too, so call `sync`. "
             "An unknown conversation is new. One that answers `conv_not_found` "
             "is gone.");
     d.required("heads", heads, api::head.list(1, api::unbounded));
-  }
-};
-
-struct sync_event {
-  sync_page page;
-
-  void describe(auto& d) const {
-    d.event(
-      "sync", "What changed since the `since` of `hello`.",
-      "The first page. If it has `next`, continue with the command `sync`.");
-    d.include(page);
   }
 };
 
@@ -231,7 +221,7 @@ struct conv_expired_event {
 using event = large_variant<
   std::variant<entry_event, mark_event, rights_event, presence_event,
                typing_event, conv_added_event, heads_event, resync_event,
-               goaway_event, error_event, conv_removed_event, sync_event,
+               goaway_event, error_event, conv_removed_event,
                presence_batch_event, user_changed_event, preferences_event,
                block_event, profile_event, conv_expired_event, appended_event>>;
 

@@ -57,7 +57,6 @@ struct hello_ok {
   session_id session;
   node_id node;
   std::uint32_t ping_s = 0;
-  bool resumed = false; // a `sync` event follows
   /// Seconds until the session's token expires.
   std::uint32_t token_s = 0;
   client_limits limits{};
@@ -82,7 +81,6 @@ struct hello_ok {
     d.required("ping_s", ping_s, api::number(1),
                "Seconds between two pings of the node.");
     d.required("limits", announced_limits{limits, stream_silence_s});
-    d.required("resumed", resumed, "An event `sync` follows.");
     d.required("token_s", token_s, api::token_time);
     d.required("status", status, api::own_status,
                "The status that the user chose, on any device.");
@@ -273,7 +271,9 @@ struct conv_summary {
     d.optional("avatar", conv.avatar, api::avatar);
     d.optional("data", conv.data, api::data);
     d.entries_of(conv.conv);
-    d.optional("last", last, "Only in `conv.list`: the newest message.");
+    d.optional("last", last,
+               "The newest message. Only for members, and in `sync` only if "
+               "the client may lack it.");
     d.present_if("kind", {"group"}, {"open", "role"});
     d.present_if("kind", {"direct"}, {"peer"});
   }
@@ -284,11 +284,16 @@ struct conv_page {
 
   std::vector<conv_summary> conversations;
   std::string next; // empty: the end
+  std::string cursor{};
+  bool is_partial = false;
 
   void describe(auto& d) const {
     d.object("ConversationPage", "The answer to `conv.list`.");
     d.required("conversations", conversations, api::rows);
     d.optional("next", next, api::next);
+    d.optional("cursor", cursor, api::resume_cursor);
+    d.optional("partial", is_partial,
+               "Rows are missing, because a shard did not answer.");
   }
 };
 
@@ -380,13 +385,14 @@ struct member_page {
 };
 
 struct sync_row {
-  conv_summary summary; // without `last`
+  conv_summary summary;
   std::vector<conv_entry> messages;
   bool complete = false;
   seq_range range{};
   std::optional<std::vector<conv_entry>> changed{}; // as in history_page
   std::vector<conv_entry> unfinished{};
   bool more_unfinished = false; // not all of them fit
+  bool marks_changed = false;
 
   void describe(auto& d) const {
     d.object("SyncRow", "A conversation that changed. It covers the entries "
@@ -401,6 +407,8 @@ struct sync_row {
       "unfinished", unfinished,
       "The open messages that are in neither list, with their text so far.");
     d.optional("more_unfinished", more_unfinished, "Not all of them fit.");
+    d.optional("marks_changed", marks_changed,
+               "Marks in `conv.members` have moved since the cursor.");
   }
 };
 
@@ -411,6 +419,8 @@ struct sync_page {
   bool more = false;
   std::string next; // the last one that was looked at; empty: no `more`
   std::vector<conv_id> gone{};
+  std::string cursor{};
+  bool is_partial = false;
 
   void describe(auto& d) const {
     d.object("SyncPage", "The answer to `sync`.");
@@ -418,8 +428,11 @@ struct sync_page {
     d.required("more", more, "The page is full.");
     d.optional("next", next, api::next);
     d.optional("gone", gone, api::list(1),
-               "Conversations from `since`, behind `after`, that the caller "
-               "has left or that were deleted.");
+               "Conversations that the caller has left or that were deleted: "
+               "since the cursor, or among those in `since`.");
+    d.optional("cursor", cursor, api::resume_cursor);
+    d.optional("partial", is_partial,
+               "A shard did not answer. Call `sync` again soon.");
     d.present_if("more", {"true"}, {"next"});
   }
 };

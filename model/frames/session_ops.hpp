@@ -16,7 +16,6 @@ struct hello {
   std::string token;
   std::string device;
   std::string agent;
-  std::optional<since_list> since;
   /// The session does not make its user appear online.
   bool quiet = false;
   std::optional<presence_status> status{};
@@ -33,15 +32,13 @@ struct hello {
 
   void describe(auto& d) {
     d.about("Logs in with a token.",
-            "Must come first, within 10 s, and only once. With `since`, the "
-            "first page of `sync` follows as an event.");
+            "Must come first, within 10 s, and only once.");
     d.required("token", token, api::token);
     d.optional("device", device, api::text(0, limits::device_bytes_max),
                "The client's own name for this device.");
     d.optional("agent", agent, api::prose(0, limits::agent_bytes_max),
                "The client program.");
     d.optional("quiet", quiet, api::internal);
-    d.optional("since", since, api::since, "As in `sync`.");
     d.optional("status", status, api::own_status,
                "As `presence.set`, but before anyone learns of the session.");
     d.error(errc::bad_token, "The token is wrong or revoked.");
@@ -90,6 +87,7 @@ struct sync {
 
   since_list since;
   std::string after; // the `next` of the page before; empty: from the start
+  std::string cursor{};
 
   static constexpr declaration declared{.name = "sync",
                                         .site = runs_at::own_user,
@@ -104,8 +102,8 @@ struct sync {
   void describe(auto& d) {
     d.about("Returns the conversations that have changed.",
             "Rows are ordered by `conv` (its bytes), and each conversation "
-            "comes at most once. A conversation that `since` does not name "
-            "comes with its newest messages, at most 50.");
+            "comes at most once. One that neither `cursor` nor `since` "
+            "covers comes with its newest messages, at most 50.");
     d.method("sync(since)");
     d.route("GET", "/api/v1/sync", "sync");
     d.route("POST", "/api/v1/sync", "sync_long");
@@ -113,6 +111,9 @@ struct sync {
                "For each conversation, the highest seq up to which the client "
                "has everything; 0 if it has nothing.");
     d.optional("after", after, api::after(limits::conv_bytes_max));
+    d.optional("cursor", cursor, api::resume_cursor);
+    d.error(errc::cursor_expired,
+            "The cursor is from before a restore. Forget everything.");
   }
 
   void named_rights(auto&) const {}

@@ -66,7 +66,13 @@ inline constexpr std::size_t sync_bytes_max = 512 * 1024;
 /// Conversations that one `sync` looks at. Beyond: the page ends, even if it is
 /// empty. Only back ends can put a user into so many.
 inline constexpr std::size_t sync_conversations_max = 10'000;
-/// Newest messages that `sync` sends of a conversation that is not in `since`.
+/// Rows of the user's list that are read at once, if few of them will be in the
+/// answer. A page of `sync` also ends when it has so many in `gone`.
+inline constexpr std::size_t sync_step_rows = 500;
+/// Slots of a shard's `change_filter`. Conversations that share one cause each
+/// other needless reads.
+inline constexpr std::size_t change_filter_slots = 2048;
+/// Messages that `sync` sends of a conversation that is not in `since`.
 inline constexpr std::size_t sync_unknown_messages_max = 50;
 /// Pages that wait for one reader. Beyond: `unavailable` for the busiest user.
 inline constexpr std::size_t reads_waiting_max = 4096;

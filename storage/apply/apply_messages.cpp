@@ -378,6 +378,7 @@ struct message_commands : state_machine {
       return {.error = at.error};
     auto& row = at.self->row;
     const auto read_before = row.read;
+    const auto shown_before = shown_marks(row);
     const bool is_cleared
       = command.clears_unread && std::exchange(row.unread, std::nullopt);
     if (!advance_marks(row, {command.delivered, command.read},
@@ -387,7 +388,12 @@ struct message_commands : state_machine {
     if (row.read != read_before)
       row.read_ordinal
         = std::max(row.read_ordinal, ordinal_at(at.conv->row, row.read));
+    row.changed_at = stamp();
     view_.changed(*at.self);
+    if (auto& conv = at.conv->row;
+        shown_marks(row) != shown_before
+        && std::exchange(conv.marked_at, stamp()) != stamp())
+      view_.changed(*at.conv);
     return {.fresh = true, .content = written_rows{.members = {row}}};
   }
 

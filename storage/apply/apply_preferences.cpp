@@ -95,6 +95,7 @@ struct preference_commands : state_machine {
   }
 
   apply_result put_member(apply_view::cached_member& member) {
+    member.row.changed_at = stamp();
     view_.changed(member);
     return {.fresh = true, .content = written_rows{.members = {member.row}}};
   }

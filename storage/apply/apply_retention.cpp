@@ -19,6 +19,7 @@ struct retention_commands : state_machine {
       {row, row.first_seq, command.first_seq, messages, command.now_ms},
       command.keeps_reports});
     row.first_seq = command.first_seq;
+    row.changed_at = stamp();
     view_.changed(*conv);
     note_removed_text(command.now_ms);
     return {.fresh = true};

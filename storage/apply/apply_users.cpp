@@ -102,10 +102,11 @@ struct user_commands : state_machine {
       return {};
     if (membership.gone ? is_listed : had_left)
       view_.erase(membership.gone ? listed_key : left_key);
-    const auto counted
+    auto counted
       = has_account
           ? count_membership(account, is_listed ? &before : nullptr, membership)
           : membership;
+    counted.changed_at = stamp();
     if (!membership.gone || !takes_no_rows(account))
       view_.put(membership.gone ? left_key : listed_key, counted);
     // If the user has devices, tell the new conversation about them.

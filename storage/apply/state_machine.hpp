@@ -144,6 +144,12 @@ protected:
     return has_sanctions() && at.is_muted(time_of_entry(command));
   }
 
+  /// For a row whose change `sync` must report. Never stamp a change that those
+  /// who read the row may not learn of.
+  [[nodiscard]] log_index stamp() const noexcept {
+    return version_ >= stamps_version ? index_ : log_index{};
+  }
+
   /// Stores the conversation's next entry, and gives it its `seq` and
   /// `ordinal`.
   void append_entry(apply_view::cached_conversation& conv, conv_entry& entry);

@@ -286,7 +286,8 @@ private:
     conv_entry entry{.seq = message_seq{before.seq.value() + 1},
                      .id = message_id{before.id.value() + 1},
                      .from = conv.creator,
-                     .ordinal = before.ordinal};
+                     .ordinal = before.ordinal,
+                     .added_at = before.added_at};
     if (entry.ordinal < messages || target == message_seq{}) {
       ++entry.ordinal;
       entry.content

@@ -18,6 +18,7 @@ io_status shard_table::load(const rocks_handles& handles) {
     if (state) // the last process has taken its list with it
       stale_[i].add_shard(shard);
     set(shard, std::move(state).value_or(shard_state{}));
+    filter(shard).note_unknown_changes(applied(shard));
   }
   return {};
 }
@@ -64,6 +65,7 @@ void shard_table::installed(shard_id shard) {
   const auto one = staged_.extract(shard);
   ++replacements_;
   outdate(shard, states_[shard.value()].generation);
+  filter(shard).note_unknown_changes(one.mapped().meta.index);
   set(shard, shard_state::at(one.mapped().meta, one.mapped().generation));
   tracker_.note_replacement(shard);
 }

@@ -4,6 +4,7 @@
 
 #include "model/limits.hpp"
 #include "storage/format/keys.hpp"
+#include "storage/rocks/change_filter.hpp"
 #include "storage/rocks/change_tracker.hpp"
 #include "storage/rocks/log_store.hpp"
 #include "storage/rocks/rocks_handles.hpp"
@@ -35,6 +36,9 @@ public:
   io_status load(const rocks_handles& handles);
 
   [[nodiscard]] change_tracker& tracker() noexcept { return tracker_; }
+  [[nodiscard]] change_filter& filter(shard_id shard) noexcept {
+    return filters_[shard.value()];
+  }
 
   // -- any thread -------------------------------------------------------------
   // These functions take no lock.
@@ -111,6 +115,7 @@ public:
 
 private:
   change_tracker tracker_;
+  std::array<change_filter, limits::raft_group_count> filters_;
   std::mutex mutex_;
   std::array<shard_state, limits::raft_group_count> states_;
   std::array<std::uint32_t, limits::raft_group_count> newest_generation_{};

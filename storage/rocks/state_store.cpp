@@ -158,6 +158,14 @@ change_tracker& state_store::tracker() noexcept {
   return table_.tracker();
 }
 
+bool state_store::may_have_changed(const conv_id& conv, log_index after) {
+  return table_.filter(shard_of(conv)).may_have_changed(conv.value(), after);
+}
+
+bool state_store::may_have_left(const user_id& user, log_index after) {
+  return table_.filter(shard_of(user)).may_have_changed(user.value(), after);
+}
+
 std::vector<std::string> state_store::positions(shard_id shard,
                                                 const key_range& range,
                                                 std::string_view after,
@@ -328,12 +336,19 @@ std::vector<membership_row>
 state_store::conversations_of(const user_id& user, std::string_view after,
                               std::size_t limit) {
   return table_.stable(shard_of(user), [&](const data_keys& keys) {
-    return read_page<membership_row>(
-      handles_, keys.user_conversation(user), after, limit,
-      [](std::string conv, membership_row& membership) {
-        membership.conv = conv_id{std::move(conv)};
-        return std::optional{std::move(membership)};
-      });
+    return read_page<membership_row>(handles_, keys.user_conversation(user),
+                                     after, limit,
+                                     with_name(&membership_row::conv));
+  });
+}
+
+std::vector<membership_row>
+state_store::conversations_left_by(const user_id& user, std::string_view after,
+                                   std::size_t limit) {
+  return table_.stable(shard_of(user), [&](const data_keys& keys) {
+    return read_page<membership_row>(handles_, keys.left_conversation(user),
+                                     after, limit,
+                                     with_name(&membership_row::conv));
   });
 }
 

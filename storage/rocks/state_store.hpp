@@ -67,6 +67,12 @@ public:
 
   [[nodiscard]] change_tracker& tracker() noexcept;
 
+  /// False: no entry after `after` has changed the conversation, its members or
+  /// its open messages. Reads nothing from disk.
+  [[nodiscard]] bool may_have_changed(const conv_id& conv, log_index after);
+  /// The same for the conversations that the user has left.
+  [[nodiscard]] bool may_have_left(const user_id& user, log_index after);
+
   // -- reads: empty if the row does not exist ---------------------------------
 
   /// The first `limit` positions in the range that follow `after`. A position
@@ -117,6 +123,10 @@ public:
   std::vector<membership_row> conversations_of(const user_id& user,
                                                std::string_view after,
                                                std::size_t limit);
+  /// The same for those that the user has left.
+  std::vector<membership_row> conversations_left_by(const user_id& user,
+                                                    std::string_view after,
+                                                    std::size_t limit);
   std::optional<membership_row> membership(const user_id& user,
                                            const conv_id& conv);
   /// The membership that says that the user has left the conversation.

@@ -69,8 +69,7 @@ public:
       out.clear();
       return status;
     }
-    if (table_.tracker().is_enabled())
-      note_changed_conversations();
+    note_changes(states);
     note_stale_rows(view_, table_.stale());
     view_.done();
     for (auto& [shard, state] : states)
@@ -117,13 +116,23 @@ private:
     return {};
   }
 
-  void note_changed_conversations() {
-    constexpr auto table = data_table::conversation;
-    static const auto id_offset = data_keys{shard_id{}}.begin_of(table).size();
-    for (const auto& [key, value] : view_.changes())
-      if (table_of(key) == table)
-        table_.tracker().note_change(generation_of(key)->first,
-                                     key.substr(id_offset));
+  /// For `sync` and for the search index.
+  void note_changes(const std::map<shard_id, shard_state>& states) {
+    static const auto name_offset
+      = data_keys{shard_id{}}.begin_of(data_table::conversation).size();
+    for (const auto& [key, value] : view_.changes()) {
+      const auto table = table_of(key);
+      if (table != data_table::conversation && table != data_table::member
+          && table != data_table::stream
+          && table != data_table::left_conversation)
+        continue;
+      const auto shard = generation_of(key)->first;
+      const auto names = std::string_view{key}.substr(name_offset);
+      const auto name = names.substr(0, names.find('\0'));
+      table_.filter(shard).note_change(name, states.at(shard).applied);
+      if (table == data_table::conversation && table_.tracker().is_enabled())
+        table_.tracker().note_change(shard, std::string{name});
+    }
   }
 
   /// An entry of a newer version is no damage, and needs no repair.

@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <map>
+#include <type_traits>
 
 namespace caucus {
 
@@ -20,6 +21,26 @@ task<Whole> gather(std::vector<task<Part>> requests,
                    std::function<Whole(std::vector<Part>)> merge) {
   auto parts = AWAIT(when_all(std::move(requests)));
   co_return merge(std::move(parts));
+}
+
+/// A node that is out of reach, or leads no longer, has read no shard.
+task<sync_rows> skip_if_unavailable(task<sync_rows> request) {
+  auto part = AWAIT_RESULT(std::move(request));
+  if (part)
+    co_return std::move(*part);
+  if (const auto code = to_errc(part.error());
+      code != errc::unavailable && code != errc::timeout)
+    co_return part.error();
+  co_return sync_rows{};
+}
+
+template <class Receiver, class Query>
+auto ask_for_part(caf::scheduled_actor* self, const Receiver& node,
+                  Query query) {
+  if constexpr (std::is_same_v<Query, read_sync>)
+    if (!query.positions.empty())
+      return skip_if_unavailable(ask(self, node, std::move(query)));
+  return ask(self, node, std::move(query));
 }
 
 } // namespace
@@ -55,7 +76,7 @@ caf::result<Whole> scatter_gather::scatter(const std::vector<Item>& items,
           else
             return actors_.reader();
         });
-    requests.push_back(caucus::ask(self_, target, std::move(query)));
+    requests.push_back(ask_for_part(self_, target, std::move(query)));
   }
   return respond_with(
     self_, gather<Whole, Part>(std::move(requests), std::move(finish)));
@@ -112,12 +133,18 @@ scatter_gather::ask(const read_summaries& query) {
 }
 
 caf::result<sync_rows> scatter_gather::ask(const read_sync& query) {
+  auto memberships = query.memberships;
+  if (!query.positions.empty())
+    std::erase_if(memberships, [this](const membership_row& membership) {
+      return !leaders_.server(shard_of(membership.conv));
+    });
   return scatter<sync_rows, sync_rows>(
-    query.memberships,
+    memberships,
     [&](auto part) {
-      return read_sync{query.user, std::move(part), query.since, query.by};
+      return read_sync{query.user, std::move(part), query.since,
+                       query.by,   query.positions, query.only_times};
     },
-    [memberships = query.memberships](const auto& asked, auto found) {
+    [memberships](const auto& asked, auto found) {
       return merge_sync(asked, memberships, std::move(found));
     });
 }

@@ -22,6 +22,7 @@ public:
   caf::result<std::vector<user_id>> ask(const read_members& query);
   caf::result<std::vector<frame::conv_summary>>
   ask(const read_summaries& query);
+  /// With `positions`, leaves out such shards instead.
   caf::result<sync_rows> ask(const read_sync& query);
   /// Asks the shards, not the readers: only a shard knows who is connected.
   caf::result<presence_rows> ask(const presence_query& query);

@@ -11,7 +11,7 @@ const withCid = options => ({ ...options, cid: options.cid ?? randomId() });
 export class Commands {
   async sync(since, options = {}) {
     return this._read("sync", { since },
-      checkedOptions(options, "after"));
+      checkedOptions(options, "after", "cursor"));
   }
 
   async registerPush(options = {}) {
@@ -119,7 +119,7 @@ export class Commands {
 
   async listConversations(options = {}) {
     return this._read("conv.list", {},
-      checkedOptions(options, "after", "limit"));
+      checkedOptions(options, "after", "limit", "order"));
   }
 
   async members(conv, options = {}) {

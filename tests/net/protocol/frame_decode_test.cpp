@@ -29,23 +29,12 @@ std::string repeated(std::string_view item, std::size_t count) {
 
 } // namespace
 
-TEST_CASE("hello has a token, a device, an agent and the known heads") {
+TEST_CASE("hello has a token, a device and an agent") {
   auto op = good<frame::hello>(
-    R"({"op":"hello","rid":1,"token":"t.o","device":"d","agent":"a/1",
-        "since":{"g:2":7,"d:a:b":0}})");
+    R"({"op":"hello","rid":1,"token":"t.o","device":"d","agent":"a/1"})");
   CHECK(op.token == "t.o");
   CHECK(op.device == "d");
   CHECK(op.agent == "a/1");
-  REQUIRE(op.since);
-  CHECK(*op.since
-        == frame::since_list{{conv_id{"d:a:b"}, message_seq{0}},
-                             {conv_id{"g:2"}, message_seq{7}}});
-}
-
-TEST_CASE("hello without `since` is a fresh start") {
-  CHECK_FALSE(good<frame::hello>(R"({"op":"hello","token":"t"})").since);
-  CHECK_FALSE(
-    good<frame::hello>(R"({"op":"hello","token":"t","since":null})").since);
 }
 
 TEST_CASE("if `since` names a conversation twice, the last seq counts") {
@@ -228,7 +217,7 @@ TEST_CASE("half a surrogate pair becomes U+FFFD in texts and is refused in "
     == "\xEF\xBF\xBD");
   for (const auto* text : {
          R"({"rid":5,"op":"hello","token":"t","device":"\ud83d"})",
-         R"({"rid":5,"op":"hello","token":"t","since":{"g:\ud83d":1}})",
+         R"({"rid":5,"op":"sync","since":{"g:\ud83d":1}})",
          R"({"rid":5,"op":"sync","after":"\ud83d"})",
          R"({"rid":5,"op":"msg.react","conv":"g:1","seq":1,"reaction":"x",
              "cid":"\ud83d"})",
@@ -256,8 +245,8 @@ TEST_CASE("an invalid field is a bad request with the command's rid") {
          R"({"rid":5,"op":"hello"})",
          R"({"rid":5,"op":"hello","token":7})",
          R"({"rid":5,"op":"hello","token":""})",
-         R"({"rid":5,"op":"hello","token":"t","since":[]})",
-         R"({"rid":5,"op":"hello","token":"t","since":{"g:1":-1}})",
+         R"({"rid":5,"op":"sync","since":[]})",
+         R"({"rid":5,"op":"sync","since":{"g:1":-1}})",
          R"({"rid":5,"op":"hello","token":"t","device":"a\u0000b"})",
          R"({"rid":5,"op":"msg.send","cid":"c","body":{}})",
          R"({"rid":5,"op":"msg.send","conv":"","cid":"c","body":{}})",
@@ -350,7 +339,7 @@ TEST_CASE("random changes never crash the decoder") {
   INFO("--seed ", caucus::test::seed());
   std::mt19937_64 random{caucus::test::seed()};
   const std::string valid
-    = R"([{"op":"hello","rid":1,"token":"t","since":{"g:1":5}},)"
+    = R"([{"op":"sync","rid":1,"since":{"g:1":5}},)"
       R"({"op":"msg.send","rid":2,"conv":"d:a:b","cid":"c","body":{"t":"x"},)"
       R"("mentions":["a"]},)"
       R"({"op":"conv.create","kind":"group","members":["b"]}])";

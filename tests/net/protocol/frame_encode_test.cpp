@@ -123,12 +123,11 @@ TEST_CASE("an error without rid is an event") {
 TEST_CASE(
   "the answers to hello, conv.create and msg.send have the documented fields") {
   auto ok = reply(frame::hello_ok{user_id{"ann"}, session_id{1ULL << 60},
-                                  node_id{3}, 25, true, 60});
+                                  node_id{3}, 25, 60});
   CHECK(ok["user"] == "ann");
   CHECK(ok["session"] == "1152921504606846976");
   CHECK(ok["node"] == 3);
   CHECK(ok["ping_s"] == 25);
-  CHECK(ok["resumed"] == true);
   CHECK(ok["token_s"] == 60);
   CHECK(ok["limits"]["user_connections"] == limits::connections_per_user);
   CHECK(reply(frame::token_renewed{7}) == json{{"token_s", 7}});

@@ -33,8 +33,6 @@ struct meaning {
     json result{{"op", "hello"}, {"token", hello.token}};
     put(result, "device", hello.device);
     put(result, "agent", hello.agent);
-    if (hello.since)
-      result["since"] = numbers(*hello.since);
     return result;
   }
 
@@ -220,6 +218,8 @@ struct meaning {
 
   json operator()(const frame::conv_list& request) const {
     json result{{"op", "conv.list"}};
+    if (request.order != list_order::id)
+      result["order"] = to_string(request.order);
     put(result, "after", request.after);
     put(result, "limit", request.limit);
     return result;
@@ -418,6 +418,7 @@ struct meaning {
 
   json operator()(const frame::sync& request) const {
     json result{{"op", "sync"}, {"since", numbers(request.since)}};
+    put(result, "cursor", request.cursor);
     put(result, "after", request.after);
     return result;
   }

@@ -178,6 +178,8 @@ frame::sync_page sync_page(const json& from) {
   }
   result.more = from.at("more");
   result.next = text(from, "next");
+  result.cursor = text(from, "cursor");
+  result.is_partial = from.value("partial", false);
   for (const auto& gone : from.value("gone", json::array()))
     result.gone.emplace_back(gone.get<std::string>());
   return result;
@@ -280,8 +282,6 @@ frame::event event_of(const json& from) {
     return frame::profile_event{profile(from)};
   if (ev == "heads")
     return heads(from);
-  if (ev == "sync")
-    return frame::sync_event{sync_page(from)};
   if (ev == "resync")
     return frame::resync_event{ms("within_ms")};
   if (ev == "goaway")
@@ -319,7 +319,6 @@ frame::hello_ok hello_ok(const json& from) {
           session_id{decimal(text(from, "session"))},
           node_id{from.at("node")},
           static_cast<std::uint32_t>(number(from, "ping_s")),
-          from.at("resumed"),
           static_cast<std::uint32_t>(number(from, "token_s")),
           {},
           status(from),

@@ -30,7 +30,7 @@ export const forgetful = { user: "forgetful", password_hash };
 /// - `cannotRepeat`: why the protocol does not promise that a repeat is harmless
 /// - `removes`: it removes a person, so laws_removal_test.mjs tests it
 const cases = {
-  "hello": { fields: ({ token, since }) => ({ token, since }),
+  "hello": { fields: ({ token }) => ({ token }),
     cannotRepeat: "the second one is already_hello" },
   "token.renew": { fields: ({ token }) => ({ token }) },
   "msg.send": { fields: (s) => ({ conv: s.conv, cid: s.cid ?? randomUUID(),

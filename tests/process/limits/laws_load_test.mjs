@@ -101,10 +101,9 @@ prepare.count = 0;
 async function run({ op, fields, sender }, scene, at = node) {
   if (op !== "hello")
     return (sender === "everybody" ? whale : shop).ask(op, fields(scene));
-  const client = await Client.open(at, { user: "whale", ...fields(scene) }, { since });
-  const page = await client.event("the first page", ({ ev }) => ev === "sync");
+  const client = await Client.open(at, { user: "whale", ...fields(scene) });
   await client.close();
-  return page;
+  return client.session;
 }
 
 // -- law 2 --------------------------------------------------------------------

@@ -217,7 +217,7 @@ test("laws 3 and 7: keys, webhooks and backups are not for admins, and leave a l
 
 /// Leaves out what differs between two scenes with the same history.
 const comparable = (value, { conv, user }) => JSON.parse(JSON.stringify(value,
-  (key, part) => /^(id|ts|created|last_seen|edited|deleted|status|token|code|path|expires|expires_ms|token_s)$/
+  (key, part) => /^(id|ts|created|last_seen|edited|deleted|status|token|code|path|expires|expires_ms|token_s|cursor)$/
     .test(key) ? undefined : part)
   .replaceAll(conv, "CONV").replaceAll(user, "USER").replace(/g:\w{20,}/g, "NEW"));
 

@@ -208,10 +208,8 @@ test("stuck clients get the heads when they read again, and catch up",
 /// What a closed client does: it reconnects and says what it has.
 async function comeBack(who, client) {
   const log = heard(client);
-  const again = await Client.open(node, who,
-    { since: { [conv]: log.contiguous } });
-  assert.equal(again.session.resumed, true);
-  const page = await again.event("the page of sync", (e) => e.ev === "sync");
+  const again = await Client.open(node, who);
+  const page = await again.ask("sync", { since: { [conv]: log.contiguous } });
   for (const row of page.conversations)
     if (row.conv === conv) log.addAll(row.messages);
   await catchUp(again, log, "history");

@@ -40,7 +40,7 @@ async function syncAll(client, since, addTo) {
 test("sync has no rows if nothing is new", async () => {
   const { seq } = await a.send(first, "one");
   const page = await a.ask("sync", { since: { [first]: seq } });
-  assert.deepEqual(page, { conversations: [], more: false });
+  assert.deepEqual(page, { conversations: [], more: false, cursor: page.cursor });
 });
 
 test("sync returns a whole gap, and conversations that were created meanwhile", async () => {
@@ -207,12 +207,5 @@ test("after a kill, sync returns what was acknowledged before it", async () => {
   const page = await b.ask("sync", { since: { [first]: head, [second]: 3 } });
   assert.deepEqual(page.conversations.map((row) => row.conv), [second]);
   assert.deepEqual(page.conversations[0].messages.map((m) => m.seq), [seq]);
-  await b.close();
-});
-
-test("hello can say what the client already has", async () => {
-  const b = await Client.open(node, bob, { since: { [second]: 3 } });
-  assert.equal(b.session.user, "bob");
-  assert.equal(typeof b.session.resumed, "boolean");
   await b.close();
 });

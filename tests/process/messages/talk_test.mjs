@@ -26,7 +26,6 @@ describe("hello", () => {
     assert(a.session.ping_s > 0);
     assert.equal(a.session.limits.frame_bytes, 65536);
     assert.equal(a.session.limits.body_bytes, 16384);
-    assert.equal(a.session.resumed, false);
   });
 
   test("works without a subprotocol", async () => {

@@ -142,6 +142,7 @@ describe("a backup", () => {
       { kind: "direct", members: ["ben"] });
     for (let i = 0; i < 20; ++i)
       await talker.ask("msg.send", { conv, cid: `c${i}`, body: { text: `${i}` } });
+    const { cursor } = await talker.ask("sync");
     talker.terminate();
     const dir = join(node.data, "backup");
     const made = await admin("backup", "--dir", dir);
@@ -159,6 +160,7 @@ describe("a backup", () => {
     const other = await Node.start({ data });
     try {
       const again = await Client.open(other, await other.login("ann"));
+      assert.equal(await again.refusal("sync", { cursor }), "cursor_expired");
       const { messages } = await again.ask("msg.history", { conv });
       assert.deepEqual(messages.map((one) => one.cid),
         Array.from({ length: 20 }, (_, i) => `c${i}`));

@@ -66,8 +66,8 @@ describe("a client with CBOR and one with JSON", () => {
 
 describe("a session with CBOR", () => {
   test("can resume", async () => {
-    const c = await open(ann, { since: { [conv]: 1 } });
-    const { conversations } = await c.event("the page", (e) => e.ev === "sync");
+    const c = await open(ann);
+    const { conversations } = await c.ask("sync", { since: { [conv]: 1 } });
     assert.equal(conversations[0].messages[0].seq, 2);
     await c.close();
   });

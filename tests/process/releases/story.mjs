@@ -56,6 +56,7 @@ export class Story {
       const { status, answer } = await send(this.#node, request);
       assert(status === 200 && !answer.err, JSON.stringify([request, answer]));
       delete answer.ok?.next; // a cursor belongs to one cluster
+      delete answer.ok?.cursor;
       return { ...request, status, answer };
     });
     return [...recorded, ...this.#writes];

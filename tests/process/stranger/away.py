@@ -47,35 +47,35 @@ async def resume(url):
     await ann.call("conv.remove", conv=gone, members=["resume.bob"])
     del heads[gone]
 
-    for way in ("resume_by_hello", "resume_by_sync"):
-        logs = {conv: log.copy() for conv, log in bob.logs.items()}
-        back = await Client.open(url, bob_http.token, logs=logs)
-        # What is said meanwhile comes by a page or as an event, but comes.
-        meanwhile = asyncio.create_task(
-            write([ann], known[5], f"meanwhile {way}", 100, {"text": "meanwhile"}))
-        pages = await getattr(back, way)()
-        heads[known[5]] = await meanwhile
-        in_order(pages)
-        assert len(pages) > 3, len(pages)
-        rows = {row["conv"]: row for page in pages for row in page["conversations"]}
-        assert set(known) <= set(rows) <= set(known) | set(new), rows.keys()
-        assert not rows[known[0]]["complete"] and rows[known[3]]["complete"]
-        # Who comes and goes is known to `sync` a moment later; then there is an event.
-        for conv in new:
-            await back.meet(conv)
-        if not any(gone in page.get("gone", []) for page in pages):
-            await back.heard("conv.removed", conv=gone)
-        await back.knows(known[5], heads[known[5]])
-        for conv, head in heads.items():
-            log = back.log(conv)
-            assert log.holes(head) == [] and max(log.entries, default=0) == head, (conv, head)
-            if conv not in (known[5], quiet):
-                assert log.head == head, (conv, log.head, head)
-        # Who has all hears of nothing; what is empty is named with 0.
-        since = {conv: log.through for conv, log in back.logs.items()}
-        answer = await back.call("sync", since=since)
-        assert answer == {"conversations": [], "more": False, "gone": [gone]}, answer
-        assert await back.leave() == 1000
+    logs = {conv: log.copy() for conv, log in bob.logs.items()}
+    back = await Client.open(url, bob_http.token, logs=logs)
+    # What is said meanwhile comes by a page or as an event, but comes.
+    meanwhile = asyncio.create_task(
+        write([ann], known[5], "meanwhile", 100, {"text": "meanwhile"}))
+    pages = await back.resume()
+    heads[known[5]] = await meanwhile
+    in_order(pages)
+    assert len(pages) > 3, len(pages)
+    rows = {row["conv"]: row for page in pages for row in page["conversations"]}
+    assert set(known) <= set(rows) <= set(known) | set(new), rows.keys()
+    assert not rows[known[0]]["complete"] and rows[known[3]]["complete"]
+    # Who comes and goes is known to `sync` a moment later; then there is an event.
+    for conv in new:
+        await back.meet(conv)
+    if not any(gone in page.get("gone", []) for page in pages):
+        await back.heard("conv.removed", conv=gone)
+    await back.knows(known[5], heads[known[5]])
+    for conv, head in heads.items():
+        log = back.log(conv)
+        assert log.holes(head) == [] and max(log.entries, default=0) == head, (conv, head)
+        if conv not in (known[5], quiet):
+            assert log.head == head, (conv, log.head, head)
+    # Who has all hears of nothing; what is empty is named with 0.
+    since = {conv: log.through for conv, log in back.logs.items()}
+    answer = await back.call("sync", since=since)
+    del answer["cursor"]
+    assert answer == {"conversations": [], "more": False, "gone": [gone]}, answer
+    assert await back.leave() == 1000
 
 
 async def slow(url):

@@ -197,16 +197,9 @@ class Client:
     def since(self):
         return {conv: log.through for conv, log in self.logs.items()}
 
-    async def resume_by_hello(self):
+    async def resume(self):
         since = self.since()
-        answer = await self.hello(since=since)
-        assert answer["resumed"] is True, answer
-        return await self.take_pages(await self.heard("sync"), since)
-
-    async def resume_by_sync(self):
-        since = self.since()
-        answer = await self.hello()
-        assert answer["resumed"] is False, answer
+        await self.hello()
         return await self.take_pages(await self.call("sync", since=since), since)
 
     async def leave(self):

@@ -50,10 +50,11 @@ async def over_http(url):
     assert (row["conv"], row["head"], row["unread"]) == (conv, 120, 120), row
     assert [entry["seq"] for entry in row["messages"]] == list(range(71, 121)), row
     assert row["complete"] is False
-    nothing = {"conversations": [], "more": False}
     since = {conv: 120}
-    assert await bob.good("GET", "/sync", since=json.dumps(since), wait_s=1) == nothing
-    assert await bob.good("POST", "/sync", {"since": since}) == nothing
+    page = await bob.good("GET", "/sync", since=json.dumps(since), wait_s=1)
+    assert (page["conversations"], page["more"]) == ([], False), page
+    page = await bob.good("POST", "/sync", {"cursor": page["cursor"]})
+    assert (page["conversations"], page["more"]) == ([], False), page
     for method in ("GET", "POST"):
         fields = {"since": since, "wait_s": 30}
         poll = asyncio.create_task(

@@ -141,7 +141,7 @@ async def change(url):
         await who.heard("message.reaction", conv=conv, target=2, reaction="👍", on=False)
         await who.heard("message.deleted", conv=conv, target=3, seq=head)
     back = await Client.open(url, https[2].token, logs=cyd.logs)  # with what cyd knew
-    await back.resume_by_hello()
+    await back.resume()
     assert back.log(conv).through == back.log(conv).head == head
     past = await read_all(bob, conv)  # who was never here
     now = past.now()

@@ -18,18 +18,25 @@ class Commands(Sender):
         since: dict[str, int] | None = None,
         *,
         after: str | None = None,
+        cursor: str | None = None,
     ) -> types.SyncPage:
         """Returns the conversations that have changed.
 
-        Rows are ordered by `conv` (its bytes), and each conversation comes at most once. A
-        conversation that `since` does not name comes with its newest messages, at most 50.
+        Rows are ordered by `conv` (its bytes), and each conversation comes at most once.
+        One that neither `cursor` nor `since` covers comes with its newest messages, at most
+        50.
+
+        Fails with `cursor_expired`: The cursor is from before a restore. Forget everything.
 
         `since`: For each conversation, the highest seq up to which the client has
         everything; 0 if it has nothing.
-        `after`: The `next` of the previous page."""
+        `after`: The `next` of the previous page.
+        `cursor`: What a client knows of all its conversations. Pass the newest one to
+        `sync`."""
         return cast(types.SyncPage, await self._persist("sync", **{
             **given(since=since),
             **given(after=after),
+            **given(cursor=cursor),
         }))
 
     async def register_push(
@@ -532,11 +539,17 @@ class Commands(Sender):
 
     def list_conversations(
         self,
+        *,
+        order: types.ListOrder | None = None,
     ) -> AsyncIterator[types.ConversationRow]:
         """Reads a page of the caller's conversations.
 
-        Yields the rows of all pages."""
+        Yields the rows of all pages.
+
+        `order`: `id` is the default. `recent` begins with the newest message, and its first
+        page has a `cursor`."""
         return self._rows("conv.list", "conversations", **{
+            **given(order=order),
         })
 
     def members(

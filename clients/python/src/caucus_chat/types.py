@@ -485,167 +485,6 @@ ConvRemovedEvent = TypedDict("ConvRemovedEvent", {
 do not.
 `conv`: A conversation's id, opaque to clients."""
 
-NotifyLevel = Literal["all", "mentions", "nothing"]
-"""Which messages notify the user."""
-
-Notify = TypedDict("Notify", {
-    "level": NotifyLevel,
-    "until": NotRequired[int],
-    "then": NotRequired[NotifyLevel],
-})
-"""The level is `level` before `until`, and `then` afterwards.
-
-`level`: Which messages notify the user.
-`until`: Milliseconds since 1970-01-01 UTC.
-`then`: Which messages notify the user."""
-
-Mention = TypedDict("Mention", {
-    "seq": int,
-    "from": str,
-})
-"""An unread message that mentions the caller.
-
-`seq`: An entry's position in its conversation's log.
-`from`: A user's id. Case matters. `.` and `..` are not allowed."""
-
-Message = TypedDict("Message", {
-    "conv": str,
-    "seq": int,
-    "id": str,
-    "ts": int,
-    "from": str,
-    "cid": str,
-    "body": NotRequired[Body],
-    "mentions": NotRequired[list[str]],
-    "files": NotRequired[list[UploadedFile]],
-    "hook": NotRequired[str],
-    "hook_creator": NotRequired[str],
-    "imported": NotRequired[Literal[True]],
-    "stream": NotRequired[StreamStatus],
-    "edited": NotRequired[int],
-    "deleted": NotRequired[int],
-    "reactions": NotRequired[dict[str, list[str]]],
-    "pinned": NotRequired[Literal[True]],
-    "reply_to": NotRequired[int],
-    "thread": NotRequired[int],
-    "reply_number": NotRequired[int],
-    "replies": NotRequired[int],
-})
-"""A message as it is now.
-
-`conv`: A conversation's id, opaque to clients.
-`seq`: An entry's position in its conversation's log.
-`id`: A 64-bit number as a decimal string. That of a message rises with `seq`.
-`ts`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
-`from`: A user's id. Case matters. `.` and `..` are not allowed.
-`cid`: The client's own id of a message.
-`body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
-node keeps it byte for byte.
-`hook`: An incoming hook has posted the message, under this name. Show it as a
-program.
-`hook_creator`: A user's id. Case matters. `.` and `..` are not allowed.
-`imported`: From `msg.import`. Such a message is never unread.
-`stream`: Only streamed messages have it.
-`edited`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
-`deleted`: A deleted message has no body, mentions, reactions or pin.
-`reactions`: Who put each reaction on the message. At most 20 different ones.
-`reply_to`: An entry's position in its conversation's log.
-`thread`: The thread's first message."""
-
-Entry = Union[Message, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageClosedEvent]
-"""A row of `messages`. Without `ev`, it is a message as it is now. With `ev`, it is
-another entry: that event again."""
-
-SyncRow = TypedDict("SyncRow", {
-    "conv": str,
-    "kind": Kind,
-    "title": str,
-    "peer": NotRequired[str],
-    "open": NotRequired[bool],
-    "public": NotRequired[Literal[True]],
-    "role": NotRequired[MemberRole],
-    "first_seq": int,
-    "head": int,
-    "delivered": int,
-    "read": int,
-    "unread": int,
-    "muted_until": NotRequired[int],
-    "notify": NotRequired[Notify],
-    "unread_from": NotRequired[int],
-    "mentioned": NotRequired[list[Mention]],
-    "members": int,
-    "created": int,
-    "keep_messages_s": NotRequired[int],
-    "right_overrides": NotRequired[RightsOverrides],
-    "read_only": NotRequired[ReadOnly],
-    "history": NotRequired[HistoryMode],
-    "check": NotRequired[str],
-    "rights": NotRequired[list[Right]],
-    "avatar": NotRequired[str],
-    "data": NotRequired[Data],
-    "last": NotRequired[Message],
-    "messages": list[Entry],
-    "changed": NotRequired[list[Message]],
-    "from_seq": int,
-    "to_seq": int,
-    "complete": bool,
-    "unfinished": NotRequired[list[Message]],
-    "more_unfinished": NotRequired[Literal[True]],
-})
-"""A conversation that changed. It covers the entries from `from_seq` to `to_seq`.
-
-`conv`: A conversation's id, opaque to clients.
-`kind`: The kind of a conversation.
-`title`: A group's title.
-`peer`: The other user of a direct conversation.
-`open`: Everyone who knows the group's id may join.
-`public`: As in `conv.put`.
-`role`: What a member may do in a group.
-`first_seq`: The conversation has no entry before this seq.
-`head`: A seq, or 0 for none.
-`delivered`: A seq, or 0 for none.
-`read`: A seq, or 0 for none.
-`muted_until`: Milliseconds since 1970-01-01 UTC.
-`notify`: The level is `level` before `until`, and `then` afterwards.
-`unread_from`: From `mark.unread`.
-`mentioned`: The newest unread mention by each of the last four authors.
-`created`: Milliseconds since 1970-01-01 UTC.
-`keep_messages_s`: Older messages are removed, in seconds. 0 in `conv.update` ends
-the group's own limit.
-`right_overrides`: The rights that a back end has given or taken.
-`read_only`: Who cannot write. Services always can.
-`history`: Whether new members can read earlier messages.
-`check`: The webhook that checks messages. Empty removes it.
-`rights`: Only in `conv.info`: the rights that the caller has here now.
-`avatar`: The id of a picture. In a command or in `conv.updated`, an empty one
-removes the picture.
-`data`: The product's own object, of at most 4 KiB.
-`last`: Only in `conv.list`: the newest message.
-`messages`: As in `msg.history`.
-`changed`: As in `msg.history`.
-`from_seq`: An entry's position in its conversation's log.
-`to_seq`: A seq, or 0 for none.
-`complete`: The row covers all entries after `since` up to `head`.
-`unfinished`: The open messages that are in neither list, with their text so far.
-`more_unfinished`: Not all of them fit."""
-
-SyncEvent = TypedDict("SyncEvent", {
-    "ev": Literal["sync"],
-    "cursor": NotRequired[str],
-    "conversations": list[SyncRow],
-    "more": bool,
-    "next": NotRequired[str],
-    "gone": NotRequired[list[str]],
-})
-"""What changed since the `since` of `hello`.
-
-`cursor`: A position in the event feed. Events that come from there have it, others
-do not.
-`more`: The page is full.
-`next`: Present if more rows follow. Pass it as `after`.
-`gone`: Conversations from `since`, behind `after`, that the caller has left or that
-were deleted."""
-
 Status = Literal["offline", "online", "away", "busy"]
 """A user's status as others see it."""
 
@@ -736,6 +575,20 @@ origin or none.
 `data`: The product's own object, of at most 4 KiB.
 `removal`: The user was removed."""
 
+NotifyLevel = Literal["all", "mentions", "nothing"]
+"""Which messages notify the user."""
+
+Notify = TypedDict("Notify", {
+    "level": NotifyLevel,
+    "until": NotRequired[int],
+    "then": NotRequired[NotifyLevel],
+})
+"""The level is `level` before `until`, and `then` afterwards.
+
+`level`: Which messages notify the user.
+`until`: Milliseconds since 1970-01-01 UTC.
+`then`: Which messages notify the user."""
+
 ConvPreferencesEvent = TypedDict("ConvPreferencesEvent", {
     "ev": Literal["conv.preferences"],
     "cursor": NotRequired[str],
@@ -815,7 +668,7 @@ do not.
 `seq`: An entry's position in its conversation's log.
 `offset`: In bytes of UTF-8."""
 
-Event = Union[MessageEvent, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageClosedEvent, MarkEvent, RightsChangedEvent, PresenceEvent, TypingEvent, ConvAddedEvent, HeadsEvent, ResyncEvent, GoawayEvent, ErrorEvent, ConvRemovedEvent, SyncEvent, PresenceBatchEvent, UserChangedEvent, ConvPreferencesEvent, BlockEvent, ProfileEvent, ConvExpiredEvent, MsgAppendedEvent]
+Event = Union[MessageEvent, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageClosedEvent, MarkEvent, RightsChangedEvent, PresenceEvent, TypingEvent, ConvAddedEvent, HeadsEvent, ResyncEvent, GoawayEvent, ErrorEvent, ConvRemovedEvent, PresenceBatchEvent, UserChangedEvent, ConvPreferencesEvent, BlockEvent, ProfileEvent, ConvExpiredEvent, MsgAppendedEvent]
 """Any event. `ev` says which one."""
 
 OwnStatus = Literal["online", "away", "busy", "invisible"]
@@ -836,6 +689,10 @@ FileRef = TypedDict("FileRef", {
 `width`: In pixels.
 `height`: In pixels.
 `preview`: A ThumbHash in base64."""
+
+ListOrder = Literal["id", "recent"]
+"""`id` is the default. `recent` begins with the newest message, and its first page has
+a `cursor`."""
 
 RightsPatch = dict[Right, bool | None]
 """Gives or takes rights; `null` restores the default."""
@@ -946,7 +803,6 @@ Hello = TypedDict("Hello", {
     "node": int,
     "ping_s": int,
     "limits": Limits,
-    "resumed": bool,
     "token_s": int,
     "status": OwnStatus,
     "directory": NotRequired[DirectoryMode],
@@ -967,7 +823,6 @@ Hello = TypedDict("Hello", {
 `ping_s`: Seconds between two pings of the node.
 `limits`: The limits of this node that a client needs to know. In the rates, the
 burst and `user_connections`, 0 means no limit.
-`resumed`: An event `sync` follows.
 `token_s`: Seconds until the session's token expires, and the session with it.
 `status`: The status that the user chose, on any device.
 `directory`: Whom members can find. Absent: the server has no profiles.
@@ -991,18 +846,156 @@ TokenRenewed = TypedDict("TokenRenewed", {
 
 `token_s`: Seconds until the session's token expires, and the session with it."""
 
+Mention = TypedDict("Mention", {
+    "seq": int,
+    "from": str,
+})
+"""An unread message that mentions the caller.
+
+`seq`: An entry's position in its conversation's log.
+`from`: A user's id. Case matters. `.` and `..` are not allowed."""
+
+Message = TypedDict("Message", {
+    "conv": str,
+    "seq": int,
+    "id": str,
+    "ts": int,
+    "from": str,
+    "cid": str,
+    "body": NotRequired[Body],
+    "mentions": NotRequired[list[str]],
+    "files": NotRequired[list[UploadedFile]],
+    "hook": NotRequired[str],
+    "hook_creator": NotRequired[str],
+    "imported": NotRequired[Literal[True]],
+    "stream": NotRequired[StreamStatus],
+    "edited": NotRequired[int],
+    "deleted": NotRequired[int],
+    "reactions": NotRequired[dict[str, list[str]]],
+    "pinned": NotRequired[Literal[True]],
+    "reply_to": NotRequired[int],
+    "thread": NotRequired[int],
+    "reply_number": NotRequired[int],
+    "replies": NotRequired[int],
+})
+"""A message as it is now.
+
+`conv`: A conversation's id, opaque to clients.
+`seq`: An entry's position in its conversation's log.
+`id`: A 64-bit number as a decimal string. That of a message rises with `seq`.
+`ts`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
+`from`: A user's id. Case matters. `.` and `..` are not allowed.
+`cid`: The client's own id of a message.
+`body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
+node keeps it byte for byte.
+`hook`: An incoming hook has posted the message, under this name. Show it as a
+program.
+`hook_creator`: A user's id. Case matters. `.` and `..` are not allowed.
+`imported`: From `msg.import`. Such a message is never unread.
+`stream`: Only streamed messages have it.
+`edited`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
+`deleted`: A deleted message has no body, mentions, reactions or pin.
+`reactions`: Who put each reaction on the message. At most 20 different ones.
+`reply_to`: An entry's position in its conversation's log.
+`thread`: The thread's first message."""
+
+Entry = Union[Message, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageClosedEvent]
+"""A row of `messages`. Without `ev`, it is a message as it is now. With `ev`, it is
+another entry: that event again."""
+
+SyncRow = TypedDict("SyncRow", {
+    "conv": str,
+    "kind": Kind,
+    "title": str,
+    "peer": NotRequired[str],
+    "open": NotRequired[bool],
+    "public": NotRequired[Literal[True]],
+    "role": NotRequired[MemberRole],
+    "first_seq": int,
+    "head": int,
+    "delivered": int,
+    "read": int,
+    "unread": int,
+    "muted_until": NotRequired[int],
+    "notify": NotRequired[Notify],
+    "unread_from": NotRequired[int],
+    "mentioned": NotRequired[list[Mention]],
+    "members": int,
+    "created": int,
+    "keep_messages_s": NotRequired[int],
+    "right_overrides": NotRequired[RightsOverrides],
+    "read_only": NotRequired[ReadOnly],
+    "history": NotRequired[HistoryMode],
+    "check": NotRequired[str],
+    "rights": NotRequired[list[Right]],
+    "avatar": NotRequired[str],
+    "data": NotRequired[Data],
+    "last": NotRequired[Message],
+    "messages": list[Entry],
+    "changed": NotRequired[list[Message]],
+    "from_seq": int,
+    "to_seq": int,
+    "complete": bool,
+    "unfinished": NotRequired[list[Message]],
+    "more_unfinished": NotRequired[Literal[True]],
+    "marks_changed": NotRequired[Literal[True]],
+})
+"""A conversation that changed. It covers the entries from `from_seq` to `to_seq`.
+
+`conv`: A conversation's id, opaque to clients.
+`kind`: The kind of a conversation.
+`title`: A group's title.
+`peer`: The other user of a direct conversation.
+`open`: Everyone who knows the group's id may join.
+`public`: As in `conv.put`.
+`role`: What a member may do in a group.
+`first_seq`: The conversation has no entry before this seq.
+`head`: A seq, or 0 for none.
+`delivered`: A seq, or 0 for none.
+`read`: A seq, or 0 for none.
+`muted_until`: Milliseconds since 1970-01-01 UTC.
+`notify`: The level is `level` before `until`, and `then` afterwards.
+`unread_from`: From `mark.unread`.
+`mentioned`: The newest unread mention by each of the last four authors.
+`created`: Milliseconds since 1970-01-01 UTC.
+`keep_messages_s`: Older messages are removed, in seconds. 0 in `conv.update` ends
+the group's own limit.
+`right_overrides`: The rights that a back end has given or taken.
+`read_only`: Who cannot write. Services always can.
+`history`: Whether new members can read earlier messages.
+`check`: The webhook that checks messages. Empty removes it.
+`rights`: Only in `conv.info`: the rights that the caller has here now.
+`avatar`: The id of a picture. In a command or in `conv.updated`, an empty one
+removes the picture.
+`data`: The product's own object, of at most 4 KiB.
+`last`: The newest message. Only for members, and in `sync` only if the client may
+lack it.
+`messages`: As in `msg.history`.
+`changed`: As in `msg.history`.
+`from_seq`: An entry's position in its conversation's log.
+`to_seq`: A seq, or 0 for none.
+`complete`: The row covers all entries after `since` up to `head`.
+`unfinished`: The open messages that are in neither list, with their text so far.
+`more_unfinished`: Not all of them fit.
+`marks_changed`: Marks in `conv.members` have moved since the cursor."""
+
 SyncPage = TypedDict("SyncPage", {
     "conversations": list[SyncRow],
     "more": bool,
     "next": NotRequired[str],
     "gone": NotRequired[list[str]],
+    "cursor": NotRequired[str],
+    "partial": NotRequired[Literal[True]],
 })
 """The answer to `sync`.
 
 `more`: The page is full.
 `next`: Present if more rows follow. Pass it as `after`.
-`gone`: Conversations from `since`, behind `after`, that the caller has left or that
-were deleted."""
+`gone`: Conversations that the caller has left or that were deleted: since the
+cursor, or among those in `since`.
+`cursor`: What a client knows of all its conversations. Pass the newest one to
+`sync`.
+`partial`: A shard did not answer. Call `sync` again soon."""
 
 Empty = TypedDict("Empty", {
 })
@@ -1151,15 +1144,21 @@ the group's own limit.
 `avatar`: The id of a picture. In a command or in `conv.updated`, an empty one
 removes the picture.
 `data`: The product's own object, of at most 4 KiB.
-`last`: Only in `conv.list`: the newest message."""
+`last`: The newest message. Only for members, and in `sync` only if the client may
+lack it."""
 
 ConversationPage = TypedDict("ConversationPage", {
     "conversations": list[ConversationRow],
     "next": NotRequired[str],
+    "cursor": NotRequired[str],
+    "partial": NotRequired[Literal[True]],
 })
 """The answer to `conv.list`.
 
-`next`: Present if more rows follow. Pass it as `after`."""
+`next`: Present if more rows follow. Pass it as `after`.
+`cursor`: What a client knows of all its conversations. Pass the newest one to
+`sync`.
+`partial`: Rows are missing, because a shard did not answer."""
 
 Member = TypedDict("Member", {
     "role": MemberRole,

@@ -123,13 +123,15 @@ export class Follower {
   async #live(client, resume, talks = true) {
     const begin = performance.now();
     const hello = { token: this.account.token, device: "test" };
-    client.session = await client.ask("hello", resume === "hello"
-      ? { ...hello, since: this.#since() } : hello);
+    const greeted = client.ask("hello", hello);
+    // The `sync` may follow the `hello` without waiting for its answer.
+    const early = resume === "hello" ? this.#sync(client) : null;
+    early?.catch(() => {}); // awaited below, unless the `hello` fails
+    client.session = await greeted;
     const heard = new Map(); // conv -> the last seq heard on this connection
     const say = talks ? this.#say(client) : null;
     say?.catch(() => {}); // awaited below, unless the socket closes first
-    if (resume === "hello") await this.#firstPage(client);
-    else await this.#sync(client);
+    await (early ?? this.#sync(client));
     client.synced = true;
     ++this.counts.synced;
     this.syncTook(performance.now() - begin);
@@ -175,24 +177,9 @@ export class Follower {
     this.#heads.set(conv, Math.max(seq, this.#heads.get(conv) ?? 0));
   }
 
-  /// Takes the first page, which the node sends by itself after a `hello` with
-  /// `since`. Then asks for the other pages.
-  async #firstPage(client) {
-    assert.equal(client.session.resumed, true);
-    const page = await client.event("the page of sync",
-      (e) => e.ev === "sync" || e.ev === "error");
-    if (page.ev === "error") {
-      client.terminate();
-      throw new Refused("sync", page);
-    }
-    client.events.splice(client.events.indexOf(page), 1);
-    await this.#page(client, page);
-    if (page.next) await this.#sync(client, page.next);
-  }
-
-  async #sync(client, after) {
+  async #sync(client) {
     const since = this.#since();
-    for (;;) {
+    for (let after; ;) {
       const page = await client.ask("sync", { since, after });
       await this.#page(client, page);
       if (!(after = page.next)) return;
