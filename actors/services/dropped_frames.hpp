@@ -23,7 +23,9 @@ public:
   /// conversations have one already: then the clients must sync.
   [[nodiscard]] bool dropped(const fan_out& broadcast) {
     const auto& frame = broadcast.content.outgoing;
-    if (frame.kind == net::traffic::ephemeral)
+    // After a mark or a preference, the head only makes the client sync.
+    if (frame.kind == net::traffic::ephemeral
+        && (frame.conv.value().empty() || !broadcast.except.value().empty()))
       return true; // allowed to be lost
     if (frame.kind == net::traffic::control || frame.conv.value().empty())
       return false;

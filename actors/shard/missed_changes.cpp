@@ -41,6 +41,19 @@ task<> tell_heads(takeover job, std::vector<conv_id> convs) {
   }
 }
 
+/// Any `heads` makes a client sync, which finds marks and preferences too.
+void tell_changes(const takeover& job, recent_changes& changed) {
+  for (const auto& [conv, user] : changed.take_private()) {
+    const frame::heads_event event{{{conv, message_seq{}}}};
+    send_to_users(
+      job.self, job.actors,
+      fan_out{.users = std::make_shared<const std::vector<user_id>>(1, user),
+              .content = {ordered_frame(event, conv, {})},
+              .by = job.leadership});
+  }
+  tell_heads(job, changed.take_conversations()).detach();
+}
+
 /// Reads the beginning of the limits::takeover_entries that end at `last`. If
 /// the oldest are gone, tries again with half as many. Empty: there are none.
 task<std::vector<log_entry>> read_log_tail(takeover job, log_index last) {
@@ -80,13 +93,13 @@ task<> find_missed_changes(takeover job,
     }
     if (changed.span_ms() >= in_ms(limits::takeover_time)
         && !std::exchange(has_told_heads, true))
-      tell_heads(job, changed.take_conversations()).detach();
+      tell_changes(job, changed);
     if (changed.span_ms() >= in_ms(limits::presence_repeat_span))
       break;
     last = before;
   }
   if (!has_told_heads)
-    tell_heads(job, changed.take_conversations()).detach();
+    tell_changes(job, changed);
   if (job.serves())
     on_users(changed.take_users());
 }

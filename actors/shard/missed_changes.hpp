@@ -27,8 +27,8 @@ void tell_missed_changes(shard_actor::pointer self,
                          std::function<bool()> serves,
                          std::function<void(std::set<user_id>)> on_users);
 
-/// Conversations that got an entry or an append, or were created, and users
-/// whose presence has changed. Each is listed once. Plain class.
+/// Conversations that got an entry, an append or a mark, or were created, and
+/// users whose presence has changed. Each is listed once. Plain class.
 class recent_changes {
 public:
   explicit recent_changes(unix_ms now = 0) : now_(now) {}
@@ -46,7 +46,7 @@ public:
 
   /// True beyond limits::takeover_heads_max. Further ones are not collected.
   [[nodiscard]] bool too_many() const noexcept {
-    return found_.size() > limits::takeover_heads_max;
+    return found_.size() + private_.size() > limits::takeover_heads_max;
   }
 
   /// The time from the oldest to the newest of their entries.
@@ -56,6 +56,10 @@ public:
 
   [[nodiscard]] std::vector<conv_id> take_conversations() {
     return std::exchange(found_, {});
+  }
+  /// Preferences and hidden marks, of which only their user may learn.
+  [[nodiscard]] std::set<std::pair<conv_id, user_id>> take_private() {
+    return std::exchange(private_, {});
   }
   [[nodiscard]] std::set<user_id> take_users() { return std::move(users_); }
 
@@ -76,6 +80,17 @@ private:
   }
 
   void add_command(const append_texts& appends) { add(appends.conv); }
+
+  void add_command(const advance_mark& mark) {
+    mark.hidden ? add_private(mark) : add(mark.conv);
+  }
+  void add_command(const set_notify& level) { add_private(level); }
+  void add_command(const set_unread& mark) { add_private(mark); }
+
+  void add_private(const auto& change) {
+    if (!too_many())
+      private_.emplace(change.conv, change.user);
+  }
 
   void add_command(const choose_status& choice) {
     add(choice.user, choice.now_ms);
@@ -101,6 +116,7 @@ private:
   std::optional<unix_ms> oldest_;
   unix_ms newest_ = 0;
   std::vector<conv_id> found_;
+  std::set<std::pair<conv_id, user_id>> private_;
   std::unordered_set<conv_id> known_;
 };
 

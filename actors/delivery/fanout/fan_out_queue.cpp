@@ -56,7 +56,7 @@ bool fan_out_queue::replace_by_heads(flow& longest) {
       return false;
   for (auto& heads : dropped.take_all())
     add(longest, {std::move(heads), since});
-  if (longest.frames.empty()) { // it had only marks and typing
+  if (longest.frames.empty()) { // it had only typing
     std::erase_if(turns_,
                   [&](const auto& turn) { return turn.second == &longest; });
     flows_.erase(conv_id{longest.conv});

@@ -264,18 +264,21 @@ TEST_CASE("every kind of entry at the end of the log names its conversation") {
     set_roles{.conv = in("ruled"), .from = ann, .id = id},
     update_conversation{.conv = in("named"), .from = ann, .id = id},
     append_message{.conv = in("said"), .from = ann, .id = id},
+    advance_mark{.conv = in("read"), .user = ann},
+    advance_mark{.conv = in("hidden"), .user = ann, .hidden = true},
+    set_notify{.conv = in("muted"), .user = ann},
   };
   std::vector<std::string> batch;
   for (const auto& one : entries)
     batch.push_back(encode_command(one));
-  batch.push_back(
-    encode_command(advance_mark{.conv = in("read"), .user = ann}));
   recent_changes changed;
   changed.add(
     {{.payload = std::make_shared<const std::string>(encode_batch(batch))}});
   CHECK(changed.take_conversations()
         == std::vector{in("made"), in("said"), in("edited"), in("liked"),
-                       in("joined"), in("ruled"), in("named")});
+                       in("joined"), in("ruled"), in("named"), in("read")});
+  CHECK(changed.take_private()
+        == std::set{std::pair{in("hidden"), ann}, std::pair{in("muted"), ann}});
 }
 
 TEST_CASE("a new leader takes the times of entries from their ids") {

@@ -204,6 +204,14 @@ TEST_CASE(
   CHECK_FALSE(heads.dropped(broadcast));
 }
 
+TEST_CASE("a dropped mark is replaced by heads, so that its clients sync") {
+  dropped_frames heads;
+  auto mark = frame_of("g:1", 0, {user_id{"bob"}});
+  mark.content.outgoing.kind = net::traffic::ephemeral;
+  CHECK(heads.dropped(mark));
+  CHECK(heads.take_all().at(0).users == mark.users);
+}
+
 TEST_CASE("the number of waiting heads is limited") {
   dropped_frames heads;
   for (std::size_t i = 0; i < limits::link_heads_max; ++i)

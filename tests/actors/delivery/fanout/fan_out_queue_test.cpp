@@ -106,7 +106,9 @@ TEST_CASE("beyond the limit, the longest queue becomes its head") {
 
 TEST_CASE("if heads cannot replace what is dropped, sessions must sync") {
   fan_out_queue queue;
-  CHECK(queue.push(frame_in("typing", 0, limits::fan_out_bytes_max), 0));
+  auto typing = frame_in("room", 0, limits::fan_out_bytes_max);
+  typing.except = user_id{"bob"};
+  CHECK(queue.push(typing, 0));
   CHECK(queue.empty());
   auto removal = frame_in("room", 1, limits::fan_out_bytes_max);
   removal.leaves = true;
