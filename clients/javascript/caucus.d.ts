@@ -198,7 +198,8 @@ export class CaucusClient<B extends object = Body> {
   loadOlder(conv: string, limit?: number): Promise<number>;
   /** Marks everything up to `seq` as read, and undoes `markUnread`. */
   markRead(conv: string, seq: number): void;
-  /** Tells the other members that the user is typing, or has stopped. Does nothing offline. */
+  /** Tells the other members that the user is typing, or has stopped. Repeat `on` every 3 s.
+   * Does nothing offline. */
   typing(conv: string, on: boolean): void;
 
   /** Creates a direct conversation or a group, and returns it. */
@@ -221,8 +222,9 @@ export class CaucusClient<B extends object = Body> {
   watch(users: string[]): Promise<Required<PresenceList>>;
   /** Without `users`, stops watching everybody. */
   unwatch(users?: string[]): Promise<Empty>;
-  /** Asks for `presence.batch` events about a group's members, until the connection ends or
-   * a `resync` comes. For their presence now, call `members` afterwards. */
+  /** Asks for a group's `typing` and `presence.batch` events, while it is open. The watch ends
+   * with the connection or a `resync`, so call it again on `ready` and `heads`. For the
+   * presence now, call `members` afterwards. */
   watchGroup(conv: string): Promise<Empty>;
   /** Ends `watchGroup`. */
   unwatchGroup(conv: string): Promise<Empty>;

@@ -25,7 +25,8 @@
 //   removed       a Conversation that the user is no longer in
 //   rights        {conv?, rights}: the user's own, or those of `loadRights`
 //   outbox        {conv, cid}: an unsent message was added, removed or changed
-//   mark, presence, presence.batch, typing, profile, block   as the node sent them
+//   mark, presence, presence.batch, profile, block   as the node sent them
+//   typing        likewise; but if the node reports no end, the client does
 //   heads         events were left out: marks and presence may be out of date
 //   goaway        the node is stopping; the client reconnects by itself
 //   refused       {code}: an error for a command that asked for no reply
@@ -50,6 +51,7 @@ import { Status } from "./client/status.js";
 import { writeStream } from "./client/streams/stream_writer.js";
 import { randomId, realTimers } from "./client/timers.js";
 import { TokenKeeper } from "./client/token_keeper.js";
+import { Typists } from "./client/typists.js";
 import { Upload } from "./client/upload.js";
 
 export * from "./client/account.js";
@@ -81,6 +83,7 @@ export class CaucusClient extends Commands {
   #keeper;
   #status;
   #rights;
+  #typists;
 
   constructor(options) {
     super();
@@ -96,6 +99,8 @@ export class CaucusClient extends Commands {
                      timers: this.#timers };
     this.#status = new Status({ ...shared, random: this.#options.random });
     this.#rights = new Rights({ ...shared, client: this, random: this.#options.random });
+    this.#typists = new Typists({ ...shared, emit: event => this.emit("typing", event) });
+    this.on("state", ({ state }) => state !== "online" && this.#typists.endAll());
     this.#keeper = new TokenKeeper(options.token, {
       ...shared, random: this.#options.random, renewToken: options.renewToken,
       onToken: answer => this.emit("token", answer) });
@@ -405,6 +410,8 @@ export class CaucusClient extends Commands {
         if (event.user === this.me)
           this.#status.adopt(event.status);
         return this.emit("presence", event);
+      case "typing":
+        return this.#typists.take(event);
       case "goaway":
         this.#socket.noteGoaway(event);
         return this.emit("goaway", event);

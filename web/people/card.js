@@ -70,7 +70,7 @@ export function showCard(store, user, onTalk) {
   profiles.reload(user);
   drawWhileOpen(dialog, store, () => {
     const status = blocks.has(user) ? "Blocked"
-      : presenceText(store.presenceOf(user), client.nodeTime());
+      : presenceText(store.presenceOf(user, { withLastSeen: true }), client.nodeTime());
     const version = JSON.stringify([profiles.get(user), status]);
     if (version === drawn)
       return;

@@ -1,7 +1,7 @@
-// Watches one large group. Otherwise the node sends neither the presence nor the
-// new names of its members.
+// Watches the open group. Otherwise the node sends neither the presence, the
+// typing nor the new names of its members.
 
-/** The node's limit for events about members: presence, names, typing and marks. */
+/** The node's limit for events about the marks of members. */
 const SMALL_GROUP_MAX = 100;
 const RETRY_MS = 1000;
 
@@ -10,13 +10,17 @@ export function isLargeGroup(conversation) {
 }
 
 export class GroupWatch {
+  /** Whether the node has confirmed the watch. */
+  isActive = false;
   #client;
   #onStarted;
   #timers;
   #conv = null;
   #timer = null;
+  #isNew = false;
 
-  /** `onStarted(conv)`: events come from now on, so load what has changed before. */
+  /** `onStarted(conv, isNew)`: events come from now on, so load what has changed
+   * before. `isNew`: the group was closed before. */
   constructor(client, { onStarted, timers }) {
     this.#client = client;
     this.#onStarted = onStarted;
@@ -25,26 +29,37 @@ export class GroupWatch {
       client.on(name, () => this.#start());
   }
 
-  /** Watches this conversation if it is a large group, and no other one. */
+  /** The open group, or null. */
+  get conv() {
+    return this.#conv;
+  }
+
+  /** Watches this conversation if it is a group, and no other one. */
   follow(conversation) {
-    const conv = isLargeGroup(conversation) ? conversation.conv : null;
+    const conv = conversation?.kind === "group" && this.#client.knows("presence.watch")
+      ? conversation.conv : null;
     if (conv === this.#conv)
       return;
     if (this.#conv) // at the latest, the watch ends with the connection
       this.#client.unwatchGroup(this.#conv).catch(() => {});
     this.#conv = conv;
+    this.#isNew = true;
     this.#start();
   }
 
   async #start() {
     const conv = this.#conv;
     this.#timers.clear(this.#timer);
+    this.isActive = false;
     if (!conv || this.#client.state !== "online")
       return;
     try {
       await this.#client.watchGroup(conv);
-      if (conv === this.#conv)
-        this.#onStarted(conv);
+      if (conv !== this.#conv)
+        return;
+      this.isActive = true;
+      this.#onStarted(conv, this.#isNew);
+      this.#isNew = false;
     } catch ({ retry, retry_after_ms = 0 }) {
       if (retry && conv === this.#conv)
         this.#timer = this.#timers.set(() => this.#start(),

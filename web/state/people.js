@@ -11,23 +11,20 @@ import { summaryOf } from "../ui/markdown.js";
 import { Blocks } from "./blocks.js";
 import { Contacts } from "./contacts.js";
 import { GroupWatch } from "./group_watch.js";
+import { Presence } from "./presence.js";
 import { Profiles } from "./profiles.js";
 
-/** The node does not repeat events. If an "off" is lost, typing ends after this
- * time. */
-const TYPING_SHOWN_MS = 7000;
 const MEMBERS_PAGE = 100;
 
 /** The part of the store that is about people. */
 export class People extends Emitter {
-  /** user -> {status, last_seen} */
-  presence = new Map();
   contacts;
   profiles;
   blocks;
   links;
   groupWatch;
   #client;
+  #presence;
   /** conv -> {rows: Map user -> {role, delivered, read, mutedUntil?}, next?} */
   #members = new Map();
   #stale = new Set();
@@ -42,11 +39,13 @@ export class People extends Emitter {
     this.blocks = new Blocks(client, () => this.changed());
     this.links = new FileLinks(client, () => this.changed());
     codesLoaded.then(() => this.changed());
-    const onRow = row => this.#onPresence(row);
+    this.#presence = new Presence(
+      client, { timers: realTimers, onChange: () => this.changed() });
+    const onRow = row => this.#presence.take(row);
     this.contacts = new Contacts(
       client, { onRow, onChange: () => this.changed() });
     this.groupWatch = new GroupWatch(client, {
-      onStarted: conv => this.#onWatchStarted(conv), timers: realTimers });
+      onStarted: (conv, isNew) => this.#onWatchStarted(conv, isNew), timers: realTimers });
     for (const name of ["ready", "rights.changed"])
       client.on(name, () => this.may("find") && this.contacts.load().catch(() => {}));
     client.on("rights", () => this.changed());
@@ -57,11 +56,11 @@ export class People extends Emitter {
     client.on("typing", event => this.#onTyping(event));
     client.on("removed", ({ conv }) => this.#members.delete(conv));
     client.on("restarted", ({ conv }) => this.#forgetMarks(conv));
+    for (const name of ["ready", "heads"])
+      client.on(name, () => this.#presence.doubt());
     client.on("state", ({ state }) => {
-      // After `hello` the node says who is online, but not who has gone
-      // offline.
-      if (state === "connecting")
-        this.presence.clear();
+      if (state === "connecting" && !client.knows("presence.get"))
+        this.#presence.clear();
     });
   }
 
@@ -95,9 +94,27 @@ export class People extends Emitter {
     this.emit("person", user);
   }
 
-  presenceOf(user) {
-    return this.blocks.has(user) || this.profiles.isRemoved(user) ? undefined
-      : this.presence.get(user);
+  /** {status, last_seen}; undefined if it is unknown, or if the page would not
+   * hear of a change. `last_seen` may be old, unless the caller asks for it. */
+  presenceOf(user, { withLastSeen = false } = {}) {
+    if (!user || this.blocks.has(user) || this.profiles.isRemoved(user))
+      return undefined;
+    if (user === this.me)
+      return { status: this.#client.status, last_seen: 0 };
+    if (this.#client.knows("presence.get")) { // caucus-redis tells everybody
+      const isFriend = this.#isFriend(user);
+      if (!isFriend && !this.membersOf(this.groupWatch.conv)?.has(user))
+        return undefined;
+      if (isFriend || this.groupWatch.isActive)
+        this.#presence.want(user, withLastSeen);
+    }
+    return this.#presence.get(user);
+  }
+
+  /** Whether the node reports the user's presence without a watch. */
+  #isFriend(user) {
+    return this.#client.conversations.has(`d:${[this.me, user].sort().join(":")}`)
+      || this.contacts.has(user);
   }
 
   /** Map user -> {role, delivered, read, mutedUntil?}; undefined until it is loaded. */
@@ -175,7 +192,7 @@ export class People extends Emitter {
         delivered: Math.max(delivered ?? 0, known?.delivered ?? 0),
         read: Math.max(read ?? 0, known?.read ?? 0),
       });
-      this.presence.set(user, { status, last_seen });
+      this.#presence.take({ user, status, last_seen });
     }
     // A silent member may have the same name as one who writes.
     this.profiles.load(page.members.map(({ user }) => user));
@@ -210,10 +227,11 @@ export class People extends Emitter {
 
   // -- events from the client -------------------------------------------------
 
-  #onWatchStarted(conv) {
-    this.profiles.doubt();
-    this.#stale.add(conv);
-    this.loadMembers(conv).catch(() => {}); // the next entry tries again
+  #onWatchStarted(conv, isNew) {
+    const needsWatch = user => user !== this.me && !this.#isFriend(user);
+    if (isNew)
+      this.profiles.doubt(needsWatch);
+    this.#presence.doubt([...this.membersOf(conv)?.keys() ?? []].filter(needsWatch));
   }
 
   #onEntries({ conversation: { conv }, entries }) {
@@ -226,7 +244,7 @@ export class People extends Emitter {
   }
 
   #onMessage(conv, { from, seq }) {
-    this.#stopTyping(conv, from);
+    this.#typing.get(conv)?.delete(from);
     // Whoever sends a message has read everything before it. The node sends no
     // mark for that.
     this.#onMark({ conv, user: from, delivered: seq, read: seq });
@@ -257,28 +275,11 @@ export class People extends Emitter {
     this.changed();
   }
 
-  #onPresence({ user, status, last_seen }) {
-    this.presence.set(user, { status, last_seen });
-    this.changed();
-  }
-
   #onTyping({ conv, user, on }) {
-    this.#stopTyping(conv, user);
-    if (on && user !== this.me) {
-      if (!this.#typing.has(conv))
-        this.#typing.set(conv, new Map());
-      const timer = setTimeout(() => {
-        this.#stopTyping(conv, user);
-        this.changed();
-      }, TYPING_SHOWN_MS);
-      this.#typing.get(conv).set(user, timer);
-    }
+    if (on && user !== this.me)
+      this.#typing.set(conv, (this.#typing.get(conv) ?? new Set()).add(user));
+    else
+      this.#typing.get(conv)?.delete(user);
     this.changed();
-  }
-
-  #stopTyping(conv, user) {
-    const users = this.#typing.get(conv);
-    clearTimeout(users?.get(user));
-    users?.delete(user);
   }
 }

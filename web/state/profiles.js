@@ -50,8 +50,8 @@ export class Profiles {
   }
 
   /** Call this when events may have been missed. Names in use are loaded again. */
-  doubt() {
-    this.#askedAt.clear();
+  doubt(isAffected = () => true) {
+    [...this.#askedAt.keys()].filter(isAffected).forEach(user => this.#askedAt.delete(user));
     this.#onChange();
   }
 

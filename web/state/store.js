@@ -274,6 +274,7 @@ export class Store extends People {
     const one = this.current;
     if (!one || this.client.state !== "online")
       return;
+    this.groupWatch.follow(one); // first, so that no change falls before it
     const isNew = !this.#dividers.has(one.conv);
     if (isNew)
       this.#markAtOpen = one.unreadFrom;

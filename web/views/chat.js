@@ -19,7 +19,7 @@ function subtitleOf(one, store) {
   if (typing)
     return { text: `${typing}…`, live: true };
   if (one.kind === "direct")
-    return { text: presenceText(store.presenceOf(one.peer),
+    return { text: presenceText(store.presenceOf(one.peer, { withLastSeen: true }),
                                 store.client.nodeTime()),
              live: store.presenceOf(one.peer)?.status === "online" };
   const members = [...store.membersOf(one.conv)?.keys() ?? []];

@@ -155,7 +155,7 @@ export class ContactsDialog {
 
   #rowOf(user) {
     const name = this.#store.profiles.nameOf(user);
-    const presence = this.#store.presenceOf(user);
+    const presence = this.#store.presenceOf(user, { withLastSeen: true });
     const text = presenceText(presence, this.#store.client.nodeTime());
     const build = () => h("li", { "data-user": user },
       h("button", { type: "button", class: "talk",

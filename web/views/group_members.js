@@ -31,7 +31,7 @@ export function groupMembers(store, attempt) {
     const { conv, role: mine } = group;
     const name = store.profiles.nameOf(user);
     const own = user === store.me;
-    const presence = store.presenceOf(user);
+    const presence = store.presenceOf(user, { withLastSeen: true });
     const isMuted = mutedUntil > store.client.nodeTime();
     const text = isMuted ? `Muted until ${shortTimeOf(mutedUntil)}`
       : presenceText(presence, store.client.nodeTime());

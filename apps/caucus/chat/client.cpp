@@ -22,7 +22,8 @@ constexpr auto open_timeout = 15s;
 /// Below the limit of 64 KiB for a frame. A larger one ends the connection.
 constexpr std::size_t command_bytes_max = 60 * 1024;
 /// Hides a typist after this time, because the event for it may get lost.
-constexpr auto typing_shown = 7s;
+constexpr auto typing_shown = limits::typing_lease;
+constexpr auto presence_retry = 2s;
 /// Marks wait this long, so that the client can send several together.
 constexpr auto marks_delay = 200ms;
 /// Time for missing entries to arrive by themselves before we fetch them.
@@ -128,6 +129,7 @@ void client::on_hello(const packet& answer) {
 void client::go_online() {
   if (state_ != client_state::catching_up)
     return;
+  reload_presence();
   attempt_ = 0;
   has_list_ = true;
   set_state(client_state::online);
@@ -280,6 +282,8 @@ void client::take_event(const packet& packet) {
   } else if (ev == "presence") {
     registry_.people[packet.user] = packet.status;
     watcher_.presence_changed(packet.user);
+  } else if (ev == "presence.batch") {
+    take_batch(packet);
   } else if (ev == "profile" && shows_names_) {
     registry_.names.put(packet.user, packet.name);
   } else if (ev == "typing") {
@@ -289,6 +293,7 @@ void client::take_event(const packet& packet) {
   } else if (ev == "resync") {
     registry_.names.mark_outdated();
     later(random_up_to(packet.within_ms), [this] { catch_up({}); });
+    later(random_up_to(packet.within_ms), [this] { reload_presence(); });
   } else if (ev == "goaway") {
     goaway_delay_ms_ = packet.delay_ms;
     next_url_ = packet.url;
@@ -591,6 +596,65 @@ void client::load_older(const std::string& conv,
                 }
                 then(nullptr);
               });
+}
+
+// -- presence -----------------------------------------------------------------
+
+void client::watch(const conversation& opened) {
+  const auto conv = opened.about.kind == "group" ? opened.conv() : "";
+  if (!watched_.empty() && watched_ != conv)
+    ask({{"op", "presence.unwatch"}, {"conv", watched_}}, [](const packet&) {
+      // At the latest, the watch ends with the connection.
+    });
+  watched_ = conv;
+  start_watch();
+  if (const auto& peer = opened.about.peer;
+      !peer.empty() && !registry_.people.contains(peer))
+    load_presence({peer});
+}
+
+void client::start_watch() {
+  if (watched_.empty())
+    return;
+  ask({{"op", "presence.watch"}, {"conv", watched_}},
+      [this](const packet& reply) {
+        if (reply.refused && reply.refused->retry)
+          later(presence_retry, [this] { start_watch(); });
+      });
+}
+
+/// Only of the newest partners, so that a reconnect stays cheap.
+void client::reload_presence() {
+  start_watch();
+  registry_.people.clear();
+  std::vector<std::string> partners;
+  for (const auto* known : registry_.sorted())
+    if (!known->about.peer.empty() && partners.size() < limits::list_page_max)
+      partners.push_back(known->about.peer);
+  if (!partners.empty())
+    load_presence(partners);
+}
+
+void client::load_presence(const std::vector<std::string>& users) {
+  ask({{"op", "presence.get"}, {"users", users}, {"unless", "offline"}},
+      [this, users](const packet& reply) {
+        if (reply.refused && reply.refused->retry)
+          later(presence_retry, [this, users] { load_presence(users); });
+        for (const auto& person : reply.people) // an event may be newer
+          registry_.people.try_emplace(person.user, person.status);
+      });
+}
+
+/// In a large group, the notices would drown the messages.
+void client::take_batch(const packet& packet) {
+  const auto* group = registry_.at(packet.content.conv);
+  if (group == nullptr
+      || group->about.members > limits::small_group_members_max)
+    return;
+  for (const auto& person : packet.people) {
+    registry_.people[person.user] = person.status;
+    watcher_.presence_changed(person.user);
+  }
 }
 
 // -- messages of the user -----------------------------------------------------

@@ -130,6 +130,9 @@ public:
   void tell(const json& command);
   /// Marks everything that the client has of this conversation as read.
   void mark_read(conversation& conversation);
+  /// Watches this conversation if it is a group, and no other one. The watch
+  /// begins again on each connection.
+  void watch(const conversation& opened);
   /// Loads a page of entries that are older than the log. `then` gets an error,
   /// or null.
   void load_older(const std::string& conv,
@@ -218,6 +221,12 @@ private:
   /// Loads the text so far of the open messages, after appends were lost.
   void load_open_texts(const conversation& conversation);
   void load_text(const std::string& conv, std::uint64_t seq);
+  // -- presence
+  /// Call this when events may have been missed, and the watch has ended.
+  void reload_presence();
+  void start_watch();
+  void load_presence(const std::vector<std::string>& users);
+  void take_batch(const packet& packet);
   // -- messages of the user
   void send_drafts();
   void sent(const draft& draft, const packet& answer);
@@ -234,6 +243,7 @@ private:
   std::set<std::string> rows_asked_;
   std::set<std::pair<std::string, std::uint64_t>> texts_wanted_;
   std::set<std::string> marks_owed_;
+  std::string watched_; // the open group; empty: none
   client_state state_ = client_state::stopped;
   std::string reason_;
   clock::time_point retry_at_{};

@@ -121,6 +121,7 @@ void read_payload(const json& in, packet& into) {
   const fields copy{in};
   copy("conversations", into.rows);
   copy("members", into.people);
+  copy("presence", into.people);
   CAUCUS_COPY_FIELDS(offset, text)
   CAUCUS_COPY_FIELDS(user, status, delivered, read, messages, more, next, gone,
                      heads, within_ms, delay_ms, url, name, profiles, directory,

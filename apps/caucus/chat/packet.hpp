@@ -124,7 +124,7 @@ struct packet {
   std::uint64_t read = 0;
   std::vector<row> rows{};
   std::vector<entry> messages{};
-  std::vector<member> people{}; // of `conv.members`
+  std::vector<member> people{}; // members, or rows of presence
   bool more = false;
   std::string next{};
   std::vector<std::string> gone{};

@@ -183,6 +183,7 @@ void presenter::open_named(const std::string& name, bool may_be_prefix) {
 
 void presenter::open(conversation& conversation) {
   current_ = conversation.conv();
+  client_.watch(conversation);
   shown_from_ = conversation.log.seen() + 1;
   view_.notice("in " + list_line(conversation, client_.registry()));
   client_.mark_read(conversation);
@@ -327,7 +328,6 @@ void presenter::dropped(const conversation& gone) {
 void presenter::presence_changed(const std::string& user) {
   const auto status = presence_of(user, client_.registry());
   const auto before = std::exchange(told_[user], status);
-  // While we catch up, the node lists who is online. That is no change.
   if (client_.state() == client_state::online && before != status
       && user != client_.user())
     details_.load_names({user}, [this, user, status] {

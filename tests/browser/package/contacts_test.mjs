@@ -86,8 +86,8 @@ describe("contacts", () => {
   });
 });
 
-describe("the watch of a large group", () => {
-  const large = conv => ({ conv, members: 101 });
+describe("the watch of a group", () => {
+  const group = conv => ({ conv, kind: "group" });
 
   async function watchAt(node) {
     const { store: { client }, timers } = await storeOf(node);
@@ -99,8 +99,8 @@ describe("the watch of a large group", () => {
   it("follows the open conversation", async () => {
     const node = oneConversation();
     const { watch, started } = await watchAt(node);
-    for (const [one, watched] of [[large("a"), ["a"]], [large("a"), ["a"]],
-                                  [large("b"), ["b"]], [{ members: 100 }, []]]) {
+    for (const [one, watched] of [[group("a"), ["a"]], [group("a"), ["a"]],
+                                  [group("b"), ["b"]], [{ kind: "direct" }, []]]) {
       watch.follow(one);
       await settled();
       assert.deepEqual([...node.watched], watched);
@@ -113,7 +113,7 @@ describe("the watch of a large group", () => {
     const { watch, started, timers } = await watchAt(node);
     node.intercept = ({ rid }, socket) => (socket.say({ re: rid, err: {
       code: "rate_limited", retry: true, retry_after_ms: 3000 } }), true);
-    watch.follow(large("a"));
+    watch.follow(group("a"));
     await settled();
     node.intercept = () => false;
     await timers.advance(2999);

@@ -181,6 +181,8 @@ export class FakeNode {
       case "contact.list":
         return pageOf([...this.contacts].sort().filter(name => name > after)
           .map(row), limit);
+      case "presence.get":
+        return { presence: users.map(row) };
       case "presence.watch":
         (users ?? [conv]).forEach(name => this.watched.add(name));
         return { presence: users?.map(row) };

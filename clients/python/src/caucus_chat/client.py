@@ -5,6 +5,7 @@ import contextlib
 import inspect
 import itertools
 import logging
+import random
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
 from typing import Any, Self, cast
@@ -22,6 +23,7 @@ from .inbox import Inbox
 from .streams import StreamCommands
 from .transport import bearer, open_http
 from .types import Event, Right
+from .typists import Typists
 
 _PATIENCE_S = 30.0
 """Nobody waits longer for a command, and later it may no longer be wanted."""
@@ -95,6 +97,9 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
         self._device = device
         self._begins_now = since is None
         self._inbox = Inbox(self._ask_for_ever, dict(since or {}))
+        self._typists = Typists(self._inbox.take)
+        self._watched: set[str] = set()
+        self._lost_watches: asyncio.Queue[float] = asyncio.Queue()  # delays in s
         self._online: asyncio.Future[Connection] | None = None
         self._tasks: list[asyncio.Task[None]] = []
 
@@ -108,6 +113,7 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
         if not self._tasks:
             self._online = asyncio.get_running_loop().create_future()
             self._tasks = [asyncio.create_task(self._stay_connected()),
+                           asyncio.create_task(self._keep_watches()),
                            asyncio.create_task(self._inbox.run())]
         await self._connection()
 
@@ -117,6 +123,7 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
             task.cancel()
         await asyncio.gather(*self._tasks, return_exceptions=True)
         self._refuse_commands(CaucusError("closed", "the client is closed"))
+        self._typists.close()
         self._inbox.end(StopAsyncIteration())
 
     async def __aenter__(self) -> Self:
@@ -134,7 +141,10 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
         return self
 
     async def __anext__(self) -> Event:
-        return cast(Event, await self._inbox.next())
+        event = await self._inbox.next()
+        if event["ev"] == "typing":
+            self._typists.note(event)
+        return cast(Event, event)
 
     # -- commands --------------------------------------------------------------
 
@@ -145,6 +155,29 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
         With `repeat`, sends it again for up to 30 s if its answer is lost.
         """
         return await self._ask(op, checked_fields(fields), repeat, _PATIENCE_S)
+
+    async def watch_group(self, conv: str) -> None:
+        """Asks for a group's `typing` and `presence.batch` events.
+
+        The watch outlasts the connection, but not the membership. Raises a
+        CaucusError `too_large` beyond 20 groups.
+        """
+        await self._persist("presence.watch", conv=conv)
+        self._watched.add(conv)
+
+    async def unwatch_group(self, conv: str) -> None:
+        """Ends `watch_group`."""
+        self._watched.discard(conv)
+        await self._persist("presence.unwatch", conv=conv)
+
+    async def _keep_watches(self) -> None:
+        while True:
+            await asyncio.sleep(await self._lost_watches.get())
+            for conv in filter(self._watched.__contains__, list(self._watched)):
+                try:
+                    await self._ask_for_ever("presence.watch", {"conv": conv})
+                except CaucusError:  # the user has left the group
+                    self._watched.discard(conv)
 
     @contextlib.asynccontextmanager
     async def _access(self) -> AsyncIterator[Access]:
@@ -237,6 +270,7 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
                 self._url = url
                 assert self._online is not None
                 self._online.set_result(connection)
+                self._lost_watches.put_nowait(0)
                 await reader
             finally:
                 reader.cancel()
@@ -247,6 +281,9 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
     def _take(self, event: dict[str, Any]) -> None:
         if event["ev"] == "rights.changed":
             self.rights = event["rights"]
+        elif event["ev"] == "resync":
+            self._lost_watches.put_nowait(
+                random.random() * event.get("within_ms", 0) / 1000)
         self._inbox.take(event)
 
     async def _greet(self, connection: Connection) -> None:

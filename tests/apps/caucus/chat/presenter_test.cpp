@@ -223,6 +223,20 @@ TEST_CASE("members and their presence are shown") {
   CHECK(rig.printed() == "* bob is online\n");
 }
 
+TEST_CASE("the open group is watched, also after a resync") {
+  chat_rig rig;
+  enter(rig);
+  REQUIRE(rig.watches.size() == 1);
+  rig.hear({{"ev", "resync"}});
+  rig.wait(std::chrono::seconds{1});
+  REQUIRE(rig.watches.size() == 2);
+  CHECK(rig.watches.back()["conv"] == "a");
+  rig.hear({{"ev", "presence.batch"},
+            {"conv", "a"},
+            {"presence", {{{"user", "bob"}, {"status", "away"}}}}});
+  CHECK(has(rig.printed(), "* bob is away\n"));
+}
+
 TEST_CASE("without a connection, messages wait and commands report an error") {
   chat_rig rig;
   enter(rig);

@@ -1,0 +1,67 @@
+// What the page asks about presence, and when the package ends typing.
+
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import { Typists } from "../../../clients/javascript/client/typists.js";
+import { Presence } from "../../../web/state/presence.js";
+import { FakeTimers, settled } from "../support/fake_timers.mjs";
+
+describe("the presence on the screen", () => {
+  function makeScene() {
+    const calls = [];
+    const timers = new FakeTimers();
+    const client = { state: "online", presence: (users, { unless }) =>
+      new Promise((resolve, reject) => calls.push({ users, unless, resolve, reject })) };
+    return { calls, timers, presence: new Presence(client, { timers, onChange() {} }) };
+  }
+
+  it("is loaded in one command, whose answer does not undo an event", async () => {
+    const { calls, presence } = makeScene();
+    ["ann", "bob", "ann"].forEach(user => presence.want(user));
+    await settled();
+    presence.take({ user: "bob", status: "busy" });
+    calls[0].resolve({ presence: calls[0].users.map(user => ({ user, status: "online" })) });
+    await settled();
+    assert.deepEqual([calls.length, presence.get("ann").status, presence.get("bob").status],
+                     [1, "online", "busy"]);
+  });
+
+  it("is only confirmed after a reconnect, until `last_seen` is shown", async () => {
+    const { calls, presence } = makeScene();
+    presence.take({ user: "ann", status: "offline", last_seen: 5 });
+    presence.doubt();
+    for (const withLastSeen of [false, false, true, true]) {
+      presence.want("ann", withLastSeen);
+      await settled();
+      calls.at(-1).resolve({ presence: [] });
+    }
+    assert.deepEqual(calls.map(({ unless }) => unless), ["offline", undefined]);
+  });
+
+  it("is asked for again after the pause that a refusal names", async () => {
+    const { calls, presence, timers } = makeScene();
+    for (const [waitMs, count] of [[0, 1], [4999, 1], [1, 2]]) {
+      await timers.advance(waitMs);
+      presence.want("ann");
+      await settled();
+      calls[0].reject({ retry: true, retry_after_ms: 5000 });
+      await settled();
+      assert.equal(calls.length, count);
+    }
+  });
+});
+
+it("typing ends once: by its event, 7 s after its last `on`, or with the connection", async () => {
+  const timers = new FakeTimers();
+  const ended = [];
+  const typists = new Typists({ timers, emit: ({ user, on }) => on || ended.push(user) });
+  const type = (user, on) => typists.take({ conv: "g:1", user, on });
+  ["ann", "bob", "cat"].forEach(user => type(user, true));
+  await timers.advance(6999);
+  type("ann", false);
+  type("cat", true);
+  await timers.advance(1);
+  assert.deepEqual(ended, ["ann", "bob"]);
+  typists.endAll();
+  assert.deepEqual(ended, ["ann", "bob", "cat"]);
+});

@@ -1,0 +1,93 @@
+// The presence of the people on the screen. The node sends only changes, so the
+// page asks for the others when it draws them.
+
+/** The node's limit for `presence.get`. */
+const BATCH_MAX = 100;
+const RETRY_MS = 2000;
+/** How much of a row is up to date, or has been asked for. */
+const [NOTHING, STATUS, LAST_SEEN] = [0, 1, 2];
+
+export class Presence {
+  #client;
+  #timers;
+  #onChange;
+  /** user -> {row, fresh}. An event replaces the entry, so that an answer which
+   * it has overtaken goes into the old one. */
+  #entries = new Map();
+  #wanted = new Set();
+  #isLoading = false;
+
+  constructor(client, { timers, onChange }) {
+    this.#client = client;
+    this.#timers = timers;
+    this.#onChange = onChange;
+  }
+
+  /** {status, last_seen} as it was last heard; undefined if it never was. */
+  get(user) {
+    return this.#entries.get(user)?.row;
+  }
+
+  /** Takes a row from an event, or from the answer to another command. */
+  take({ user, status, last_seen }) {
+    this.#entries.set(user, { row: { status, last_seen }, fresh: LAST_SEEN });
+    this.#wanted.delete(user);
+    this.#onChange();
+  }
+
+  /** Events about these users may have been missed. Default: about everybody. */
+  doubt(users = [...this.#entries.keys()]) {
+    for (const user of users)
+      this.#entries.set(user, { row: this.get(user), fresh: NOTHING });
+    this.#onChange();
+  }
+
+  clear() {
+    this.#entries.clear();
+    this.#wanted.clear();
+  }
+
+  /** Loads a user's row soon, unless it is up to date. */
+  want(user, withLastSeen) {
+    const { row, fresh = NOTHING } = this.#entries.get(user) ?? {};
+    const needed = !row || (withLastSeen && row.status === "offline") ? LAST_SEEN : STATUS;
+    if (fresh >= needed || this.#client.state !== "online")
+      return;
+    this.#entries.set(user, { row, fresh: needed });
+    this.#wanted.add(user);
+    if (!this.#isLoading)
+      queueMicrotask(() => this.#loadWanted());
+    this.#isLoading = true;
+  }
+
+  async #loadWanted() {
+    while (this.#wanted.size > 0) {
+      const wanted = [...this.#wanted];
+      const unless = this.#statusToConfirm(wanted[0]);
+      const users = wanted.filter(user => this.#statusToConfirm(user) === unless)
+        .slice(0, BATCH_MAX);
+      users.forEach(user => this.#wanted.delete(user));
+      await this.#load(users, unless);
+    }
+    this.#isLoading = false;
+  }
+
+  /** A status that is as it was needs no row, so a reconnect costs only names. */
+  #statusToConfirm(user) {
+    const { row, fresh } = this.#entries.get(user);
+    return fresh === STATUS ? row.status : undefined;
+  }
+
+  async #load(users, unless) {
+    const asked = new Map(users.map(user => [user, this.#entries.get(user)]));
+    try {
+      const { presence } = await this.#client.presence(users, { unless });
+      for (const { user, ...row } of presence)
+        Object.assign(asked.get(user), { row, fresh: LAST_SEEN });
+      this.#onChange();
+    } catch ({ retry, retry_after_ms = 0 }) {
+      if (retry && this.#client.state === "online") // `ready` doubts them anyway
+        this.#timers.set(() => this.doubt(users), Math.max(RETRY_MS, retry_after_ms));
+    }
+  }
+}
