@@ -33,10 +33,27 @@ void client_calls::call_conversation(command_ref ref, const person& by,
   call.privileged = by.role == user_role::service || by.needs_role;
   if (ref.stats != nullptr && std::holds_alternative<frame::msg_send>(call.op))
     call.arrived_ms = client_.node().now() - in_ms(client_.now() - ref.since);
+  // Over HTTP, the session ends with each command.
+  if (std::holds_alternative<frame::typing_set>(call.op) && client_.out
+      && client_.out->wants_events())
+    typing_.note(call, mono_now(client_.self));
   if (ref.is_page)
     call.by = cancellation();
   begin(std::move(key), {caf::make_message(std::move(call)), ref,
                          std::move(then), may_escalate});
+}
+
+void client_calls::end_typing() {
+  for (auto& call : typing_.take_ends(mono_now(client_.self))) {
+    call.hidden |= call.user == client_.user
+                   && client_.status == presence_status::invisible;
+    client_.self
+      ->request(client_.node().actors.router, caf::infinite, std::move(call))
+      .then([](const frame::reply&) {},
+            [](const caf::error&) {
+              // The typing ends with its lease.
+            });
+  }
 }
 
 void client_calls::call_user(command_ref ref, const user_id& user, frame::op op,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/connection/client_commands.hpp"
+#include "actors/connection/open_typing.hpp"
 #include "actors/connection/pending_calls.hpp"
 
 #include <map>
@@ -44,6 +45,8 @@ public:
 
   /// Readers skip the pages of a client that has left.
   void cancel_reads() { cancel_token_.leave(); }
+  /// Tells others that the session no longer types. Waits for no answer.
+  void end_typing();
 
   /// Sends a command to the conversation `conv`.
   void call_conversation(command_ref ref, const person& by, conv_id conv,
@@ -104,6 +107,7 @@ private:
   client_commands& commands_;
   pending_calls<call> calls_;
   tickets due_;
+  open_typing typing_;
   /// Calls that are due, but do not fit into limits::thread_calls_max.
   std::map<conv_id, std::set<ticket>> delayed_;
   std::size_t sent_ = 0; // calls to conversations without an outcome

@@ -111,9 +111,7 @@ void client_session::check_hello(caf::message question) {
     if (reply == nullptr)
       return on_hello_check_failed(to_errc(why), text_of(why));
     if (const auto* own = std::get_if<frame::user_reply>(reply)) {
-      const auto& counts = own->row.conversations;
-      hello_->units
-        = presence_units(counts.all, counts.groups, own->row.contacts);
+      hello_->units = presence_units(own->row.conversations.all);
       if (const auto& reset = own->row.last_reset;
           reset
           && client_.node().now() - reset->at_ms

@@ -10,11 +10,9 @@
 #include "actors/connection/commands/invite_commands.hpp"
 #include "actors/connection/commands/report_commands.hpp"
 #include "actors/connection/daily_bytes.hpp"
-#include "actors/connection/heard_presence.hpp"
 #include "actors/connection/rights.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
-#include "actors/services/event_frames.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
@@ -56,7 +54,6 @@ public:
     return {
       [this](const frame_in& frame) { on_frame(frame); },
       [this](const delivery& delivery) { on_delivery(delivery); },
-      [this](const session_greeting& greeting) { on_greeting(greeting); },
       [this](const go_away& request) { on_go_away(request); },
       [this](caf::tick_atom) {
         calls_.wake();
@@ -107,19 +104,10 @@ private:
   void on_delivery(const delivery& delivery) {
     if (delivery.own != presence_status::offline)
       client_.status = delivery.own;
-    heard_.note(delivery.outgoing);
     if (client_.rights)
       client_.note_recent(delivery.outgoing.conv);
     if (client_.out)
       client_.out->push(delivery.outgoing);
-  }
-
-  void on_greeting(const session_greeting& greeting) {
-    for (const auto& row : greeting.rows)
-      if (const auto frame = presence_frame(row);
-          client_.out && !heard_.has(frame))
-        client_.out->push(frame);
-    heard_.end();
   }
 
   void on_go_away(const go_away& request) {
@@ -130,6 +118,7 @@ private:
 
   void on_socket_closed() {
     calls_.cancel_reads();
+    calls_.end_typing();
     client_.out = nullptr;
     client_.closing = true;
     advance();
@@ -634,7 +623,6 @@ private:
   client_calls calls_{client_, commands_};
   client_session session_{client_, commands_, calls_};
   std::shared_ptr<const std::vector<user_id>> watched_; // sorted; null: nobody
-  heard_presence heard_;
   std::uint32_t requests_ = 0; // sent to the router, and without an answer
   std::uint32_t bad_frames_ = 0;
   std::uint32_t anonymous_commands_ = 0;

@@ -65,7 +65,7 @@ public:
                                : select_members(seq, false);
   }
 
-  /// Whether its members see each other's marks and typing: true for direct
+  /// Whether its members see each other's marks: true for direct
   /// conversations and groups up to `limits::small_group_members_max`.
   [[nodiscard]] bool is_small() const noexcept {
     return is_direct() || members_.size() <= limits::small_group_members_max;

@@ -108,17 +108,15 @@ net::outgoing conversation_context::ephemeral(std::string_view kind,
 
 void conversation_context::send_event(const audience& receivers,
                                       const frame::event& event,
-                                      net::outgoing how, user_id except) {
-  send_frame(receivers, net::encode_event(event), std::move(how),
-             std::move(except));
+                                      net::outgoing how) {
+  send_frame(receivers, net::encode_event(event), std::move(how));
 }
 
 void conversation_context::send_frame(const audience& receivers,
                                       std::string json, net::outgoing how,
-                                      user_id except, unix_ms arrived_ms) {
+                                      unix_ms arrived_ms) {
   how.frame = std::make_shared<const std::string>(std::move(json));
-  fan_out frame{
-    .content = {std::move(how)}, .except = std::move(except), .by = origin};
+  fan_out frame{.content = {std::move(how)}, .by = origin};
   frame.arrived_ms = arrived_ms;
   for (const auto& list : receivers) {
     frame.users = list;

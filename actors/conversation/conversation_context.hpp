@@ -92,10 +92,9 @@ public:
   [[nodiscard]] net::outgoing ephemeral(std::string_view kind,
                                         const user_id& user) const;
   void send_event(const audience& receivers, const frame::event& event,
-                  net::outgoing how, user_id except = {});
+                  net::outgoing how);
   void send_frame(const audience& receivers, std::string json,
-                  net::outgoing how, user_id except = {},
-                  unix_ms arrived_ms = 0);
+                  net::outgoing how, unix_ms arrived_ms = 0);
   /// The event for new members. Lists the people, unless the group is large.
   [[nodiscard]] frame::conv_added_event added_event() const;
 

@@ -3,6 +3,7 @@
 
 #include "actors/conversation/entries.hpp"
 #include "actors/conversation/missing_rights.hpp"
+#include "actors/services/event_frames.hpp"
 #include "model/conv_rules.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "storage/format/content_hash.hpp"
@@ -270,12 +271,17 @@ void entry_pipeline::finish_entry(const draft& made,
   welcome(std::move(newcomers));
   if (entry.as<edit_entry>() != nullptr)
     return send_edit(entry);
-  auto receivers = context_.cached->audience();
-  if (!changes.removed.empty())
-    receivers.push_back(
-      std::make_shared<const std::vector<user_id>>(changes.removed));
-  context_.send_frame(receivers, net::encode_event(context_.conv, entry),
-                      context_.ordered(entry.seq), {}, made.arrived_ms);
+  if (!changes.removed.empty()) // their watches end before the next typing
+    send_to_users(
+      context_.self, context_.services->actors,
+      {.users = std::make_shared<const std::vector<user_id>>(changes.removed),
+       .content = {ordered_frame(frame::entry_event{context_.conv, entry},
+                                 context_.conv, entry.seq)},
+       .by = context_.origin,
+       .leaves = true});
+  context_.send_frame(context_.cached->audience(),
+                      net::encode_event(context_.conv, entry),
+                      context_.ordered(entry.seq), made.arrived_ms);
 }
 
 /// Members hear only the new head. Their clients load what they need.

@@ -5,6 +5,7 @@
 #include "actors/services/blocks.hpp"
 #include "model/conv_rules.hpp"
 #include "model/rights/moderation.hpp"
+#include "net/protocol/frame_codec.hpp"
 
 #include <unordered_map>
 
@@ -97,13 +98,23 @@ void member_state::on(const conv_call& call, const frame::mark_unread& request,
 void member_state::on(const conv_call& call, const frame::typing_set& request,
                       const reply_promise& promise) {
   context_.finish(promise, frame::done{});
-  if (context_.cached->is_small() && !is_hidden(call)
-      && usable_rights(call).has(right::send)
-      && context_.pacer.wait_ms(mono_now(context_.self)) == 0)
-    context_.send_event(
-      {context_.cached->everyone()},
-      frame::typing_event{context_.conv, call.user, request.on},
-      context_.ephemeral("typing", call.user), call.user);
+  auto& cached = *context_.cached;
+  const auto now = mono_now(context_.self);
+  if (is_hidden(call) || !usable_rights(call).has(right::send)
+      || context_.pacer.wait_ms(now) != 0
+      || !(cached.is_small() || typing_.admit(call.user, request.on, now)))
+    return;
+  auto outgoing = context_.ephemeral("typing", call.user);
+  outgoing.frame = std::make_shared<const std::string>(net::encode_event(
+    frame::typing_event{context_.conv, call.user, request.on}));
+  send_to_users(context_.self, context_.services->actors,
+                {.users = cached.is_direct()
+                            ? cached.everyone()
+                            : std::make_shared<const std::vector<user_id>>(),
+                 .content = {std::move(outgoing)},
+                 .except = call.user,
+                 .by = context_.origin,
+                 .is_typing = true});
 }
 
 void member_state::on(const conv_call& call, const frame::conv_notify& request,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/conversation/conversation_context.hpp"
+#include "actors/conversation/typing_throttle.hpp"
 
 namespace caucus {
 
@@ -38,6 +39,7 @@ private:
   [[nodiscard]] right_set usable_rights(const conv_call& call) const;
 
   conversation_context& context_;
+  typing_throttle typing_; // only for a large group
 };
 
 } // namespace caucus

@@ -21,6 +21,8 @@ cluster::audience audience_of(const fan_out& frame) {
     for (const auto& group : frame.about.groups)
       all.others.push_back(group.value());
   }
+  if (frame.is_for_watchers())
+    all.others.push_back(frame.content.outgoing.conv.value());
   if (frame.is_live_event())
     all.others.emplace_back(cluster::live_events_channel);
   return all;

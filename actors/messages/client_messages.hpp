@@ -45,9 +45,9 @@ struct conv_call {
 };
 
 /// A client's command about its own user. Routed by `user`. Ops: presence_set,
-/// presence_watch for users (answers their presence), contact_*, push_*,
-/// conv_list, sync. From a back end, about the user who is meant: user_put,
-/// user_info (both answer user_reply), user_token.
+/// presence_get, presence_watch for users (answers their presence), contact_*,
+/// push_*, conv_list, sync. From a back end, about the user who is meant:
+/// user_put, user_info (both answer user_reply), user_token.
 struct user_call {
   user_id user;
   session_id session;
@@ -63,8 +63,8 @@ struct session_up {
   user_id user;
   session_id session;
   node_id node;
-  /// Sent before, to an earlier leader of the shard. So the client already
-  /// knows which of its friends are online.
+  /// For a new leader: the session is older than
+  /// limits::presence_repeat_age_max, so others have heard of it.
   bool again = false;
   /// Only the relay hears of this session, so nobody sees the user online.
   bool quiet = false;
@@ -173,6 +173,20 @@ struct fan_out {
   bool leaves = false;
   /// Only for a new message: as in `conv_call`.
   unix_ms arrived_ms = 0;
+  bool is_typing = false;
+
+  static constexpr std::tuple added_fields{added_field{&fan_out::is_typing, 3}};
+
+  /// Typing, and the presence of others: an overloaded node may drop these
+  /// first. Not a user's own status, and not the event that a block causes.
+  [[nodiscard]] bool is_expendable() const noexcept {
+    return is_typing || (is_about_user() && !about.is_profile);
+  }
+
+  /// Whether it goes to the sessions that watch its group, instead of `users`.
+  [[nodiscard]] bool is_for_watchers() const noexcept {
+    return is_typing && users->empty();
+  }
 
   [[nodiscard]] bool is_about_user() const noexcept {
     return !about.row.user.value().empty();
@@ -182,7 +196,7 @@ struct fan_out {
   /// Readers of the event feed may ask for these.
   [[nodiscard]] bool is_live_event() const noexcept {
     return content.outgoing.kind == net::traffic::ephemeral && !about.is_profile
-           && (users->size() > 1 || is_about_user());
+           && (users->size() > 1 || is_about_user() || is_for_watchers());
   }
 
   /// Whether `users` are the members of a large group. Then the list is sorted,
@@ -215,21 +229,13 @@ struct expect_session {
   user_id user;
 };
 
-/// For one new session: the presence of the people whom its user knows. Goes to
-/// the relays of the session's node, and from there to the connection.
-struct session_greeting {
-  user_id user;
-  session_id session;
-  std::vector<frame::presence_row> rows;
-};
-
 /// The users whose presence a connection watches from now on, besides those
 /// whom it hears of anyway. Null: nobody.
 struct watch_list {
   std::shared_ptr<const std::vector<user_id>> users;
 };
 
-/// A connection wants to watch the presence of a group's members. It asks the
+/// A connection wants to watch a group's presence and typing. It asks the
 /// relay first, then the conversation for permission. So a user who is removed
 /// from the group between the two answers hears nothing.
 struct watch_group {

@@ -107,18 +107,15 @@ struct read_credentials {
   user_id user;
 };
 
-/// Answers the members of the small ones among these conversations: sorted,
-/// without duplicates, at most limits::presence_peers_max.
+/// Answers the members of those conversations that `member` is in: sorted,
+/// without duplicates, at most `limit()`.
 struct read_members {
   std::vector<conv_id> convs;
-  /// If set, reads the conversations that this user is in, whatever their size,
-  /// and answers at most limits::members_max people.
   user_id member{};
   std::vector<user_id> among{}; // only these, sorted; empty: everybody
 
-  [[nodiscard]] std::size_t limit() const noexcept {
-    return member.value().empty() ? limits::presence_peers_max
-                                  : limits::members_max;
+  [[nodiscard]] static std::size_t limit() noexcept {
+    return limits::members_max;
   }
 };
 

@@ -2,24 +2,21 @@
 #include "actors/presence/presence.hpp"
 
 #include "actors/presence/presence_logic.hpp"
-#include "actors/runtime/fresh_seed.hpp"
-#include "actors/services/blocks.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/requests.hpp"
 #include "model/limits.hpp"
 #include "net/session/frame_sink.hpp"
 
 #include <algorithm>
-#include <iterator>
+#include <array>
 #include <optional>
 
 namespace caucus {
 
 namespace {
 
-/// Tells a user's presence to the people whom the user talks to and to those
-/// who have the user as a contact. Tells a new session of the user the presence
-/// of these people and of the user's contacts.
+/// Tells a user's presence to its partners in direct conversations, to those
+/// who have it as a contact, and to the sessions that watch it or its groups.
 ///
 /// The shard starts this actor at the user's first session or command, or to
 /// take a user offline who was online under the last leader. The actor ends, if
@@ -35,7 +32,6 @@ public:
     : self_(self), services_(std::move(services)), user_(before.user),
       shard_(std::move(shard)), origin_{shard_of(user_), term}, logic_(before),
       me_(std::make_shared<const std::vector<user_id>>(1, user_)),
-      peers_(std::make_shared<const std::vector<user_id>>()), told_(peers_),
       reported_(logic_.shown()), announced_(reported_.status),
       announced_own_(before.status),
       saved_online_(before.status != presence_status::offline) {}
@@ -54,7 +50,12 @@ public:
 
 private:
   using people = std::shared_ptr<const std::vector<user_id>>;
-  using newcomers = std::vector<std::pair<session_id, node_id>>;
+
+  struct audience {
+    people users; // sorted; without `hidden`
+    std::vector<conv_id> groups;
+    std::vector<user_id> hidden; // by a block
+  };
 
   /// Uses `await`: other messages wait until the answer is there. So an
   /// invisible user is not visible even for a moment.
@@ -65,8 +66,7 @@ private:
         [this](const std::vector<user_row>& found) {
           if (found.empty())
             return;
-          const auto& counts = found.front().conversations;
-          price_ = presence_units(counts.all, counts.groups, 0);
+          price_ = presence_units(found.front().conversations.all);
           wanted_ = found.front().chosen;
           logic_.recall(found.front(), services_->now());
         },
@@ -118,9 +118,8 @@ private:
           if (found.empty())
             return to.deliver(caf::make_error(errc::user_not_found));
           const auto profile = frame::profile_of(found.front());
-          const auto& counts = found.front().conversations;
           to.deliver(frame::with_units(
-            profile, presence_units(counts.all, counts.groups, 0)));
+            profile, presence_units(found.front().conversations.all)));
           new_profile_ = std::make_unique<delivery>(profile_frame(profile));
           refresh();
         },
@@ -145,11 +144,12 @@ private:
       announced_.reset();
     logic_.up(session.session, services_->now());
     leaving_ = false;
-    if (!session.again)
-      newcomers_.emplace_back(session.session, session.node);
+    // Another device may have chosen it since this session's `hello` was read.
+    if (!session.again && logic_.own().status != presence_status::online)
+      announced_own_.reset();
     save();   // so that a crash does not lose the last-seen time
     report(); // before others are told: if they ask the shard, it must agree
-    if (!newcomers_.empty() || must_announce())
+    if (must_announce())
       refresh();
   }
 
@@ -204,89 +204,32 @@ private:
       refresh();
   }
 
-  void announce() {
+  void announce(const audience& receivers) {
     const auto shown = logic_.shown();
     if (std::exchange(announced_, shown.status) != shown.status)
       send_to_users(self_, services_->actors,
-                    {.users = told_,
+                    {.users = receivers.users,
                      .content = {presence_frame(shown)},
                      .by = origin_,
-                     .about = {shown, groups_, hidden_}});
+                     .about = {shown, receivers.groups, receivers.hidden}});
     const auto own = logic_.own();
     if (std::exchange(announced_own_, own.status) != own.status)
       tell_own_sessions(own);
   }
 
-  void announce_profile() {
+  void announce_profile(const audience& receivers) {
     const auto profile = std::move(new_profile_);
     if (!profile)
       return;
-    user_update about{{user_}, groups_, hidden_};
+    user_update about{{user_}, receivers.groups, receivers.hidden};
     about.is_profile = true;
-    send_to_users(
-      self_, services_->actors,
-      {.users = told_, .content = *profile, .by = origin_, .about = about});
+    send_to_users(self_, services_->actors,
+                  {.users = receivers.users,
+                   .content = *profile,
+                   .by = origin_,
+                   .about = about});
     send_to_users(self_, services_->actors,
                   {.users = me_, .content = *profile, .by = origin_});
-  }
-
-  /// Tells new sessions who of the user's contacts and friends is online.
-  void greet() {
-    if (newcomers_.empty())
-      return;
-    self_
-      ->request(services_->actors.reader(), caf::infinite,
-                read_contacts{user_, {}, limits::contacts_max})
-      .then(
-        [this, sessions = std::exchange(newcomers_, {}),
-         peers = peers_](std::vector<user_id>& found) {
-          found.insert(found.end(), peers->begin(), peers->end());
-          greet_with(sessions, others(std::move(found)));
-        },
-        [](const caf::error&) {
-          // Readers fail only when the node stops.
-        });
-  }
-
-  void greet_with(const newcomers& sessions, people peers) {
-    if (peers->empty())
-      return tell_newcomers(sessions, {});
-    self_->request(shard_, caf::infinite, presence_seen_by(user_, *peers))
-      .then(
-        [this, sessions](const frame::reply& reply) {
-          greet_failures_ = 0;
-          tell_newcomers(sessions, presence_in(reply));
-        },
-        [this, sessions](const caf::error&) { greet_again(sessions); });
-  }
-
-  /// The shard of some of these people has no leader. Without another try they
-  /// would all look offline. After too many tries, clients use `conv.members`.
-  void greet_again(const newcomers& sessions) {
-    if (++greet_failures_ > limits::presence_greeting_tries_max) {
-      greet_failures_ = 0;
-      return;
-    }
-    newcomers_.insert(newcomers_.end(), sessions.begin(), sessions.end());
-    // The delay grows: if a node dies, all its users come back and ask at once.
-    self_->run_delayed(with_jitter(greet_failures_ * limits::command_retry_max),
-                       [this] { greet(); });
-  }
-
-  /// Only the new sessions: the user's other sessions know all this already.
-  void tell_newcomers(const newcomers& sessions,
-                      std::vector<frame::presence_row> rows) {
-    std::erase_if(rows, [](const auto& row) {
-      return row.status == presence_status::offline;
-    });
-    if (const auto own = logic_.own();
-        own.status != presence_status::online
-        && own.status != presence_status::offline)
-      rows.push_back(own); // chosen on another device
-    // Also without a row: the connection keeps a list until then.
-    for (const auto& [session, node] : sessions)
-      send_to_session(self_, services_->actors, node,
-                      session_greeting{user_, session, rows});
   }
 
   void tell_own_sessions(const frame::presence_row& row) {
@@ -323,100 +266,64 @@ private:
   }
 
   // -- who must be told -------------------------------------------------------
-  // People in the user's direct conversations and small groups, and those who
-  // have the user as a contact. The nodes that lead the groups know their
-  // members. All else is in the tables of the user's own shard.
+  // All of this is in the tables of the user's own shard.
 
   /// Finds out who must be told, then tells them. It reads the lists each time,
   /// to know new conversations. That is cheap: a status seldom changes.
   void refresh() {
     if (std::exchange(loading_, true))
       return; // already loading: it will tell the newest status
-    groups_.clear();
-    memberships_read_ = 0;
-    // After an error, it tells those who were known before.
-    read_audience().then([this](const caf::expected<void>& result) {
-      result ? exclude_hidden_users().detach() : finish_refresh();
+    tell_audience().then([this](const caf::expected<void>& result) {
+      if (!result) // the shard starts a new actor
+        self_->quit(result.error());
     });
   }
 
-  task<> read_audience() {
-    const auto& actors = services_->actors;
-    std::vector<user_id> found;
-    for (std::string after; memberships_read_ < limits::presence_peers_max;) {
-      const auto page
-        = AWAIT(ask(self_, actors.reader(),
-                    read_memberships{user_, after, limits::list_page_max}));
-      for (const auto& membership : page)
-        if (membership.kind == conv_kind::group)
-          groups_.push_back(membership.conv);
-        else if (!membership.peer.value().empty())
-          found.push_back(membership.peer);
-      memberships_read_ += page.size();
-      if (page.size() < limits::list_page_max)
-        break;
-      after = page.back().conv.value();
-    }
-    if (!groups_.empty()) {
-      const auto members = AWAIT(read_group_members());
-      found.insert(found.end(), members.begin(), members.end());
-    }
-    auto watchers = AWAIT(ask(self_, actors.reader(), read_watchers{user_}));
-    // Without watchers, both share one list.
-    peers_ = told_ = others(std::move(found));
-    if (!watchers.empty()) {
-      watchers.insert(watchers.end(), peers_->begin(), peers_->end());
-      told_ = others(std::move(watchers));
-    }
-  }
-
-  /// Without a retry, members of some groups would not hear of the change. If
-  /// all tries fail, returns those who were known before.
-  task<std::vector<user_id>> read_group_members() {
-    for (int failures = 0;;) {
-      auto members = AWAIT_RESULT(
-        ask(self_, services_->actors.router, read_members{groups_}));
-      if (members)
-        co_return std::move(*members);
-      if (++failures > limits::presence_peer_tries_max)
-        break;
-      AWAIT(delay(self_, with_jitter(limits::command_retry_max)));
-    }
-    services_->events.add(log_level::warning, "presence_incomplete", {},
-                          "who is to be told of a user's presence could not be "
-                          "found out: a shard has had no leader for long");
-    co_return *peers_;
-  }
-
-  /// Comes last, so that no block begins between this and the announcement.
-  task<> exclude_hidden_users() {
-    auto hidden = AWAIT_RESULT(
-      ask(self_, services_->actors.reader(), read_hidden_users{user_}));
-    if (!hidden) // the shard starts a new actor
-      co_return self_->quit(hidden.error());
-    hidden_ = std::move(*hidden);
-    if (!hidden_.empty()) {
-      std::vector<user_id> rest;
-      std::ranges::set_difference(*told_, hidden_, std::back_inserter(rest));
-      told_ = others(std::move(rest));
-    }
-    finish_refresh();
-  }
-
-  void finish_refresh() {
+  task<> tell_audience() {
+    const auto reader = services_->actors.reader();
+    const auto memberships = AWAIT(read_conversations());
+    auto users = AWAIT(ask(self_, reader, read_watchers{user_}));
+    audience receivers;
+    // Comes last, so that no block begins between this and the announcement.
+    receivers.hidden = AWAIT(ask(self_, reader, read_hidden_users{user_}));
+    for (const auto& membership : memberships)
+      if (membership.kind == conv_kind::group)
+        receivers.groups.push_back(membership.conv);
+      else if (!membership.peer.value().empty())
+        users.push_back(membership.peer);
+    receivers.users = others(std::move(users), receivers.hidden);
     loading_ = false;
-    price_ = presence_units(memberships_read_, groups_.size(), hidden_.size());
-    announce();
-    announce_profile();
-    greet();
+    price_ = presence_units(memberships.size(), receivers.hidden.size());
+    announce(receivers);
+    announce_profile(receivers);
     leave_if_done();
   }
 
-  /// Sorted, without duplicates and the user, at most
+  /// The list is ordered by id: `a:`, `d:`, `g:`. After a full page, this skips
+  /// to the next prefix, so that no kind crowds out another.
+  task<std::vector<membership_row>> read_conversations() {
+    static constexpr std::array<const char*, 3> starts{"", "d:", "g:"};
+    read_memberships query{user_, {}, limits::presence_peers_max};
+    std::vector<membership_row> found;
+    for (const char* start : starts) {
+      query.after = std::max(query.after, std::string{start});
+      const auto page = AWAIT(ask(self_, services_->actors.reader(), query));
+      found.insert(found.end(), page.begin(), page.end());
+      if (page.size() < query.limit)
+        break;
+      query.after = page.back().conv.value();
+    }
+    co_return found;
+  }
+
+  /// Sorted, without duplicates, the user and `hidden`, at most
   /// limits::presence_peers_max.
-  [[nodiscard]] people others(std::vector<user_id> found) const {
+  [[nodiscard]] people others(std::vector<user_id> found,
+                              const std::vector<user_id>& hidden) const {
     found = sorted_unique(std::move(found));
-    std::erase(found, user_);
+    std::erase_if(found, [&](const user_id& user) {
+      return user == user_ || std::ranges::binary_search(hidden, user);
+    });
     if (found.size() > limits::presence_peers_max)
       found.resize(limits::presence_peers_max);
     return std::make_shared<const std::vector<user_id>>(std::move(found));
@@ -429,20 +336,13 @@ private:
   frame_origin origin_;
   presence_logic logic_;
   people me_;
-  people peers_;                 // whom the user talks to
-  people told_;                  // these, and who has the user as a contact
-  std::vector<user_id> hidden_;  // by a block; these are not in `told_`
-  frame::presence_row reported_; // to the shard
+  frame::presence_row reported_;                      // to the shard
   presence_status chosen_ = presence_status::offline; // to the shard too
   std::optional<presence_status> announced_;     // to others; empty: unsure
   std::optional<presence_status> announced_own_; // to the user itself
   bool saved_online_;                            // on disk
-  newcomers newcomers_;                          // not greeted yet
   std::unique_ptr<delivery> new_profile_;        // not announced yet
-  int greet_failures_ = 0;
   bool loading_ = false;
-  std::vector<conv_id> groups_; // the user's groups, when last read
-  std::size_t memberships_read_ = 0;
   std::uint32_t price_ = 0; // of `refresh`, as far as the user's list is known
   /// The status proposed last. `offline`: what is on disk is unknown.
   presence_status wanted_ = presence_status::online;

@@ -25,9 +25,7 @@ public:
     node_id node{};
     /// The node became unreachable: the session may be gone.
     bool doubted = false;
-    /// The relay has said that the client knows who is online. Otherwise each
-    /// new presence actor greets it, and the relay drops all but the first.
-    bool greeted = false;
+    bool again = false; // as in `session_up`
   };
 
   struct entry {
@@ -51,13 +49,13 @@ public:
     return i == entries_.end() ? nullptr : &i->second;
   }
 
-  /// A session began or was reported again. `greeted` counts for new ones only.
-  entry& up(const user_id& user, session_id id, node_id node, bool greeted) {
+  /// A session began or was reported again. `again` counts for new ones only.
+  entry& up(const user_id& user, session_id id, node_id node, bool again) {
     auto& x = entries_[user];
     auto& all = x.sessions;
     const auto i = std::ranges::find(all, id, &session::id);
     if (i == all.end())
-      all.push_back({id, node, false, greeted});
+      all.push_back({id, node, false, again});
     else
       i->doubted = false;
     return x;

@@ -6,6 +6,7 @@
 #include "actors/reading/partial_answers.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "model/limits/directory.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
 #include "model/sync_cursor.hpp"
@@ -118,19 +119,13 @@ std::vector<frame::conv_summary> load_summaries(storage::state_store& store,
 
 std::vector<user_id> load_members(storage::state_store& store,
                                   const read_members& query) {
-  const auto is_wanted = [&](const conversation_row& conv) {
-    return query.member.value().empty()
-             ? conv.member_count <= limits::small_group_members_max
-             : store.member(conv.conv, query.member).has_value();
-  };
   std::set<user_id> found;
   std::size_t members = 0;
   for (const auto& conv : query.convs) {
-    if (members >= limits::presence_members_max
-        || found.size() == query.limit())
+    if (members >= limits::shared_members_max || found.size() == query.limit())
       break;
     const auto row = store.conversation(conv);
-    if (!row || !is_wanted(*row))
+    if (!row || !store.member(conv, query.member))
       continue;
     const auto& among = query.among;
     if (!among.empty() && among.size() < row->member_count) {

@@ -24,7 +24,7 @@ inline constexpr std::size_t summary_rows = 3;
 [[nodiscard]] std::vector<frame::conv_summary>
 load_summaries(storage::state_store& store, const read_summaries& query);
 
-/// See `read_members`. Stops reading at limits::presence_members_max.
+/// See `read_members`. Stops reading at limits::shared_members_max.
 [[nodiscard]] std::vector<user_id> load_members(storage::state_store& store,
                                                 const read_members& query);
 

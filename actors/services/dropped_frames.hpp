@@ -25,7 +25,7 @@ public:
     const auto& frame = broadcast.content.outgoing;
     // After a mark or a preference, the head only makes the client sync.
     if (frame.kind == net::traffic::ephemeral
-        && (frame.conv.value().empty() || !broadcast.except.value().empty()))
+        && (frame.conv.value().empty() || broadcast.is_expendable()))
       return true; // allowed to be lost
     if (frame.kind == net::traffic::control || frame.conv.value().empty())
       return false;

@@ -95,19 +95,6 @@ void send_to_users(Self* self, const actor_registry& actors,
   publish(self, actors, caf::make_message(broadcast));
 }
 
-/// Sends to one session on `node`. Lost if the session or the node is gone.
-template <class Self>
-void send_to_session(Self* self, const actor_registry& actors, node_id node,
-                     const session_greeting& greeting) {
-  if (node != actors.node) {
-    if (const auto link = actors.links.find(node))
-      self->send(link, greeting);
-    return;
-  }
-  for (const auto& relay : actors.relays)
-    self->send(relay, greeting);
-}
-
 /// An actor that answers `Message` with `R`.
 template <class R, class Message>
 using receiver = caf::typed_actor<caf::result<R>(Message)>;

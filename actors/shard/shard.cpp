@@ -334,7 +334,7 @@ private:
     for (const auto& session : entry.sessions) {
       ++entry.forwarded;
       self_->send(entry.handle,
-                  session_up{user, session.id, session.node, session.greeted});
+                  session_up{user, session.id, session.node, session.again});
     }
   }
 

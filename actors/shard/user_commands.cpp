@@ -151,6 +151,24 @@ task<frame::reply> user_commands::on(caller call, frame::contact_list request) {
   co_return frame::with_units(std::move(page), seen.units);
 }
 
+task<frame::reply> user_commands::on(caller call, frame::presence_get request) {
+  auto users = sorted_unique(std::move(request.users));
+  std::uint32_t units = 0;
+  if (call.hides_strangers) {
+    const frame::profile_get query{std::exchange(users, {})};
+    const auto fellows = AWAIT(on(call, query));
+    units = fellows.units;
+    for (const auto& fellow : std::get<frame::profile_page>(fellows).profiles)
+      users.push_back(fellow.user);
+  }
+  auto seen = AWAIT(read_presence(call.user, std::move(users)));
+  std::erase_if(seen.rows, [unless = request.unless](const auto& row) {
+    return row.status == unless;
+  });
+  co_return frame::with_units(frame::presence_list{std::move(seen.rows)},
+                              units + seen.units);
+}
+
 /// The relay already knows that this client watches them, so it tells the
 /// client of later changes.
 task<frame::reply> user_commands::on(caller call,

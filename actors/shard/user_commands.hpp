@@ -39,6 +39,7 @@ private:
   // One function for each command.
   task<frame::reply> on(caller call, frame::conv_list request);
   task<frame::reply> on(caller call, frame::sync request);
+  task<frame::reply> on(caller call, frame::presence_get request);
   task<frame::reply> on(caller call, frame::presence_watch request);
   task<frame::reply> on(caller call, frame::contact_add request);
   task<frame::reply> on(caller call, frame::contact_remove request);

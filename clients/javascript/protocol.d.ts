@@ -1350,7 +1350,7 @@ export interface PresenceWatchFields {
   conv?: string;
 }
 
-/** The answer to `presence.watch`. */
+/** The answer to `presence.get` and `presence.watch`. */
 export interface PresenceList {
   /** Rows for `users`. */
   presence?: Presence[];
@@ -1388,6 +1388,14 @@ export interface ContactPage {
   contacts: Presence[];
   /** Present if more rows follow. Pass it as `after`. */
   next?: string;
+}
+
+/** Returns the presence of some users. */
+export interface PresenceGetFields {
+  users: string[];
+  /** Leaves out the users who have this status. After a reconnect, name the status that you
+   * knew. */
+  unless?: Status;
 }
 
 /** Blocks a person. */
@@ -2867,6 +2875,7 @@ export interface Commands<B = Body> {
   "contact.add": [ContactAddFields, Presence];
   "contact.remove": [ContactRemoveFields, Empty];
   "contact.list": [ContactListFields, ContactPage];
+  "presence.get": [PresenceGetFields, PresenceList];
   "block.add": [BlockAddFields, Empty];
   "block.remove": [BlockRemoveFields, Empty];
   "block.list": [BlockListFields, BlockPage];
@@ -3098,7 +3107,7 @@ export interface Methods<B = Body> {
   markRead(conv: string, seq: number): Promise<Empty>;
   /** Says that the caller is typing, or has stopped.
    *
-   * Never stored, and may be lost.
+   * Never stored, and may be lost. Repeat `on` every 3 s.
    * @param conv A conversation's id, opaque to clients. */
   typing(conv: string, on: boolean): Promise<Empty>;
   /** Adds text to an open message.
@@ -3269,6 +3278,15 @@ export interface Methods<B = Body> {
     /** Rows of a page. 0 means the default. Values above 100 count as 100. */
     limit?: number;
   }): Promise<ContactPage>;
+  /** Returns the presence of some users.
+   *
+   * The answer has a row for each user that exists, ordered by name. Without the right `find`,
+   * it has only fellow members. */
+  presence(users: string[], options?: {
+    /** Leaves out the users who have this status. After a reconnect, name the status that you
+     * knew. */
+    unless?: Status;
+  }): Promise<PresenceList>;
   /** Blocks a person.
    *
    * Fails with `user_not_found`: There is no such user.

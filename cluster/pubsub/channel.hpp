@@ -10,8 +10,8 @@
 namespace caucus::cluster {
 
 /// A user's id for the frames of that user's sessions, a group's id for the
-/// presence of its members, or one of the names below. They cannot collide: a
-/// user's id has no `:`, and a group's id has a prefix of its own.
+/// presence and typing of its members, or one of the names below. They cannot
+/// collide: a user's id has no `:`, and a group's id has a prefix of its own.
 using channel = std::string;
 
 inline constexpr std::string_view presence_prefix = "presence:";

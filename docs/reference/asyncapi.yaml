@@ -223,6 +223,10 @@ channels:
         $ref: "#/components/messages/command.contact.list"
       reply.contact.list:
         $ref: "#/components/messages/reply.contact.list"
+      command.presence.get:
+        $ref: "#/components/messages/command.presence.get"
+      reply.presence.get:
+        $ref: "#/components/messages/reply.presence.get"
       command.block.add:
         $ref: "#/components/messages/command.block.add"
       reply.block.add:
@@ -745,7 +749,7 @@ operations:
     channel:
       $ref: "#/channels/client"
     summary: Says that the caller is typing, or has stopped.
-    description: Never stored, and may be lost.
+    description: Never stored, and may be lost. Repeat `on` every 3 s.
     x-errors: []
     messages:
       - $ref: "#/channels/client/messages/command.typing"
@@ -1011,7 +1015,7 @@ operations:
       $ref: "#/channels/client"
     summary: Returns the presence of users, and reports changes.
     description: |-
-      Lasts as long as the session. With `users`, at most 100 in all, the answer has a row for each user that exists, ordered by name. With `conv`, at most 20 groups, the answer has no rows: read `conv.members`.
+      Lasts as long as the session. With `users`, at most 100 in all, the answer has a row for each user that exists, ordered by name. With `conv`, at most 20 groups, the answer has no rows: read `conv.members`. Watch a group while it is open: only its watchers get its members' presence and typing.
 
       - `too_large`: The session would watch too many.
     x-errors:
@@ -1087,6 +1091,21 @@ operations:
         $ref: "#/channels/client"
       messages:
         - $ref: "#/channels/client/messages/reply.contact.list"
+        - $ref: "#/channels/client/messages/reply.error"
+  presence.get:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Returns the presence of some users.
+    description: The answer has a row for each user that exists, ordered by name. Without the right `find`, it has only fellow members.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.presence.get"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.presence.get"
         - $ref: "#/channels/client/messages/reply.error"
   block.add:
     action: receive
@@ -2047,6 +2066,16 @@ components:
         $ref: "#/components/schemas/ContactListReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.presence.get:
+      payload:
+        $ref: "#/components/schemas/PresenceGetCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.presence.get:
+      payload:
+        $ref: "#/components/schemas/PresenceGetReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     command.block.add:
       payload:
         $ref: "#/components/schemas/BlockAddCommand"
@@ -2478,7 +2507,7 @@ components:
         $ref: "#/components/schemas/PresenceEvent"
     event.typing:
       summary: A member is typing, or has stopped.
-      description: Never stored, may be lost, and not sent to the user's own sessions.
+      description: Never stored, may be lost, and not sent to the user's own sessions. In a group, only its watchers get it. An `on` holds for 7 s.
       payload:
         $ref: "#/components/schemas/TypingEvent"
     event.conv.added:
@@ -2787,6 +2816,7 @@ components:
         - $ref: "#/components/schemas/ContactAddCommand"
         - $ref: "#/components/schemas/ContactRemoveCommand"
         - $ref: "#/components/schemas/ContactListCommand"
+        - $ref: "#/components/schemas/PresenceGetCommand"
         - $ref: "#/components/schemas/BlockAddCommand"
         - $ref: "#/components/schemas/BlockRemoveCommand"
         - $ref: "#/components/schemas/BlockListCommand"
@@ -6563,9 +6593,41 @@ components:
             - invisible
         last_seen:
           $ref: "#/components/schemas/LastSeen"
+    PresenceGetCommand:
+      type: object
+      description: Returns the presence of some users.
+      required:
+        - op
+        - users
+      properties:
+        op:
+          type: string
+          const: presence.get
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        users:
+          type: array
+          maxItems: 100
+          items:
+            $ref: "#/components/schemas/UserId"
+        unless:
+          $ref: "#/components/schemas/Status"
+          description: Leaves out the users who have this status. After a reconnect, name the status that you knew.
+    PresenceGetReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/PresenceList"
     PresenceList:
       type: object
-      description: The answer to `presence.watch`.
+      description: The answer to `presence.get` and `presence.watch`.
       properties:
         presence:
           type: array

@@ -3818,6 +3818,7 @@ components:
         - $ref: "#/components/schemas/ContactAddCommand"
         - $ref: "#/components/schemas/ContactRemoveCommand"
         - $ref: "#/components/schemas/ContactListCommand"
+        - $ref: "#/components/schemas/PresenceGetCommand"
         - $ref: "#/components/schemas/BlockAddCommand"
         - $ref: "#/components/schemas/BlockRemoveCommand"
         - $ref: "#/components/schemas/BlockListCommand"
@@ -3888,6 +3889,7 @@ components:
           contact.add: "#/components/schemas/ContactAddCommand"
           contact.remove: "#/components/schemas/ContactRemoveCommand"
           contact.list: "#/components/schemas/ContactListCommand"
+          presence.get: "#/components/schemas/PresenceGetCommand"
           block.add: "#/components/schemas/BlockAddCommand"
           block.remove: "#/components/schemas/BlockRemoveCommand"
           block.list: "#/components/schemas/BlockListCommand"
@@ -7015,6 +7017,28 @@ components:
             - invisible
         last_seen:
           $ref: "#/components/schemas/LastSeen"
+    PresenceGetCommand:
+      type: object
+      description: Returns the presence of some users.
+      required:
+        - op
+        - users
+      properties:
+        op:
+          type: string
+          const: presence.get
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        users:
+          type: array
+          maxItems: 100
+          items:
+            $ref: "#/components/schemas/UserId"
+        unless:
+          $ref: "#/components/schemas/Status"
+          description: Leaves out the users who have this status. After a reconnect, name the status that you knew.
     PresenceSetCommand:
       type: object
       description: Chooses the caller's status.

@@ -103,18 +103,12 @@ struct reading {
   }
 };
 
-/// What it costs to find out who sees a user's presence, and whom the user
-/// sees. The work follows the answer, so this assumes the largest small groups.
+/// What it costs to find out who sees a user's presence, and to tell them.
+/// `hidden`: the people whom a block keeps from seeing it.
 [[nodiscard]] constexpr std::uint32_t
-presence_units(std::size_t conversations, std::size_t groups,
-               std::size_t contacts) noexcept {
-  constexpr auto peers_max = limits::presence_peers_max;
-  const auto members = std::min(groups * limits::small_group_members_max,
-                                limits::presence_members_max);
-  return reading{.rows = std::min(conversations, peers_max) + contacts
-                         + std::min(conversations + members, peers_max),
-                 .members = members}
-    .units();
+presence_units(std::size_t conversations, std::size_t hidden = 0) noexcept {
+  const auto read = std::min(conversations, 3 * limits::presence_peers_max);
+  return reading{.rows = read + hidden, .members = read}.units();
 }
 
 } // namespace caucus

@@ -96,7 +96,8 @@ struct typing_event {
   void describe(auto& d) const {
     d.event(
       "typing", "A member is typing, or has stopped.",
-      "Never stored, may be lost, and not sent to the user's own sessions.");
+      "Never stored, may be lost, and not sent to the user's own sessions. In "
+      "a group, only its watchers get it. An `on` holds for 7 s.");
     d.required("conv", conv);
     d.required("user", user);
     d.required("on", on);

@@ -430,7 +430,7 @@ struct typing_set {
 
   void describe(auto& d) {
     d.about("Says that the caller is typing, or has stopped.",
-            "Never stored, and may be lost.");
+            "Never stored, and may be lost. Repeat `on` every 3 s.");
     d.method("typing(conv, on)");
     d.required("conv", conv);
     d.required("on", on);

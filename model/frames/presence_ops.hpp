@@ -4,6 +4,7 @@
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 
+#include <optional>
 #include <variant>
 
 namespace caucus::frame {
@@ -35,6 +36,41 @@ struct presence_set {
   [[nodiscard]] static quota_cost cost() { return {10, 0}; }
 };
 
+struct presence_get {
+  static constexpr unsigned wire_id = 99;
+  static constexpr version_number added_in = 3;
+
+  std::vector<user_id> users{};
+  std::optional<presence_status> unless{};
+
+  static constexpr declaration declared{.name = "presence.get",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
+  using answer = struct presence_list;
+
+  void describe(auto& d) {
+    d.about("Returns the presence of some users.",
+            "The answer has a row for each user that exists, ordered by name. "
+            "Without the right `find`, it has only fellow members.");
+    d.method("presence(users)");
+    d.required("users", users, api::rows);
+    d.optional("unless", unless, api::status,
+               "Leaves out the users who have this status. After a reconnect, "
+               "name the status that you knew.");
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] quota_cost cost() const {
+    return {1 + users.size() / rows_per_unit, 0};
+  }
+};
+
 struct presence_watch {
   static constexpr unsigned wire_id = 16;
 
@@ -56,7 +92,8 @@ struct presence_watch {
             "Lasts as long as the session. With `users`, at most 100 in all, "
             "the answer has a row for each user that exists, ordered by name. "
             "With `conv`, at most 20 groups, the answer has no rows: read "
-            "`conv.members`.");
+            "`conv.members`. Watch a group while it is open: only its watchers "
+            "get its members' presence and typing.");
     d.check(d.has("users") || d.has("conv"), "`users` or `conv` is missing");
     d.exclusive("users", "conv");
     d.either({"users"}, {"conv"});
@@ -192,6 +229,6 @@ struct contact_list {
 
 using presence_ops
   = std::variant<presence_set, presence_watch, presence_unwatch, contact_add,
-                 contact_remove, contact_list>;
+                 contact_remove, contact_list, presence_get>;
 
 } // namespace caucus::frame

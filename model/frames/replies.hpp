@@ -318,7 +318,8 @@ struct presence_list {
   std::vector<presence_row> rows;
 
   void describe(auto& d) const {
-    d.object("PresenceList", "The answer to `presence.watch`.");
+    d.object("PresenceList",
+             "The answer to `presence.get` and `presence.watch`.");
     // With `conv`, the command gets `done` instead.
     d.optional("presence", &rows, api::list(0, limits::watches_max),
                "Rows for `users`.");

@@ -28,6 +28,9 @@ inline constexpr std::size_t search_page_default = 20;
 /// The sender's conversations that `--directory shared` looks into. Beyond:
 /// people in further ones are not found.
 inline constexpr std::size_t shared_conversations_max = 2000;
+/// Members of these conversations that one node reads. Beyond: members of
+/// further ones are not found.
+inline constexpr std::size_t shared_members_max = 16'000;
 /// Without the right `find`, `profile.get` looks into the conversations that
 /// the connection has used last, and then into pages of
 /// `shared_conversations_max`. Beyond: people in further ones have no profile

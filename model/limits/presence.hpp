@@ -1,4 +1,4 @@
-// Limits of presence.
+// Limits of presence and typing.
 #pragma once
 
 #include <chrono>
@@ -13,20 +13,16 @@ using namespace std::chrono_literals;
 inline constexpr auto presence_linger = 1s;
 /// People who are told about one user's presence. Sessions that watch the user
 /// with `presence.watch` do not count. Beyond: the others are not told.
+/// The watchers of at least as many groups are told.
 inline constexpr std::size_t presence_peers_max = 2000;
-/// Members of a user's groups that one node reads to find these people. Beyond:
-/// members of further groups are not told.
-inline constexpr std::size_t presence_members_max = 16'000;
 /// The watchers of a group get one event with all changes of this time.
 inline constexpr auto presence_batch_time = 1s;
 /// Members in one such event. Beyond: the rest is in the next one.
 inline constexpr std::size_t presence_batch_max = 500;
-/// Attempts, two or three a second, to find out who sees a user's presence
-/// while a shard has no leader. Beyond: only the people known so far are told.
-inline constexpr int presence_peer_tries_max = 60;
-/// Attempts to find out who is online for a new session, with growing pauses of
-/// 14 s in all. Beyond: it learns that from `conv.members` and from changes.
-inline constexpr int presence_greeting_tries_max = 7;
+/// Events and rows that all watchers of a group on one I/O thread get in a
+/// second. Beyond: batches get smaller, then rarer, and changes arrive late.
+inline constexpr std::size_t presence_batches_per_second = 1000;
+inline constexpr std::size_t presence_rows_per_second = 50'000;
 /// How long a new leader waits for the sessions of all nodes.
 inline constexpr auto presence_recovery = 5s;
 /// A new leader repeats the changes of presence in this much of its log, unless
@@ -38,5 +34,13 @@ inline constexpr auto presence_repeat_age_max = 30s;
 inline constexpr std::size_t presence_gone_per_tick = 100;
 /// Names in one page of the users who were online under the last leader.
 inline constexpr std::size_t online_page_max = 1000;
+
+/// Clients show typing for this time after the last `on`.
+inline constexpr auto typing_lease = 7s;
+/// A large group hears of one `on` in this time. Beyond: it is dropped.
+inline constexpr auto large_typing_interval = 1s;
+/// Conversations in which typing ends at once when its session does. Beyond: in
+/// the oldest, it ends with its lease.
+inline constexpr std::size_t session_typing_max = 8;
 
 } // namespace caucus::limits

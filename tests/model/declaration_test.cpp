@@ -55,10 +55,9 @@ TEST_CASE("what stays on disk is charged, and what undoes it is free") {
 }
 
 TEST_CASE("the presence of the busiest user costs a fraction of a second") {
-  CHECK(presence_units(0, 0, 0) == 0);
-  CHECK(presence_units(20, 0, 0) == 5);
-  CHECK(presence_units(1'000'000, 1'000'000, limits::contacts_max)
-        < limits::user_commands_per_second / 4);
+  CHECK(presence_units(0) == 0);
+  CHECK(presence_units(20) == 2);
+  CHECK(presence_units(1'000'000) < limits::user_commands_per_second / 4);
 }
 
 TEST_CASE("each caller of a pool gets a part of what the others have left") {

@@ -155,11 +155,10 @@ private:
     if (!session_)
       return;
     if (!session_->has_credit()) {
-      // These may be dropped: Raft resends its messages, a relayed link
-      // restarts, and presence events are allowed to get lost.
+      // These may be dropped: Raft resends its messages, and a relayed link
+      // restarts.
       if (message.match_elements<raft_mail>()
-          || message.match_elements<link_forward>()
-          || message.match_elements<session_greeting>())
+          || message.match_elements<link_forward>())
         return;
       if (message.match_elements<fan_out>()
           && !message.get_as<fan_out>(0).leaves) {

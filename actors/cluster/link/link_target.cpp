@@ -57,7 +57,6 @@ link_target to_actor_of_node(const actor_registry& actors,
     case caf::type_id_v<count_expired>:
     case caf::type_id_v<read_jobs>: return to(actors.maintenance);
     case caf::type_id_v<fan_out>:
-    case caf::type_id_v<session_greeting>:
     case caf::type_id_v<revoke_sessions>:
     case caf::type_id_v<resync_clients>: return {nullptr, true};
     case caf::type_id_v<link_forward>:

@@ -1,4 +1,4 @@
-// Remembers who watches the members of a group.
+// Remembers who has a group open.
 #pragma once
 
 #include "model/frames/frame.hpp"
@@ -7,10 +7,9 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <deque>
 #include <map>
+#include <memory>
 #include <optional>
-#include <set>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -34,7 +33,7 @@ public:
     if (convs.size() >= limits::group_watches_max)
       return false;
     convs.push_back(conv);
-    groups_[conv].watchers.emplace_back(who, false);
+    groups_[conv].watchers.emplace(who, false);
     return true;
   }
 
@@ -44,23 +43,21 @@ public:
     return i == of_watcher_.end() ? std::vector<conv_id>{} : i->second;
   }
 
-  /// The sessions that watch one of these groups, each once.
-  [[nodiscard]] std::set<watcher>
-  watchers_of(const std::vector<conv_id>& groups) const {
-    std::set<watcher> found;
-    for (const auto& conv : groups)
-      if (const auto i = groups_.find(conv); i != groups_.end())
-        for (const auto& [who, allowed] : i->second.watchers)
-          if (allowed)
-            found.insert(who);
+  /// The sessions whose watch of the group is granted.
+  [[nodiscard]] std::vector<watcher> watchers_of(const conv_id& conv) const {
+    std::vector<watcher> found;
+    if (const auto i = groups_.find(conv); i != groups_.end())
+      for (const auto& [who, allowed] : i->second.watchers)
+        if (allowed)
+          found.push_back(who);
     return found;
   }
 
   /// Allows the watch: it begins now, unless it was dropped since `ask`.
   void grant(watcher who, const conv_id& conv) {
     if (const auto i = groups_.find(conv); i != groups_.end())
-      for (auto& [one, allowed] : i->second.watchers)
-        allowed = allowed || one == who;
+      if (i->second.watchers.contains(who))
+        i->second.watchers[who] = true;
   }
 
   void drop(watcher who, const conv_id& conv) {
@@ -70,8 +67,7 @@ public:
     if (convs->second.empty())
       of_watcher_.erase(convs);
     const auto i = groups_.find(conv);
-    std::erase_if(i->second.watchers,
-                  [who](const auto& one) { return one.first == who; });
+    i->second.watchers.erase(who);
     if (i->second.watchers.empty())
       groups_.erase(i);
   }
@@ -152,9 +148,9 @@ public:
   };
   [[nodiscard]] std::vector<batch> due(mono_ms now) {
     std::vector<batch> result;
-    while (!waiting_.empty() && waiting_.front().first <= now) {
-      const auto [due, conv] = std::move(waiting_.front());
-      waiting_.pop_front();
+    while (!waiting_.empty() && waiting_.begin()->first <= now) {
+      const auto [due, conv] = *waiting_.begin();
+      waiting_.erase(waiting_.begin());
       const auto i = groups_.find(conv);
       if (i == groups_.end() || i->second.due != due
           || i->second.changes.empty())
@@ -171,41 +167,46 @@ public:
   /// When to call `due` next. Empty: no change waits.
   [[nodiscard]] std::optional<mono_ms> next() const {
     return waiting_.empty() ? std::nullopt
-                            : std::optional{waiting_.front().first};
+                            : std::optional{waiting_.begin()->first};
   }
 
 private:
   struct group {
-    std::vector<std::pair<watcher, bool>> watchers; // true: allowed
+    std::map<watcher, bool> watchers; // true: allowed
     std::map<user_id, change> changes;
     mono_ms due = 0; // when `changes` is sent
   };
 
   void wait(const conv_id& conv, group& watched, mono_ms now) {
-    watched.due = now + in_ms(limits::presence_batch_time);
-    waiting_.emplace_back(watched.due, conv);
+    const auto paced_ms = static_cast<mono_ms>(
+      watched.watchers.size() * 1000 / limits::presence_batches_per_second);
+    watched.due
+      = now + std::max<mono_ms>(in_ms(limits::presence_batch_time), paced_ms);
+    waiting_.emplace(watched.due, conv);
   }
 
-  static batch take(const conv_id& conv, group& watched) {
-    batch result{{conv, {}}, {}};
+  /// Takes the first names, which are on the first page of `conv.members`.
+  batch take(const conv_id& conv, group& watched) const {
+    const auto events_per_second
+      = std::min(watched.watchers.size(), limits::presence_batches_per_second);
+    const auto rows_max
+      = std::min(limits::presence_batch_max,
+                 limits::presence_rows_per_second / events_per_second);
+    batch result{{conv, {}}, watchers_of(conv)};
     auto& rows = result.event.rows;
-    while (!watched.changes.empty()
-           && rows.size() < limits::presence_batch_max) {
+    while (!watched.changes.empty() && rows.size() < rows_max) {
       auto next = watched.changes.extract(watched.changes.begin());
       rows.push_back(next.mapped().row);
       if (next.mapped().hidden_from)
         result.restricted.push_back(std::move(next.mapped()));
     }
-    for (const auto& [who, allowed] : watched.watchers)
-      if (allowed)
-        result.who.push_back(who);
     return result;
   }
 
   std::unordered_map<conv_id, group> groups_;
   std::unordered_map<watcher, std::vector<conv_id>> of_watcher_;
   /// Groups with changes, the next one that is due first.
-  std::deque<std::pair<mono_ms, conv_id>> waiting_;
+  std::multimap<mono_ms, conv_id> waiting_;
 };
 
 } // namespace caucus

@@ -50,7 +50,6 @@ public:
         on_session(session, conn);
       },
       [this](const fan_out& broadcast) { on_fan_out(broadcast); },
-      [this](const session_greeting& greeting) { on_greeting(greeting); },
       [this](const watch_list& watched, const connection_actor& conn) {
         return on_watch(watched, conn);
       },
@@ -81,7 +80,7 @@ private:
     session_id session;
     bool told_to_go = false;
     bool quiet = false;
-    bool greeted = false; // if not, the next leader greets it
+    mono_ms since = 0;                        // when the session began
     std::vector<cluster::channel> channels{}; // sorted; it subscribes to them
     user_id expected{};                       // see `expect_session`
   };
@@ -99,6 +98,7 @@ private:
       return; // the connection has ended
     i->second.user = session.user;
     i->second.session = session.session;
+    i->second.since = mono_now(self_);
     by_user_[session.user].push_back(conn);
     members_.came(session.user, conn);
     if (const auto* rule = revoked_.find(session.user))
@@ -135,10 +135,11 @@ private:
         = services_->status.feed_awaited.load(std::memory_order_relaxed);
         awaited != 0)
       tell_feed(broadcast, awaited);
-    if (broadcast.users->empty() && !broadcast.is_about_user())
+    if (broadcast.users->empty() && !broadcast.is_about_user()
+        && !broadcast.is_for_watchers())
       return;
-    // Presence never waits: an old status could overtake a greeting, or make an
-    // invisible user's session visible again.
+    // Presence never waits: an old status could follow a newer answer, or make
+    // an invisible user's session visible again.
     const bool was_spent = budget_.is_spent();
     if (!was_spent || broadcast.content.outgoing.conv.value().empty())
       deliver(broadcast, 0);
@@ -201,6 +202,8 @@ private:
       cost += tell_profile(broadcast, msg);
     else if (broadcast.is_about_user())
       cost += tell_watchers(broadcast, msg);
+    else if (broadcast.is_for_watchers())
+      cost += tell_group_watchers(broadcast, msg);
     budget_.spend(cost);
     return cost;
   }
@@ -230,15 +233,6 @@ private:
       self_->send(services_->actors.router, broadcast.content);
   }
 
-  void on_greeting(const session_greeting& greeting) {
-    for (const auto& conn : sessions_of(greeting.user)) {
-      auto& client = clients_.at(conn.id());
-      if (client.session == greeting.session
-          && !std::exchange(client.greeted, true))
-        post_shared(self_, conn, current_message(self_));
-    }
-  }
-
   [[nodiscard]] const std::vector<connection_actor>&
   sessions_of(const user_id& user) const {
     static const std::vector<connection_actor> none;
@@ -252,12 +246,15 @@ private:
   /// the quiet ones. Later changes also go through the router, so they arrive
   /// after these. Every session checks its token again.
   void on_announce(const announce_sessions& announcement) {
+    const auto long_ago
+      = mono_now(self_) - in_ms(limits::presence_repeat_age_max);
     for (const auto id : by_shard_.at(announcement.shard.value())) {
       const auto& client = clients_.at(id);
       if (!client.quiet)
         self_->send(services_->actors.router,
                     session_up{client.user, client.session,
-                               services_->actors.node, client.greeted});
+                               services_->actors.node,
+                               client.since < long_ago});
       post_shared(self_, client.handle, caf::make_message(announcement));
     }
     self_->send(services_->actors.router,
@@ -450,7 +447,10 @@ private:
 
   /// Profiles seldom change, so the watchers of groups need no batches.
   std::size_t tell_profile(const fan_out& broadcast, const caf::message& msg) {
-    auto sessions = group_watches_.watchers_of(broadcast.about.groups);
+    std::unordered_set<caf::actor_id> sessions;
+    for (const auto& group : broadcast.about.groups)
+      for (const auto id : group_watches_.watchers_of(group))
+        sessions.insert(id);
     if (const auto i = watchers_.find(broadcast.about.row.user);
         i != watchers_.end())
       for (const auto& conn : i->second)
@@ -517,6 +517,18 @@ private:
           group_watches_.drop(id, request.conv);
     }
     return update_channels(clients_.at(id));
+  }
+
+  /// Returns how many sessions watch the frame's group.
+  std::size_t tell_group_watchers(const fan_out& broadcast,
+                                  const caf::message& msg) {
+    const auto sessions
+      = group_watches_.watchers_of(broadcast.content.outgoing.conv);
+    for (const auto id : sessions)
+      if (const auto& watcher = clients_.at(id);
+          watcher.user != broadcast.except)
+        post_shared(self_, watcher.handle, msg);
+    return sessions.size();
   }
 
   void end_watches(const fan_out& broadcast) {

@@ -15,8 +15,6 @@ using connection_actor = caf::typed_actor<
   caf::result<void>(frame_in),
   // Puts a frame for the client into its frame sink.
   caf::result<void>(delivery),
-  // From the relay: the presence of people whom the user knows, for the client.
-  caf::result<void>(session_greeting),
   // Tells the client to reconnect later or to another node, then closes.
   caf::result<void>(go_away),
   // INTERNAL: from the relay: it is time to retry commands.

@@ -49,8 +49,8 @@ using link_actor = caf::typed_actor<
   // To the peer's maintenance actor.
   caf::result<expired_count>(count_expired), caf::result<node_jobs>(read_jobs),
   // To the peer's relays.
-  caf::result<void>(fan_out), caf::result<void>(session_greeting),
-  caf::result<void>(resync_clients), caf::result<void>(revoke_sessions),
+  caf::result<void>(fan_out), caf::result<void>(resync_clients),
+  caf::result<void>(revoke_sessions),
   // To the peer's transfers actor.
   caf::result<part_offset>(part_call),
   // To the peer's broker.

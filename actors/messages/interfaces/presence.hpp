@@ -14,7 +14,7 @@ using presence_actor = caf::typed_actor<
   caf::result<frame::reply>(user_call),
   // Tells others the profile that is on disk, and answers it.
   caf::result<frame::reply>(profile_changed),
-  // A session began: the user is online. Tells the session who else is.
+  // A session began: the user is online.
   caf::result<void>(session_up),
   // A session ended. Soon after the last one the user is offline.
   caf::result<void>(session_down),

@@ -23,8 +23,6 @@ using relay_actor = caf::typed_actor<
   // A frame for every session of some users. If the thread is behind, it waits
   // for its conversation's turn.
   caf::result<void>(fan_out),
-  // Passed to the session that it names, if that is on this thread.
-  caf::result<void>(session_greeting),
   // Replaces the list of users whose presence the connection watches. This and
   // the next are answered when the changes reach this node.
   caf::result<void>(watch_list, connection_actor),

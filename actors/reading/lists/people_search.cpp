@@ -33,7 +33,7 @@ struct fellow_search {
     work.rows += 2 * count;
     // At worst, each of them is in each conversation.
     work.members += std::min(count * (missing ? *missing : members).size(),
-                             limits::presence_members_max);
+                             limits::shared_members_max);
     for (const auto& member : members)
       note_fellow(member);
   }

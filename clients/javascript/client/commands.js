@@ -148,6 +148,11 @@ export class Commands {
       checkedOptions(options, "after", "limit"));
   }
 
+  async presence(users, options = {}) {
+    return this._read("presence.get", { users },
+      checkedOptions(options, "unless"));
+  }
+
   async block(user) {
     return this._write("block.add", { user });
   }

@@ -288,7 +288,7 @@ TEST_CASE_FIXTURE(fixture, "all connections of a key share a limit of commands "
                            "in flight, and a closed one gives its part back") {
   std::vector<caf::typed_response_promise<frame::reply>> late;
   script.on_conv_late = [&late](auto to) { late.push_back(std::move(to)); };
-  constexpr auto typing = R"({"op":"typing","rid":2,"conv":"g:1","on":true})";
+  constexpr auto typing = R"({"op":"typing","rid":2,"conv":"g:1","on":false})";
   connection_actor busy;
   for (std::size_t i = 0; i < limits::user_in_flight_max; ++i) {
     if (i % limits::in_flight_max == 0)

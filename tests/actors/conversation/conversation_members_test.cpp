@@ -83,20 +83,30 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(with_rooms,
-                  "typing is reported to the other members and not stored") {
+                  "typing is reported to the other watchers and not stored") {
   const auto before = disk->log.size();
   CHECK(error_of(ask_conv("ann", room, frame::typing_set{room, true}))
         == errc::none);
   const auto told = events("typing");
   REQUIRE(told.size() == 1);
   CHECK(told[0].except == user_id{"ann"});
+  CHECK(told[0].is_for_watchers());
   CHECK(disk->log.size() == before);
 }
 
-TEST_CASE_FIXTURE(with_rooms, "typing in a large group is reported to nobody") {
-  CHECK(error_of(ask_conv("u1000", hub, frame::typing_set{hub, true}))
-        == errc::none);
-  CHECK(heard->empty());
+TEST_CASE_FIXTURE(with_rooms, "a large group hears of one typist a second") {
+  const auto is_told = [this](const char* user, bool on) {
+    forget();
+    REQUIRE(ask_conv(user, hub, frame::typing_set{hub, on}));
+    return !events("typing").empty();
+  };
+  CHECK(is_told("u1000", true));
+  CHECK_FALSE(is_told("u1001", true));
+  CHECK_FALSE(is_told("u1001", false));
+  CHECK(is_told("u1000", false));
+  CHECK_FALSE(is_told("u1000", false));
+  advance(limits::large_typing_interval);
+  CHECK(is_told("u1001", true));
 }
 
 TEST_CASE_FIXTURE(with_rooms,

@@ -63,13 +63,12 @@ TEST_CASE_FIXTURE(
     CHECK(one.content.outgoing.kind == net::traffic::ephemeral);
 }
 
-TEST_CASE_FIXTURE(with_friends,
-                  "a new session is told which friends are online") {
+TEST_CASE_FIXTURE(with_friends, "a new session is told nobody's presence") {
   up("bob", 1);
   up("eve", 2);
   forget();
   up("ann", 3);
-  CHECK(heard_by("ann", "bob") == list{"online"});
+  CHECK(heard_by("ann", "bob").empty());
   CHECK(heard_by("ann", "eve").empty());
 }
 
@@ -208,19 +207,6 @@ TEST_CASE_FIXTURE(with_friends,
   CHECK(heard_by("bob", "ann").back() == "offline");
 }
 
-TEST_CASE_FIXTURE(with_friends,
-                  "a session is greeted although its presence actor crashes") {
-  up("bob", 1);
-  forget();
-  lead_only(shard_of(user_id{"bob"}), false);
-  up("ann", 2);
-  kill_presence("ann");
-  REQUIRE(heard_by("ann", "bob").empty());
-  lead_only(shard_of(user_id{"bob"}), true);
-  advance(2s);
-  CHECK(heard_by("ann", "bob") == list{"online"});
-}
-
 TEST_CASE_FIXTURE(with_friends, "a shard that is no longer led forgets its "
                                 "sessions, and its new leader gets them") {
   up("ann", 1);
@@ -234,12 +220,24 @@ TEST_CASE_FIXTURE(with_friends, "a shard that is no longer led forgets its "
   CHECK(heard_by("bob", "eve").empty());
 }
 
-TEST_CASE_FIXTURE(with_friends,
-                  "members of small groups get each other's status") {
+TEST_CASE_FIXTURE(
+  with_friends,
+  "a status names the user's groups, however many partners it has") {
   disk->add_group("g:5", {"ann", "eve"});
+  for (std::size_t i = 0; i < limits::presence_peers_max; ++i) {
+    const user_id ann{"ann"};
+    const user_id peer{"u" + std::to_string(i)};
+    disk->apply(put_membership{
+      ann, {direct_conv_id(ann, peer), conv_kind::direct, peer}});
+  }
   up("ann", 1);
-  CHECK(heard_by("eve", "ann") == list{"online"});
-  CHECK(heard_by("bob", "ann") == list{"online"});
+  CHECK(heard_by("eve", "ann").empty());
+  const auto told = events("presence");
+  REQUIRE(told.size() == 2);
+  CHECK(told[0].users->size() == limits::presence_peers_max);
+  CHECK(told[0].about.groups == std::vector{conv_id{"g:5"}});
+  CHECK(told[0].is_expendable());
+  CHECK_FALSE(told[1].is_expendable()); // for her own sessions
 }
 
 TEST_CASE_FIXTURE(with_friends,
@@ -260,17 +258,6 @@ TEST_CASE_FIXTURE(with_friends,
   forget();
   choose("ann", presence_status::busy);
   CHECK(heard_by("eve", "ann").empty());
-}
-
-TEST_CASE_FIXTURE(with_friends,
-                  "a new session is told which contacts are online") {
-  disk->settle(add_contact{user_id{"eve"}, user_id{"ann"}});
-  disk->settle(add_contact{user_id{"eve"}, user_id{"bob"}});
-  up("ann", 1);
-  forget();
-  up("eve", 2);
-  CHECK(heard_by("eve", "ann") == list{"online"});
-  CHECK(heard_by("eve", "bob").empty()); // offline users are not mentioned
 }
 
 TEST_CASE_FIXTURE(
@@ -303,24 +290,10 @@ TEST_CASE_FIXTURE(with_friends,
 }
 
 TEST_CASE_FIXTURE(with_friends,
-                  "friends are told as soon as a node leads their groups") {
-  up("bob", 1);
-  forget();
-  lead_only(shard_of(user_id{"bob"}), false);
-  up("ann", 2);
-  CHECK(heard_by("ann", "bob").empty());
-  lead_only(shard_of(user_id{"bob"}), true);
-  advance(limits::command_retry_max);
-  CHECK(heard_by("ann", "bob") == list{"online"});
-}
-
-TEST_CASE_FIXTURE(with_friends,
                   "a group without a leader does not hide other friends") {
   disk->add_group("g:5", {"ann", "eve"});
   lead_only(shard_of(conv_id{"g:5"}), false);
   up("ann", 1);
-  CHECK(heard_by("bob", "ann").empty());
-  advance(limits::presence_peer_tries_max * limits::command_retry_max);
   CHECK(heard_by("bob", "ann") == list{"online"});
 }
 
@@ -340,8 +313,7 @@ TEST_CASE_FIXTURE(with_friends,
   advance(5s);
   for (const auto& one : events("presence"))
     CHECK(names(*one.users) == list{"ann"});
-  // One for all of ann's devices, and one in the greeting of the new one.
-  CHECK(heard_by("ann", "ann") == list{"invisible", "invisible"});
+  CHECK(heard_by("ann", "ann") == list{"invisible"});
   const auto rows = ask<std::vector<frame::presence_row>>(
     services->actors.router, presence_query{{user_id{"ann"}}});
   REQUIRE(rows);
@@ -401,14 +373,16 @@ TEST_CASE_FIXTURE(with_friends,
 
 TEST_CASE_FIXTURE(with_friends,
                   "a status that is back before the event is still reported") {
-  disk->add_group("g:5", {"ann", "eve"});
   up("ann", 1);
   forget();
-  lead_only(shard_of(conv_id{"g:5"}), false);
-  choose("ann", presence_status::busy); // a query would see this
-  choose("ann", presence_status::online);
-  lead_only(shard_of(conv_id{"g:5"}), true);
-  advance(2 * limits::command_retry_max);
+  script->hold = true;
+  // A query would see `busy`.
+  for (const auto status : {presence_status::busy, presence_status::online})
+    tell(services->actors.router,
+         user_call{user_id{"ann"}, session_id{1}, frame::presence_set{status}});
+  run();
+  script->hold = false;
+  commit();
   CHECK(heard_by("bob", "ann") == list{"online"});
 }
 

@@ -336,16 +336,13 @@ TEST_CASE_FIXTURE(fixture, "only members get a summary") {
 }
 
 TEST_CASE_FIXTURE(fixture,
-                  "members of small conversations are listed, each once") {
+                  "members of a user's conversations are listed, each once") {
   const conv_id juice{"g:3"};
   fill.converse(juice, {ann, bob});
   fill.converse(tea, {ann, bob, cat});
-  std::vector<user_id> many{ann};
-  for (std::size_t i = 0; i < limits::small_group_members_max; ++i)
-    many.push_back(user_id{"m" + std::to_string(i)});
-  fill.converse(conv_id{"g:2"}, many);
+  fill.converse(conv_id{"g:2"}, {ann, user_id{"eve"}});
   const auto got = ask<std::vector<user_id>>(
-    reader, read_members{{juice, tea, conv_id{"g:2"}, conv_id{"g:99"}}});
+    reader, read_members{{juice, tea, conv_id{"g:2"}, conv_id{"g:99"}}, bob});
   REQUIRE(got);
   CHECK(*got == std::vector{ann, bob, cat});
 }

@@ -140,7 +140,7 @@ describe("a wrong argument of the back end's client", () => {
       .filter(name => !name.startsWith("_"))
       .filter(name => !["users", "events", "command", "setProfile", "groups",
                         "blocks", "reports", "beginUpload", "listUploads", "create", "listConversations",
-                        "sync", "setStatus", "contacts", "registerPush",
+                        "sync", "setStatus", "presence", "contacts", "registerPush",
                         "unregisterPush", "removeAccount", "webhooks"].includes(name));
     for (const name of names)
       for (const id of BAD_IDS)

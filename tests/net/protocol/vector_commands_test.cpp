@@ -236,6 +236,13 @@ struct meaning {
     return {{"op", "presence.set"}, {"status", to_string(request.status)}};
   }
 
+  json operator()(const frame::presence_get& request) const {
+    json result{{"op", "presence.get"}, {"users", names(request.users)}};
+    if (request.unless)
+      result["unless"] = to_string(*request.unless);
+    return result;
+  }
+
   json operator()(const frame::presence_watch& request) const {
     return watch(request);
   }

@@ -500,7 +500,7 @@ frame::reply reply_of(const std::string& op, const json& from) {
     return member_page(from);
   if (op == "sync")
     return sync_page(from);
-  if (op == "presence.watch" && from.contains("presence"))
+  if (op.starts_with("presence.") && from.contains("presence"))
     return frame::presence_list{presences(from.at("presence"))};
   if (op == "contact.add")
     return presence(from);

@@ -116,6 +116,7 @@ after(async () => {
 
 test("whoever removes their account gets the answer, and the id stays taken", async () => {
   await cat.ask("token.renew", { token: (await node.login("cat")).token });
+  await bob.ask("presence.watch", { conv: group });
   const { removal } = await cat.ask("account.remove", { messages: "keep" });
   assert.equal(removal.messages, "keep");
   await cat.end();

@@ -96,6 +96,7 @@ async function useAccounts({ shop, bob }) {
   assert.equal((await shop.user("cat")).restricted, true);
   assert.equal((await shop.token("cat")).user, "cat");
   await bob.setStatus("busy");
+  assert.equal((await bob.presence(["ann"])).presence[0].user, "ann");
   await bob.addContact("ann");
   assert.equal((await bob.contacts()).contacts[0].user, "ann");
   await bob.removeContact("ann");

@@ -77,6 +77,7 @@ const cases = {
   "conv.list": { fields: () => ({}) },
   "sync": { fields: ({ since }) => ({ since }) },
   "presence.set": { fields: ({ status }) => ({ status: status ?? "away" }) },
+  "presence.get": { fields: (s) => ({ users: s.crowd?.slice(0, 100) ?? s.members }) },
   "presence.watch": { fields: ({ conv }) => ({ conv }) },
   "presence.unwatch": { fields: () => ({}) },
   "contact.add": { fields: (s) => ({ user: s.strangers[0] }), undo: "contact.remove" },

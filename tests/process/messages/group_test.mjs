@@ -64,7 +64,7 @@ test("200 members get every message once and in order",
     }
   });
 
-test("a large group reports no typing and no marks of other members", async () => {
+test("an unwatched large group reports no typing and no marks of other members", async () => {
   for (const c of clients) c.events.length = 0;
   await clients[3].ask("typing", { conv, on: true });
   await clients[3].ask("mark.read", { conv, seq: rounds });

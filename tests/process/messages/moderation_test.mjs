@@ -42,6 +42,7 @@ for (const [reason, op, begin, end] of [
       await assert.rejects(bob.ask(write, { conv, ...fields }), new RegExp(`forbidden.*${reason}`), write);
     assert.deepEqual([await mayWrite(ann, conv), await mayWrite(bob, conv)], [true, false]);
     assert.equal((await bob.send(conv, "early", { cid: "early" })).seq, seq);
+    await ann.ask("presence.watch", { conv });
     await bob.ask("typing", { conv, on: true });
     await bob.ask("msg.delete", { conv, seq });
     await ann.event("the deletion", (event) => event.conv === conv && event.ev === "message.deleted");
@@ -54,6 +55,7 @@ test("without `send`, only the retry of a stored message succeeds, and nobody se
   const conv = await createGroup();
   const { seq } = await bob.send(conv, "early", { cid: "early" });
   await shop.ask("conv.put", { conv, rights: { send: false } });
+  await ann.ask("presence.watch", { conv });
   await bob.ask("typing", { conv, on: true });
   assert.equal((await bob.send(conv, "early", { cid: "early" })).seq, seq);
   assert.deepEqual(await Promise.all(["a", "b"].map((text) => outcomeOf(bob.send(conv, text)))), ["forbidden", "forbidden"]);

@@ -80,6 +80,7 @@ test("no path shows presence across a block, in either direction", async () => {
   const [ann, bob, cat] = await threePeople();
   const { conv } = await cat.ask("conv.create", { ...group(), open: true });
   for (const person of [ann, bob]) await person.ask("conv.join", { conv });
+  await cat.ask("presence.watch", { conv });
   const both = (check) => Promise.all([check(ann, bob), check(bob, ann)]);
   await ann.ask("block.add", { user: bob.user });
   await both(async (viewer, other) => {
@@ -89,10 +90,11 @@ test("no path shows presence across a block, in either direction", async () => {
     await viewer.ask("presence.watch", { conv });
     const rows = [await viewer.ask("contact.add", { user }),
       ...(await viewer.ask("contact.list")).contacts,
+      ...(await viewer.ask("presence.get", { users: [user] })).presence,
       ...(await viewer.ask("presence.watch", { users: [user] })).presence,
       (await viewer.ask("conv.members", { conv })).members.find((row) => row.user === user)];
     assert.deepEqual(rows.map((row) => [row.status, row.last_seen]),
-      Array(4).fill(["offline", 0]));
+      Array(5).fill(["offline", 0]));
   });
   await both(async (person) => {
     await person.ask("presence.set", { status: "busy" });
@@ -102,10 +104,7 @@ test("no path shows presence across a block, in either direction", async () => {
   await both(async (viewer, other) => {
     await viewer.event("a later batch", ({ presence }) =>
       presence?.some(({ status }) => status === "away"));
-    const greeted = await open(cluster.nodes[2], viewer.user);
-    await greeted.when("the greeting", () => heard(greeted, cat).length > 0);
-    for (const session of [viewer, greeted])
-      assert.deepEqual(heard(session, other).filter((status) => status !== "offline"), []);
+    assert.deepEqual(heard(viewer, other).filter((status) => status !== "offline"), []);
   });
   await ann.ask("block.remove", { user: bob.user });
   await both((viewer, other) =>

@@ -64,12 +64,10 @@ describe("on one node", () => {
     await hears(late, "bob", "online");
     assert.deepEqual(await toldSoFar(bob, "ann"), []); // bob has no contacts
     assert.deepEqual(await toldSoFar(eve, "bob"), []);
-    const next = await open("ann");
-    await hears(next, "bob", "online");
     const since = ann.events.length;
     await bob.close();
     await hears(ann, "bob", "offline", since);
-    await Promise.all([late, next].map((client) => client.close()));
+    await late.close();
   });
 
   test("contacts are listed in pages and can be removed", async () => {

@@ -155,9 +155,10 @@ async function chat() {
     let seq;
     await hear(bob, { ev: "message", conv },
       async () => ({ seq } = await ann.send(conv, TEXT)));
-    if (conv === large) continue; // has no events for marks and typing
+    if (conv === large) continue; // has no events for marks, and few for typing
     await hear(ann, { ev: "mark", conv, read: seq },
       () => bob.ask("mark.read", { conv, seq }));
+    if (conv === small) await bob.ask("presence.watch", { conv });
     await hear(bob, { ev: "typing", conv },
       () => ann.ask("typing", { conv, on: true }));
   }
@@ -223,6 +224,7 @@ test("a session on the node hears of a large group that it watches", async () =>
   const member = await open(bystander, user);
   await member.ask("presence.watch", { conv: large });
   await changeStatus(member, "presence.batch");
+  await hear(member, { ev: "typing" }, () => ann.ask("typing", { conv: large, on: true }));
   await member.close();
 });
 

@@ -90,6 +90,7 @@ async def slow(url):
     for conv in (busy, other, left):
         await bob.heard("conv.added", conv=conv)
     await bob.knows(busy, first)
+    await bob.call("presence.watch", conv=busy)
 
     bob.reading.clear()
     head = 0

@@ -295,7 +295,7 @@ class Commands(Sender):
     ) -> types.Empty:
         """Says that the caller is typing, or has stopped.
 
-        Never stored, and may be lost.
+        Never stored, and may be lost. Repeat `on` every 3 s.
 
         `conv`: A conversation's id, opaque to clients."""
         return cast(types.Empty, await self._persist("typing", **{
@@ -633,6 +633,24 @@ class Commands(Sender):
         Yields the rows of all pages."""
         return self._rows("contact.list", "contacts", **{
         })
+
+    async def presence(
+        self,
+        users: Iterable[str],
+        *,
+        unless: types.Status | None = None,
+    ) -> types.PresenceList:
+        """Returns the presence of some users.
+
+        The answer has a row for each user that exists, ordered by name. Without the right
+        `find`, it has only fellow members.
+
+        `unless`: Leaves out the users who have this status. After a reconnect, name the
+        status that you knew."""
+        return cast(types.PresenceList, await self._persist("presence.get", **{
+            "users": checked_list(users, "users"),
+            **given(unless=unless),
+        }))
 
     async def block(
         self,

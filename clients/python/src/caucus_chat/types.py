@@ -1194,7 +1194,7 @@ MemberPage = TypedDict("MemberPage", {
 PresenceList = TypedDict("PresenceList", {
     "presence": NotRequired[list[Presence]],
 })
-"""The answer to `presence.watch`.
+"""The answer to `presence.get` and `presence.watch`.
 
 `presence`: Rows for `users`."""
 

@@ -198,6 +198,7 @@ TEST_CASE(
   dropped_frames heads;
   auto broadcast = frame_of("", 0, {user_id{"bob"}});
   broadcast.content.outgoing.kind = net::traffic::ephemeral;
+  broadcast.is_typing = true;
   CHECK(heads.dropped(broadcast));
   CHECK(heads.empty());
   broadcast.content.outgoing.kind = net::traffic::control;

@@ -107,7 +107,7 @@ TEST_CASE("beyond the limit, the longest queue becomes its head") {
 TEST_CASE("if heads cannot replace what is dropped, sessions must sync") {
   fan_out_queue queue;
   auto typing = frame_in("room", 0, limits::fan_out_bytes_max);
-  typing.except = user_id{"bob"};
+  typing.is_typing = true;
   CHECK(queue.push(typing, 0));
   CHECK(queue.empty());
   auto removal = frame_in("room", 1, limits::fan_out_bytes_max);

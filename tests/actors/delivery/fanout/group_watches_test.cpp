@@ -131,4 +131,17 @@ TEST_CASE("a block keeps a change from one watcher, even if it waits already") {
   }
 }
 
+TEST_CASE("a crowd of watchers gets smaller and rarer batches") {
+  group_watches groups;
+  for (group_watches::watcher who = 1; who <= 5000; ++who)
+    watch(groups, who, tea);
+  watch(groups, 1, den);
+  for (int i = 0; i < 60; ++i)
+    groups.changed(row("u" + std::to_string(i)), {tea, den}, 0);
+  CHECK(groups.due(batch_ms).at(0).event.conv == den);
+  CHECK(groups.next() == 5000);
+  CHECK(groups.due(5000).at(0).event.rows.size() == 50);
+  CHECK(groups.due(10'000).at(0).event.rows.size() == 10);
+}
+
 } // namespace group_watches_test

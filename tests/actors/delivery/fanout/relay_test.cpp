@@ -26,22 +26,7 @@ TEST_CASE_FIXTURE(connection_fixture,
 }
 
 TEST_CASE_FIXTURE(connection_fixture,
-                  "only the new session is told who is online") {
-  const auto other = std::make_shared<fake_sink>();
-  const auto first = enter("alice", out);
-  const auto second = enter("alice", other);
-  tell(relay, session_greeting{user_id{"alice"},
-                               script.ups.back().session,
-                               {{user_id{"bob"}, presence_status::away, 7}}});
-  run();
-  CHECK(out->take().empty());
-  const auto heard = other->take();
-  REQUIRE(heard.size() == 1);
-  CHECK(has(heard[0], "\"user\":\"bob\",\"status\":\"away\""));
-}
-
-TEST_CASE_FIXTURE(connection_fixture,
-                  "a new leader greets a session that the old one has not") {
+                  "a new leader repeats the presence only of young sessions") {
   const user_id alice{"alice"};
   const auto conn = enter("alice", out);
   tell(relay, announce_sessions{shard_of(alice), log_term{2}});
@@ -49,30 +34,10 @@ TEST_CASE_FIXTURE(connection_fixture,
   REQUIRE(script.ups.size() == 2);
   CHECK_FALSE(script.ups.back().again);
 
-  const session_greeting greeting{alice,
-                                  script.ups.back().session,
-                                  {{user_id{"bob"}, presence_status::away}}};
-  tell(relay, greeting);
-  tell(relay, greeting); // the old leader's was only late
+  advance(2 * limits::presence_repeat_age_max);
   tell(relay, announce_sessions{shard_of(alice), log_term{3}});
   run();
-  CHECK(out->take().size() == 1);
   CHECK(script.ups.back().again);
-}
-
-TEST_CASE_FIXTURE(connection_fixture,
-                  "a late greeting does not undo a newer presence event") {
-  const auto conn = enter("alice", out);
-  tell(conn, delivery{presence_frame({user_id{"bob"}, presence_status::busy})});
-  tell(relay, session_greeting{user_id{"alice"},
-                               script.ups.back().session,
-                               {{user_id{"bob"}, presence_status::online},
-                                {user_id{"cat"}, presence_status::online}}});
-  run();
-  const auto heard = out->take();
-  REQUIRE(heard.size() == 2);
-  CHECK(has(heard[0], "busy"));
-  CHECK(has(heard[1], "cat"));
 }
 
 TEST_CASE_FIXTURE(connection_fixture,

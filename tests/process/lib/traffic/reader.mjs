@@ -101,8 +101,10 @@ export class Reader {
         this.#head(row.conv, row.head);
         await this.#fill(client, row.conv);
       }
-      if (!(after = page.next)) return;
+      if (!(after = page.next)) break;
     }
+    for (const conv of this.#logs.keys()) // for typing, which may be lost anyway
+      client.ask("presence.watch", { conv }).catch(() => {});
   }
 
   /// Fetches the entries that are missing up to the head.

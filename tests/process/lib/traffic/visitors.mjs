@@ -57,9 +57,10 @@ class Session {
     await this.#sync();
     await this.#askPresence("presence.watch", { users: [this.watched] }, "presence");
     await this.#askPresence("contact.list", {}, "contacts");
-    if (resyncs > 0) // a new session is told of these people without asking
-      for (const conv of this.known.keys())
-        await this.#askPresence("conv.members", { conv }, "members");
+    for (const conv of this.known.keys()) {
+      if (conv.startsWith("g:")) await this.client.ask("presence.watch", { conv });
+      await this.#askPresence("conv.members", { conv }, "members");
+    }
     this.#mustSync = this.resyncs > resyncs;
   }
 
@@ -86,9 +87,11 @@ class Session {
       this.#learn(event.conv, 0);
     } else if (event.ev === "heads") {
       for (const [conv, head] of Object.entries(event.heads)) this.#learn(conv, head);
-    } else if (event.ev === "presence") {
-      this.#note(event.user, event.status, "event");
-      this.#heardAt.set(event.user, ++this.#presenceEvents);
+    } else if (event.ev.startsWith("presence")) {
+      for (const { user, status } of event.presence ?? [event]) {
+        this.#note(user, status, event.ev);
+        this.#heardAt.set(user, ++this.#presenceEvents);
+      }
     } else if (event.ev === "resync") {
       ++this.resyncs;
       this.#mustSync = true;

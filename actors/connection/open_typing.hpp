@@ -1,0 +1,48 @@
+// Remembers where a session is typing, so that the typing can end with it.
+#pragma once
+
+#include "actors/messages/client_messages.hpp"
+#include "model/limits/presence.hpp"
+#include "model/time.hpp"
+
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace caucus {
+
+/// Keeps the newest limits::session_typing_max. Plain class.
+class open_typing {
+public:
+  /// Call this for each `typing` command. A service may type as several users.
+  void note(conv_call call, mono_ms now) {
+    std::erase_if(open_, [&](const lease& known) {
+      return known.until <= now
+             || (known.end.conv == call.conv && known.end.user == call.user);
+    });
+    if (!std::exchange(std::get<frame::typing_set>(call.op).on, false))
+      return open_.shrink_to_fit();
+    if (open_.size() == limits::session_typing_max)
+      open_.erase(open_.begin());
+    open_.push_back({std::move(call), now + in_ms(limits::typing_lease)});
+  }
+
+  /// Returns the calls that end all typing that others still show.
+  [[nodiscard]] std::vector<conv_call> take_ends(mono_ms now) {
+    std::vector<conv_call> ends;
+    for (auto& known : std::exchange(open_, {}))
+      if (known.until > now)
+        ends.push_back(std::move(known.end));
+    return ends;
+  }
+
+private:
+  struct lease {
+    conv_call end;
+    mono_ms until = 0;
+  };
+
+  std::vector<lease> open_; // the oldest first
+};
+
+} // namespace caucus
