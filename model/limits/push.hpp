@@ -26,6 +26,10 @@ inline constexpr auto push_member_rest = 20ms;
 inline constexpr auto push_patience = 90s;
 /// How often the node checks such a user in the meantime.
 inline constexpr auto push_recheck = 5s;
+/// The same for members of large groups, who never confirm.
+inline constexpr auto held_push_recheck = 30s;
+/// Their pushes that wait in a node's memory. Beyond: they wait on disk.
+inline constexpr std::size_t held_pushes_max = 32 * 1024;
 /// Rows read from a shard, and members of a conversation told, at a time.
 inline constexpr std::size_t push_page = 64;
 /// Pushes that a node works on or will try again. Beyond: they wait on disk.

@@ -2,6 +2,7 @@
 #include "actors/delivery/push/pusher.hpp"
 
 #include "actors/delivery/push/delivery_queries.hpp"
+#include "actors/delivery/push/held_pushes.hpp"
 #include "actors/delivery/push/push_job.hpp"
 #include "actors/delivery/push/push_rules.hpp"
 #include "actors/runtime/actor_clock.hpp"
@@ -21,8 +22,8 @@ namespace {
 /// tells the shards of these members, once for many messages. `push` has users
 /// who lack messages: if they are offline, the pusher tells their devices how
 /// the conversation stands. A row is deleted after its work is done, so a crash
-/// may repeat a push but loses none. Reads the disk, so it needs a thread of
-/// its own. Sets no timer while there is nothing to do.
+/// may repeat a push but loses only `held_pushes`. Reads the disk, so it needs
+/// a thread of its own. Sets no timer while there is nothing to do.
 class pusher_state : actor_scoped {
 public:
   static inline const char* name = "pusher";
@@ -167,16 +168,14 @@ private:
     for (user_id after;;) {
       const auto users
         = deps_.state->reachable(news.conv, after, limits::push_page);
-      const auto now = deps_.now();
+      auto pushes = make_pushes(news, users);
+      told += pushes.size();
+      if (is_large_group(news.conv))
+        pushes = AWAIT(held_.hold_for_online(std::move(pushes)));
       std::vector<task<apply_result>> commits;
-      for (const auto& user : users)
-        if (const auto member = deps_.state->member(news.conv, user))
-          if (const auto authors = find_notifying_authors(news, *member, now);
-              !authors.empty())
-            commits.push_back(commit_command(
-              self_, router, shard_of(user),
-              queue_push{user, news.conv, news.seq, now, authors}));
-      told += commits.size();
+      for (const auto& push : pushes)
+        commits.push_back(
+          commit_command(self_, router, shard_of(push.user), push));
       const auto queued = AWAIT_RESULT(when_all_ended(std::move(commits)));
       if (!queued || !led_.contains(shard))
         co_return drop_unpushed(news.conv, limits::push_retry_min);
@@ -189,6 +188,25 @@ private:
     schedule_check(shard, mono_now(self_) + in_ms(limits::push_delay));
     AWAIT(delay(self_, told * limits::push_member_rest));
     drop_unpushed(news.conv, limits::push_delay);
+  }
+
+  [[nodiscard]] std::vector<queue_push>
+  make_pushes(const storage::unpushed_item& news,
+              const std::vector<user_id>& users) const {
+    const auto now = deps_.now();
+    std::vector<queue_push> pushes;
+    for (const auto& user : users)
+      if (const auto member = deps_.state->member(news.conv, user))
+        if (auto authors = find_notifying_authors(news, *member, now);
+            !authors.empty())
+          pushes.push_back(
+            {user, news.conv, news.seq, now, std::move(authors)});
+    return pushes;
+  }
+
+  [[nodiscard]] bool is_large_group(const conv_id& conv) const {
+    const auto row = deps_.state->conversation(conv);
+    return row && row->member_count > limits::small_group_members_max;
   }
 
   /// Ends the conversation's job, and checks its shard again after `wait`.
@@ -531,6 +549,7 @@ private:
   pusher_actor::pointer self_;
   pusher_deps deps_;
   std::minstd_rand rng_;
+  held_pushes held_{self_, deps_.actors, *deps_.state};
   std::map<shard_id, led_shard> led_;
   tick_timer timer_;
   std::set<conv_id> unpushed_; // whose members are being told, or that rest

@@ -145,4 +145,29 @@ TEST_CASE_FIXTURE(pusher_fixture, "a shard that is led elsewhere is ignored") {
   CHECK(waiting() == 1);
 }
 
+TEST_CASE_FIXTURE(pusher_fixture, "in a large group, the push for a member who "
+                                  "is online waits outside the log") {
+  const auto hub = make_hub(limits::small_group_members_max, 1);
+  for (const auto& member : disk.db->state().members(hub, "", 1000))
+    present->push_back(
+      {.user = member.user, .status = presence_status::online});
+  say(hub);
+  settle();
+  CHECK(waiting() == 0);
+  std::size_t expected = 0;
+  SUBCASE("the connection was dead") {
+    expected = 1;
+  }
+  SUBCASE("the member reads it, and leaves") {
+    run_at(home, advance_mark{hub, present->back().user, {}, message_seq{1}});
+  }
+  SUBCASE("the member leaves much later") {
+    advance(limits::push_patience);
+  }
+  present->pop_back();
+  advance(limits::held_push_recheck);
+  settle();
+  CHECK(sender->requests.size() == expected);
+}
+
 } // namespace pusher_test
