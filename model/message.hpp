@@ -132,9 +132,12 @@ struct member_row {
   unix_ms muted_until_ms = 0; // may be in the past
   /// The stamp of the last mark or preference.
   log_index changed_at{};
+  /// The member's newest message, imports aside. 0: none is known.
+  message_seq last_sent{};
 
   static constexpr std::tuple added_fields{
-    added_field{&member_row::changed_at, 3}};
+    added_field{&member_row::changed_at, 3},
+    added_field{&member_row::last_sent, 3}};
 
   bool operator==(const member_row&) const = default;
 };

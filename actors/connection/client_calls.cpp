@@ -17,6 +17,11 @@ const conv_call* as_send(const client_calls::call& call) {
   return std::holds_alternative<frame::msg_send>(sent.op) ? &sent : nullptr;
 }
 
+/// A mark may wait at the leader, so no other call must wait for it.
+bool is_mark(const frame::op& op) {
+  return frame::declaration_of(op).overlap == overlaps::with_later_commands;
+}
+
 } // namespace
 
 void client_calls::call_conversation(command_ref ref, const person& by,
@@ -24,7 +29,7 @@ void client_calls::call_conversation(command_ref ref, const person& by,
                                      continuation then) {
   const bool may_escalate
     = by.role == user_role::admin && !by.needs_role && !is_direct(conv);
-  auto key = conv.value();
+  auto key = is_mark(op) ? "marks of " + conv.value() : conv.value();
   conv_call call{std::move(conv), by.user, client_.session, std::move(op)};
   call.hidden = by.hidden;
   call.rights = by.rights;
@@ -107,10 +112,12 @@ void client_calls::wake() {
   arm_tick();
 }
 
-/// Null if the call is not for a conversation.
+/// Null if the call takes no room in the window: it is not for a conversation,
+/// or it is a mark.
 const conv_id* client_calls::conversation_of(ticket id) {
   const auto& message = calls_.call(id).message;
   return message.match_elements<conv_call>()
+             && !is_mark(message.get_as<conv_call>(0).op)
            ? &message.get_as<conv_call>(0).conv
            : nullptr;
 }

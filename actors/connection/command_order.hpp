@@ -57,10 +57,13 @@ public:
   }
 
   void finish(ticket id) {
-    const auto queue = entries_.extract(id).mapped().queue;
-    --queue->second.running;
+    const auto finished = entries_.extract(id);
+    const auto queue = finished.mapped().queue;
+    --(finished.mapped().is_mark() ? queue->second.marks
+                                   : queue->second.running);
     advance(queue->second);
-    if (queue->second.running == 0 && queue->second.waiting.empty())
+    if (queue->second.running == 0 && queue->second.marks == 0
+        && queue->second.waiting.empty())
       queues_.erase(queue);
     if (barriers_.erase(id) > 0) {
       for (auto& [subject, held] : queues_)
@@ -73,6 +76,7 @@ public:
 private:
   struct subject_queue {
     std::list<ticket> waiting;
+    std::size_t marks = 0; // under way, and not counted as running
     std::size_t running = 0;
     overlaps overlap = overlaps::never; // of those that run
   };
@@ -85,6 +89,9 @@ private:
     bool is_released = false;
 
     [[nodiscard]] bool has_subject() const { return !queue->first.empty(); }
+    [[nodiscard]] bool is_mark() const {
+      return overlap == overlaps::with_later_commands;
+    }
   };
 
   [[nodiscard]] bool waits_at_barrier(ticket id) const {
@@ -97,16 +104,27 @@ private:
              [](const auto& earlier) { return earlier.second.has_subject(); });
   }
 
+  static bool may_start(overlaps overlap, const subject_queue& queue) {
+    if (overlap == overlaps::not_even_marks)
+      return queue.running == 0 && queue.marks == 0;
+    if (overlap == overlaps::with_later_commands)
+      overlap = overlaps::with_sends;
+    return queue.running == 0
+           || (overlap != overlaps::never && overlap == queue.overlap);
+  }
+
   void advance(subject_queue& queue) {
     while (!queue.waiting.empty()) {
       const auto& first = entries_.at(queue.waiting.front());
-      const bool may_overlap
-        = first.overlap != overlaps::never && first.overlap == queue.overlap;
-      if (!first.is_released || (queue.running > 0 && !may_overlap)
+      if (!first.is_released || !may_start(first.overlap, queue)
           || waits_at_barrier(queue.waiting.front()))
         return;
-      ++queue.running;
-      queue.overlap = first.overlap;
+      if (first.is_mark()) {
+        ++queue.marks;
+      } else {
+        ++queue.running;
+        queue.overlap = first.overlap;
+      }
       due_.splice(due_.end(), queue.waiting, queue.waiting.begin());
     }
   }

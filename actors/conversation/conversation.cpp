@@ -4,6 +4,7 @@
 
 #include "actors/conversation/conversation_creation.hpp"
 #include "actors/conversation/entries.hpp"
+#include "actors/conversation/member_marks.hpp"
 #include "actors/conversation/message_checks.hpp"
 #include "actors/conversation/missing_rights.hpp"
 #include "actors/conversation/stream_appends.hpp"
@@ -133,6 +134,8 @@ private:
       checks_.check_and_add(call, std::move(command), promise);
     } else if constexpr (requires { members_.on(call, request, promise); }) {
       members_.on(call, request, promise);
+    } else if constexpr (requires { marks_.on(call, request, promise); }) {
+      marks_.on(call, request, promise);
     } else if constexpr (requires { appends_.on(call, request, promise); }) {
       appends_.on(call, request, promise);
     } else if constexpr (requires { creation_.on(call, request, promise); }) {
@@ -245,6 +248,7 @@ private:
 
   conversation_context context_;
   member_state members_{context_};
+  member_marks marks_{context_, members_};
   entry_pipeline entries_{context_, members_};
   message_checks checks_{context_, entries_};
   stream_appends appends_{context_, entries_};

@@ -1,9 +1,8 @@
-// Lists members, and handles their marks, typing and preferences.
+// Lists members, and handles their typing and preferences.
 #include "actors/conversation/member_state.hpp"
 
 #include "actors/conversation/missing_rights.hpp"
 #include "actors/services/blocks.hpp"
-#include "model/conv_rules.hpp"
 #include "model/rights/moderation.hpp"
 #include "net/protocol/frame_codec.hpp"
 
@@ -78,17 +77,6 @@ void member_state::on(const conv_call& call, const frame::conv_info&,
     });
 }
 
-void member_state::on(const conv_call& call,
-                      const frame::mark_delivered& request,
-                      const reply_promise& promise) {
-  propose_marks(call, {.delivered = request.seq}, promise);
-}
-
-void member_state::on(const conv_call& call, const frame::mark_read& request,
-                      const reply_promise& promise) {
-  propose_marks(call, {.read = request.seq}, promise);
-}
-
 void member_state::on(const conv_call& call, const frame::mark_unread& request,
                       const reply_promise& promise) {
   propose_preference(
@@ -149,52 +137,6 @@ void member_state::send_preferences(const user_id& user) {
       });
 }
 
-/// Tries the marks on a copy of the member's row. So a mark that changes
-/// nothing stays out of the log, and none passes a message that the member
-/// cannot have seen yet.
-void member_state::propose_marks(const conv_call& call, mark_pair wanted,
-                                 const reply_promise& promise) {
-  const auto* member = context_.cached->member(call.user);
-  auto tried = member != nullptr ? *member : member_row{};
-  const bool hidden = is_hidden(call);
-  const bool clears_unread
-    = tried.unread && std::holds_alternative<frame::mark_read>(call.op);
-  const bool moves
-    = advance_marks(tried, wanted, context_.cached->head(), hidden);
-  if (member == nullptr || !(moves || clears_unread))
-    return context_.finish(promise, frame::done{});
-  context_.start_deadline(promise);
-  const advance_mark mark{context_.conv, call.user, tried.delivered,
-                          tried.read,    hidden,    clears_unread};
-  context_.commit(mark, [this, mark, promise](const apply_result& result) {
-    finish_mark(mark.hidden, result, promise);
-    if (mark.clears_unread && result.fresh)
-      send_preferences(mark.user);
-  });
-}
-
-void member_state::finish_mark(bool hidden, const apply_result& result,
-                               const reply_promise& promise) {
-  if (!context_.is_committed(result, promise))
-    return;
-  context_.finish(promise, frame::done{});
-  const auto* changes = result.as<written_rows>();
-  if (changes == nullptr)
-    return;
-  context_.cached->update(*changes);
-  const auto& member = changes->members.front();
-  // Large groups have no read receipts. Marks of an invisible user stay
-  // hidden, because they would reveal that the user is online.
-  const auto receivers
-    = context_.cached->is_small() && !hidden
-        ? context_.cached->everyone()
-        : std::make_shared<const std::vector<user_id>>(1, member.user);
-  context_.send_event({receivers},
-                      frame::mark_event{context_.conv, member.user,
-                                        member.delivered, member.read},
-                      context_.ephemeral("mark", member.user));
-}
-
 void member_state::propose_preference(const user_id& user,
                                       const command& command,
                                       const reply_promise& promise) {
@@ -212,7 +154,6 @@ void member_state::propose_preference(const user_id& user,
   });
 }
 
-/// Marks and typing would tell the others that the caller is online.
 bool member_state::is_hidden(const conv_call& call) const {
   return call.hidden || context_.cached->row().blocked;
 }

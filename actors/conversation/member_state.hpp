@@ -15,10 +15,6 @@ public:
           const reply_promise& promise);
   void on(const conv_call& call, const frame::conv_info&,
           const reply_promise& promise);
-  void on(const conv_call& call, const frame::mark_delivered& request,
-          const reply_promise& promise);
-  void on(const conv_call& call, const frame::mark_read& request,
-          const reply_promise& promise);
   void on(const conv_call& call, const frame::mark_unread& request,
           const reply_promise& promise);
   void on(const conv_call& call, const frame::typing_set& request,
@@ -27,15 +23,12 @@ public:
           const reply_promise& promise);
   /// Tells the user's sessions. A reader counts the unread messages.
   void send_preferences(const user_id& user);
+  /// Whether marks and typing must not reveal that the caller is online.
+  [[nodiscard]] bool is_hidden(const conv_call& call) const;
 
 private:
-  void propose_marks(const conv_call& call, mark_pair wanted,
-                     const reply_promise& promise);
-  void finish_mark(bool hidden, const apply_result& result,
-                   const reply_promise& promise);
   void propose_preference(const user_id& user, const command& command,
                           const reply_promise& promise);
-  [[nodiscard]] bool is_hidden(const conv_call& call) const;
   [[nodiscard]] right_set usable_rights(const conv_call& call) const;
 
   conversation_context& context_;

@@ -174,8 +174,15 @@ struct fan_out {
   /// Only for a new message: as in `conv_call`.
   unix_ms arrived_ms = 0;
   bool is_typing = false;
+  /// Skips the session that has set a mark. 0: skips none.
+  session_id except_session{};
+  /// All members may see this mark, however few of them get the frame.
+  bool is_public = false;
 
-  static constexpr std::tuple added_fields{added_field{&fan_out::is_typing, 3}};
+  static constexpr std::tuple added_fields{
+    added_field{&fan_out::is_typing, 3},
+    added_field{&fan_out::except_session, 3},
+    added_field{&fan_out::is_public, 3}};
 
   /// Typing, and the presence of others: an overloaded node may drop these
   /// first. Not a user's own status, and not the event that a block causes.
@@ -196,7 +203,8 @@ struct fan_out {
   /// Readers of the event feed may ask for these.
   [[nodiscard]] bool is_live_event() const noexcept {
     return content.outgoing.kind == net::traffic::ephemeral && !about.is_profile
-           && (users->size() > 1 || is_about_user() || is_for_watchers());
+           && (is_public || users->size() > 1 || is_about_user()
+               || is_for_watchers());
   }
 
   /// Whether `users` are the members of a large group. Then the list is sorted,

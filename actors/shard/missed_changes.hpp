@@ -84,6 +84,10 @@ private:
   void add_command(const advance_mark& mark) {
     mark.hidden ? add_private(mark) : add(mark.conv);
   }
+  void add_command(const advance_mark_batch& batch) {
+    for (const auto& mark : batch.marks)
+      add_command(mark);
+  }
   void add_command(const set_notify& level) { add_private(level); }
   void add_command(const set_unread& mark) { add_private(mark); }
 

@@ -2492,7 +2492,7 @@ components:
         $ref: "#/components/schemas/MessageClosedEvent"
     event.mark:
       summary: A member's marks have moved.
-      description: The node does not send this for marks that `message` implies.
+      description: It goes to the member's other sessions, and to the authors whom it concerns. The node does not send this for marks that `message` implies.
       payload:
         $ref: "#/components/schemas/MarkEvent"
     event.rights.changed:

@@ -51,12 +51,17 @@ enum class effect : std::uint8_t {
 enum class overlaps : std::uint8_t {
   never,
   with_reads,
-  /// Messages, marks and typing. Messages keep their order by
+  /// Messages and typing. Messages keep their order by
   /// `append_message::follows`, and the order of the rest does not matter.
   with_sends,
   /// Their offsets keep appends in order.
   with_appends,
-  last = with_appends,
+  /// Marks start as sends do. But they may wait at the leader, so later
+  /// commands do not wait for their answers.
+  with_later_commands,
+  /// As `never`, and it waits for marks too.
+  not_even_marks,
+  last = not_even_marks,
 };
 
 /// When a privilege that the command uses leaves a line in the log.

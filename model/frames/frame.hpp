@@ -23,7 +23,9 @@ struct mark_event {
 
   void describe(auto& d) const {
     d.event("mark", "A member's marks have moved.",
-            "The node does not send this for marks that `message` implies.");
+            "It goes to the member's other sessions, and to the authors whom "
+            "it concerns. The node does not send this for marks that `message` "
+            "implies.");
     d.required("conv", conv);
     d.required("user", user);
     d.required("delivered", delivered, api::head);

@@ -366,7 +366,8 @@ struct mark_delivered {
                                         .rank = needs::member,
                                         .does = effect::signals,
                                         .is_paged = false,
-                                        .overlap = overlaps::with_sends,
+                                        .overlap
+                                        = overlaps::with_later_commands,
                                         .audit = audited::unless_service};
   using answer = struct done;
 
@@ -395,7 +396,8 @@ struct mark_read {
                                         .rank = needs::member,
                                         .does = effect::signals,
                                         .is_paged = false,
-                                        .overlap = overlaps::with_sends,
+                                        .overlap
+                                        = overlaps::with_later_commands,
                                         .audit = audited::unless_service};
   using answer = struct done;
 

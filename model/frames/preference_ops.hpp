@@ -135,7 +135,7 @@ struct mark_unread {
                                         .rank = needs::member,
                                         .does = effect::signals,
                                         .is_paged = false,
-                                        .overlap = overlaps::never,
+                                        .overlap = overlaps::not_even_marks,
                                         .audit = audited::unless_service};
   using answer = struct done;
 

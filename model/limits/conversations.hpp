@@ -30,6 +30,18 @@ inline constexpr auto dedupe_disk_age_max = std::chrono::hours{24 * 30};
 /// clock that jumps by days does not make every `cid` old.
 inline constexpr auto log_step_max = std::chrono::minutes{1};
 
+// -- marks --------------------------------------------------------------------
+
+/// After a conversation has proposed marks, further ones gather for this long
+/// for each member beyond two, and at most for `mark_pause_max`.
+inline constexpr auto mark_pause_per_member = 5ms;
+inline constexpr auto mark_pause_max = 1500ms;
+/// Marks in one command of the log. So many do not wait for the pause to end.
+inline constexpr std::size_t mark_batch_max = 512;
+/// Marks of a conversation without an outcome. The rest of its room is for
+/// other commands. Beyond: `unavailable`, retry.
+inline constexpr std::size_t marks_pending_max = conversation_pending_max / 2;
+
 // -- streamed messages --------------------------------------------------------
 
 /// Bytes of the whole body, as JSON. Beyond: `too_large`, and it stays open.

@@ -170,6 +170,15 @@ struct advance_mark {
   bool clears_unread = false; // removes the member's `unread_mark`
 };
 
+/// Applies marks of one conversation in their order, and skips those of people
+/// who have left. Result: `written_rows`, if anything has changed.
+struct advance_mark_batch {
+  static constexpr unsigned wire_id = 128;
+  static constexpr version_number added_in = 3;
+
+  std::vector<advance_mark> marks{};
+};
+
 /// Deletes outbox rows of any shard, because their work is done.
 struct finish_outbox {
   static constexpr unsigned wire_id = 6;
@@ -765,7 +774,8 @@ using commands_of_directory = std::variant<set_profile, start_directory>;
 using commands_of_jobs = std::variant<advance_job, start_purge>;
 using commands_of_messages
   = std::variant<append_message, import_messages, advance_mark, edit_message,
-                 delete_message, react_message, pin_message>;
+                 delete_message, react_message, pin_message,
+                 advance_mark_batch>;
 using commands_of_retention = std::variant<expire_entries>;
 using commands_of_users
   = std::variant<set_last_seen, choose_status, count_bytes, put_membership,

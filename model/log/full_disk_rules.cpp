@@ -85,6 +85,7 @@ struct full_disk_rules {
 
   // Marks would fill the Raft log while a client only reads.
   bool operator()(const advance_mark&) const { return false; }
+  bool operator()(const advance_mark_batch&) const { return false; }
   bool operator()(const set_unread&) const { return false; }
   bool operator()(const set_notify&) const { return true; }
 

@@ -105,7 +105,8 @@ json declaration_json(const declaration& declared) {
                              "admin_unless_open admin owner"));
   add(result, "effect", effect_json(declared.does));
   add(result, "overlap",
-      name_of(declared.overlap, "never with_reads with_sends with_appends"));
+      name_of(declared.overlap, "never with_reads with_sends with_appends "
+                                "with_later_commands not_even_marks"));
   add(result, "audit", name_of(declared.audit, "always unless_service"));
   return result;
 }

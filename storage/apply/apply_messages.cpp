@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <utility>
 
 namespace caucus::storage {
@@ -322,6 +323,8 @@ struct message_commands : state_machine {
     advance_marks(sender.row, {entry.seq, entry.seq}, entry.seq, false);
     sender.row.read_ordinal = entry.ordinal;
     sender.row.unread.reset();
+    if (version_ >= advance_mark_batch::added_in)
+      sender.row.last_sent = entry.seq;
     view_.changed(sender);
     // After `announce`, the list may have the sender already.
     auto& members = changes.members;
@@ -395,6 +398,21 @@ struct message_commands : state_machine {
         && std::exchange(conv.marked_at, stamp()) != stamp())
       view_.changed(*at.conv);
     return {.fresh = true, .content = written_rows{.members = {row}}};
+  }
+
+  apply_result on(const advance_mark_batch& command) {
+    std::map<user_id, member_row> changed;
+    for (const auto& mark : command.marks) {
+      const auto result = on(mark);
+      if (const auto* written = result.as<written_rows>())
+        changed.insert_or_assign(mark.user, written->members.front());
+    }
+    if (changed.empty())
+      return {};
+    written_rows changes;
+    for (auto& [user, row] : changed)
+      changes.members.push_back(std::move(row));
+    return {.fresh = true, .content = std::move(changes)};
   }
 
   // -- edits, reactions and pins ---------------------------------------------

@@ -82,6 +82,7 @@ std::vector<command> one_of_each() {
                    {bob},
                    message_id{~0ULL}},
     advance_mark{conv, bob, message_seq{7}, message_seq{6}},
+    advance_mark_batch{{advance_mark{conv, bob, message_seq{7}}}},
     finish_outbox{{1, 2, ~0ULL}},
     admit_node{"h:1", "http://h", node_id{5}, 7, 8},
     set_node_state{node_id{5}, node_state::draining},

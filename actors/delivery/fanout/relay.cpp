@@ -177,7 +177,9 @@ private:
     std::size_t cost = 1;
     const auto post_to = [&](const std::vector<connection_actor>& sessions) {
       for (const auto& conn : sessions)
-        post_shared(self_, conn, msg);
+        if (broadcast.except_session == session_id{}
+            || broadcast.except_session != clients_.at(conn.id()).session)
+          post_shared(self_, conn, msg);
       cost += sessions.size();
     };
     if (broadcast.is_for_large_group()) {

@@ -60,6 +60,24 @@ TEST_CASE_FIXTURE(fixture, "a command holds its place until it is released") {
   CHECK(started() == "ab");
 }
 
+TEST_CASE_FIXTURE(
+  fixture, "a mark waits for a change, but holds up only `mark.unread`") {
+  const auto join = add('a', overlaps::never);
+  const auto mark = add('b', overlaps::with_later_commands);
+  const auto page = add('c', overlaps::with_reads);
+  const auto send = add('d', overlaps::with_sends);
+  CHECK(started() == "a");
+  order.finish(join);
+  CHECK(started() == "bc");
+  order.finish(page);
+  CHECK(started() == "d");
+  order.finish(send);
+  add('e', overlaps::not_even_marks);
+  CHECK(started().empty());
+  order.finish(mark);
+  CHECK(started() == "e");
+}
+
 TEST_CASE_FIXTURE(fixture, "a barrier is ordered with all that has a subject") {
   add('a', overlaps::with_reads, "");
   const auto earlier = add('b', overlaps::never);

@@ -171,6 +171,7 @@ TEST_CASE_FIXTURE(in_a_club, "the cached members are the rows on disk") {
     for (const auto& row : std::get<frame::member_page>(*page).members)
       cached.push_back(row.member);
     CHECK(cached == disk->conversation(room).members);
+    advance(limits::mark_pause_max);
   }
   CHECK(disk->conversation_reads == 1);
 }

@@ -46,7 +46,7 @@ struct with_rooms : fake_node {
 } // namespace
 
 TEST_CASE_FIXTURE(with_rooms,
-                  "a read mark is stored and reported to all members") {
+                  "a read mark is stored and reported to the author") {
   post("ann", room);
   CHECK(read("bob", room, 1) == errc::none);
   CHECK(disk->logged<advance_mark>().size() == 1);

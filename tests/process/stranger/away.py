@@ -91,6 +91,8 @@ async def slow(url):
         await bob.heard("conv.added", conv=conv)
     await bob.knows(busy, first)
     await bob.call("presence.watch", conv=busy)
+    own = await bob.send(busy, "own", {"text": "only authors hear of marks"})
+    await bob.knows(busy, own["seq"])
 
     bob.reading.clear()
     head = 0
@@ -102,7 +104,7 @@ async def slow(url):
     direct = (await ann.call("conv.create", kind="direct", members=["slow.bob"]))["conv"]
     await ann.send(direct, "direct", {"text": "first"})
     await ann.call("conv.remove", conv=left, members=["slow.bob"])
-    await dee.call("mark.read", conv=busy, seq=head - 1)
+    await dee.call("mark.read", conv=busy, seq=first)
     await dee.call("mark.read", conv=busy, seq=head)
     await dee.call("typing", conv=busy, on=True)
     await dee.call("typing", conv=busy, on=False)

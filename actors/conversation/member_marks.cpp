@@ -1,0 +1,157 @@
+// Commits marks in batches, and tells those whom they concern.
+#include "actors/conversation/member_marks.hpp"
+
+#include "actors/conversation/mark_rules.hpp"
+#include "model/conv_rules.hpp"
+#include "net/protocol/frame_codec.hpp"
+
+#include <set>
+#include <unordered_map>
+#include <utility>
+
+namespace caucus {
+
+void member_marks::on(const conv_call& call,
+                      const frame::mark_delivered& request,
+                      const reply_promise& promise) {
+  add_mark(call, {.delivered = request.seq}, promise);
+}
+
+void member_marks::on(const conv_call& call, const frame::mark_read& request,
+                      const reply_promise& promise) {
+  add_mark(call, {.read = request.seq}, promise);
+}
+
+/// Tries the marks on a copy of the member's row. So a mark that changes
+/// nothing stays out of the log, and none passes a message that the member
+/// cannot have seen yet.
+void member_marks::add_mark(const conv_call& call, mark_pair wanted,
+                            const reply_promise& promise) {
+  const auto* member = context_.cached->member(call.user);
+  if (member == nullptr) // a service or an admin
+    return context_.finish(promise, frame::done{});
+  auto tried = *member;
+  const bool hidden = members_.is_hidden(call);
+  const bool clears_unread
+    = tried.unread && std::holds_alternative<frame::mark_read>(call.op);
+  if (!advance_marks(tried, wanted, context_.cached->head(), hidden)
+      && !clears_unread)
+    return context_.finish(promise, frame::done{});
+  if (pending_ >= limits::marks_pending_max)
+    return context_.refuse(promise, errc::unavailable);
+  ++pending_;
+  context_.start_deadline(promise);
+  advance_mark mark{context_.conv, call.user, tried.delivered,
+                    tried.read,    hidden,    clears_unread};
+  waiting_.push_back({std::move(mark), call.session, promise});
+  propose_when_due();
+}
+
+/// How much longer the waiting marks gather. Nothing else delays a mark.
+mono_ms member_marks::wait_ms() const {
+  if (waiting_.size() >= limits::mark_batch_max || !is_upgraded())
+    return 0;
+  return std::max<mono_ms>(pause_ends_ - mono_now(context_.self), 0);
+}
+
+void member_marks::propose_when_due() {
+  if (waiting_.empty())
+    return;
+  const std::chrono::milliseconds wait{wait_ms()};
+  if (wait.count() == 0)
+    return propose_batch();
+  if (!std::exchange(timer_armed_, true))
+    context_.self->run_delayed(wait, [this] {
+      timer_armed_ = false;
+      propose_when_due();
+    });
+}
+
+void member_marks::propose_batch() {
+  pause_ends_ = mono_now(context_.self)
+                + mark_pause_ms(context_.cached->row().member_count);
+  const auto marks = std::make_shared<const batch>(std::exchange(waiting_, {}));
+  const auto then = [this, marks](const apply_result& result) {
+    finish_batch(*marks, result);
+  };
+  if (marks->size() == 1)
+    return context_.commit(marks->front().mark, then);
+  advance_mark_batch joined;
+  for (const auto& waiting : *marks)
+    joined.marks.push_back(waiting.mark);
+  context_.commit(std::move(joined), then);
+}
+
+void member_marks::finish_batch(const batch& marks,
+                                const apply_result& result) {
+  if (result.error == errc::timeout)
+    return context_.abandon_state();
+  pending_ -= marks.size();
+  for (const auto& waiting : marks)
+    if (context_.is_committed(result, waiting.promise))
+      context_.finish(waiting.promise, frame::done{});
+  if (const auto* changes = result.as<written_rows>()) {
+    announce_batch(marks, *changes); // compares with the cached rows
+    context_.cached->update(*changes);
+  }
+}
+
+void member_marks::announce_batch(const batch& marks,
+                                  const written_rows& changes) {
+  std::unordered_map<user_id, session_id> senders;
+  std::set<user_id> cleared;
+  for (const auto& [mark, session, promise] : marks) {
+    auto& sender = senders.try_emplace(mark.user, session).first->second;
+    if (sender != session)
+      sender = session_id{}; // each device must hear of the other one's mark
+    if (mark.clears_unread)
+      cleared.insert(mark.user);
+  }
+  for (const auto& reader : changes.members)
+    send_mark(reader, senders.at(reader.user));
+  for (const auto& user : cleared)
+    members_.send_preferences(user);
+}
+
+/// Large groups have no read receipts. Marks of an invisible user stay hidden,
+/// because they would reveal that the user is online.
+void member_marks::send_mark(const member_row& reader, session_id except) {
+  const auto send = [&](std::vector<user_id> users, mark_pair marks,
+                        bool is_public) {
+    auto outgoing = context_.ephemeral("mark", reader.user);
+    outgoing.frame
+      = std::make_shared<const std::string>(net::encode_event(frame::mark_event{
+        context_.conv, reader.user, marks.delivered, marks.read}));
+    send_to_users(
+      context_.self, context_.services->actors,
+      {.users = std::make_shared<const std::vector<user_id>>(std::move(users)),
+       .content = {std::move(outgoing)},
+       .by = context_.origin,
+       .except_session = is_upgraded() ? except : session_id{},
+       .is_public = is_upgraded() && is_public});
+  };
+  const auto& cached = *context_.cached;
+  const auto* old = cached.is_small() ? cached.member(reader.user) : nullptr;
+  const auto shown = shown_marks(reader);
+  const bool is_public = old != nullptr && shown_marks(*old) != shown;
+  if (is_public) {
+    const bool tells_all = cached.is_direct() || !is_upgraded();
+    std::vector<user_id> users;
+    for (const auto& user : *cached.everyone())
+      if (tells_all || user == reader.user
+          || concerns_author(*cached.member(user), shown_marks(*old), shown))
+        users.push_back(user);
+    send(std::move(users), shown, true);
+  }
+  if (!is_public || reader.shown)
+    send({reader.user}, {reader.delivered, reader.read}, false);
+}
+
+/// Whether the cluster has batches of marks, and the fields that came with
+/// them.
+bool member_marks::is_upgraded() const {
+  return context_.services->settings.cluster_version()
+         >= advance_mark_batch::added_in;
+}
+
+} // namespace caucus

@@ -1,0 +1,49 @@
+// How far the members of a conversation have received and read it.
+#pragma once
+
+#include "actors/conversation/conversation_context.hpp"
+#include "actors/conversation/member_state.hpp"
+
+#include <vector>
+
+namespace caucus {
+
+/// Proposes the first mark at once, and those of the following pause together.
+/// Answers each after its commit.
+class member_marks {
+public:
+  member_marks(conversation_context& context, member_state& members)
+    : context_(context), members_(members) {}
+
+  void on(const conv_call& call, const frame::mark_delivered& request,
+          const reply_promise& promise);
+  void on(const conv_call& call, const frame::mark_read& request,
+          const reply_promise& promise);
+
+private:
+  struct waiting_mark {
+    advance_mark mark;
+    session_id session;
+    reply_promise promise;
+  };
+  using batch = std::vector<waiting_mark>;
+
+  void add_mark(const conv_call& call, mark_pair wanted,
+                const reply_promise& promise);
+  [[nodiscard]] mono_ms wait_ms() const;
+  void propose_when_due();
+  void propose_batch();
+  void finish_batch(const batch& marks, const apply_result& result);
+  void announce_batch(const batch& marks, const written_rows& changes);
+  void send_mark(const member_row& reader, session_id except);
+  [[nodiscard]] bool is_upgraded() const;
+
+  conversation_context& context_;
+  member_state& members_;
+  batch waiting_;
+  std::size_t pending_ = 0; // marks that wait here or for their commit
+  mono_ms pause_ends_ = 0;
+  bool timer_armed_ = false;
+};
+
+} // namespace caucus

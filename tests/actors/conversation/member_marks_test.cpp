@@ -1,0 +1,109 @@
+// Tests how a conversation gathers marks, and whom it tells.
+#include "tests/fixtures/actors/fake_node.hpp"
+
+#include <doctest/doctest.h>
+
+namespace member_marks_test {
+
+using namespace caucus;
+using namespace caucus::test;
+using name_list = std::vector<std::string>;
+
+const conv_id room{"g:1"};
+
+struct with_readers : fake_node {
+  static std::string name_of(std::size_t i) { return "u" + std::to_string(i); }
+
+  /// "u0" writes the first message.
+  void make_room(std::size_t size) {
+    name_list people;
+    for (std::size_t i = 0; i < size; ++i)
+      disk->add_user(people.emplace_back(name_of(i)));
+    std::ranges::sort(people);
+    disk->add_group(room.value(), people);
+    post("u0");
+  }
+
+  void post(const std::string& user) {
+    REQUIRE(error_of(ask_conv(user, room, message(room, "c"))) == errc::none);
+    forget();
+  }
+
+  void read(const std::string& user, std::uint64_t seq,
+            std::uint64_t session = 7, bool hidden = false) {
+    conv_call call{room, user_id{user}, session_id{session},
+                   frame::mark_read{room, message_seq{seq}}};
+    call.hidden = hidden;
+    tell(client, user, call);
+    run();
+  }
+
+  caf::actor client = new_client();
+};
+
+TEST_CASE_FIXTURE(
+  with_readers,
+  "a message that 1,000 people read within 10 s takes at most 10 commands") {
+  make_room(1000);
+  const auto before = disk->log.size() - 1;
+  for (std::size_t i = 1; i < 1000; ++i) {
+    read(name_of(i), 1);
+    advance(std::chrono::milliseconds{10});
+  }
+  advance(limits::mark_pause_max);
+  CHECK(disk->log.size() - before <= 10);
+  CHECK(std::ranges::count(*answers, errc::none, &outcome::error) == 999);
+  const auto stored = disk->conversation(room).members;
+  CHECK(std::ranges::count(stored, message_seq{1}, &member_row::read) == 1000);
+}
+
+TEST_CASE_FIXTURE(with_readers, "a lone mark does not wait, and gathered ones "
+                                "are answered after their commit") {
+  make_room(5);
+  for (const auto* user : {"u1", "u2", "u3"})
+    read(user, 1);
+  CHECK(answers->size() == 1);
+  REQUIRE(
+    ask_conv("u2", room, frame::conv_leave{room})); // spoils no other mark
+  script->hold = true;
+  advance(limits::mark_pause_max);
+  CHECK(answers->size() == 1);
+  commit();
+  CHECK(std::ranges::count(*answers, errc::none, &outcome::error) == 3);
+  CHECK(events("mark").size() == 2);
+}
+
+TEST_CASE_FIXTURE(with_readers, "a mark goes to the reader's other sessions, "
+                                "and to the authors that it passes") {
+  make_room(5);
+  read("u2", 1);
+  post("u1");
+  read("u2", 2);
+  read("u3", 1);
+  read("u3", 2, 8);
+  advance(limits::mark_pause_max);
+  const auto told = events("mark");
+  REQUIRE(told.size() == 2);
+  CHECK(names(*told[0].users) == name_list{"u1", "u2"});
+  CHECK(told[0].except_session == session_id{7});
+  CHECK(names(*told[1].users) == name_list{"u0", "u1", "u3"});
+  CHECK(told[1].except_session == session_id{});
+}
+
+TEST_CASE_FIXTURE(with_readers,
+                  "a hidden mark stays hidden in a batch with a visible one") {
+  make_room(5);
+  read("u2", 1);
+  post("u1");
+  read("u3", 1);
+  read("u3", 2, 7, true);
+  advance(limits::mark_pause_max);
+  const auto told = events("mark");
+  REQUIRE(told.size() == 2);
+  CHECK(told[0].content.outgoing.frame->find(R"("read":1)")
+        != std::string::npos);
+  CHECK(names(*told[1].users) == name_list{"u3"});
+  CHECK(!told[1].is_live_event());
+}
+
+} // namespace member_marks_test
