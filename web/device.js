@@ -17,8 +17,10 @@ export function followDevice(store, client, written, signal) {
   // client checks whether the connection works.
   listen(window, "offline", () => client.wake());
   listen(document, "visibilitychange", () => {
-    if (document.hidden)
+    if (document.hidden) {
+      client.flushMarks();
       return store.lookAway();
+    }
     client.wake();
     store.emit("change");
   });

@@ -198,6 +198,8 @@ export class CaucusClient<B extends object = Body> {
   loadOlder(conv: string, limit?: number): Promise<number>;
   /** Marks everything up to `seq` as read, and undoes `markUnread`. */
   markRead(conv: string, seq: number): void;
+  /** Sends gathered marks now. Call this when your page is hidden: it may never run again. */
+  flushMarks(): void;
   /** Tells the other members that the user is typing, or has stopped. Repeat `on` every 3 s.
    * Does nothing offline. */
   typing(conv: string, on: boolean): void;

@@ -193,6 +193,7 @@ export class CaucusClient extends Commands {
   }
 
   close() {
+    this.#inbox.marks.close();
     this.#socket.close();
   }
 
@@ -212,6 +213,7 @@ export class CaucusClient extends Commands {
       this.emit("ready", { resumed });
       this.#sender.resume();
       this.#status.say();
+      this.#inbox.marks.sendDue();
       if (resumed)
         this.#inbox.loadMarks();
       this.#inbox.fillHoles();
@@ -352,10 +354,19 @@ export class CaucusClient extends Commands {
   markRead(conv, seq) {
     const one = this.conversations.get(conv);
     const wasMarked = one?.clearUnreadMark();
-    if (one && (this.#inbox.raiseMarks(one, { read: seq }) || wasMarked))
-      this.#socket.tell("mark.read", { conv, seq });
-    if (wasMarked)
+    if (one?.raiseMarks({ read: seq }) || wasMarked) {
+      this.#inbox.marks.owe(one, "read");
       this.emit("conversation", one);
+    }
+  }
+
+  markUnread(conv, seq) {
+    this.#inbox.marks.flush(conv); // a later read mark would undo it
+    return super.markUnread(conv, seq);
+  }
+
+  flushMarks() {
+    this.#inbox.marks.flush();
   }
 
   typing(conv, on) {

@@ -1,6 +1,6 @@
 // Shows who has read a message.
 
-import { isLargeGroup } from "../state/group_watch.js";
+import { isLargeGroup } from "../client/conversation.js";
 import { personAvatar } from "../ui/avatar.js";
 import { h } from "../ui/dom.js";
 import { openPopover } from "../ui/menu.js";

@@ -1,13 +1,7 @@
 // Watches the open group. Otherwise the node sends neither the presence, the
 // typing nor the new names of its members.
 
-/** The node's limit for events about the marks of members. */
-const SMALL_GROUP_MAX = 100;
 const RETRY_MS = 1000;
-
-export function isLargeGroup(conversation) {
-  return conversation?.members > SMALL_GROUP_MAX;
-}
 
 export class GroupWatch {
   /** Whether the node has confirmed the watch. */

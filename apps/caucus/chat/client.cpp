@@ -26,6 +26,8 @@ constexpr auto typing_shown = limits::typing_lease;
 constexpr auto presence_retry = 2s;
 /// Marks wait this long, so that the client can send several together.
 constexpr auto marks_delay = 200ms;
+/// Marks without an answer. The connection's other room is for sends.
+constexpr std::size_t marks_in_flight_max = 32;
 /// Time for missing entries to arrive by themselves before we fetch them.
 constexpr auto hole_grace = 250ms;
 /// The wait before a retry, if the node does not name one.
@@ -328,9 +330,6 @@ void client::take_row(const row& from) {
   auto& conversation = registry_.ensure(from.conv, start);
   conversation.take_row(from);
   take_first_seq(conversation, from.first_seq);
-  // Marks get no answer. This node lacks ours, so we send it again.
-  if (conversation.read > from.read)
-    owe_mark(from.conv);
   plan_fill(conversation, 0ms);
   load_open_texts(conversation);
   // A row leaves out edits, reactions and pins. They are holes, which the
@@ -398,7 +397,7 @@ void client::deliver(conversation& conversation,
       send_queue_.settle(entry.cid);
     else if ((entry.kind == entry_kind::message || !entry.stream.empty())
              && conversation.raise_delivered(entry.seq))
-      owe_mark(conversation.conv());
+      owe_mark(conversation.conv(), mark_kind::delivered);
     conversation.typists.erase(entry.from);
     conversation.follow(entry, options_.user);
   }
@@ -419,26 +418,45 @@ void client::drop(const std::string& conv, const failure& why) {
 
 void client::mark_read(conversation& conversation) {
   if (conversation.raise_read(conversation.log.seen()))
-    owe_mark(conversation.conv());
+    owe_mark(conversation.conv(), mark_kind::read);
 }
 
-void client::owe_mark(const std::string& conv) {
+void client::owe_mark(const std::string& conv, mark_kind kind) {
   if (marks_owed_.empty() && state_ == client_state::online)
     later(marks_delay, [this] { send_marks(); });
-  marks_owed_.insert(conv);
+  marks_owed_.emplace(conv, kind);
 }
 
 void client::send_marks() {
   if (state_ != client_state::online)
     return; // `go_online` calls this again
-  for (const auto& conv : std::exchange(marks_owed_, {}))
-    if (const auto* conversation = registry_.at(conv)) {
-      // `mark.read` also moves the delivered mark.
-      const auto read = conversation->read >= conversation->delivered;
-      tell({{"op", read ? "mark.read" : "mark.delivered"},
-            {"conv", conv},
-            {"seq", read ? conversation->read : conversation->delivered}});
-    }
+  for (const auto& [conv, kind] : std::exchange(marks_owed_, {})) {
+    if (marks_in_flight_ >= marks_in_flight_max || now_ < marks_retry_at_)
+      owe_mark(conv, kind);
+    else if (const auto* conversation = registry_.at(conv))
+      send_mark(*conversation, kind);
+  }
+}
+
+void client::send_mark(const conversation& conversation, mark_kind kind) {
+  const bool is_read = kind == mark_kind::read;
+  // `mark.read` also moves the delivered mark, and a large group shows none.
+  if (!is_read
+      && (conversation.delivered <= conversation.read
+          || conversation.about.members > limits::small_group_members_max))
+    return;
+  ++marks_in_flight_;
+  ask({{"op", is_read ? "mark.read" : "mark.delivered"},
+       {"conv", conversation.conv()},
+       {"seq", is_read ? conversation.read : conversation.delivered}},
+      [this, conv = conversation.conv(), kind](const packet& answer) {
+        --marks_in_flight_;
+        if (!answer.refused || !answer.refused->retry)
+          return;
+        if (connected())
+          marks_retry_at_ = now_ + retry_delay;
+        owe_mark(conv, kind);
+      });
 }
 
 // -- what is missing ----------------------------------------------------------

@@ -165,6 +165,8 @@ public:
 
 private:
   /// A command without an answer yet.
+  enum class mark_kind { delivered, read };
+
   struct request {
     std::string unsent{}; // empty: sent
     answer then{};
@@ -204,8 +206,9 @@ private:
   void take_typing(const packet& packet);
   void deliver(conversation& conversation, const std::vector<entry>& entries);
   void drop(const std::string& conv, const failure& why);
-  void owe_mark(const std::string& conv);
+  void owe_mark(const std::string& conv, mark_kind kind);
   void send_marks();
+  void send_mark(const conversation& conversation, mark_kind kind);
   // -- what is missing
   /// Asks for what is new, or for all conversations the first time. The answer
   /// has pages: this one comes after the conversation `after`.
@@ -242,7 +245,9 @@ private:
   send_queue send_queue_;
   std::set<std::string> rows_asked_;
   std::set<std::pair<std::string, std::uint64_t>> texts_wanted_;
-  std::set<std::string> marks_owed_;
+  std::set<std::pair<std::string, mark_kind>> marks_owed_;
+  std::size_t marks_in_flight_ = 0;
+  clock::time_point marks_retry_at_{};
   std::string watched_; // the open group; empty: none
   client_state state_ = client_state::stopped;
   std::string reason_;

@@ -176,10 +176,11 @@ export class Connection {
   #enqueue(text) {
     this.#outgoing.push(text);
     if (this.#outgoing.length === 1)
-      queueMicrotask(() => this.#flush());
+      queueMicrotask(() => this.flush());
   }
 
-  #flush() {
+  /** Writes the commands of this turn now. */
+  flush() {
     const commands = this.#outgoing;
     this.#outgoing = [];
     for (const batch of batchesOf(commands, FRAME_COMMANDS_MAX, FRAME_BYTES_MAX, String))

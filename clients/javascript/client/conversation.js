@@ -6,6 +6,13 @@ import { MessageLog } from "./message_log.js";
 const ROW_FIELDS = ["kind", "title", "peer", "creator", "created", "open",
                     "public", "role", "members", "data"];
 
+const SMALL_GROUP_MAX = 100;
+
+/** In a large group, nobody is shown whether a message was delivered. */
+export function isLargeGroup(conversation) {
+  return conversation?.members > SMALL_GROUP_MAX;
+}
+
 export class Conversation {
   log;
   kind = "group";

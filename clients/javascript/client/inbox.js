@@ -3,9 +3,10 @@
 // node what was delivered.
 
 import { catchUp, knownOf, loadList, loadOlder } from "./catch_up.js";
-import { Conversation } from "./conversation.js";
+import { Conversation, isLargeGroup } from "./conversation.js";
 import { isMessage } from "./entries.js";
 import { Holes } from "./holes.js";
+import { Marks } from "./marks.js";
 import { StreamReader } from "./streams/stream_reader.js";
 
 const ROW_RETRY_MS = 1500;
@@ -22,6 +23,7 @@ export class Inbox {
   me = null;
   /** conv -> Conversation */
   conversations = new Map();
+  marks;
   #socket;
   #outbox;
   #timers;
@@ -39,6 +41,10 @@ export class Inbox {
     this.#timers = timers;
     this.#random = random;
     this.#emit = emit;
+    this.marks = new Marks({
+      socket, timers, random,
+      onRead: one => one.wantsRow && this.loadRow(one.conv).catch(() => {}),
+    });
     this.#streams = new StreamReader({
       socket, timers,
       onChange: (conversation, message) => emit("stream", { conversation, message }),
@@ -175,11 +181,6 @@ export class Inbox {
     }
     this.#takeFirstSeq(one, row);
     one.absorb(row);
-    // Marks are sent without asking for a reply. Send a lost one again.
-    if (one.read > row.read)
-      this.#socket.tell("mark.read", { conv, seq: one.read });
-    if (one.delivered > Math.max(one.read, row.delivered))
-      this.#socket.tell("mark.delivered", { conv, seq: one.delivered });
     one.log.noteHead(head);
     // The newest page does not say what happened to older messages, so it cannot
     // continue a run. Holes asks for a page that does.
@@ -213,6 +214,7 @@ export class Inbox {
     if (!one)
       return;
     this.conversations.delete(conv);
+    this.marks.drop(conv);
     for (const { cid } of this.#outbox.of(conv))
       this.#outbox.discard(cid);
     this.#emit("removed", one);
@@ -274,14 +276,13 @@ export class Inbox {
     this.#emit("conversation", one);
   }
 
-  /** Raises the user's marks. Returns whether one of them rose. */
+  /** Takes marks of the user that the node has stored. */
   raiseMarks(one, marks) {
     if (!one.raiseMarks(marks))
-      return false;
+      return;
     if (one.wantsRow)
       this.loadRow(one.conv).catch(() => {});
     this.#emit("conversation", one);
-    return true;
   }
 
   /** Adds a sent message at the seq of its ack. Its event may never come. */
@@ -349,10 +350,12 @@ export class Inbox {
 
   /** The node pushes the `close` of a streamed message unless it is confirmed too. */
   #tellDelivered(one, close) {
+    if (one.unknown || isLargeGroup(one))
+      return;
     const { last } = one;
     const seq = Math.max(last && last.from !== this.me ? last.seq : 0, close?.seq ?? 0);
     if (seq > 0 && one.raiseMarks({ delivered: seq }))
-      this.#socket.tell("mark.delivered", { conv: one.conv, seq });
+      this.marks.owe(one, "delivered");
   }
 
   /** Loads older entries. Returns the lines that they add. */

@@ -80,6 +80,7 @@ export class ReconnectingSocket {
     ++this.#generation;
     this.#useless.clear();
     this.#setState("stopped", 0, this.failure);
+    this.#connection?.flush(); // the last marks
     this.#connection?.end(1000);
     this.#connection = null;
   }

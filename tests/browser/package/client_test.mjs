@@ -196,13 +196,13 @@ describe("messages that come in", () => {
 
   it("move the delivered mark, unless they are one's own", async () => {
     const node = oneConversation();
-    const { client } = await connected(node);
+    const { client, timers } = await connected(node);
     await client.send("c", { text: "mine" });
-    assert.equal(node.count("mark.delivered"), 0);
+    await timers.advance(1000);
     node.tellEntry(node.append("c", "ben", "theirs"));
-    await settled();
-    assert.deepEqual(node.heard.filter(({ op }) => op === "mark.delivered"),
-                     [{ op: "mark.delivered", conv: "c", seq: 2 }]);
+    await timers.advance(1000);
+    assert.deepEqual(node.heard.filter(({ op }) => op === "mark.delivered")
+      .map(({ seq }) => seq), [2]);
   });
 });
 

@@ -36,7 +36,7 @@ describe("a reader", () => {
   it("confirms the close, so that it is not pushed", async () => {
     node.intercept = command => command.op === "mark.delivered" && asked.push(command.seq);
     close("ab");
-    await settled();
+    await timers.advance(1000);
     assert.deepEqual(asked, [3]);
   });
 

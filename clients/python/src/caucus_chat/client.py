@@ -20,6 +20,7 @@ from .connection import Connection
 from .errors import CaucusError, backoff, is_removed_already, retry_wait
 from .files import Access, FileCommands
 from .inbox import Inbox
+from .marks import Marks
 from .streams import StreamCommands
 from .transport import bearer, open_http
 from .types import Event, Right
@@ -100,6 +101,7 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
         self._typists = Typists(self._inbox.take)
         self._watched: set[str] = set()
         self._lost_watches: asyncio.Queue[float] = asyncio.Queue()  # delays in s
+        self._marks = Marks(lambda op, fields: self.command(op, repeat=True, **fields))
         self._online: asyncio.Future[Connection] | None = None
         self._tasks: list[asyncio.Task[None]] = []
 
@@ -192,6 +194,10 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
     async def _persist(self, op: str, /, **fields: Any) -> Any:
         if op == "msg.send" and not fields.get("stream"):
             return await self._ask_for_ever(op, checked_fields(fields))
+        if op in ("mark.read", "mark.delivered"):
+            return await self._marks.send(op, **fields)
+        if op == "mark.unread":  # a later read mark would undo it
+            await self._marks.wait_for_read(fields["conv"])
         return await self.command(op, repeat=True, **fields)
 
     async def _ask_for_ever(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:

@@ -1,0 +1,100 @@
+// Gathers the user's marks, and repeats each until the node has answered it.
+
+import { retryWaitMs } from "./backoff.js";
+
+/** A delivered mark waits this long, because a read mark may replace it. */
+const DELIVERED_WAIT_MS = 250;
+/** The least time between two marks of one kind in one conversation. */
+const PAUSE_MS = 1000;
+/** Marks without an answer. The connection's other room is for sends. */
+const IN_FLIGHT_MAX = 32;
+
+export class Marks {
+  #socket;
+  #timers;
+  #random;
+  #onRead;
+  /** key -> {conversation, kind, tries}: the marks that must still be sent. */
+  #owed = new Map();
+  /** key -> timer: no such mark leaves before the timer ends. */
+  #pauses = new Map();
+  #inFlight = 0;
+
+  /** `onRead(conversation)`: the node has stored a read mark. */
+  constructor({ socket, timers, random, onRead }) {
+    this.#socket = socket;
+    this.#timers = timers;
+    this.#random = random;
+    this.#onRead = onRead;
+  }
+
+  /** The conversation's mark has risen. `kind`: "read" or "delivered". */
+  owe(conversation, kind) {
+    const key = `${kind} ${conversation.conv}`;
+    this.#owed.set(key, { conversation, kind, tries: 1 });
+    if (kind === "read")
+      this.sendDue();
+    else if (!this.#pauses.has(key))
+      this.#pause(key, DELIVERED_WAIT_MS);
+  }
+
+  /** Sends the marks whose pause is over. Call this after a new connection. */
+  sendDue() {
+    for (const [key, mark] of this.#owed) {
+      if (!this.#socket.online || this.#inFlight >= IN_FLIGHT_MAX)
+        return;
+      if (!this.#pauses.has(key))
+        this.#send(key, mark);
+    }
+  }
+
+  /** Sends the marks of one conversation, or of all, without a further wait. */
+  flush(conv) {
+    for (const [key, mark] of this.#owed)
+      if (this.#socket.online && (conv === undefined || conv === mark.conversation.conv))
+        this.#send(key, mark);
+  }
+
+  /** Forgets the marks of a conversation that is gone. */
+  drop(conv) {
+    for (const kind of ["read", "delivered"])
+      this.#owed.delete(`${kind} ${conv}`);
+  }
+
+  /** Sends what it can, and leaves no timer behind. */
+  close() {
+    this.flush();
+    this.#pauses.forEach(timer => this.#timers.clear(timer));
+    this.#pauses.clear();
+  }
+
+  #pause(key, delayMs) {
+    if (this.#pauses.has(key))
+      this.#timers.clear(this.#pauses.get(key));
+    this.#pauses.set(key, this.#timers.set(() => {
+      this.#pauses.delete(key);
+      this.sendDue();
+    }, delayMs));
+  }
+
+  async #send(key, { conversation, kind, tries }) {
+    const { conv, [kind]: seq } = conversation;
+    this.#owed.delete(key);
+    if (kind === "delivered" && seq <= conversation.read)
+      return;
+    this.#pause(key, PAUSE_MS);
+    ++this.#inFlight;
+    const error = await this.#socket.request(`mark.${kind}`, { conv, seq })
+      .then(() => null, failure => failure);
+    --this.#inFlight;
+    // A late read mark would remove an unread mark that was set after it.
+    if (error?.retry && (kind === "delivered" || conversation.unreadFrom === null)) {
+      this.#owed.set(key, { conversation, kind, tries: tries + 1 });
+      if (this.#socket.online)
+        this.#pause(key, retryWaitMs(error, tries, this.#random));
+    } else if (!error && kind === "read") {
+      this.#onRead(conversation);
+    }
+    this.sendDue();
+  }
+}

@@ -1,0 +1,87 @@
+// Counts what one message causes, marks included, with the real client.
+import { randomUUID } from "node:crypto";
+import WebSocket from "ws";
+import { CaucusClient } from "../../../../clients/javascript/caucus.js";
+import { addKey } from "../back_end.mjs";
+import { Client } from "../client.mjs";
+import { mint } from "../token.mjs";
+import { parallel, rest, until } from "../wait.mjs";
+
+async function createGroup(node, people) {
+  const name = `m${randomUUID().slice(0, 8)}`;
+  const token = await addKey(node, name);
+  const service = await until("the key", () => Client.open(node, { user: name, token }).catch(() => null));
+  const members = Array.from({ length: people }, (_, i) => `${name}-${i}`);
+  const conv = `a:${name}`;
+  await parallel(members, 16, (user) => service.ask("user.put", { user }));
+  await service.ask("conv.put", { conv, members });
+  service.terminate();
+  return { conv, members };
+}
+
+/// A WebSocket class that adds the packets of both directions to the list.
+function recordingSocket(packets) {
+  const record = (frame) => packets.push(...[JSON.parse(frame)].flat());
+  return class extends WebSocket {
+    constructor(...args) {
+      super(...args);
+      this.on("message", record);
+    }
+
+    send(frame) {
+      record(frame);
+      super.send(frame);
+    }
+  };
+}
+
+/// The entries of all logs of the node, once that number stands still.
+async function settledEntries(node) {
+  let count;
+  await until("quiet logs", async () => {
+    const before = count;
+    count = Number(/^caucus_log_writer_entries_per_batch_sum (\S+)$/m.exec(await node.metrics())[1]);
+    return count === before;
+  }, { pause: 600 }); // longer than a client holds a delivered mark
+  return count;
+}
+
+/// Sends 100 bytes to a group of `people` who are online. After their clients
+/// have confirmed it, `readers` of them read it within `spreadMs`. `bytes` has
+/// both directions.
+export async function countMessageMarks(node, { people, readers, spreadMs }) {
+  const { conv, members } = await createGroup(node, people);
+  const packets = [];
+  const count = (fits) => packets.filter(fits).length;
+  const isAnswered = () => count(({ re }) => re) >= count(({ rid }) => rid);
+  const clients = members.map((user) => new CaucusClient(
+    { url: node.ws, token: mint(node, user).token, WebSocket: recordingSocket(packets) }));
+  try {
+    await parallel(clients, 16, (client) => {
+      client.connect();
+      return until("the group", () => client.state === "online"
+        && client.conversations.get(conv)?.unknown === false);
+    });
+    const entriesBefore = await settledEntries(node);
+    packets.length = 0;
+    const { seq } = await clients[0].send(conv, { text: "x".repeat(89) });
+    await until("the message", () => count(({ ev }) => ev === "message") === people);
+    await settledEntries(node);
+    await until("the delivered marks", isAnswered);
+    await Promise.all(clients.slice(1, readers + 1).map(async (client, i) => {
+      await rest(i * spreadMs / readers);
+      client.markRead(conv, seq);
+    }));
+    await until("the read marks", () =>
+      count(({ op }) => op === "mark.read") >= readers && isAnswered());
+    return {
+      logEntries: await settledEntries(node) - entriesBefore,
+      events: count(({ ev }) => ev),
+      markEvents: count(({ ev }) => ev === "mark"),
+      deliveredMarks: count(({ op }) => op === "mark.delivered"),
+      bytes: JSON.stringify(packets).length,
+    };
+  } finally {
+    for (const client of clients) client.close();
+  }
+}
