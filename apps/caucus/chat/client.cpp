@@ -35,6 +35,11 @@ constexpr std::uint64_t resend_ms = 1000;
 constexpr auto retry_delay = 1500ms;
 /// Longest `since` in bytes. The command must fit into one frame.
 constexpr std::size_t since_bytes_max = 40 * 1024;
+/// Only `sync` moves the cursor. If more conversations than this have changed,
+/// a checkpoint moves it, so that the next connection need not repeat them.
+constexpr std::size_t touched_max = 4;
+/// A checkpoint waits between this and twice as long.
+constexpr auto checkpoint_delay = 30'000ms;
 /// If more entries are missing, the client skips them and tells the user.
 constexpr std::uint64_t hole_max = 5000;
 
@@ -125,7 +130,8 @@ void client::on_hello(const packet& answer) {
   shows_names_ = !options_.shows_ids && !answer.directory.empty();
   registry_.names.mark_outdated();
   set_state(client_state::catching_up);
-  catch_up({});
+  catch_up_at_.reset();
+  catch_up();
 }
 
 void client::go_online() {
@@ -133,7 +139,6 @@ void client::go_online() {
     return;
   reload_presence();
   attempt_ = 0;
-  has_list_ = true;
   set_state(client_state::online);
   for (auto& [conv, conversation] : registry_.all())
     plan_fill(conversation, 0ms);
@@ -267,6 +272,8 @@ void client::tell(const json& command) {
 
 void client::take_event(const packet& packet) {
   const auto& ev = packet.ev;
+  if (packet.content.seq > 0 || ev == "mark")
+    touch(packet.content.conv);
   if (ev == "conv.added") {
     load_row(packet.content.conv);
   } else if (ev == "conv.expired") {
@@ -292,9 +299,11 @@ void client::take_event(const packet& packet) {
     take_typing(packet);
   } else if (ev == "heads") {
     take_heads(packet);
+    if (!cursor_.empty()) // marks may be lost too
+      plan_catch_up(random_up_to(retry_delay.count()));
   } else if (ev == "resync") {
     registry_.names.mark_outdated();
-    later(random_up_to(packet.within_ms), [this] { catch_up({}); });
+    plan_catch_up(random_up_to(packet.within_ms));
     later(random_up_to(packet.within_ms), [this] { reload_presence(); });
   } else if (ev == "goaway") {
     goaway_delay_ms_ = packet.delay_ms;
@@ -446,6 +455,7 @@ void client::send_mark(const conversation& conversation, mark_kind kind) {
           || conversation.about.members > limits::small_group_members_max))
     return;
   ++marks_in_flight_;
+  touch(conversation.conv());
   ask({{"op", is_read ? "mark.read" : "mark.delivered"},
        {"conv", conversation.conv()},
        {"seq", is_read ? conversation.read : conversation.delivered}},
@@ -467,6 +477,8 @@ std::map<std::string, std::uint64_t> client::since(const std::string& after) {
   auto& all = registry_.all();
   for (auto i = after.empty() ? all.begin() : all.upper_bound(after);
        i != all.end() && result.size() < limits::since_max; ++i) {
+    if (!cursor_.empty() && !touched_.contains(i->first))
+      continue;
     bytes += i->first.size() + 25; // quotes, colon, comma, digits
     if (bytes > since_bytes_max)
       break;
@@ -475,23 +487,80 @@ std::map<std::string, std::uint64_t> client::since(const std::string& after) {
   return result;
 }
 
-void client::catch_up(const std::string& after) {
-  std::map<std::string, std::uint64_t> known;
-  json command{{"op", "conv.list"}, {"limit", limits::list_page_max}};
-  if (has_list_) {
-    known = since(after);
-    command = {{"op", "sync"}, {"since", known}};
+void client::touch(const std::string& conv) {
+  if (!cursor_.empty() && touched_.insert(conv).second
+      && touched_.size() == touched_max + 1)
+    plan_catch_up(checkpoint_delay + random_up_to(checkpoint_delay.count()));
+}
+
+void client::plan_catch_up(clock::duration delay) {
+  const auto due = now_ + delay;
+  if (catch_up_at_ && *catch_up_at_ <= due)
+    return;
+  catch_up_at_ = due;
+  later(delay, [this, due] {
+    if (catch_up_at_ != due)
+      return;
+    catch_up_at_.reset();
+    if (is_catching_up_)
+      plan_catch_up(retry_delay);
+    else if (connected())
+      catch_up();
+  });
+}
+
+void client::catch_up() {
+  is_catching_up_ = true;
+  if (has_list_)
+    load_changes(cursor_, {});
+  else
+    load_list({{"order", "recent"}});
+}
+
+void client::end_catch_up(const packet& last_page) {
+  is_catching_up_ = false;
+  if (!last_page.refused) {
+    has_list_ = true;
+    touched_.clear();
+    go_online();
+  } else if (state_ == client_state::catching_up) {
+    lose("the node says: " + last_page.refused->code); // try another node
+  } else if (connected()) {
+    plan_catch_up(random_up_to(retry_delay.count()));
   }
+}
+
+void client::load_list(json command) {
+  const bool is_first = command.contains("order");
+  command.update({{"op", "conv.list"}, {"limit", limits::list_page_max}});
+  ask(command, [this, is_first](const packet& page) {
+    if (is_first)
+      cursor_ = page.partial ? std::string{} : page.cursor;
+    for (const auto& row : page.rows)
+      take_row(row);
+    if (page.next.empty() && !page.partial)
+      return end_catch_up(page);
+    // `/open` needs all names. The order by id is stable between two pages.
+    load_list(is_first ? json::object() : json{{"after", page.next}});
+  });
+}
+
+void client::load_changes(const std::string& cursor, const std::string& after) {
+  const auto known = since(after);
+  json command{{"op", "sync"}, {"since", known}};
+  if (!cursor.empty())
+    command["cursor"] = cursor;
   if (!after.empty())
     command["after"] = after;
   ask(command, [this, known](const packet& page) {
-    if (page.refused) {
-      if (state_ == client_state::catching_up)
-        lose("the node says: " + page.refused->code); // try another node
-      else if (connected())
-        later(random_up_to(retry_delay.count()), [this] { catch_up({}); });
-      return;
+    if (page.refused && page.refused->code == "cursor_expired") {
+      watcher_.problem("the server has gone back to a backup");
+      registry_.all().clear(); // the same seqs may belong to other entries
+      has_list_ = false;
+      return catch_up();
     }
+    if (page.refused)
+      return end_catch_up(page);
     // Before the rows, because a new conversation may reuse a deleted one's id.
     for (const auto& conv : page.gone)
       drop(conv, {.code = "not_member"});
@@ -503,10 +572,12 @@ void client::catch_up(const std::string& after) {
         registry_.drop(row.conv);
       take_row(row);
     }
-    if (page.next.empty())
-      go_online();
-    else
-      catch_up(page.next);
+    if (page.partial)
+      plan_catch_up(retry_delay + random_up_to(retry_delay.count()));
+    if (!page.next.empty())
+      return load_changes(page.cursor, page.next);
+    cursor_ = page.cursor;
+    end_catch_up(page);
   });
 }
 

@@ -210,9 +210,15 @@ private:
   void send_marks();
   void send_mark(const conversation& conversation, mark_kind kind);
   // -- what is missing
-  /// Asks for what is new, or for all conversations the first time. The answer
-  /// has pages: this one comes after the conversation `after`.
-  void catch_up(const std::string& after);
+  /// Asks for what is new, or for all conversations the first time.
+  void catch_up();
+  /// Keeps a plan that is due earlier.
+  void plan_catch_up(clock::duration delay);
+  void end_catch_up(const packet& last_page);
+  void load_list(json command);
+  void load_changes(const std::string& cursor, const std::string& after);
+  /// Notes that a conversation has changed since the cursor.
+  void touch(const std::string& conv);
   [[nodiscard]] std::map<std::string, std::uint64_t>
   since(const std::string& after);
   void plan_fill(conversation& conversation, std::chrono::milliseconds delay);
@@ -258,6 +264,10 @@ private:
   std::string next_url_; // from `goaway`; empty: use `options_.urls`
   std::uint64_t goaway_delay_ms_ = 0;
   bool has_list_ = false; // the full list has arrived: `sync` is enough
+  std::string cursor_;    // empty: `sync` must name all conversations
+  std::set<std::string> touched_;
+  std::optional<clock::time_point> catch_up_at_;
+  bool is_catching_up_ = false;
   bool shows_names_ = false;
   std::uint64_t next_cid_ = 1;
 };

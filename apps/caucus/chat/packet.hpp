@@ -128,6 +128,8 @@ struct packet {
   bool more = false;
   std::string next{};
   std::vector<std::string> gone{};
+  std::string cursor{};
+  bool partial = false; // a shard has not answered
   std::map<std::string, std::uint64_t> heads{};
   std::uint64_t within_ms = 0;
   std::uint64_t delay_ms = 0;

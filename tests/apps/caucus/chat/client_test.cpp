@@ -38,9 +38,13 @@ TEST_CASE("the first connection loads the list of conversations in pages") {
   CHECK(hello["token"] == "token");
   CHECK_FALSE(hello.contains("since"));
   rig.answer(hello, {{"user", "ann"}});
-  rig.answer(
-    rig.next("conv.list"),
-    {{"conversations", json::array({chat_rig::row("a", 3)})}, {"next", "a"}});
+  const json page{{"conversations", json::array({chat_rig::row("a", 3)})},
+                  {"next", "a"}};
+  const auto newest = rig.next("conv.list");
+  CHECK(newest["order"] == "recent");
+  rig.answer(newest, page);
+  CHECK(seen(rig, "a") == 3);
+  rig.answer(rig.next("conv.list"), page);
   CHECK(rig.user.client().state() == client_state::catching_up);
   const auto more = rig.next("conv.list");
   CHECK(more["after"] == "a");
@@ -88,6 +92,25 @@ TEST_CASE(
   rig.hear(chat_rig::message("a", 5, "bob", "five"));
   CHECK(seen(rig, "a") == 5);
   CHECK(rig.printed().find("five") != std::string::npos);
+}
+
+TEST_CASE(
+  "a cursor replaces the names of all conversations, until it is refused") {
+  chat_rig rig;
+  rig.begin(json::array({chat_rig::row("a", 3), chat_rig::row("b", 1)}));
+  rig.lose();
+  rig.answer(come_back(rig), {{"cursor", "first"}});
+  rig.hear(chat_rig::message("a", 4, "bob", "four"));
+  rig.lose();
+  const auto sync = come_back(rig);
+  CHECK(sync["cursor"] == "first");
+  CHECK(sync["since"] == json{{"a", 4}});
+  rig.refuse(sync, "cursor_expired", false);
+  rig.answer(rig.next("conv.list"),
+             {{"conversations", json::array({chat_rig::row("a", 9)})}});
+  CHECK(rig.user.client().state() == client_state::online);
+  CHECK(rig.user.client().registry().at("a")->log.lines().empty());
+  CHECK(rig.user.client().registry().at("b") == nullptr);
 }
 
 TEST_CASE("the remaining pages of missed messages are requested") {
