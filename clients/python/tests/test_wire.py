@@ -5,6 +5,7 @@ import json
 import pathlib
 import unittest
 from typing import Any
+from unittest import mock
 
 from caucus_chat.checks import given
 from caucus_chat.connection import Connection
@@ -177,11 +178,24 @@ class Order(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await self.seqs(2), [1, 2])
 
     async def test_tells_what_the_user_has_left(self) -> None:
-        self.inbox.start_at({"h": 7})
+        self.inbox.start_at([{"conv": "h", "head": 7}], None)
         self.inbox.catch_up()
         self.assertEqual(await self.inbox.next(), {"ev": "conv.removed", "conv": "h"})
         self.assertEqual(await self.seqs(1), [4])
         self.assertEqual(self.inbox.since, {"g": 4})
+
+    async def test_a_refused_cursor_brings_entries_that_reuse_a_seq(self) -> None:
+        old, new = ({"conv": "g", "seq": seq, "ts": ts} for seq, ts in ((2, 50), (3, 70)))
+        ask = mock.AsyncMock(side_effect=[
+            CaucusError("cursor_expired"), {"messages": [old, new]},
+            {"conversations": [{"conv": "g", "head": 3, "first_seq": 1, "messages": [new]}]}])
+        inbox = Inbox(ask, {})
+        self.addCleanup(asyncio.create_task(inbox.run()).cancel)
+        inbox.start_at([{"conv": "g", "head": 3, "last": {"ts": 60}}], "before")
+        inbox.catch_up()
+        self.assertEqual((await inbox.next())["ts"], 70)
+        self.assertEqual([call.args[1] for call in ask.mock_calls[::2]],
+                         [{"cursor": "before"}, {"since": {"g": 2}}])
 
     async def test_passes_on_what_ended_the_events(self) -> None:
         self.inbox.end(CaucusError("bad_token"))

@@ -301,7 +301,7 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
         self.hello = hello
         self.rights = hello.get("rights", [])
         if self._begins_now:
-            self._inbox.start_at(await self._heads(connection))
+            await self._begin_now(connection)
             self._begins_now = False
         else:
             self._inbox.catch_up()
@@ -323,12 +323,14 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
             raise CaucusError("no_token", f"the function for tokens has failed: "
                               f"{error!r}", retry=True) from error
 
-    async def _heads(self, connection: Connection) -> dict[str, int]:
-        heads: dict[str, int] = {}
+    async def _begin_now(self, connection: Connection) -> None:
+        """Lists the conversations once, because `since` needs all their heads."""
+        page = await connection.request("conv.list", {"order": "recent", "limit": 100})
+        cursor = None if page.get("partial") else page.get("cursor")
+        rows = page["conversations"]
         after: dict[str, Any] = {}
-        while True:
+        while "next" in page or page.get("partial"):  # by id: that order is stable
             page = await connection.request("conv.list", {"limit": 100, **after})
-            heads |= {row["conv"]: row["head"] for row in page["conversations"]}
-            if "next" not in page:
-                return heads
-            after = {"after": page["next"]}
+            rows += page["conversations"]
+            after = {"after": page.get("next")}
+        self._inbox.start_at(rows, cursor)

@@ -1,6 +1,7 @@
 """Puts events into order: each entry of a conversation once, without holes."""
 
 import asyncio
+import contextlib
 import math
 import random
 from collections.abc import Awaitable, Callable
@@ -15,6 +16,11 @@ _RAW_MAX = 10_000
 are loaded again."""
 _SINCE_MAX = 1000
 _SINCE_BYTES_MAX = 40 * 1024
+_TOUCHED_MAX = 4
+"""Only `sync` moves the cursor. If more conversations than this have changed, a
+checkpoint moves it, so that the next connection need not repeat them."""
+_CHECKPOINT_S = 30.0
+_PARTIAL_S = 1.0
 
 
 def _text_of(body: dict[str, Any]) -> str:
@@ -33,6 +39,10 @@ class Inbox:
                  since: dict[str, int]) -> None:
         self.since = since  # the newest `seq` that the program has, by `conv`
         self._seen = dict(since)  # also of events that wait in `_ready`
+        self._cursor: str | None = None  # without one, `sync` names all of `_seen`
+        self._touched: set[str] = set()  # conversations with entries since the cursor
+        self._newest_ts = 0  # of all entries so far
+        self._timer: asyncio.TimerHandle | None = None  # for the next `sync`
         # The bytes of each open message that were passed on, by `conv` and `seq`.
         self._lengths: dict[tuple[str, int], int] = {}
         self._ask = ask
@@ -75,11 +85,14 @@ class Inbox:
             self._raw.get_nowait()
         self._raw.put_nowait(None)
 
-    def start_at(self, heads: dict[str, int]) -> None:
-        """The program wants only what comes after these entries."""
-        for conv, head in heads.items():
+    def start_at(self, rows: list[dict[str, Any]], cursor: str | None) -> None:
+        """The program wants only what comes after these rows of `conv.list`."""
+        self._cursor = cursor
+        for row in rows:
+            conv, head = row["conv"], row["head"]
             self.since.setdefault(conv, head)
             self._seen[conv] = max(head, self._seen.get(conv, 0))
+            self._newest_ts = max(self._newest_ts, row.get("last", {}).get("ts", 0))
 
     async def run(self) -> None:
         """Puts events into order until it is cancelled."""
@@ -103,6 +116,9 @@ class Inbox:
                 await self._begin(conv, event["seq"] - 1)
             await self._fill(conv, event["seq"] - 1)
             await self._put_entry(event)
+            self._touched.add(conv)
+            if self._cursor and len(self._touched) > _TOUCHED_MAX:
+                self._plan_sync(_CHECKPOINT_S)
             return
         if event["ev"] == "conv.removed":
             self._seen.pop(conv, None)
@@ -135,6 +151,7 @@ class Inbox:
         conv, seq = entry["conv"], entry["seq"]
         if seq > self._seen[conv]:
             self._seen[conv] = seq
+            self._newest_ts = max(self._newest_ts, entry.get("ts", 0))
             entry.setdefault("ev", "message")  # pages leave it out
             await self._put(entry)
 
@@ -153,26 +170,70 @@ class Inbox:
             if not page["messages"]:
                 self._seen[conv] = head
 
+    def _plan_sync(self, seconds: float) -> None:
+        """Waits up to twice as long, unless a `sync` is planned already."""
+        self._timer = self._timer or asyncio.get_running_loop().call_later(
+            seconds * (1 + random.random()), self._raw.put_nowait, None)
+
     async def _sync(self) -> None:
+        if self._timer:
+            self._timer.cancel()
+            self._timer = None
+        try:
+            await self._read_changes()
+        except CaucusError as error:
+            if error.code != "cursor_expired":
+                raise
+            await self._rewind()
+        self._touched.clear()
+
+    async def _read_changes(self) -> None:
         after = ""
+        cursor = self._cursor
         while True:
+            fields = {"cursor": cursor, "since": self._since_behind(after), "after": after}
             page = await self._ask("sync", {
-                "since": self._since_behind(after), **({"after": after} if after else {})})
+                name: value for name, value in fields.items() if value})
             for conv in page.get("gone", []):
                 if self._seen.pop(conv, None) is not None:
                     await self._put({"ev": "conv.removed", "conv": conv})
             for row in page["conversations"]:
                 await self._take_row(row)
-            after = page.get("next", "")
+            if page.get("partial"):
+                self._plan_sync(_PARTIAL_S)
+            cursor, after = page.get("cursor"), page.get("next", "")
             if not after:
+                self._cursor = cursor
                 return
 
+    async def _rewind(self) -> None:
+        """The operator has restored a backup, so a `seq` that the program has may now
+        belong to another entry. Such an entry is younger than all that it has."""
+        for conv in list(self._seen):
+            with contextlib.suppress(CaucusError):  # `sync` says that it is gone
+                self.since[conv] = self._seen[conv] = await self._last_old_seq(conv)
+        self._cursor = None
+        self._lengths.clear()
+        await self._read_changes()
+
+    async def _last_old_seq(self, conv: str) -> int:
+        seq = self._seen[conv]
+        while seq > 0:
+            page = await self._ask("msg.history", {
+                "conv": conv, "before": seq + 1, "limit": 20, "entries": True})
+            for entry in reversed(page["messages"]):
+                if not self._newest_ts or entry["ts"] <= self._newest_ts:
+                    return int(entry["seq"])
+            seq = page["from_seq"] - 1 if page["more"] else 0
+        return 0
+
     def _since_behind(self, after: str) -> dict[str, int]:
-        """What is known of the conversations behind `after`, up to the limits.
-        `sync` goes through them in the same order."""
+        """What the cursor does not say of the conversations behind `after`, up to the
+        limits. `sync` goes through them in the same order."""
         since = {}
         size = 0
-        for conv in sorted(conv for conv in self._seen if conv > after)[:_SINCE_MAX]:
+        named = self._touched & self._seen.keys() if self._cursor else self._seen.keys()
+        for conv in sorted(conv for conv in named if conv > after)[:_SINCE_MAX]:
             size += len(conv) + 20  # quotes, colon, comma and digits
             if size > _SINCE_BYTES_MAX:
                 break
