@@ -106,6 +106,8 @@ export interface ClientEvents<B = Body> extends Pick<Events,
   state: { state: "connecting" | "online" | "waiting" | "stopped";
            retryMs?: number; error?: CaucusError };
   ready: { resumed: boolean };
+  /** The client may have missed marks of members. `members` has them. */
+  "marks.changed": { conv: string };
   conversation: Conversation<B>;
   messages: { conversation: Conversation<B>; messages: Message<B>[] };
   entries: { conversation: Conversation<B>; entries: (Message<B> | Change<B>)[];
@@ -144,7 +146,9 @@ export class CaucusClient<B extends object = Body> {
   /** The user's own rights; none before the first `hello`. */
   readonly rights: readonly Right[];
   readonly outbox: Outbox<B>;
+  /** At first the 100 most recently active ones. Another joins them with its next entry. */
   readonly conversations: Map<string, Conversation<B>>;
+  readonly hasAllConversations: boolean;
 
   /** Calls the handler for each such event. Returns a function that removes the handler. */
   on<Name extends keyof ClientEvents>(
@@ -210,6 +214,9 @@ export class CaucusClient<B extends object = Body> {
   join(conv: string): Promise<Conversation<B>>;
   /** Leaves a group, and drops it from `conversations`. */
   leave(conv: string): Promise<void>;
+  /** Adds all of the user's conversations to `conversations`. Goes on after errors and lost
+   * connections, and rejects only if the client stops. */
+  loadAllConversations(): Promise<void>;
   /** Returns the Conversation, and loads its row first if necessary. */
   known(conv: string): Promise<Conversation<B>>;
   /** Returns what the user may do in a conversation now. From then on, the client

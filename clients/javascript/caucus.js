@@ -11,7 +11,8 @@
 // Events (`on(name, handler)`):
 //   state         {state, retryMs, error?}: connecting, online, waiting or
 //                 stopped. `error` says why, if that is known
-//   ready         {resumed}: the client is connected and up to date
+//   ready         {resumed}: the client is connected and up to date. `resumed`:
+//                 it has loaded only what has changed
 //   conversation  a Conversation is new or has changed
 //   messages      {conversation, messages}: new messages, in rising seq
 //   entries       {conversation, entries, changed}: new entries of all kinds,
@@ -27,7 +28,8 @@
 //   outbox        {conv, cid}: an unsent message was added, removed or changed
 //   mark, presence, presence.batch, profile, block   as the node sent them
 //   typing        likewise; but if the node reports no end, the client does
-//   heads         events were left out: marks and presence may be out of date
+//   marks.changed {conv}: marks of members may have been missed; `members` has them
+//   heads         events were left out: names and presence may be out of date
 //   goaway        the node is stopping; the client reconnects by itself
 //   refused       {code}: an error for a command that asked for no reply
 //   unauthorized  the token is not valid, and `renewToken` has no better one;
@@ -35,11 +37,11 @@
 //   token         {user, token, expires_ms}: replaces a token that expires soon
 
 import { baseOf } from "./client/account.js";
+import { CatchUp } from "./client/catch_up.js";
 import { bearer, checkedFields, checkedOptions, TOKEN_FIELDS } from "./client/checks.js";
 import { Commands } from "./client/commands.js";
 import { Emitter } from "./client/emitter.js";
 import { CaucusError } from "./client/errors.js";
-import { Greeting } from "./client/greeting.js";
 import { Inbox } from "./client/inbox.js";
 import { toJson } from "./client/json.js";
 import { ReconnectingSocket } from "./client/reconnecting_socket.js";
@@ -79,7 +81,7 @@ export class CaucusClient extends Commands {
   #socket;
   #inbox;
   #sender;
-  #greeting;
+  #catchUp;
   #keeper;
   #status;
   #rights;
@@ -107,13 +109,14 @@ export class CaucusClient extends Commands {
     this.on("state", () => this.#keeper.stop()); // until the next `hello`
     this.#inbox = new Inbox({
       ...shared, random: this.#options.random, longestHole: this.#options.longestHole,
+      onMarked: conv => this.#catchUp.touch(conv),
       emit: (name, detail) => this.emit(name, detail),
     });
-    this.#greeting = new Greeting({
-      inbox: this.#inbox, timers: this.#timers,
-      onHello: hello => this.#onHello(hello),
-      onEvent: event => this.#onEvent(event),
+    this.#catchUp = new CatchUp({
+      ...shared, inbox: this.#inbox, random: this.#options.random,
+      emit: (name, detail) => this.emit(name, detail),
     });
+    this.on("state", ({ state }) => this.#catchUp.takeState(state));
     this.#sender = new Sender({
       ...shared, random: this.#options.random,
       onChange: (conv, cid) => this.emit("outbox", { conv, cid }),
@@ -131,9 +134,9 @@ export class CaucusClient extends Commands {
       urls: [...new Set([url].flat())], roams, timers: this.#timers, random,
       WebSocket: WebSocket ?? globalThis.WebSocket,
       greet: connection => this.#greet(connection),
-      onEvent: event => this.#onEvent(event),
+      onEvent: event => this.#catchUp.admits(event) && this.#onEvent(event),
       onState: state => this.emit("state", state),
-      onFresh: () => { this.#greeting.fresh = true; },
+      onFresh: () => this.#catchUp.dropCursor(),
       prepare: () => this.#keeper.prepare(),
       canRenew: error => this.#keeper.canRenew(error),
       // If the token was replaced in the meantime, try the new one.
@@ -180,6 +183,14 @@ export class CaucusClient extends Commands {
     return this.#inbox.conversations;
   }
 
+  get hasAllConversations() {
+    return this.#catchUp.hasAll;
+  }
+
+  loadAllConversations() {
+    return this.#catchUp.loadAll();
+  }
+
   nodeTime(localMs = this.#timers.now()) {
     return localMs + this.#keeper.clockOffsetMs;
   }
@@ -206,17 +217,16 @@ export class CaucusClient extends Commands {
   async #greet(connection) {
     const { device, agent } = this.#options;
     const status = this.#status.unsaid;
-    const resumed = await this.#greeting.say(connection, {
-      token: this.#keeper.say(), device, agent, ...(status && { status }) });
+    this.#onHello(await connection.request("hello", {
+      token: this.#keeper.say(), device, agent, ...(status && { status }) }));
+    const resumed = await this.#catchUp.begin(connection);
     return () => {
-      this.#keeper.watch(this.#greeting.tokenSeconds);
+      this.#keeper.watch(this.hello.token_s ?? Infinity);
       this.emit("ready", { resumed });
       this.#sender.resume();
       this.#status.say();
       this.#inbox.marks.sendDue();
-      if (resumed)
-        this.#inbox.loadMarks();
-      this.#inbox.fillHoles();
+      this.#inbox.loadMissing();
     };
   }
 
@@ -400,11 +410,12 @@ export class CaucusClient extends Commands {
     switch (event.ev) {
       case "heads":
         this.#inbox.takeHeads(event.heads);
+        this.#catchUp.runWithin();
         return this.emit("heads", event);
       case "msg.appended":
         return this.#inbox.takeAppend(event);
       case "resync":
-        return this.#inbox.resyncWithin(event.within_ms ?? 0);
+        return this.#catchUp.resyncWithin(event.within_ms ?? 0);
       case "mark":
         if (event.user === this.me)
           this.#inbox.takeOwnMark(event);

@@ -43,6 +43,8 @@ export function useInbox() {
 }
 
 export function useUnreadTotal() {
+  const client = useClient();
+  useEffect(() => void client.loadAllConversations().catch(() => {}), [client]);
   return useSnapshot(store => store.unreadTotal());
 }
 

@@ -36,9 +36,9 @@ export class CaucusStore<B extends object = Body> {
 
   /** The connection's state, and the user's id and rights. */
   connection(): ConnectionSnapshot;
-  /** The user's conversations, the most recently active first. */
+  /** The client's `conversations`, the most recently active first. */
   inbox(): readonly ConversationSummary<B>[];
-  /** The unread messages of all conversations. */
+  /** The unread messages of `inbox`. For all, call the client's `loadAllConversations`. */
   unreadTotal(): number;
   /** Null until the inbox is loaded, and while the user is not a member. */
   conversation(conv: string): ConversationSnapshot<B> | null;

@@ -140,6 +140,8 @@ export class CaucusStore {
         conversation.rights ?? this.#client.loadRights(conv),
         conversation.log.lines.length < FIRST_LINES
           && this.#client.loadOlder(conv, FIRST_LINES)]);
+    else
+      this.#client.loadAllConversations().catch(() => {}); // it may be an older one
   }
 
   async #loadProfiles(users) {

@@ -42,6 +42,7 @@ export function showOwnFiles({ client }) {
   const list = new PagedList({
     label: "Files", empty: "You have no files.", rowOf,
     load: async after => {
+      await client.loadAllConversations(); // a missing one counts as left
       const { files, next } = await client.listUploads({ after });
       return { items: files, next };
     },

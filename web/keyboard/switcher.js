@@ -37,6 +37,7 @@ export class Switcher {
   }
 
   open() {
+    this.#store.loadAllConversations();
     this.#dialog = showDialog("Go to",
       h("div", { class: "filter-box" }, icon("search"), this.#input),
       this.#list, this.#status);

@@ -47,10 +47,12 @@ export class People extends Emitter {
     this.groupWatch = new GroupWatch(client, {
       onStarted: (conv, isNew) => this.#onWatchStarted(conv, isNew), timers: realTimers });
     for (const name of ["ready", "rights.changed"])
-      client.on(name, () => this.may("find") && this.contacts.load().catch(() => {}));
+      client.on(name, () => this.may("find") && !this.contacts.loaded
+        && this.contacts.load().catch(() => {}));
     client.on("rights", () => this.changed());
     client.on("entries", event => this.#onEntries(event));
     client.on("mark", event => this.#onMark(event));
+    client.on("marks.changed", ({ conv }) => this.#stale.add(conv));
     client.on("presence", onRow);
     client.on("presence.batch", ({ presence }) => presence.forEach(onRow));
     client.on("typing", event => this.#onTyping(event));
@@ -197,12 +199,6 @@ export class People extends Emitter {
     // A silent member may have the same name as one who writes.
     this.profiles.load(page.members.map(({ user }) => user));
     this.changed();
-  }
-
-  /** Marks all lists of members as out of date: after a resume they may lack
-   * other people's marks. */
-  doubtMembers() {
-    this.#stale = new Set(this.#members.keys());
   }
 
   /** Marks only rise, but after a restored backup they are lower. */

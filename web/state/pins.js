@@ -7,13 +7,14 @@ export class Pins {
   #client;
   #onChange;
   #conv = null;
+  /** The newest load, until it has succeeded. */
   #loading = null;
 
   constructor(client, onChange) {
     this.#client = client;
     this.#onChange = onChange;
-    client.on("ready", () => this.#load());
-    client.on("restarted", () => this.#load());
+    client.on("ready", () => this.#loading && this.#load());
+    client.on("restarted", ({ conv }) => conv === this.#conv && this.#load());
     client.on("expired", ({ conv, log }) => {
       if (conv === this.#conv && this.messages.some(({ seq }) => seq < log.firstSeq))
         this.#load();
@@ -59,6 +60,7 @@ export class Pins {
     }
     if (this.#loading !== loading)
       return; // a newer load is under way
+    this.#loading = null;
     this.messages = messages;
     this.#onChange();
   }

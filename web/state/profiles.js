@@ -7,7 +7,7 @@ import { foldName } from "../ui/names.js";
 /** The node's limit for `profile.get`. */
 const BATCH_MAX = 100;
 /** No event says when somebody gets another name whose presence the page does
- * not hear, for example a former member. */
+ * not hear, for example a former member, or while the page is offline. */
 const FRESH_MS = 10 * 60_000;
 const RETRY_MS = 3000;
 /** Beyond this, the page forgets the profiles that no view has used lately. */
@@ -45,8 +45,9 @@ export class Profiles {
         if (ev === "conv.member_removed")
           this.#askedAt.delete(from);
     });
-    for (const name of ["ready", "heads"])
-      client.on(name, () => this.doubt());
+    // A phone reconnects too often to load all names each time.
+    client.on("ready", ({ resumed }) => resumed ? onChange() : this.doubt());
+    client.on("heads", () => this.doubt());
   }
 
   /** Call this when events may have been missed. Names in use are loaded again. */
@@ -146,7 +147,9 @@ export class Profiles {
         const { profiles } = await this.#client.profiles(users);
         this.take(profiles.filter(({ user }) => !this.#overtaken.has(user)));
       } catch (error) { // the ids stay on the screen
-        if (error.retry && error.code !== "disconnected")
+        if (error.code === "disconnected")
+          users.forEach(user => this.#askedAt.delete(user));
+        else if (error.retry)
           failed.push(...users);
         pauseMs = Math.max(pauseMs, error.retry_after_ms ?? 0);
       }

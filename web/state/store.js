@@ -29,6 +29,7 @@ export class Store extends People {
   #withRights = new WeakSet();
   #reacting = new Set();
   #leaving = null;
+  #listing = null;
   #growthTimer = null;
   /** The `unreadFrom` that the open conversation had when it was opened. */
   #markAtOpen = null;
@@ -52,8 +53,8 @@ export class Store extends People {
         this.reading.follow([...changed, ...entries]);
       this.#prepareCurrent();
     });
-    client.on("heads", () => this.#refreshPeople());
-    client.on("ready", () => this.#refreshPeople());
+    for (const name of ["ready", "marks.changed"])
+      client.on(name, () => this.#prepareCurrent());
     client.on("state", state => {
       this.connection = state;
       this.changed();
@@ -95,7 +96,7 @@ export class Store extends People {
     return one.mentioned.filter(({ from }) => !this.blocks.has(from));
   }
 
-  /** All conversations, the most recently active one first. */
+  /** The loaded conversations, the most recently active one first. */
   sorted() {
     return [...this.client.conversations.values()]
       .filter(one => !one.unknown)
@@ -131,6 +132,13 @@ export class Store extends People {
       this.reading.goTo(seq);
     this.#prepareCurrent();
     this.changed();
+  }
+
+  /** Call this when the newest conversations are not enough. */
+  loadAllConversations() {
+    if (!this.client.hasAllConversations)
+      this.#listing ??= this.client.loadAllConversations()
+        .then(() => this.changed(), () => {}).finally(() => { this.#listing = null; });
   }
 
   /** Call this when the user sees the newest message: marks all as read. */
@@ -265,15 +273,12 @@ export class Store extends People {
     }, GROWTH_DRAW_MS);
   }
 
-  #refreshPeople() {
-    this.doubtMembers();
-    this.#prepareCurrent();
-  }
-
   #prepareCurrent() {
     const one = this.current;
-    if (!one || this.client.state !== "online")
+    if (this.openConv === null || this.client.state !== "online")
       return;
+    if (!one)
+      return this.loadAllConversations(); // it may be an older one
     this.groupWatch.follow(one); // first, so that no change falls before it
     const isNew = !this.#dividers.has(one.conv);
     if (isNew)
@@ -285,7 +290,8 @@ export class Store extends People {
     else
       this.#prepared.add(one.conv);
     this.reading.loadTarget();
-    this.loadMembers(one.conv).catch(() => {});
+    this.loadMembers(one.conv).catch(({ retry, retry_after_ms }) => retry
+      && setTimeout(() => this.#prepareCurrent(), Math.max(RETRY_MS, retry_after_ms)));
     if (this.client.hello.rights && !this.#withRights.has(one)) {
       this.#withRights.add(one);
       this.client.loadRights(one.conv).catch(() => {}); // the client tries again

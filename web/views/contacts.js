@@ -29,7 +29,8 @@ export class ContactsDialog {
     this.#search = new PeopleSearch(store, () => this.#draw());
     this.#build();
     store.on("change", () => this.#draw());
-    store.client.on("heads", () => this.#dialog?.open && this.#load());
+    for (const name of ["ready", "heads"])
+      store.client.on(name, () => this.#dialog?.open && this.#load());
   }
 
   #build() {

@@ -17,11 +17,10 @@ export function missingView(store, onBack) {
   const element = h("div", { class: "empty" }, icon("people"), title, text,
     join, h("button", { type: "button", class: "quiet back",
                         onClick: onBack }, "Back to the list"));
-  let isLoaded = false;
 
   function draw(conv) {
     element.hidden = conv === null;
-    isLoaded ||= store.client.state === "online";
+    const isLoaded = store.client.hasAllConversations;
     // The node does not tell strangers whether a group is open, or even exists.
     // They can only try to join. That never works for groups that a product has
     // named.

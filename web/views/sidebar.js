@@ -21,6 +21,9 @@ import { foldName } from "../ui/names.js";
 const STATUSES = [["online", "Online"], ["away", "Away"],
                   ["busy", "Do not disturb"], ["invisible", "Invisible"]];
 
+/** Each drawn row costs a name and a status, also after a reconnect. */
+const ROWS_STEP = 100;
+
 /** The second line of a row: who is typing, or the last message. */
 function previewOf(one, store) {
   const typing = typingText(store.typingIn(one.conv), one.kind);
@@ -166,6 +169,26 @@ function accountMenu(store, { user, alerts, onPassword, onLogout,
   return { button, menu, draw };
 }
 
+/** The end of the list, which adds rows when it comes into view. Returns
+ * {element, cut(conversations)}; `cut` returns those to draw. */
+function olderRows(store) {
+  const element = h("p", { class: "list-older", hidden: true }, "Loading older conversations…");
+  let count = ROWS_STEP;
+  new IntersectionObserver(entries => {
+    if (!entries.at(-1).isIntersecting)
+      return;
+    count = element.previousElementSibling.childElementCount + ROWS_STEP;
+    store.loadAllConversations();
+    store.changed();
+  }).observe(element);
+  function cut(conversations) {
+    element.hidden = conversations.length <= count
+      && (store.client.hasAllConversations || store.client.state !== "online");
+    return conversations.slice(0, count);
+  }
+  return { element, cut };
+}
+
 /** Returns {element, draw}. */
 export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }) {
   const list = h("ul", { class: "rows" });
@@ -185,11 +208,12 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
                            { id: "new-conversation" });
   const steps = firstSteps(store, onNew);
   const empty = h("div", { class: "list-empty" });
+  const older = olderRows(store);
   const element = h("section", { class: "sidebar", "aria-label": "Caucus" },
     h("header", { class: "sidebar-head" }, account.button, account.menu,
       contacts, start),
     h("div", { class: "filter-box" }, icon("search"), filter),
-    h("nav", { class: "list", "aria-label": "Conversations" }, list,
+    h("nav", { class: "list", "aria-label": "Conversations" }, list, older.element,
       people.element, empty, results.element, steps.element));
 
   function draw() {
@@ -197,14 +221,16 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
     contacts.hidden = !store.may("find");
     start.hidden = !store.may("start");
     const wanted = foldName(filter.value);
+    if (wanted)
+      store.loadAllConversations();
     const now = store.client.nodeTime();
     const shown = store.sorted().filter(one => !wanted
       || foldName(`${store.titleOf(one)} ${one.peer ?? ""}`).includes(wanted));
-    reconcile(list, shown.map(one => rowOf(one, store, now)));
+    reconcile(list, older.cut(shown).map(one => rowOf(one, store, now)));
     results.draw(filter.value);
     people.draw(filter.value.trim(), shown);
     steps.draw();
-    empty.hidden = shown.length > 0
+    empty.hidden = shown.length > 0 || !older.element.hidden
       || [people, results, steps].some(part => !part.element.hidden);
     empty.textContent = wanted && store.me
       ? "No names found. This server does not search in messages."

@@ -1,77 +1,312 @@
-// Brings a client up to date with the node. At first it loads the
-// whole list of conversations, later only what has changed. Also loads pages of
-// older entries.
+// Brings the inbox up to date. At first it lists the newest conversations, which
+// gives it a cursor. From then on it asks only what has changed since the cursor.
+// One round of requests runs at a time, so an old row never replaces a newer one.
+
+import { retryWaitMs } from "./backoff.js";
+import { CaucusError } from "./errors.js";
 
 const PAGE = 100;
-/** Limits of one `since`: the node accepts 1000 conversations, and the command
- * must fit into a frame. */
-const SINCE_MAX = 1000;
-const SINCE_BYTES_MAX = 40 * 1024;
+/** So many of the longest ids fit into a frame. The node repeats the entries of
+ * the others. */
+const SINCE_MAX = 200;
+/** Only `sync` moves the cursor. If more conversations than this have changed, a
+ * checkpoint moves it, so that the next connection need not repeat them. */
+const TOUCHED_MAX = 4;
+/** A checkpoint waits between this and twice as long. */
+const CHECKPOINT_MS = 30_000;
+/** Events that ask for a round come in bursts, and to many clients at once. */
+const SOON_MS = 500;
+/** Without a cursor, a new conversation begins with at most so many entries. */
+const NEW_ENTRIES_MAX = 50;
+/** No seq says whether such an event is older or newer than a row. */
+const UNORDERED = ["conv.added", "conv.removed", "conv.preferences"];
 
-/** Loads every page of the list. Calls `take(row)` for each row. */
-export async function loadList(connection, take) {
-  let after;
-  do {
-    const page = await connection.request(
-      "conv.list", { limit: PAGE, ...(after ? { after } : {}) });
-    page.conversations.forEach(take);
-    after = page.next;
-  } while (after);
-}
+export class CatchUp {
+  /** Whether the inbox has all conversations, and not only the newest. */
+  hasAll = false;
+  #options;
+  #inbox;
+  /** Null before the first list, and on a server that has no cursors. */
+  #cursor = null;
+  /** The conversations that have changed here since the cursor. */
+  #touched = new Set();
+  /** conv -> the seq of the first entry, if any: unlisted conversations whose
+   * events were left to `sync`. */
+  #deferred = new Map();
+  /** conv -> head: what the inbox had before it lost its cursor, until the list
+   * confirms it. */
+  #unconfirmed = new Map();
+  /** Whether the inbox had all conversations before it lost its cursor. */
+  #hadAll = false;
+  /** Where the list of all conversations goes on. */
+  #after;
+  /** {promise, resolve, reject}, while somebody waits for all conversations. */
+  #wantsAll = null;
+  #isRunning = false;
+  /** Another round is needed, even if one is running. */
+  #isBehind = false;
+  #owesHeads = false;
+  #tries = 0;
+  #timer = null;
+  #dueAt = Infinity;
 
-/** Returns what the client has now: conv -> {seen, head}, see MessageLog. */
-export function knownOf(conversations) {
-  return new Map([...conversations].map(
-    ({ conv, log: { seen, head } }) => [conv, { seen, head }]));
-}
-
-/** Returns `since` for the conversations after `after`, up to the limits.
- * `sync` goes through them in the same order. */
-export function sinceOf(known, after = "") {
-  const next = [...known.keys()].filter(conv => conv > after).sort();
-  const since = {};
-  let bytes = 0;
-  for (const conv of next.slice(0, SINCE_MAX)) {
-    // The 20 are for quotes, colon, comma and the digits of the seq.
-    bytes += conv.length + 20;
-    if (bytes > SINCE_BYTES_MAX)
-      break;
-    since[conv] = known.get(conv).seen;
+  /** `options`: {inbox, socket, timers, random, emit}. */
+  constructor(options) {
+    this.#options = options;
+    this.#inbox = options.inbox;
   }
-  return since;
-}
 
-/**
- * Loads every page of `sync`. `first`: {page, known} of the first page, if the
- * node has sent it by itself. `known()` returns what the client has.
- * `take(row, before)` stores a row with its entries; `before` is what the
- * client had of the conversation when it asked. `drop(conv)` removes a
- * conversation that the user is no longer in. If a row lacks entries, Holes
- * loads them.
- */
-export async function catchUp(connection, handlers, first = null) {
-  const { take, drop } = handlers;
-  const ask = async after => {
-    const known = handlers.known();
-    return { known, page: await connection.request("sync", {
-      since: sinceOf(known, after), ...(after ? { after } : {}) }) };
-  };
-  for (let next = first ?? await ask(); ; next = await ask(next.page.next)) {
-    const { page, known } = next;
-    // First, because a new conversation may have the id of a deleted one.
-    page.gone?.forEach(drop);
-    page.conversations.forEach(row => take(row, known.get(row.conv)));
-    if (!page.next)
+  /** Catches up on a new connection. Returns whether the cursor was enough.
+   * Throws if the client has nothing right to show. */
+  async begin(connection) {
+    const hadCursor = this.#cursor !== null;
+    try {
+      return await this.#runRound(connection);
+    } catch (error) {
+      if (this.#cursor === null || this.#unconfirmed.size > 0)
+        throw error;
+      return hadCursor; // another round follows
+    }
+  }
+
+  /** Takes each new state of the socket. */
+  takeState(state) {
+    if (state === "online")
       return;
+    this.#clearTimer();
+    this.#isBehind = true;
+    if (state === "stopped") {
+      this.#wantsAll?.reject(CaucusError.disconnected());
+      this.#wantsAll = null;
+    }
   }
-}
 
-/** Loads a page of up to `limit` messages and notices before the run. */
-export function loadOlder(connection, { conv, log }, limit) {
-  return connection.request("msg.history", {
-    conv,
-    before: log.base + 1,
-    limit: Math.min(limit, PAGE),
-    seen: log.head, // another node may have told us more
-  });
+  /** The next round lists the conversations again. */
+  dropCursor() {
+    this.#cursor = null;
+  }
+
+  /** See `CaucusClient.loadAllConversations`. */
+  async loadAll() {
+    if (!this.hasAll && !this.#wantsAll) {
+      const wanted = this.#wantsAll = {};
+      wanted.promise = new Promise((resolve, reject) => Object.assign(wanted, { resolve, reject }));
+      this.runWithin(0);
+    }
+    return this.#wantsAll?.promise;
+  }
+
+  /** Runs a round after a random wait. */
+  runWithin(limitMs = SOON_MS) {
+    this.#isBehind = true;
+    this.#runIn(this.#options.random() * limitMs);
+  }
+
+  /** Takes the event `resync`. */
+  resyncWithin(limitMs) {
+    this.#owesHeads = true;
+    this.runWithin(limitMs);
+  }
+
+  /** Call this when a conversation has changed at the node. */
+  touch(conv) {
+    if (this.#cursor !== null && this.#touched.size < SINCE_MAX
+        && this.#touched.add(conv).size === TOUCHED_MAX + 1)
+      this.#planCheckpoint();
+  }
+
+  /** Looks at an event of the node. Returns false if the inbox must not take it,
+   * because `sync` will bring it. */
+  admits(event) {
+    const { ev, conv, seq, user, members } = event;
+    const { me, conversations } = this.#inbox;
+    const isUnordered = UNORDERED.includes(ev);
+    if (!isUnordered && seq === undefined && ev !== "mark")
+      return true;
+    this.touch(conv);
+    const isListed = conversations.has(conv);
+    if (this.#isRunning && (isUnordered || (!isListed && user === me)))
+      this.runWithin();
+    if (isListed || this.#cursor === null || ev === "mark" || ev === "conv.removed")
+      return true;
+    // Only the cursor knows which earlier entries the client has missed.
+    const isNew = this.hasAll || ev === "conv.added"
+      || (ev === "conv.member_added" && members.includes(me));
+    if (isNew && !this.#isBehind && !this.#isRunning && !this.#deferred.has(conv))
+      return true;
+    this.#deferred.set(conv, this.#deferred.get(conv) ?? (ev === "msg.appended" ? null : seq));
+    this.runWithin();
+    return false;
+  }
+
+  // -- rounds -----------------------------------------------------------------
+
+  #planCheckpoint() {
+    if (this.#dueAt === Infinity)
+      this.#runIn(CHECKPOINT_MS * (1 + this.#options.random()));
+  }
+
+  /** Keeps an earlier timer, and the wait after a failure. */
+  #runIn(delayMs) {
+    const { socket, timers } = this.#options;
+    const dueAt = timers.now() + delayMs;
+    if (this.#isRunning || socket.state === "stopped"
+        || (this.#timer !== null && (this.#tries > 0 || this.#dueAt <= dueAt)))
+      return; // the end of a round plans the next one
+    this.#clearTimer();
+    this.#dueAt = dueAt;
+    this.#timer = timers.set(
+      () => socket.online && this.#runRound(socket).catch(() => {}), delayMs);
+  }
+
+  #clearTimer() {
+    this.#options.timers.clear(this.#timer);
+    this.#timer = null;
+    this.#dueAt = Infinity;
+  }
+
+  /** Returns whether the cursor was enough. */
+  async #runRound(connection) {
+    const round = { connection, problem: null };
+    this.#clearTimer();
+    this.#isRunning = true;
+    this.#isBehind = false;
+    try {
+      const resumed = this.#cursor !== null && await this.#sync(round);
+      if (!resumed)
+        await this.#listNewest(round);
+      while (!this.hasAll && !round.problem
+             && (this.#wantsAll || this.#unconfirmed.size > 0 || this.#cursor === null))
+        await this.#listNextPage(round);
+      return resumed;
+    } catch (error) {
+      throw round.problem = error;
+    } finally {
+      this.#isRunning = false;
+      this.#endRound(round);
+    }
+  }
+
+  #endRound({ problem }) {
+    const { socket, random, emit } = this.#options;
+    if (this.#owesHeads) {
+      this.#owesHeads = false;
+      emit("heads", { heads: {} });
+    }
+    this.#tries = problem ? this.#tries + 1 : 0;
+    if (problem) {
+      this.#isBehind = true;
+      return this.#runIn(retryWaitMs(problem, this.#tries, random));
+    }
+    if (this.#isBehind)
+      this.#runIn(SOON_MS);
+    else if (this.#touched.size > TOUCHED_MAX)
+      this.#planCheckpoint();
+    if (socket.online)
+      this.#inbox.loadMissing();
+  }
+
+  // -- with a cursor ----------------------------------------------------------
+
+  /** Returns false if the node cannot use the cursor. */
+  async #sync(round) {
+    const { conversations } = this.#inbox;
+    const touched = [...this.#touched];
+    let after;
+    do {
+      const heads = this.#inbox.heads();
+      const since = touched.filter(conv => conversations.has(conv))
+        .map(conv => [conv, conversations.get(conv).log.seen]);
+      const page = await round.connection.request("sync", {
+        cursor: this.#cursor, after, ...(since.length > 0 && { since: Object.fromEntries(since) }),
+      }).catch(error => this.#takeRefusal(error));
+      if (!page)
+        return false;
+      this.#takeChanges(page, heads);
+      this.#cursor = page.cursor ?? this.#cursor;
+      if (page.partial)
+        round.problem = new CaucusError("unavailable");
+      after = page.next;
+    } while (after);
+    touched.forEach(conv => this.#touched.delete(conv));
+    return true;
+  }
+
+  /** Gives up the cursor, or throws if the same request may work later. */
+  #takeRefusal(error) {
+    if (error.retry && error.code !== "internal")
+      throw error;
+    this.dropCursor();
+    // After a restore, the same seqs may belong to other entries.
+    if (error.code === "cursor_expired")
+      for (const conv of this.#inbox.conversations.keys())
+        this.#unconfirmed.set(conv, Infinity);
+  }
+
+  #takeChanges({ gone = [], conversations }, heads) {
+    // First, because a new conversation may have the id of a deleted one.
+    for (const conv of gone) {
+      this.#deferred.delete(conv);
+      this.#inbox.drop(conv);
+    }
+    for (const row of conversations) {
+      this.#takeRow(row, heads.get(row.conv));
+      if (row.marks_changed)
+        this.#options.emit("marks.changed", { conv: row.conv });
+    }
+  }
+
+  /** `head`: the inbox's before the request. Only a restore makes a log shorter. */
+  #takeRow(row, head = 0) {
+    const { conv } = row;
+    const isRestored = row.head < (this.#unconfirmed.get(conv) ?? head);
+    this.#isBehind ||= isRestored; // it forgets the events that have overtaken the row
+    this.#inbox.takeListedRow(row, isRestored);
+    this.#unconfirmed.delete(conv);
+    this.#deferred.delete(conv);
+  }
+
+  // -- lists ------------------------------------------------------------------
+
+  async #listNewest(round) {
+    this.#unconfirmed = new Map([...this.#inbox.heads(), ...this.#unconfirmed]);
+    const page = await round.connection.request("conv.list", { order: "recent", limit: PAGE });
+    this.#inbox.loadOpenTexts(); // unlike `sync`, a list does not have them
+    for (const conv of this.#unconfirmed.keys())
+      this.#options.emit("marks.changed", { conv });
+    this.#hadAll = !page.cursor && (this.#hadAll || this.hasAll);
+    this.hasAll = false;
+    this.#after = undefined;
+    this.#touched.clear();
+    this.#deferred.clear();
+    if (page.partial) // its cursor would bring old messages as new ones
+      round.problem = new CaucusError("unavailable");
+    else
+      this.#cursor = page.cursor ?? null;
+    this.#takeList(page);
+  }
+
+  /** Goes by id, because that order does not change between two pages. */
+  async #listNextPage({ connection }) {
+    const page = await connection.request("conv.list", { limit: PAGE, after: this.#after });
+    this.#after = page.next;
+    this.#takeList(page);
+  }
+
+  #takeList({ conversations, next, partial }) {
+    for (const row of conversations) {
+      // If the inbox lacks this conversation, so many entries are news.
+      const news = this.#hadAll ? NEW_ENTRIES_MAX
+        : Math.max(0, row.head + 1 - (this.#deferred.get(row.conv) ?? Infinity));
+      this.#takeRow({ ...row, from_seq: Math.max(row.first_seq, row.head + 1 - news) });
+    }
+    if (next || partial)
+      return;
+    for (const conv of this.#unconfirmed.keys())
+      this.#inbox.drop(conv);
+    this.#unconfirmed.clear();
+    this.hasAll = true;
+    this.#wantsAll?.resolve();
+    this.#wantsAll = null;
+  }
 }

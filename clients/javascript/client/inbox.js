@@ -2,7 +2,6 @@
 // conversations, takes the user's own messages out of the outbox, and tells the
 // node what was delivered.
 
-import { catchUp, knownOf, loadList, loadOlder } from "./catch_up.js";
 import { Conversation, isLargeGroup } from "./conversation.js";
 import { isMessage } from "./entries.js";
 import { Holes } from "./holes.js";
@@ -10,7 +9,7 @@ import { Marks } from "./marks.js";
 import { StreamReader } from "./streams/stream_reader.js";
 
 const ROW_RETRY_MS = 1500;
-const RESYNC_AGAIN_MS = 4000;
+const HISTORY_PAGE_MAX = 100;
 
 /** The seq after which a conversation begins for a client that has only this
  * row. */
@@ -27,23 +26,25 @@ export class Inbox {
   #socket;
   #outbox;
   #timers;
-  #random;
   #emit;
   #holes;
   #streams;
-  #listing = null;
   #asked = new Map();
 
-  /** `emit(name, detail)`: for the events that caucus.js lists. */
-  constructor({ socket, outbox, timers, random, emit, longestHole }) {
+  /** `emit(name, detail)`: for the events that caucus.js lists.
+   * `onMarked(conv)`: the node has stored a mark, for which it sends no event. */
+  constructor({ socket, outbox, timers, random, emit, onMarked, longestHole }) {
     this.#socket = socket;
     this.#outbox = outbox;
     this.#timers = timers;
-    this.#random = random;
     this.#emit = emit;
     this.marks = new Marks({
       socket, timers, random,
-      onRead: one => one.wantsRow && this.loadRow(one.conv).catch(() => {}),
+      onStored: (one, kind) => {
+        onMarked(one.conv);
+        if (kind === "read" && one.wantsRow)
+          this.loadRow(one.conv).catch(() => {});
+      },
     });
     this.#streams = new StreamReader({
       socket, timers,
@@ -72,79 +73,28 @@ export class Inbox {
     return one;
   }
 
-  /** Loads the list. If a load is already running, waits for that one. */
-  loadList() {
-    this.#listing ??= loadList(this.#socket, row => this.takeRow(row))
-      .finally(() => { this.#listing = null; });
-    return this.#listing;
+  /** Returns conv -> the newest seq that is known to exist. */
+  heads() {
+    return new Map([...this.conversations].map(([conv, { log }]) => [conv, log.head]));
   }
 
-  /** Loads the list on a new connection that does not resume. If it lacks a
-   * conversation that the client has, the user may have left: the row tells. */
-  async loadAnew(connection) {
-    const known = this.known();
-    // Unlike `sync`, the list does not have their text.
-    for (const one of this.conversations.values())
-      this.#streams.load(one);
-    await loadList(connection, row => {
-      this.#takeCheckedRow(row, known.get(row.conv));
-      known.delete(row.conv);
-    });
-    await Promise.all([...known.keys()].map(
-      conv => this.#askRow(conv, connection).catch(() => {})));
-  }
-
-  /** Loads the marks and levels that other devices have set: `sync` leaves out
-   * conversations without new entries. */
-  loadMarks() {
-    this.loadList().catch(() => {
-      if (this.#socket.online)
-        this.resyncWithin(RESYNC_AGAIN_MS);
-    });
-  }
-
-  /** Returns what the client has, see `knownOf`. */
-  known() {
-    return knownOf(this.conversations.values());
-  }
-
-  /** Loads everything that has changed while there was no connection. `first`:
-   * {page, known} of the first page, if it is here already. */
-  catchUp(connection, first = null) {
-    return catchUp(connection, {
-      known: () => this.known(), drop: conv => this.drop(conv),
-      take: (row, before) => this.#takeCheckedRow(row, before),
-    }, first);
-  }
-
-  /** Takes a row. If its log ends before an entry that existed when the client
-   * asked, the operator has restored an older backup, and everything held is
-   * wrong. Entries that came after the question prove nothing. */
-  #takeCheckedRow(row, before) {
-    const one = this.conversations.get(row.conv);
-    const restored = one && row.head < (before?.head ?? 0);
+  /** Takes a row of `conv.list` or `sync`. `isRestored`: the operator has restored
+   * an older backup, so everything held of this conversation is wrong. */
+  takeListedRow(row, isRestored) {
+    const restored = isRestored && this.conversations.get(row.conv);
+    if (restored) {
+      restored.forget(startOf(row));
+      this.marks.drop(row.conv);
+    }
+    this.#doubtRow(row.conv);
+    this.takeRow(row, isRestored);
     if (restored)
-      one.forget(startOf(row));
-    this.takeRow(row, restored);
-    if (restored)
-      this.#emit("restarted", one);
+      this.#emit("restarted", restored);
   }
 
-  /** Catches up after a random wait, because all clients of the node do the
-   * same. Without a connection, the next `hello` catches up anyway. */
-  resyncWithin(limitMs) {
-    this.#timers.set(() => this.#resync().catch(() => {
-      if (this.#socket.online)
-        this.resyncWithin(RESYNC_AGAIN_MS);
-    }), this.#random() * limitMs);
-  }
-
-  async #resync() {
-    await this.catchUp(this.#socket);
-    // The list also has the marks.
-    await this.loadList();
-    this.fillHoles();
-    this.#emit("heads", { heads: {} });
+  /** A row that is on its way may be older than what has just come: asks again. */
+  #doubtRow(conv) {
+    this.#asked.get(conv)?.catch(() => {}).then(() => this.loadRow(conv)).catch(() => {});
   }
 
   /** Loads the row of a conversation. Returns the Conversation. */
@@ -155,12 +105,12 @@ export class Inbox {
     return this.#asked.get(conv);
   }
 
-  async #askRow(conv, connection = this.#socket) {
+  async #askRow(conv) {
     try {
-      this.takeRow(await connection.request("conv.info", { conv }));
+      this.takeRow(await this.#socket.request("conv.info", { conv }));
     } catch (error) {
       if (!error.retry)
-        this.drop(conv);
+        this.#remove(conv);
       else if (this.#socket.online)
         this.#timers.set(() => this.loadRow(conv).catch(() => {}),
                          error.retry_after_ms || ROW_RETRY_MS);
@@ -210,6 +160,11 @@ export class Inbox {
 
   /** Removes a conversation that the user is no longer in. */
   drop(conv) {
+    this.#doubtRow(conv);
+    this.#remove(conv);
+  }
+
+  #remove(conv) {
     const one = this.conversations.get(conv);
     if (!one)
       return;
@@ -227,10 +182,10 @@ export class Inbox {
     const { conv, seq } = event;
     const putOut = event.ev === "conv.member_removed"
       && event.members.includes(this.me);
-    if (putOut)
-      this.drop(conv);
-    else
+    if (!putOut)
       this.deliver(this.ensure(conv, seq - 1), [event]);
+    else if (seq > (this.conversations.get(conv)?.log.seen ?? 0)) // or the user is back
+      this.drop(conv);
   }
 
   /** Takes the event `msg.appended`. */
@@ -251,7 +206,9 @@ export class Inbox {
 
   takeHeads(heads) {
     for (const [conv, head] of Object.entries(heads ?? {})) {
-      const one = this.ensure(conv, head);
+      const one = this.conversations.get(conv);
+      if (!one)
+        continue; // `sync` brings it
       one.log.noteHead(head);
       this.#holes.lookAt(one, 0);
       this.#streams.load(one);
@@ -263,14 +220,14 @@ export class Inbox {
     const one = this.conversations.get(event.conv);
     if (one)
       this.raiseMarks(one, event);
+    else
+      this.#doubtRow(event.conv);
   }
 
   /** Takes the event `conv.preferences`. */
   takePreferences(event) {
     const { conv } = event;
-    // A row that is on its way may be older than this event.
-    (this.#listing ?? this.#asked.get(conv))
-      ?.then(() => this.loadRow(conv)).catch(() => {});
+    this.#doubtRow(conv);
     const one = this.ensure(conv, event.head);
     one.takePreferences(event);
     this.#emit("conversation", one);
@@ -363,7 +320,10 @@ export class Inbox {
     const { log } = one;
     if (!log.hasOlder)
       return [];
-    const page = await loadOlder(this.#socket, one, limit);
+    const page = await this.#socket.request("msg.history", {
+      conv: one.conv, before: log.base + 1, limit: Math.min(limit, HISTORY_PAGE_MAX),
+      seen: log.head, // another node may have told us more
+    });
     if (log !== one.log)
       return []; // the operator has restored an older backup
     this.#takeFirstSeq(one, page);
@@ -374,11 +334,19 @@ export class Inbox {
     return lines;
   }
 
-  /** Call this after a new connection, for holes that could not be filled
-   * before. */
-  fillHoles() {
-    for (const one of this.conversations.values())
+  /** Call this after a new connection, for holes and rows that could not be
+   * loaded before. */
+  loadMissing() {
+    for (const one of this.conversations.values()) {
       this.#holes.lookAt(one);
+      if (one.unknown || one.wantsRow)
+        this.loadRow(one.conv).catch(() => {});
+    }
+  }
+
+  loadOpenTexts() {
+    for (const one of this.conversations.values())
+      this.#streams.load(one);
   }
 
   /** Takes messages out of the outbox that are now in the conversation. */

@@ -13,19 +13,19 @@ export class Marks {
   #socket;
   #timers;
   #random;
-  #onRead;
+  #onStored;
   /** key -> {conversation, kind, tries}: the marks that must still be sent. */
   #owed = new Map();
   /** key -> timer: no such mark leaves before the timer ends. */
   #pauses = new Map();
   #inFlight = 0;
 
-  /** `onRead(conversation)`: the node has stored a read mark. */
-  constructor({ socket, timers, random, onRead }) {
+  /** `onStored(conversation, kind)`: the node has stored a mark. */
+  constructor({ socket, timers, random, onStored }) {
     this.#socket = socket;
     this.#timers = timers;
     this.#random = random;
-    this.#onRead = onRead;
+    this.#onStored = onStored;
   }
 
   /** The conversation's mark has risen. `kind`: "read" or "delivered". */
@@ -92,8 +92,8 @@ export class Marks {
       this.#owed.set(key, { conversation, kind, tries: tries + 1 });
       if (this.#socket.online)
         this.#pause(key, retryWaitMs(error, tries, this.#random));
-    } else if (!error && kind === "read") {
-      this.#onRead(conversation);
+    } else if (!error) {
+      this.#onStored(conversation, kind);
     }
     this.sendDue();
   }

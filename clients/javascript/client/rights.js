@@ -27,12 +27,13 @@ export class Rights {
   #random;
   /** conv -> {loading, isStale, timer, tries} */
   #watches = new Map();
+  #role;
 
   constructor({ client, timers, random }) {
     this.#client = client;
     this.#timers = timers;
     this.#random = random;
-    client.on("ready", () => this.#refreshAll());
+    client.on("ready", () => this.#refreshStale());
     client.on("rights.changed", event => {
       this.takeOwn(event);
       this.#refreshAll();
@@ -47,9 +48,11 @@ export class Rights {
   }
 
   /** Takes the answer to `hello`, or the event `rights.changed`. */
-  takeOwn({ rights = ALL }) {
-    if (String(rights) === String(this.own))
+  takeOwn({ rights = ALL, role = this.#role }) {
+    if (String(rights) === String(this.own) && role === this.#role)
       return;
+    this.#watches.forEach(watch => { watch.isStale = true; });
+    this.#role = role;
     this.own = rights;
     this.#client.emit("rights", { rights });
   }
@@ -72,6 +75,7 @@ export class Rights {
         info = await this.#client.conversation(conv);
       }
     } catch (error) {
+      watch.isStale = true;
       if (error.retry)
         this.#refreshIn(conv, retryWaitMs(error, ++watch.tries, this.#random));
       else if (!conversation)
@@ -105,6 +109,15 @@ export class Rights {
   #refreshAll() {
     for (const conv of this.#watches.keys())
       this.#refresh(conv);
+  }
+
+  /** After a new connection. Missed entries have caused their own refresh. */
+  #refreshStale() {
+    for (const [conv, { isStale, loading }] of this.#watches)
+      if (loading) // it may have begun offline
+        loading.catch(() => this.#refresh(conv));
+      else if (isStale || this.#client.conversations.get(conv)?.mutedUntil)
+        this.#refresh(conv);
   }
 
   #refreshIn(conv, delayMs) {

@@ -99,10 +99,10 @@ describe("a frame that the node cannot read", () => {
     assert.equal(node.opened.length, 1, "on the same connection");
   });
 
-  it("can be the hello: then the client sends it without `since`",
+  it("can have the cursor: then the client lists the conversations again",
      async () => {
     const node = oneConversation(1);
-    refuseFramesWith(node, '"since"');
+    refuseFramesWith(node, '"cursor"');
     const { client, timers } = await connected(node);
     await reconnect(node, timers);
     assert.deepEqual([client.state, node.refused], ["online", 1]);
@@ -112,8 +112,6 @@ describe("a frame that the node cannot read", () => {
 it("a page of sync is not requested again if the node fails with it", async () => {
   const node = oneConversation(1);
   const { client, timers } = await connected(node);
-  node.firstPage = () => ({ ev: "sync", conversations: [], more: true,
-                            next: "b" });
   node.intercept = ({ op, rid }, socket) => op === "sync"
     && (socket.say({ re: rid, err: { code: "internal", retry: true } }), true);
   await reconnect(node, timers);

@@ -132,12 +132,11 @@ describe("messages that come in", () => {
     const { shown, timers } = await connected(node);
     node.append("c", "ben", "a");
     node.append("c", "ben", "b");
-    const lists = node.count("conv.list");
     node.tell({ ev: "resync", within_ms: 2000 });
     await timers.advance(2000);
     await timers.advance(1000);
     assert.deepEqual(shown, ["a", "b"]);
-    assert.equal(node.count("conv.list"), lists + 1);
+    assert.equal(node.count("conv.list"), 1);
   });
 
   it("make the client start again with the newest page if too many are missing", async () => {

@@ -76,13 +76,11 @@ describe("contacts", () => {
     assert.deepEqual(store.contacts.names, []);
   });
 
-  it("are loaded again after a lost connection, because another device may have changed them",
-     async () => {
+  it("are not listed again after a lost connection", async () => {
     const node = oneConversation();
-    const { store, timers } = await storeOf(node);
-    node.contacts.add("dora");
+    const { timers } = await storeOf(node);
     await reconnect(node, timers);
-    assert.deepEqual(store.contacts.names, ["dora"]);
+    assert.equal(node.count("contact.list"), 1);
   });
 });
 

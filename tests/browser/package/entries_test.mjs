@@ -43,8 +43,7 @@ describe("pages", () => {
     const { client, timers } = await connected(node);
     await client.loadOlder("c");
     group.edit("ben", 1, "edited");
-    const { firstPage } = node;
-    node.firstPage = () => firstPage.call(node, { since: {} });
+    node.cursors.forEach(rows => rows.clear()); // as if she had joined again
     await reconnect(node, timers);
     assert.equal(linesOf(client)[0].body.text, "edited");
   });

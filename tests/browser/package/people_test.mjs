@@ -41,12 +41,12 @@ describe("a change to a group", () => {
     const { node, group } = oneGroup();
     const { client, timers } = await connected(node);
     const old = group.rowFor("anna");
-    node.tellEntry(group.update("ben", { title: "New" }));
-    node.intercept = ({ op, rid }, socket) => op === "conv.list"
-      && (socket.say({ re: rid, ok: { conversations: [old] } }), true);
+    node.intercept = ({ op, rid }, socket) => op === "sync"
+      && (node.tellEntry(group.update("ben", { title: "New" })),
+          socket.say({ re: rid, ok: { conversations: [old] } }), true);
     node.tell({ ev: "resync", within_ms: 0 });
     await timers.advance(1);
-    assert.equal(node.count("conv.list"), 2);
+    assert.equal(node.count("sync"), 1);
     assert.equal(client.conversations.get("c").title, "New");
   });
 

@@ -20,9 +20,6 @@ describe("a client that reconnects", () => {
     await timers.advance(LONG_MS);
     assert.deepEqual(shown,
                      Array.from({ length: 50 }, (_, i) => `missed ${i}`));
-    assert.equal(node.count("sync"), 0);
-    assert.deepEqual(node.heard.findLast(({ op }) => op === "hello").since,
-                     { c: 3 });
   });
 
   it("accepts the node's data if that was restored from an older backup", async () => {
@@ -60,20 +57,6 @@ describe("a client that reconnects", () => {
     assert.equal(store.dividerOf("c"), 0);
   });
 
-  it("notices a restored backup also of conversations that `since` cannot name",
-     async () => {
-    const node = new FakeNode();
-    for (let i = 0; i < 1100; ++i)
-      node.addConversation(`c${1000 + i}`, 3);
-    const { client, timers } = await connected(node);
-    node.drop();
-    node.addConversation("c2010", 1);
-    await timers.advance(LONG_MS);
-    node.tellEntry(node.append("c2010", "ben", "two"));
-    await timers.advance(LONG_MS);
-    assert.equal(client.conversations.get("c2010").last.body.text, "two");
-  });
-
   it("does not take a late page for a restored backup", async () => {
     const node = oneConversation(5);
     const { client, timers, shown } = await connected(node);
@@ -83,11 +66,11 @@ describe("a client that reconnects", () => {
       await timers.advance(0);
     };
     let answer = null;
-    node.intercept = ({ op, rid, since }, socket) => {
+    node.intercept = ({ op, rid }, socket) => {
       if (op !== "sync" || answer)
         return false;
       const one = node.conversations.get("c");
-      const row = { ...one.rowFor("anna"), ...one.pageAfter(since.c, 20) };
+      const row = { ...one.rowFor("anna"), ...one.pageAfter(5, 20) };
       answer = () => socket.say({ re: rid, ok: { conversations: [row] } });
       return true;
     };
@@ -95,82 +78,24 @@ describe("a client that reconnects", () => {
     await resync();
     node.tellEntry(six);
     node.tellEntry(node.append("c", "ben", "seven"));
-    await resync(); // tells the node that the client has both
     answer();
     await timers.advance(LONG_MS);
     assert.equal(client.conversations.get("c").log, log);
     assert.deepEqual(shown, ["six", "seven"]);
   });
 
-  it("catches up with more conversations than `since` can name", async () => {
-    const node = new FakeNode();
-    const convs = Array.from({ length: 2500 }, (_, i) => `c${i}`);
-    convs.forEach(conv => node.addConversation(conv, 1));
-    const { client, timers } = await connected(node);
-    node.drop();
-    convs.forEach(conv => node.append(conv, "ben", "missed"));
-    await timers.advance(LONG_MS);
-    assert.equal(client.state, "online");
-    for (const conv of convs) {
-      const { log } = client.conversations.get(conv);
-      assert.deepEqual([log.seen, log.missing], [2, 0], conv);
-    }
-    assert.equal(node.count("msg.history"), 0);
-  });
-
-  it("needs only the hello if nothing is new, even with many conversations", async () => {
-    const node = new FakeNode();
-    for (let i = 0; i < 900; ++i)
-      node.addConversation(`c${i}`, 1);
-    const { timers } = await connected(node);
-    await reconnect(node, timers);
-    assert.equal(node.count("hello"), 2);
-    assert.equal(node.count("sync"), 0);
-  });
-
-  it("requests the pages after the one that comes with the hello", async () => {
-    const node = new FakeNode();
-    const convs = Array.from({ length: 100 }, (_, i) => `c${1000 + i}`);
-    convs.forEach(conv => node.addConversation(conv, 1));
-    const { client, timers } = await connected(node);
-    node.drop();
-    convs.forEach(conv => node.append(conv, "ben", "missed"));
-    await timers.advance(LONG_MS);
-    const asked = node.heard.filter(({ op }) => op === "sync");
-    assert.deepEqual(asked.map(({ after }) => after), [convs[39], convs[79]]);
-    assert.ok(Object.keys(asked[0].since).every(conv => conv > convs[39]));
-    assert.ok([...client.conversations.values()].every(
-      ({ log }) => log.seen === 2));
-  });
-
-  it("waits and syncs later if the node cannot answer at once", async () => {
+  it("goes online and syncs later if the node cannot answer at once", async () => {
     const node = oneConversation(3);
     const { client, timers, shown } = await connected(node);
-    node.firstPage = () => ({ ev: "resync", within_ms: 2000 });
+    node.intercept = ({ op, rid }, socket) => op === "sync" && node.count("sync") === 1
+      && (socket.say({ re: rid, err: { code: "unavailable", retry: true } }), true);
     node.drop();
     node.append("c", "ben", "missed");
     client.wake();
     await settled();
-    assert.equal(client.state, "online");
-    assert.equal(node.count("sync"), 0);
+    assert.deepEqual([client.state, shown], ["online", []]);
     await timers.advance(2000);
-    assert.equal(node.count("sync"), 1);
-    assert.equal(shown.at(-1), "missed");
-  });
-
-  it("gives up a connection that answers the hello, but sends no page", async () => {
-    const node = oneConversation(3);
-    const { client, timers } = await connected(node);
-    const { firstPage } = node;
-    node.firstPage = () => ({ ev: "typing", conv: "c", user: "b", on: true });
-    node.drop();
-    client.wake();
-    await timers.advance(29_000);
-    assert.equal(client.state, "connecting");
-    node.firstPage = firstPage;
-    await timers.advance(5000);
-    assert.equal(client.state, "online");
-    assert.equal(node.count("hello"), 3);
+    assert.deepEqual(shown, ["missed"]);
   });
 
   it("asks the user to log in if the token has expired", async () => {
@@ -266,7 +191,6 @@ describe("a client that reconnects", () => {
     await timers.advance(LONG_MS);
     assert.equal(client.state, "online");
     assert.equal(node.count("conv.list"), 2);
-    assert.equal(node.count("sync"), 0);
   });
 
   it("also notices then what the user has left, and what was restored",
@@ -277,15 +201,12 @@ describe("a client that reconnects", () => {
     const { client, timers } = await connected(node);
     node.drop(4100);
     node.conversations.delete("left");
-    node.intercept = ({ conv, rid }, socket) => conv === "left"
-      && (socket.say({ re: rid, err: { code: "conv_not_found" } }), true);
     node.addConversation("c", 1);
     await timers.advance(LONG_MS);
     node.tellEntry(node.append("c", "ben", "two"));
     await timers.advance(LONG_MS);
     assert.deepEqual([...client.conversations.keys()], ["c", "same"]);
     assert.equal(client.conversations.get("c").last.body.text, "two");
-    assert.equal(node.count("conv.info"), 1);
   });
 
   it("forgets a conversation that the user has left, with its unsent messages",
@@ -388,20 +309,6 @@ describe("a user with several devices", () => {
     const { client, timers } = await connected(node);
     node.drop();
     node.conversations.get("c").row.read = 4;
-    await timers.advance(LONG_MS);
-    assert.equal(client.conversations.get("c").unread, 0);
-  });
-
-  it("sees it also if the node is too busy to send the list at once", async () => {
-    const node = oneConversation(4);
-    const { client, timers } = await connected(node);
-    node.drop();
-    node.conversations.get("c").row.read = 4;
-    let refusals = 2;
-    node.intercept = ({ op, rid }, socket) => op === "conv.list"
-      && refusals-- > 0
-      && (socket.say({ re: rid, err: { code: "unavailable", retry: true } }),
-          true);
     await timers.advance(LONG_MS);
     assert.equal(client.conversations.get("c").unread, 0);
   });

@@ -18,7 +18,8 @@ describe("the rights in a conversation", () => {
     "new settings": ({ node, group }) => node.tellEntry(group.update("ben", {})),
     "a new role": ({ node, group }) => node.tellEntry(group.giveRole("ben", ["anna"], "member")),
     "a change of the user's own": ({ node }) => node.tell({ ev: "rights.changed", rights: [] }),
-    "a lost connection": ({ node, timers }) => reconnect(node, timers),
+    "settings that were missed": ({ node, group, timers }) =>
+      group.update("ben", {}) && reconnect(node, timers),
   }))
     it(`are loaded again after ${name}`, async () => {
       const scene = await withRights();

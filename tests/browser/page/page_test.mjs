@@ -37,6 +37,18 @@ describe("the page", {
     group = node.addLunchGroup();
   });
 
+  it("lists older conversations when the end of the list comes into view",
+     { timeout: LIMIT_MS }, async () => {
+    for (let i = 0; i < 104; ++i)
+      node.addConversation(`old${i}`, 0);
+    const anna = await annaInGroup();
+    const rows = anna.page.locator("a.row");
+    assert.deepEqual([await rows.count(), node.count("conv.list")], [100, 1]);
+    await anna.page.getByText("Loading older conversations").evaluate(end => end.scrollIntoView());
+    await rows.nth(104).waitFor();
+    await anna.leave();
+  });
+
   it("makes a message's buttons and reactions usable with the keyboard",
      { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();

@@ -53,13 +53,13 @@ describe("names", () => {
     assert.ok(foldName("Κώστας").startsWith(foldName("ΚΩΣ")));
   });
 
-  it("stay until they are loaded again after a reconnect or a resync", async () => {
+  it("stay until they are loaded again after a fresh start or a resync", async () => {
     for (const event of ["ready", "heads"]) {
       const names = { a: "Old" };
       const { profiles, client } = profilesOf(names);
       await profiles.load(["a"]);
       names.a = "New";
-      client.emit(event);
+      client.emit(event, { resumed: false });
       assert.equal(profiles.nameOf("a"), "Old");
       await settled();
       assert.equal(profiles.nameOf("a"), "New");

@@ -82,8 +82,7 @@ describe("a reader", () => {
     await client.loadOlder("c");
     node.tell({ ev: "heads", heads: { c: 2 } });
     await answer("ab");
-    node.firstPage = () => ({ ev: "sync", conversations: [
-      { ...group.rowFor("anna"), ...group.pageAfter(2, 1), unfinished: [copy("abc")] }] });
+    group.row.unfinished = [copy("abc")];
     await reconnect(node, timers);
     node.drop(4100); // the client must start without `sync`
     await timers.advance(2000);

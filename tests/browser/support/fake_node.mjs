@@ -1,12 +1,12 @@
 // A fake node in memory. A test can make it lose answers, drop events,
 // refuse commands or disconnect at any point.
 
+import { isDeepStrictEqual } from "node:util";
+
 import { FakeConversation } from "./fake_conversation.mjs";
 
 const SYNC_ENTRIES = 20;
 const SYNC_ROWS = 40;
-/** The most conversations that one `since` may have. */
-const SINCE_MAX = 1000;
 
 function pageOf(rows, limit) {
   const contacts = rows.slice(0, limit);
@@ -30,6 +30,8 @@ export class FakeNode {
   opened = [];
   /** Hosts at which nobody answers. */
   dead = [];
+  /** For each cursor, conv -> its row at that time. Null: a server without cursors. */
+  cursors = new Map();
 
   /** The status that the user chose. It survives reconnects. */
   status = "online";
@@ -102,12 +104,6 @@ export class FakeNode {
     return this.heard.filter(command => command.op === op).length;
   }
 
-  /** The page of sync after a `hello` with `since`. A test may replace this
-   * function. */
-  firstPage({ since }) {
-    return { ev: "sync", ...this.#sync({ since }) };
-  }
-
   #accept(socket, host) {
     if (!this.reachable || this.dead.includes(host))
       return socket.onclose({ code: 1006 });
@@ -121,13 +117,11 @@ export class FakeNode {
       this.heard.push(command);
       if (this.intercept(command, socket))
         continue;
-      const ok = this.#answer(command);
+      const reply = command.op === "sync" && !this.cursors.has(command.cursor)
+        ? { err: { code: "cursor_expired" } } : { ok: this.#answer(command) };
       if (command.rid !== undefined)
         queueMicrotask(() => this.sockets.has(socket)
-                             && socket.say({ re: command.rid, ok }));
-      if (command.op === "hello" && command.since)
-        queueMicrotask(() => this.sockets.has(socket)
-                             && socket.say(this.firstPage(command)));
+                             && socket.say({ re: command.rid, ...reply }));
     }
   }
 
@@ -137,13 +131,11 @@ export class FakeNode {
       case "hello":
         this.status = command.status ?? this.status;
         return { user: this.user, session: "1", node: 1, ping_s: 25,
-                 status: this.status,
-                 limits: {}, resumed: command.since !== undefined };
+                 status: this.status, limits: {} };
       case "conv.list":
-        return { conversations: [...this.conversations.values()].map(
-          each => ({ ...each.rowFor(this.user), ...each.last() })) };
+        return this.#list(command);
       case "conv.info":
-        return one.rowFor(this.user);
+        return this.#rowOf(one);
       case "conv.members":
         return { conv: command.conv, members: [...one.people].map(
           ([user, role]) => ({ user, role, delivered: 0, read: 0,
@@ -229,30 +221,43 @@ export class FakeNode {
       : one.pageAfter(after, limit);
   }
 
-  /** Returns rows in the order of their ids. A full page names its last row in
-   * `next`. */
-  #sync({ since, after = "" }) {
-    if (Object.keys(since).length > SINCE_MAX)
-      throw new Error("`since` names too many");
-    const conversations = [];
-    const gone = Object.keys(since).filter(
-      conv => !this.conversations.has(conv));
-    for (const conv of [...this.conversations.keys()].sort()) {
-      if (conv <= after)
-        continue;
-      if (conversations.length === SYNC_ROWS)
-        return { conversations, more: true, gone,
-                 next: conversations.at(-1).conv };
-      const one = this.conversations.get(conv);
-      const head = one.log.length;
+  #rowOf(one) {
+    return { ...one.rowFor(this.user), ...one.last() };
+  }
+
+  /** The rows behind `after`, in the order of their ids. */
+  #rows(after = "") {
+    return [...this.conversations.keys()].sort().filter(conv => conv > after)
+      .map(conv => this.#rowOf(this.conversations.get(conv)));
+  }
+
+  #makeCursor() {
+    const cursor = `cursor${this.heard.length}`;
+    return this.cursors?.set(cursor, new Map(this.#rows().map(row => [row.conv, row]))) && cursor;
+  }
+
+  #list({ order, after, limit = 50 }) {
+    const rows = this.#rows(after);
+    if (order)
+      rows.sort((a, b) => (b.last?.ts ?? 0) - (a.last?.ts ?? 0));
+    return { conversations: rows.slice(0, limit), cursor: order && this.#makeCursor(),
+             next: rows[limit] && rows[limit - 1].conv };
+  }
+
+  #sync({ cursor, since = {}, after }) {
+    const before = this.cursors.get(cursor);
+    const rows = this.#rows(after).filter(row => !isDeepStrictEqual(row, before.get(row.conv)));
+    const conversations = rows.slice(0, SYNC_ROWS).map(row => {
+      const one = this.conversations.get(row.conv);
+      const seen = since[row.conv] ?? before.get(row.conv)?.head;
       // A seq beyond the head comes from another log, so it is ignored.
-      const known = since[conv] <= head ? since[conv] : undefined;
-      const { more, ...page } = known === undefined
-        ? one.pageBefore(Infinity, SYNC_ENTRIES)
-        : one.pageAfter(known, SYNC_ENTRIES);
-      if (since[conv] !== head)
-        conversations.push({ ...one.rowFor(this.user), ...page, complete: !more });
-    }
-    return { conversations, more: false, ...(gone.length ? { gone } : {}) };
+      const { more, ...page } = seen <= row.head ? one.pageAfter(seen, SYNC_ENTRIES)
+        : one.pageBefore(Infinity, SYNC_ENTRIES);
+      return { ...row, ...page, complete: !more };
+    });
+    const more = rows.length > SYNC_ROWS;
+    return { conversations, more,
+             gone: [...before.keys()].filter(conv => !this.conversations.has(conv)),
+             ...(more ? { cursor, next: conversations.at(-1).conv } : { cursor: this.#makeCursor() }) };
   }
 }

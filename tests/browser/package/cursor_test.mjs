@@ -1,0 +1,128 @@
+// The first page of conversations and the cursor, with a fake node.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { Store } from "../../../web/state/store.js";
+import { connected, LONG_MS, oneConversation, reconnect } from "../support/client.mjs";
+import { FakeNode } from "../support/fake_node.mjs";
+
+/** "old" is not among the newest 100. */
+function manyConversations() {
+  const node = new FakeNode();
+  node.addConversation("old", 1, { read: 1 });
+  for (let i = 0; i < 120; ++i)
+    node.addConversation(`c${100 + i}`, 2, { read: 2 });
+  return node;
+}
+
+/** Answers the next such command with `reply(command)`. */
+function answerOnce(node, op, reply) {
+  node.intercept = (command, socket) => {
+    if (command.op !== op)
+      return false;
+    node.intercept = () => false;
+    socket.say({ re: command.rid, ...reply(command) });
+    return true;
+  };
+}
+
+it("lists one page, and the rest on demand, also after an error", async () => {
+  const node = manyConversations();
+  const { client, timers } = await connected(node);
+  assert.deepEqual([client.state, client.conversations.size], ["online", 100]);
+  answerOnce(node, "conv.list", () => ({ err: { code: "rate_limited", retry: true } }));
+  await Promise.all([client.loadAllConversations(), timers.advance(LONG_MS)]);
+  assert.deepEqual([client.hasAllConversations, client.conversations.size], [true, 121]);
+});
+
+it("the page opens a conversation that is not on the first page", async () => {
+  const { client, timers } = await connected(manyConversations());
+  const store = new Store(client);
+  store.open("old");
+  await timers.advance(LONG_MS);
+  assert.equal(store.current.log.lines.length, 1);
+});
+
+it("brings every missed message, in pages, also of unlisted conversations", async () => {
+  const node = manyConversations();
+  const { timers, shown } = await connected(node);
+  const convs = [...node.conversations.keys()].sort();
+  convs.forEach(conv => node.append(conv, "ben", conv));
+  await reconnect(node, timers);
+  assert.deepEqual(shown, convs);
+  assert.deepEqual([node.count("conv.list"), node.count("msg.history")], [1, 0]);
+});
+
+it("an event of an unlisted conversation does not hide a lost one", async () => {
+  const node = manyConversations();
+  const { timers, shown } = await connected(node);
+  node.append("old", "ben", "lost");
+  node.tellEntry(node.append("old", "ben", "heard"));
+  await timers.advance(1000);
+  assert.deepEqual(shown, ["lost", "heard"]);
+});
+
+it("moves the cursor once after changes in five conversations", async () => {
+  const node = manyConversations();
+  const { timers } = await connected(node);
+  const since = {};
+  for (let i = 100; i < 105; ++i) {
+    assert.equal(node.count("sync"), 0);
+    node.tellEntry(node.append(`c${i}`, "anna", "news"));
+    since[`c${i}`] = 3;
+    await timers.advance(3 * LONG_MS);
+  }
+  assert.deepEqual(node.heard.filter(({ op }) => op === "sync").map(sync => sync.since), [since]);
+});
+
+it("a level that overtakes an older row holds in the end", async () => {
+  const node = oneConversation(1);
+  const { client, timers } = await connected(node);
+  const stored = node.conversations.get("c");
+  answerOnce(node, "sync", ({ cursor }) => {
+    const older = stored.rowFor("anna");
+    stored.row.notify = { level: "nothing" };
+    node.tell({ ev: "conv.preferences", ...stored.rowFor("anna") });
+    return { ok: { conversations: [older], cursor } };
+  });
+  await reconnect(node, timers);
+  assert.deepEqual(client.conversations.get("c").notify, { level: "nothing" });
+});
+
+it("asks again after a partial answer", async () => {
+  const node = oneConversation(1);
+  const partial = ({ cursor }) => ({ ok: { conversations: [], cursor, partial: true } });
+  answerOnce(node, "conv.list", partial);
+  const { client, timers, shown } = await connected(node);
+  assert.deepEqual([client.state, client.hasAllConversations], ["online", false]);
+  await timers.advance(LONG_MS);
+  answerOnce(node, "sync", partial);
+  node.append("c", "ben", "missed");
+  await reconnect(node, timers);
+  assert.deepEqual(shown, ["missed"]);
+});
+
+it("forgets everything after a refused cursor, even if the logs have grown again", async () => {
+  const node = manyConversations();
+  const { client, timers } = await connected(node);
+  await client.loadOlder("old");
+  node.cursors.clear();
+  node.conversations.delete("c100");
+  node.addConversation("old", 0).say("ben", "another past");
+  await reconnect(node, timers);
+  await client.loadOlder("old");
+  const { log, read } = client.conversations.get("old");
+  assert.deepEqual([log.lines.map(({ body }) => body.text), read], [["another past"], 0]);
+  assert.ok(!client.conversations.has("c100"));
+});
+
+it("misses nothing on a server without cursors", async () => {
+  const node = manyConversations();
+  node.cursors = null;
+  const { timers, shown } = await connected(node);
+  node.append("old", "ben", "missed");
+  node.addConversation("new", 0).say("ben", "first");
+  await reconnect(node, timers);
+  assert.deepEqual(shown.sort(), ["first", "missed"]);
+});
