@@ -4,6 +4,7 @@
 // faults, checks that nothing is lost.
 // Others upload, search and delete. At the end, every confirmed file is read back.
 // Others stream messages, and their readers check each piece.
+// Others use the real client on two devices, whose pictures must be right after each fault.
 // Usage: node soak.mjs MINUTES [SEED]; CAUCUSD is the path of the program.
 import { existsSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -11,6 +12,7 @@ import { makeCerts } from "../lib/certs.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { Network } from "../lib/faults/network.mjs";
 import { binary } from "../lib/node.mjs";
+import { Devices } from "../lib/traffic/devices.mjs";
 import { Random } from "../lib/traffic/random.mjs";
 import { Sharers } from "../lib/traffic/sharers.mjs";
 import { Streamers } from "../lib/traffic/streamers.mjs";
@@ -29,7 +31,7 @@ const random = new Random(process.argv[3] && Number(process.argv[3]));
 const begin = Date.now();
 const end = begin + minutes * 60000;
 
-let cluster, network, certs, visitors;
+let cluster, network, certs, visitors, devices;
 
 function say(text) {
   const seconds = Math.round((Date.now() - begin) / 1000);
@@ -126,6 +128,7 @@ async function round() {
     for (let i = 0; i < faultsPerRound && Date.now() < end; ++i) {
       const kind = random.pick(kinds);
       const stay = random.below(8000);
+      devices.start();
       await rest(calmMs);
       await visitors.check();
       const from = performance.now();
@@ -138,6 +141,7 @@ async function round() {
       await traffic.everyoneWrites(healed, writableMs);
       say(`${what}: clients could write again after ${Math.round(took)} ms`);
       await visitors.check();
+      await devices.check();
     }
     say(await traffic.end(cluster));
   } finally {
@@ -156,11 +160,14 @@ try {
   visitors = await Visitors.begin(cluster, random.fork());
   const sharers = await Sharers.begin(cluster, random.fork());
   const streamers = await Streamers.begin(cluster, random.fork());
+  devices = await Devices.begin(cluster, random.fork());
   do {
     await round();
     await Promise.all([sharers.check(), streamers.check()]);
   } while (Date.now() < end);
   await cluster.leadersPlaced();
+  devices.close();
+  say(`no device kept a wrong picture in ${devices.acted} actions`);
   say(await sharers.end());
   say(await streamers.end());
   say(`passed: nothing that was acknowledged is lost, doubled or out of order; ${
