@@ -21,6 +21,9 @@ inline constexpr auto push_delay = 1s;
 /// A conversation pauses this long for each member that it told of a message:
 /// each costs a log entry, and thousands of a busy group may be away.
 inline constexpr auto push_member_rest = 20ms;
+inline constexpr std::chrono::milliseconds push_rest_max = 100s;
+/// The pause between two pages of one conversation's members.
+inline constexpr auto push_page_pause = 50ms;
 /// How long the node waits for an online user to confirm a message, as the
 /// connection may be lost unnoticed. Then the message counts as received.
 inline constexpr auto push_patience = 90s;

@@ -177,16 +177,23 @@ private:
         commits.push_back(
           commit_command(self_, router, shard_of(push.user), push));
       const auto queued = AWAIT_RESULT(when_all_ended(std::move(commits)));
-      if (!queued || !led_.contains(shard))
+      if (!led_.contains(shard) || (!queued && after.value().empty()))
         co_return drop_unpushed(news.conv, limits::push_retry_min);
+      if (!queued) { // a new start would push to the earlier pages again
+        AWAIT(delay(self_, limits::push_retry_min));
+        continue;
+      }
       if (users.size() < limits::push_page)
         break;
       after = users.back();
+      AWAIT(delay(self_, limits::push_page_pause));
     }
     AWAIT_RESULT(commit_command(self_, router, shard,
                                 finish_unpushed{news.conv, news.seq}));
     schedule_check(shard, mono_now(self_) + in_ms(limits::push_delay));
-    AWAIT(delay(self_, told * limits::push_member_rest));
+    const auto rest = std::min<std::chrono::milliseconds>(
+      told * limits::push_member_rest, limits::push_rest_max);
+    AWAIT(delay(self_, rest));
     drop_unpushed(news.conv, limits::push_delay);
   }
 
