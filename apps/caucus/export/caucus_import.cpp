@@ -14,6 +14,7 @@
 #include <filesystem>
 #include <istream>
 #include <map>
+#include <set>
 #include <span>
 #include <unordered_map>
 
@@ -356,16 +357,17 @@ private:
   /// An export may name any id, also that of another group. The members of
   /// each would then read the other.
   void refuse_foreign_group() {
-    const auto expected = members({});
-    bool has_strangers = false;
+    std::set<std::string> present;
     read_all_rows(
-      context_.node, command("conv.members"), "members", [&](json_view member) {
-        has_strangers
-          |= std::ranges::count(expected, member["user"].text()) == 0;
-        for (auto& group : absent_)
-          std::erase(group.second, member["user"].text());
+      context_.node, command("conv.members"), "members",
+      [&](json_view member) { present.insert(member["user"].text()); });
+    for (auto& group : absent_)
+      std::erase_if(group.second, [&](const std::string& user) {
+        return present.contains(user);
       });
-    if (has_strangers || has_own_messages_)
+    for (const auto& user : members({}))
+      present.erase(user);
+    if (!present.empty() || has_own_messages_)
       throw node_refusal{"a group with this id is in use"};
   }
 
