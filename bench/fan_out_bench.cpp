@@ -38,40 +38,6 @@ BENCHMARK(fan_out_to_connections)
   ->Arg(10000)
   ->UseRealTime();
 
-/// Sends to a group of 5,000, of whom some are online. With `fresh`, each frame
-/// has a new list of members, as after a change of the group.
-void fan_out_to_group(benchmark::State& state, bool fresh) {
-  const auto online = static_cast<std::size_t>(state.range(0));
-  io_fixture services{online};
-  auto members = *services.users();
-  while (members.size() < 5000)
-    members.emplace_back("away" + std::to_string(members.size()));
-  std::sort(members.begin(), members.end());
-  const auto list
-    = [&] { return std::make_shared<const std::vector<user_id>>(members); };
-  fan_out broadcast{list(), sample_frame(), {}};
-  for (auto _ : state) {
-    if (fresh) {
-      state.PauseTiming();
-      broadcast.users = list();
-      state.ResumeTiming();
-    }
-    services.frames().expect(online);
-    caf::anon_send(services.relay(), broadcast);
-    services.frames().wait();
-  }
-}
-BENCHMARK_CAPTURE(fan_out_to_group, same_list, false)
-  ->Arg(10)
-  ->Arg(1000)
-  ->Arg(5000)
-  ->UseRealTime();
-BENCHMARK_CAPTURE(fan_out_to_group, new_list, true)
-  ->Arg(10)
-  ->Arg(1000)
-  ->Arg(5000)
-  ->UseRealTime();
-
 /// Actors that do nothing with the frame.
 void bare_enqueue(benchmark::State& state) {
   caf::actor_system_config cfg;

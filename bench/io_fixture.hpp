@@ -86,6 +86,7 @@ public:
       [](const presence_query&) { return std::vector<frame::presence_row>{}; },
       [](const read_summaries&) { return std::vector<frame::conv_summary>{}; },
       [](const read_sync&) { return sync_rows{}; },
+      [](const read_conversation&) { return conv_snapshot{}; },
       [](const read_members&) { return std::vector<user_id>{}; },
       [](const list_events&) { return frame::reply{frame::event_page{}}; },
       [](const webhook_call&) { return webhook_answer{}; },

@@ -59,19 +59,28 @@ first_membership(const conversation_row& conv, const user_id& user,
           .peer = conv.unannounced ? user : peer_in(conv.conv, user),
           .since_ms = since_ms,
           .version = conv.start,
-          .adder = adder};
+          .adder = adder,
+          .has_channel = conv.has_channel};
 }
 
-/// The row in the lists of those whom `entry` adds to a group, or removes.
-[[nodiscard]] inline membership_row membership_after(const conv_id& group,
-                                                     const conv_entry& entry,
-                                                     const user_id& adder) {
+/// The row in the lists of those who have just come into `group`.
+[[nodiscard]] inline membership_row
+joined_membership(const conversation_row& group, unix_ms now_ms,
+                  const user_id& adder) {
+  return {.conv = group.conv,
+          .since_ms = now_ms,
+          .version = group.head,
+          .adder = adder,
+          .has_channel = group.has_channel};
+}
+
+/// The row in the lists of those whom `removal` takes out of a group.
+[[nodiscard]] inline membership_row
+ended_membership(const conv_id& group, const conv_entry& removal) {
   return {.conv = group,
-          .kind = conv_kind::group,
-          .since_ms = snowflake::display_time(entry.id, entry.ts),
-          .version = entry.seq,
-          .gone = entry.as<members_removed_entry>() != nullptr,
-          .adder = adder};
+          .since_ms = snowflake::display_time(removal.id, removal.ts),
+          .version = removal.seq,
+          .gone = true};
 }
 
 } // namespace caucus

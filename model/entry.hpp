@@ -131,6 +131,11 @@ struct members_removed_entry {
   static constexpr unsigned wire_id = 7;
 
   std::vector<user_id> users{}; // sorted
+  /// How many members stay. 0 unless the group was large.
+  std::uint32_t remaining = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&members_removed_entry::remaining, 3}};
 
   bool operator==(const members_removed_entry&) const = default;
 };

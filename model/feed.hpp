@@ -5,10 +5,12 @@
 
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "support/version_marks.hpp"
 
 #include <cstdint>
 #include <limits>
 #include <string>
+#include <vector>
 
 namespace caucus {
 
@@ -18,8 +20,13 @@ enum class feed_kind : std::uint8_t {
   conv_added = 1,
   conv_removed = 2,
   user_changed = 3, // or created
-  last = user_changed,
+  conv_joined = 4,  // new members of a large group, who get no entry
+  last = conv_joined,
 };
+
+constexpr auto added_values(feed_kind) {
+  return std::array{added_value{feed_kind::conv_joined, 3}};
+}
 
 /// Where a row is in its shard's feed: the log entry, the command's number in
 /// it, and the event's number in that. Positions rise, with gaps.
@@ -47,6 +54,12 @@ struct feed_row {
   message_seq seq{};  // of an entry
   unix_ms at_ms = 0;
   std::uint32_t log_seconds = 0; // the shard's `log_clock` at that time
+  // Only for `conv_joined`, whose content is nowhere else.
+  user_id from{};
+  std::vector<user_id> members{};
+
+  static constexpr std::tuple added_fields{added_field{&feed_row::from, 3},
+                                           added_field{&feed_row::members, 3}};
 
   bool operator==(const feed_row&) const = default;
 };

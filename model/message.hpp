@@ -187,18 +187,24 @@ struct conversation_row {
   file_id avatar{};                    // empty: none
   std::optional<conv_policy> policy{}; // read it with `policy_of`
   std::vector<message_seq> streams{};  // the open messages, the oldest first
-  /// The stamp of the last entry, or of the last expiry.
+  /// The stamp of the last entry, expiry or join.
   log_index changed_at{};
   /// The stamp of the last mark that other members see. Only the row on disk is
   /// up to date.
   log_index marked_at{};
   /// The time of `last_message`. 0: none, or it is older than stamps.
   unix_ms last_message_ms = 0;
+  /// The group is large, or was once: its members' nodes subscribe to it.
+  bool has_channel = false;
+  /// With `has_channel`: nobody has left or was removed after this entry.
+  message_seq last_removal{};
 
   static constexpr std::tuple added_fields{
     added_field{&conversation_row::changed_at, 3},
     added_field{&conversation_row::marked_at, 3},
-    added_field{&conversation_row::last_message_ms, 3}};
+    added_field{&conversation_row::last_message_ms, 3},
+    added_field{&conversation_row::has_channel, 3},
+    added_field{&conversation_row::last_removal, 3}};
 
   bool operator==(const conversation_row&) const = default;
 };
@@ -227,9 +233,13 @@ struct membership_row {
   user_id adder{};
   /// The stamp of the user's shard.
   log_index changed_at{};
+  /// As in the group's row, but never with `gone`. Wins against the same
+  /// `version`, because a join without an entry has that of the entry before.
+  bool has_channel = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&membership_row::changed_at, 3}};
+    added_field{&membership_row::changed_at, 3},
+    added_field{&membership_row::has_channel, 3}};
 
   bool operator==(const membership_row&) const = default;
 };

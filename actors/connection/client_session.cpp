@@ -24,6 +24,7 @@ struct client_session::pending_hello {
   std::optional<presence_status> status; // set it before the session begins
   std::vector<frame::command> behind{};  // came during the check
   std::optional<password_reset> last_reset{};
+  std::vector<conv_id> large_groups{}; // not subscribed to yet
 };
 
 client_session::client_session(client_context& client,
@@ -72,25 +73,37 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
                   .expires_ms = claims.expires_ms,
                   .quiet = hello.quiet,
                   .status = hello.status});
-  if (client_.node().actors.broker && client_.out
-      && client_.out->wants_events())
-    return subscribe_first();
+  // Before the token is checked, so that no later revocation or new group
+  // passes this node by.
+  if (wants_events() && client_.node().actors.broker)
+    return subscribe({hello_->user}, &client_session::check_first_token);
+  if (wants_events())
+    client_.self->send(client_.services->relay, expect_session{hello_->user},
+                       connection_actor{client_.self});
   check_first_token();
 }
 
-/// Before the token is checked, so that no later revocation passes this node
-/// by. And before the reply, so that frames begin where the client's `sync`
-/// ends.
-void client_session::subscribe_first() {
+bool client_session::wants_events() const {
+  return client_.out && client_.out->wants_events();
+}
+
+caf::message client_session::make_token_check(const user_id& user) const {
+  return caf::make_message(
+    check_token{user, client_.token, wants_events(), client_.has_key});
+}
+
+/// Comes before the reply, so that frames begin where the client's `sync` ends.
+void client_session::subscribe(expect_session request,
+                               void (client_session::*next)()) {
   const auto go_on = [this] {
     client_.self->send(connection_actor{client_.self}, caf::tick_atom_v);
   };
   client_.self
-    ->request(client_.services->relay, caf::infinite,
-              expect_session{hello_->user}, connection_actor{client_.self})
+    ->request(client_.services->relay, caf::infinite, std::move(request),
+              connection_actor{client_.self})
     .then(
-      [this, go_on] {
-        check_first_token();
+      [this, go_on, next] {
+        (this->*next)();
         go_on();
       },
       [this, go_on](const caf::error&) {
@@ -102,7 +115,7 @@ void client_session::subscribe_first() {
 void client_session::check_first_token() {
   if (client_.has_key) // this node knows all keys
     return begin_session();
-  check_hello(caf::make_message(check_token{hello_->user, client_.token}));
+  check_hello(make_token_check(hello_->user));
 }
 
 /// Asks the user's shard something that decides whether the session begins.
@@ -117,6 +130,8 @@ void client_session::check_hello(caf::message question) {
           && client_.node().now() - reset->at_ms
                < in_ms(limits::reset_notice_time))
         hello_->last_reset = reset;
+      hello_->large_groups = own->large_groups;
+      hello_->units += reading{.rows = own->large_groups.size()}.units();
     }
     learn_user_row(*reply);
     begin_session();
@@ -184,6 +199,9 @@ void client_session::begin_session() {
   const bool stays = !client_.closing && admit_user();
   if (stays && store_first_status())
     return;
+  if (stays && !hello_->large_groups.empty())
+    return subscribe({hello_->user, std::exchange(hello_->large_groups, {})},
+                     &client_session::begin_session);
   const auto hello = std::exchange(hello_, nullptr);
   if (!stays)
     return;
@@ -196,6 +214,8 @@ void client_session::begin_session() {
                                 client_.node().actors.node, false,
                                 hello->quiet || client_.is_program()},
                      connection_actor{client_.self});
+  if (client_.has_key) // its `hello` waits for no shard
+    recheck_token();
   commands_.answer(hello->ref, make_welcome(*hello));
   released_ = std::move(hello->behind);
 }
@@ -269,8 +289,7 @@ void client_session::create_external_user() {
     client_.self, client_.node().actors, shard_of(user), row,
     [this](const apply_result& made) {
       if (made.error == errc::none || made.error == errc::user_exists)
-        check_hello(
-          caf::make_message(check_token{hello_->user, client_.token}));
+        check_hello(make_token_check(hello_->user));
       else
         on_hello_check_failed(made.error);
       // This answer did not pass the connection, which must now go on.
@@ -354,15 +373,24 @@ void client_session::follow_settings() {
   recheck_token();
 }
 
+/// This node may have missed that the user has come into a large group.
+void client_session::follow_groups(const frame::reply* reply) {
+  if (const auto* own = std::get_if<frame::user_reply>(reply);
+      own != nullptr && !own->large_groups.empty())
+    client_.self->send(client_.services->relay,
+                       expect_session{client_.user, own->large_groups},
+                       connection_actor{client_.self});
+}
+
 void client_session::recheck_token() {
-  // A key needs no check: the cluster map reports its removal.
-  if (client_.closing || client_.has_key)
+  // A key needs only its groups: the cluster map reports its removal.
+  if (client_.closing || (client_.has_key && !wants_events()))
     return;
-  client_calls::call check{
-    caf::make_message(check_token{client_.user, client_.token}), {}};
+  client_calls::call check{make_token_check(client_.user), {}};
   check.then = [this, number = ++rechecks_](const frame::reply* reply,
                                             const caf::error& why) {
-    if (number != rechecks_)
+    follow_groups(reply);
+    if (number != rechecks_ || client_.has_key)
       return;
     const bool was_awaited = std::exchange(awaits_rights_, false);
     const auto code = without_reason(to_errc(why));
@@ -375,7 +403,8 @@ void client_session::recheck_token() {
       client_.close(net::close_code::internal); // its rights are unknown
     } // after any other error, the next change of leader repeats the check
   };
-  calls_.begin({}, std::move(check));
+  // A key's commands must not wait behind the retries of this call.
+  calls_.begin(client_.has_key ? ":groups" : "", std::move(check));
 }
 
 } // namespace caucus

@@ -51,7 +51,10 @@ public:
 private:
   struct pending_hello;
 
-  void subscribe_first();
+  [[nodiscard]] bool wants_events() const;
+  [[nodiscard]] caf::message make_token_check(const user_id& user) const;
+  void subscribe(expect_session request, void (client_session::*next)());
+  void follow_groups(const frame::reply* reply);
   void check_first_token();
   void check_hello(caf::message question);
   void learn_user_row(const frame::reply& reply);

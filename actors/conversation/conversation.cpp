@@ -26,8 +26,10 @@ public:
   conversation_state(conversation_actor::pointer self, services_ptr services,
                      conv_id conv, shard_actor shard, log_term term)
     : context_(self, std::move(services), conv, std::move(shard), term) {
-    context_.before_abandon
-      = [this] { entries_.refuse_drafts(errc::unavailable); };
+    context_.before_abandon = [this] {
+      entries_.refuse_drafts(errc::unavailable);
+      refuse_queued(errc::unavailable);
+    };
   }
 
   conversation_actor::behavior_type make_behavior() {
@@ -58,38 +60,72 @@ private:
       context_.refuse_for_overload(promise);
       return answer;
     }
-    if (context_.phase == load_phase::unloaded)
-      load();
-    if (context_.phase == load_phase::loading)
-      queued_.emplace_back(call, promise);
-    else
+    if (context_.phase == load_phase::loaded && !lacks_rows(call)) {
       run_command(call, promise);
+    } else {
+      queued_.emplace_back(call, promise);
+      if (context_.phase != load_phase::loading)
+        load();
+    }
     return answer;
   }
 
-  /// Reads the conversation from disk at the first call. Further calls wait.
+  [[nodiscard]] bool lacks_rows(const conv_call& call) const {
+    return context_.cached && !context_.cached->is_complete()
+           && (context_.cached->member(call.user) == nullptr
+               || std::holds_alternative<frame::conv_add>(call.op));
+  }
+
+  /// Reads the conversation from disk at the first call, and the rows that the
+  /// waiting calls need of a large group. Further calls wait behind them.
   void load() {
     context_.phase = load_phase::loading;
+    std::vector<user_id> users;
+    for (const auto& [call, promise] : queued_) {
+      users.push_back(call.user);
+      if (const auto* add = std::get_if<frame::conv_add>(&call.op))
+        users.insert(users.end(), add->members.begin(), add->members.end());
+    }
     context_.self
       ->request(context_.services->actors.reader(), caf::infinite,
-                read_conversation{context_.conv})
-      .then(
-        [this](const conv_snapshot& found) {
-          if (std::exchange(is_load_stale_, false))
-            return load();
-          if (found.row)
-            context_.cached.emplace(*found.row, found.members);
-          context_.unpaid_units
-            = reading{.members = found.members.size()}.units();
-          context_.phase = load_phase::loaded;
-          for (auto& [call, promise] : std::exchange(queued_, {}))
-            run_command(call, promise);
-        },
-        [this](const caf::error& why) {
-          context_.phase = load_phase::unloaded; // the next call tries again
-          for (auto& [call, promise] : std::exchange(queued_, {}))
-            context_.refuse(promise, to_errc(why));
-        });
+                read_conversation{.conv = context_.conv,
+                                  .users = sorted_unique(std::move(users))})
+      .then([this, calls = queued_.size()](
+              const conv_snapshot& found) { on_loaded(found, calls); },
+            [this](const caf::error& why) {
+              context_.phase
+                = load_phase::unloaded; // the next call tries again
+              refuse_queued(to_errc(why));
+            });
+  }
+
+  void refuse_queued(errc why) {
+    for (auto& [call, promise] : std::exchange(queued_, {}))
+      context_.refuse(promise, why);
+  }
+
+  /// `found` has the rows for the first `calls` of those that wait.
+  void on_loaded(const conv_snapshot& found, std::size_t calls) {
+    auto& cached = context_.cached;
+    if (std::exchange(is_load_stale_, false)
+        || (cached && found.row
+            && found.row->last_removal < cached->row().last_removal))
+      return load();
+    if (!cached && found.row)
+      cached.emplace(*found.row, found.members);
+    else if (cached && !cached->is_complete())
+      cached->add_loaded(found.members);
+    if (cached && cached->is_complete())
+      context_.unpaid_units = reading{.members = found.members.size()}.units();
+    context_.phase = load_phase::loaded;
+    auto waiting = std::exchange(queued_, {});
+    for (std::size_t i = 0; i < waiting.size(); ++i)
+      if (i < calls || (queued_.empty() && !lacks_rows(waiting[i].first)))
+        run_command(waiting[i].first, waiting[i].second);
+      else
+        queued_.push_back(std::move(waiting[i]));
+    if (!queued_.empty())
+      load();
   }
 
   /// Services and admins need not be members. Apply checks again.
@@ -188,8 +224,10 @@ private:
       [this, promise](const apply_result& result) {
         if (!context_.is_committed(result, promise))
           return;
-        context_.finish(promise,
-                        frame::with_units(frame::done{}, result.outbox_rows));
+        // The job for more members has a pace instead of a price.
+        const auto units = std::min<std::size_t>(
+          context_.cached->row().member_count, limits::people_list_max);
+        context_.finish(promise, frame::with_units(frame::done{}, units));
         context_.abandon_state();
       });
   }
@@ -254,7 +292,7 @@ private:
   stream_appends appends_{context_, entries_};
   conversation_creation creation_{context_};
   bool is_load_stale_ = false; // a block has changed since the load began
-  /// Calls that wait until the conversation is loaded.
+  /// Calls that wait for `load`.
   std::vector<std::pair<conv_call, reply_promise>> queued_;
 };
 

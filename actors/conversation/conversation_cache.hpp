@@ -3,25 +3,35 @@
 #pragma once
 
 #include "model/ids.hpp"
+#include "model/large_groups.hpp"
 #include "model/limits.hpp"
 #include "model/log/apply_result.hpp"
 #include "model/message.hpp"
 
 #include <algorithm>
+#include <map>
+#include <memory>
 
 namespace caucus {
 
 /// A conversation as of the last commit that its actor has seen. It copies the
-/// rows that apply returns, and knows no rule of its own. Plain class.
+/// rows that apply returns, and knows no rule of its own. Of a large group it
+/// has only the members who were needed. Plain class.
 class conversation_cache {
 public:
   using people = std::shared_ptr<const std::vector<user_id>>;
 
-  /// `members` must be sorted by name.
-  conversation_cache(conversation_row row, std::vector<member_row> members)
-    : row_(std::move(row)), members_(std::move(members)), floor_(row_.last_id) {
-    for (const auto& member : members_)
-      shared_from_ = std::max(shared_from_, member.first_seq);
+  /// Who gets a frame, as in `fan_out`.
+  struct receivers {
+    people users = std::make_shared<const std::vector<user_id>>();
+    std::optional<group_audience> group{};
+    bool joins = false;
+  };
+
+  conversation_cache(conversation_row row,
+                     const std::vector<member_row>& members)
+    : row_(std::move(row)), floor_(row_.last_id) {
+    add_loaded(members);
     list_people();
   }
 
@@ -30,45 +40,47 @@ public:
 
   [[nodiscard]] message_seq head() const noexcept { return row_.head; }
 
-  /// The member's row. Null: not a member.
-  [[nodiscard]] const member_row* member(const user_id& user) const {
-    const auto i
-      = std::ranges::lower_bound(members_, user, {}, &member_row::user);
-    return i != members_.end() && i->user == user ? &*i : nullptr;
+  /// Whether it has all members.
+  [[nodiscard]] bool is_complete() const noexcept {
+    return !uses_channel(row_);
   }
 
-  /// All members of a direct conversation or small group. A large group's list
-  /// lacks the newest members: it would cost too much to send every node a new
-  /// list of thousands of names whenever somebody joins.
+  /// The member's row. Null: not a member, or not loaded. The actor loads the
+  /// caller's row before it runs a call.
+  [[nodiscard]] const member_row* member(const user_id& user) const {
+    const auto i = members_.find(user);
+    return i == members_.end() ? nullptr : &i->second;
+  }
+
+  /// Adds rows from disk. A row that is here already may be newer, and stays.
+  void add_loaded(const std::vector<member_row>& members) {
+    for (const auto& member : members)
+      members_.try_emplace(member.user, member);
+  }
+
+  /// All members if `is_complete`, and right after the update that ends this.
   [[nodiscard]] const people& everyone() const noexcept { return everyone_; }
 
-  /// All members, in one or two lists, for a frame that is sent now. The first
-  /// list rarely changes, so that links and relays can cache it.
-  [[nodiscard]] std::vector<people> audience() {
-    if (!latecomers_)
-      return {everyone_};
-    if (++told_apart_ > limits::latecomers_max) {
-      list_people();
-      return {everyone_};
-    }
-    return {everyone_, latecomers_};
+  /// The members who may read the entry `seq`.
+  [[nodiscard]] receivers readers_of(message_seq seq) const {
+    if (!is_complete())
+      return {.group = group_audience{.last_removal = row_.last_removal,
+                                      .readers_of = seq}};
+    return {seq >= shared_from_ ? everyone_ : select_members(seq, true)};
   }
 
-  /// The `audience` for a frame with text of the message `seq`.
-  [[nodiscard]] std::vector<people> readers_of(message_seq seq) {
-    return seq >= shared_from_ ? audience() : select_members(seq, true);
-  }
-
-  /// The members whom `readers_of` leaves out. No list if there are none.
-  [[nodiscard]] std::vector<people> kept_from(message_seq seq) const {
-    return seq >= shared_from_ ? std::vector<people>{}
-                               : select_members(seq, false);
+  /// The members whom `readers_of` leaves out.
+  [[nodiscard]] receivers kept_from(message_seq seq) const {
+    if (!is_complete())
+      return {.group = group_audience{.last_removal = row_.last_removal,
+                                      .kept_from = seq}};
+    return {select_members(seq, false)};
   }
 
   /// Whether its members see each other's marks: true for direct
   /// conversations and groups up to `limits::small_group_members_max`.
   [[nodiscard]] bool is_small() const noexcept {
-    return is_direct() || members_.size() <= limits::small_group_members_max;
+    return is_direct() || row_.member_count <= limits::small_group_members_max;
   }
 
   [[nodiscard]] bool is_direct() const noexcept {
@@ -79,14 +91,10 @@ public:
   /// `reader` may see them.
   [[nodiscard]] std::vector<member_row>
   page(const user_id& reader, std::string_view after, std::size_t limit) const {
-    const auto first
-      = std::upper_bound(members_.begin(), members_.end(), after,
-                         [](std::string_view name, const member_row& row) {
-                           return name < row.user.value();
-                         });
-    const auto left = static_cast<std::size_t>(members_.end() - first);
-    std::vector<member_row> rows{
-      first, first + static_cast<std::ptrdiff_t>(std::min(left, limit))};
+    std::vector<member_row> rows;
+    for (auto i = members_.upper_bound(user_id{std::string{after}});
+         i != members_.end() && rows.size() < limit; ++i)
+      rows.push_back(i->second);
     for (auto& row : rows)
       if (row.shown && row.user != reader) {
         row.delivered = row.shown->delivered;
@@ -110,29 +118,25 @@ public:
   void issued(message_id id) noexcept { floor_ = std::max(floor_, id); }
 
   // -- what was committed -----------------------------------------------------
-  // Call these in the order of the log. They return who is a new member.
+  // Call these in the order of the log. They return who is a new member, unless
+  // the group was large.
 
   std::vector<user_id> update(const written_rows& changes) {
+    const bool was_complete = is_complete();
     if (changes.row)
       row_ = *changes.row;
+    const bool has_shrunk = !was_complete && is_complete();
+    if (has_shrunk)
+      members_.clear(); // a loaded row may be ahead of the log
     std::vector<user_id> newcomers;
-    for (const auto& changed : changes.members) {
-      if (auto* known = find(changed.user)) {
-        *known = changed;
-      } else {
-        insert(members_, changed);
-        shared_from_ = std::max(shared_from_, changed.first_seq);
+    for (const auto& changed : changes.members)
+      if (members_.insert_or_assign(changed.user, changed).second
+          && was_complete)
         newcomers.push_back(changed.user);
-      }
-    }
-    if (!newcomers.empty())
-      list_newcomers(newcomers);
-    if (!changes.removed.empty()) {
-      std::erase_if(members_, [&changes](const member_row& row) {
-        return std::ranges::binary_search(changes.removed, row.user);
-      });
+    for (const auto& user : changes.removed)
+      members_.erase(user);
+    if (!newcomers.empty() || (is_complete() && !changes.removed.empty()))
       list_people();
-    }
     return newcomers;
   }
 
@@ -154,47 +158,27 @@ private:
     rows.insert(i, std::move(row));
   }
 
-  member_row* find(const user_id& user) {
-    return const_cast<member_row*>(member(user));
-  }
-
-  std::vector<people> select_members(message_seq seq, bool can_read) const {
+  people select_members(message_seq seq, bool can_read) const {
     std::vector<user_id> names;
-    for (const auto& member : members_)
+    for (const auto& [user, member] : members_)
       if ((seq >= member.first_seq) == can_read)
-        names.push_back(member.user);
-    if (names.empty())
-      return {};
-    return {std::make_shared<const std::vector<user_id>>(std::move(names))};
-  }
-
-  void list_newcomers(const std::vector<user_id>& users) {
-    auto late = latecomers_ ? *latecomers_ : std::vector<user_id>{};
-    for (const auto& user : users)
-      late.insert(std::ranges::lower_bound(late, user), user);
-    if (everyone_->size() <= limits::small_group_members_max
-        || late.size() > limits::latecomers_max) {
-      list_people();
-      return;
-    }
-    latecomers_ = std::make_shared<const std::vector<user_id>>(std::move(late));
-    told_apart_ = 0;
+        names.push_back(user);
+    return std::make_shared<const std::vector<user_id>>(std::move(names));
   }
 
   void list_people() {
     std::vector<user_id> names;
     names.reserve(members_.size());
-    for (const auto& member : members_)
-      names.push_back(member.user);
+    for (const auto& [user, member] : members_) {
+      names.push_back(user);
+      shared_from_ = std::max(shared_from_, member.first_seq);
+    }
     everyone_ = std::make_shared<const std::vector<user_id>>(std::move(names));
-    latecomers_ = nullptr;
   }
 
   conversation_row row_;
-  std::vector<member_row> members_; // by name
+  std::map<user_id, member_row> members_;
   people everyone_;
-  people latecomers_;          // null: none
-  std::size_t told_apart_ = 0; // frames sent to these latecomers
   message_id floor_;
   message_seq shared_from_; // no entry from here on is hidden from anybody
 };

@@ -118,10 +118,10 @@ void conversation_context::send_frame(const audience& receivers,
   how.frame = std::make_shared<const std::string>(std::move(json));
   fan_out frame{.content = {std::move(how)}, .by = origin};
   frame.arrived_ms = arrived_ms;
-  for (const auto& list : receivers) {
-    frame.users = list;
-    send_to_users(self, services->actors, frame);
-  }
+  frame.users = receivers.users;
+  frame.group = receivers.group;
+  frame.joins = receivers.joins;
+  send_to_users(self, services->actors, frame);
 }
 
 frame::conv_added_event conversation_context::added_event() const {

@@ -34,7 +34,7 @@ using reply_promise = std::shared_ptr<open_call>;
 /// commit a command, and to tell the members. Only its actor uses it.
 class conversation_context {
 public:
-  using audience = std::vector<conversation_cache::people>;
+  using audience = conversation_cache::receivers;
   enum class load_phase { unloaded, loading, loaded };
 
   conversation_context(conversation_actor::pointer self, services_ptr services,

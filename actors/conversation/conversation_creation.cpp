@@ -34,7 +34,7 @@ void conversation_creation::on(const conv_call& call,
     .policy = request.policy};
   if (direct && members != people_in(context_.conv))
     return context_.refuse(promise, errc::bad_request);
-  if (members.size() > limits::members_max)
+  if (members.size() > limits::people_list_max)
     return context_.refuse(promise, errc::too_many_members);
   if (context_.cached && (named || context_.cached->member(creator) != nullptr))
     return finish_create(command, false, promise);
@@ -87,10 +87,9 @@ void conversation_creation::finish_create(const create_conversation& command,
     event.conv.creator = caller; // even if the other one created it first
     event.conv.created_ms = command.now_ms;
     context_.send_event(
-      direct
-        ? conversation_context::audience{std::make_shared<std::vector<user_id>>(
-          1, caller)}
-        : context_.cached->audience(),
+      {.users = direct ? std::make_shared<const std::vector<user_id>>(1, caller)
+                       : context_.cached->everyone(),
+       .joins = event.conv.has_channel},
       event, context_.ordered(context_.cached->head()));
   }
   if (context_.cached->member(caller) == nullptr)

@@ -21,6 +21,12 @@ bool number_next(import_messages& command, message_id id) {
   return all.empty() || all.back().id != message_id{};
 }
 
+membership_row membership_of(const conversation_row& group,
+                             const add_people& command) {
+  return joined_membership(
+    group, snowflake::display_time(command.id, command.ts), adder_of(command));
+}
+
 } // namespace
 
 void entry_pipeline::add_entry(caucus::command command, const user_id& caller,
@@ -228,6 +234,8 @@ void entry_pipeline::finish_draft(const draft& made,
     return;
   if (const auto* written = result.as<entry_result>())
     return finish_entry(made, *written, result.units);
+  if (const auto* joins = result.as<written_rows>())
+    return finish_joins(made, *joins);
   if (const auto* imported = result.as<import_result>())
     return finish_import(made, *imported);
   if (const auto* closed = result.as<stream_result>())
@@ -241,8 +249,6 @@ void entry_pipeline::finish_draft(const draft& made,
       result.units));
 }
 
-/// Removed members are told, too. A caller who joins or leaves gets the
-/// answer after the caller's own list has changed.
 void entry_pipeline::finish_entry(const draft& made,
                                   const entry_result& written,
                                   std::uint32_t units) {
@@ -252,36 +258,60 @@ void entry_pipeline::finish_entry(const draft& made,
   if (const auto* author = context_.cached->member(entry.from);
       author != nullptr && author->unread && entry.is_message())
     members_.send_preferences(entry.from); // the message has removed the mark
+  const auto& row = context_.cached->row();
+  const bool had_channel = row.has_channel;
+  const auto earlier_removal = row.last_removal;
   auto newcomers = context_.cached->update(written);
+  // Pushes to more people have a pace instead of a price.
   auto reply = frame::with_units(
-    reply_of(made, entry),
-    units + context_.cached->row().member_count / people_per_unit);
-  const auto is_caller = [&written](const std::vector<user_id>& users) {
-    return users.size() == 1 && users.front() == written.entry.from;
-  };
-  const auto* adds = std::get_if<add_people>(&made.command);
-  if (adds != nullptr ? is_caller(newcomers) : is_caller(changes.removed))
-    context_.list_for_caller(
-      entry.from,
-      membership_after(context_.conv, entry,
-                       adds != nullptr ? adder_of(*adds) : user_id{}),
-      made.promise, std::move(reply));
+    reply_of(made, entry), std::min<std::size_t>(units, limits::people_list_max)
+                             + fan_out_units(row.member_count));
+  if (const auto* adds = std::get_if<add_people>(&made.command))
+    answer_change(made, newcomers, membership_of(row, *adds), std::move(reply));
+  else if (!changes.removed.empty())
+    answer_change(made, changes.removed, ended_membership(row.conv, entry),
+                  std::move(reply));
   else
     context_.finish(made.promise, std::move(reply));
   welcome(std::move(newcomers));
   if (entry.as<edit_entry>() != nullptr)
     return send_edit(entry);
-  if (!changes.removed.empty()) // their watches end before the next typing
-    send_to_users(
-      context_.self, context_.services->actors,
-      {.users = std::make_shared<const std::vector<user_id>>(changes.removed),
-       .content = {ordered_frame(frame::entry_event{context_.conv, entry},
-                                 context_.conv, entry.seq)},
-       .by = context_.origin,
-       .leaves = true});
-  context_.send_frame(context_.cached->audience(),
-                      net::encode_event(context_.conv, entry),
+  if (!changes.removed.empty())
+    return send_removal(written, earlier_removal);
+  auto receivers = context_.cached->readers_of(entry.seq);
+  if (row.has_channel && !had_channel)
+    receivers = {.users = context_.cached->everyone(), .joins = true};
+  context_.send_frame(receivers, net::encode_event(context_.conv, entry),
                       context_.ordered(entry.seq), made.arrived_ms);
+}
+
+/// People have come into a large group. Only they hear of it, and their rows
+/// stay on disk until they call.
+void entry_pipeline::finish_joins(const draft& made,
+                                  const written_rows& changes) {
+  context_.cached->update(written_rows{changes.row});
+  std::vector<user_id> newcomers;
+  for (const auto& member : changes.members)
+    newcomers.push_back(member.user);
+  answer_change(
+    made, newcomers,
+    membership_of(*changes.row, std::get<add_people>(made.command)),
+    frame::entry_made{
+      .conv = context_.conv, .seq = {}, .id = {}, .has_joins = true});
+  welcome(std::move(newcomers));
+}
+
+/// A caller who joins or leaves gets the answer after the caller's own list has
+/// changed.
+void entry_pipeline::answer_change(const draft& made,
+                                   const std::vector<user_id>& users,
+                                   membership_row membership,
+                                   frame::reply reply) {
+  if (users == std::vector{made.caller})
+    context_.list_for_caller(made.caller, std::move(membership), made.promise,
+                             std::move(reply));
+  else
+    context_.finish(made.promise, std::move(reply));
 }
 
 /// Members hear only the new head. Their clients load what they need.
@@ -292,7 +322,7 @@ void entry_pipeline::finish_import(const draft& made,
                   frame::import_done{context_.conv, imported.added});
   welcome(context_.cached->update(imported.changes));
   if (const auto head = context_.cached->head(); imported.added > 0)
-    context_.send_event(context_.cached->audience(),
+    context_.send_event(context_.cached->readers_of(head),
                         frame::heads_event{{{context_.conv, head}}},
                         context_.ordered(head));
 }
@@ -305,16 +335,38 @@ void entry_pipeline::send_edit(conv_entry entry) {
                       context_.ordered(entry.seq));
   edit.body.reset();
   if (const auto others = context_.cached->kept_from(edit.target);
-      !others.empty())
+      others.group || !others.users->empty())
     context_.send_frame(others, net::encode_event(context_.conv, entry),
                         context_.ordered(entry.seq));
+}
+
+/// Removed members are told too, and their watches end before the next typing.
+/// A large group sends one frame, so that no relay gets only half of the news.
+void entry_pipeline::send_removal(const entry_result& written,
+                                  message_seq earlier_removal) {
+  const auto& entry = written.entry;
+  const frame::event event = frame::entry_event{context_.conv, entry};
+  auto staying = context_.cached->readers_of(entry.seq);
+  if (staying.group)
+    staying.group->earlier_removal = earlier_removal;
+  send_to_users(context_.self, context_.services->actors,
+                {.users = std::make_shared<const std::vector<user_id>>(
+                   written.changes.removed),
+                 .content = {ordered_frame(event, context_.conv, entry.seq)},
+                 .group = staying.group,
+                 .by = context_.origin,
+                 .leaves = true});
+  if (!staying.group)
+    context_.send_event(staying, event, context_.ordered(entry.seq));
 }
 
 /// New members hear of the conversation before the entry that has added them.
 void entry_pipeline::welcome(std::vector<user_id> newcomers) {
   if (!newcomers.empty())
     context_.send_event(
-      {std::make_shared<const std::vector<user_id>>(std::move(newcomers))},
+      {.users
+       = std::make_shared<const std::vector<user_id>>(std::move(newcomers)),
+       .joins = context_.cached->row().has_channel},
       context_.added_event(), context_.ordered(context_.cached->head()));
 }
 

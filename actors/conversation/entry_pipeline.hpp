@@ -56,8 +56,12 @@ private:
   void finish_draft(const draft& made, const apply_result& result);
   void finish_entry(const draft& made, const entry_result& written,
                     std::uint32_t units);
+  void finish_joins(const draft& made, const written_rows& changes);
+  void answer_change(const draft& made, const std::vector<user_id>& users,
+                     membership_row membership, frame::reply reply);
   void finish_import(const draft& made, const import_result& imported);
   void send_edit(conv_entry entry);
+  void send_removal(const entry_result& written, message_seq earlier_removal);
   void welcome(std::vector<user_id> newcomers);
 
   conversation_context& context_;

@@ -35,7 +35,26 @@ void member_state::on(const conv_call& call, const frame::conv_members& request,
     = request.limit == 0
         ? limits::list_page_max
         : std::min<std::size_t>(request.limit, limits::list_page_max);
-  auto members = context_.cached->page(call.user, request.after, limit + 1);
+  const auto answer = [this, user = call.user, after = request.after, limit,
+                       promise](const conversation_cache& rows) {
+    answer_page(user, rows.page(user, after, limit + 1), limit, promise);
+  };
+  if (context_.cached->is_complete())
+    return answer(*context_.cached);
+  context_.ask(
+    context_.services->actors.reader(),
+    read_conversation{.conv = context_.conv,
+                      .after = request.after,
+                      .limit = static_cast<std::uint32_t>(limit + 1)},
+    promise, [this, answer](const conv_snapshot& found) {
+      answer({context_.cached->row(), found.members});
+    });
+}
+
+void member_state::answer_page(const user_id& reader,
+                               std::vector<member_row> members,
+                               std::size_t limit,
+                               const reply_promise& promise) {
   std::string next;
   if (members.size() > limit) {
     members.pop_back();
@@ -46,7 +65,7 @@ void member_state::on(const conv_call& call, const frame::conv_members& request,
     users.push_back(member.user);
   context_.ask(
     context_.services->actors.router,
-    presence_seen_by(call.user, std::move(users)), promise,
+    presence_seen_by(reader, std::move(users)), promise,
     [this, promise, members = std::move(members),
      next = std::move(next)](const frame::reply& known) mutable {
       auto page

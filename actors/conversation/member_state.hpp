@@ -27,6 +27,9 @@ public:
   [[nodiscard]] bool is_hidden(const conv_call& call) const;
 
 private:
+  /// `members` has one more than `limit` if there is a next page.
+  void answer_page(const user_id& reader, std::vector<member_row> members,
+                   std::size_t limit, const reply_promise& promise);
   void propose_preference(const user_id& user, const command& command,
                           const reply_promise& promise);
   [[nodiscard]] right_set usable_rights(const conv_call& call) const;

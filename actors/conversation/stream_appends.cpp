@@ -39,7 +39,7 @@ void stream_appends::finish_appends(const apply_result& result) {
     return context_.abandon_state();
   const auto batch = appends_.finish();
   if (const auto* applied = result.as<stream_result>()) {
-    const auto units = context_.cached->row().member_count / people_per_unit;
+    const auto units = fan_out_units(context_.cached->row().member_count);
     for (std::size_t i = 0; i < batch.promises.size(); ++i)
       entries_.answer_stream(applied->outcomes.at(i), units, batch.promises[i]);
     for (const auto& event :

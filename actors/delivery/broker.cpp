@@ -23,6 +23,10 @@ cluster::audience audience_of(const fan_out& frame) {
   }
   if (frame.is_for_watchers())
     all.others.push_back(frame.content.outgoing.conv.value());
+  if (frame.group)
+    all.others.push_back(cluster::members_channel(frame.content.outgoing.conv));
+  if (frame.joins)
+    all.joined = cluster::members_channel(frame.content.outgoing.conv);
   if (frame.is_live_event())
     all.others.emplace_back(cluster::live_events_channel);
   return all;

@@ -6,6 +6,7 @@
 
 #include "auth/oidc/account_choice.hpp"
 #include "model/frames/frame.hpp"
+#include "model/large_groups.hpp"
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
 #include "model/rights/user_rights.hpp"
@@ -82,6 +83,8 @@ struct session_down {
 struct check_token {
   user_id user;
   token_facts token;
+  bool lists_groups = false; // fills `user_reply::large_groups`
+  bool is_key = false; // does only that, because each node checks keys itself
 };
 
 /// Some of the user's tokens were revoked. Sessions end if `rule` does not
@@ -162,10 +165,10 @@ struct fan_out {
   delivery content;
   /// Skips this user's sessions (for typing). Empty: skips nobody.
   user_id except{};
-  /// INTERNAL, between links: the number of the `users` list. A peer that has
-  /// the list gets only this number (actors/cluster/link/list_slots.hpp). 0:
-  /// none.
-  std::uint16_t list = 0;
+  /// These members of the frame's conversation get it, too. `users` is sorted.
+  std::optional<group_audience> group{};
+  /// `users` are new in the channel of the frame's conversation.
+  bool joins = false;
   frame_origin by = {};
   /// Sessions that watch this user get the frame, too. `users` is sorted then.
   user_update about = {};
@@ -206,13 +209,6 @@ struct fan_out {
            && (is_public || users->size() > 1 || is_about_user()
                || is_for_watchers());
   }
-
-  /// Whether `users` are the members of a large group. Then the list is sorted,
-  /// and the next frame has the same one, so relays cache its sessions.
-  [[nodiscard]] bool is_for_large_group() const noexcept {
-    return users && users->size() > limits::small_group_members_max
-           && !content.outgoing.conv.value().empty() && except.value().empty();
-  }
 };
 
 /// From a relay to a conversation whose frames come faster than it serves them.
@@ -235,6 +231,8 @@ struct unsubscribe_channels {
 /// user's frames and revocations reach this node.
 struct expect_session {
   user_id user;
+  /// From each answer to `check_token`. Their frames reach this node, too.
+  std::vector<conv_id> large_groups{};
 };
 
 /// The users whose presence a connection watches from now on, besides those

@@ -26,12 +26,17 @@ namespace caucus {
 /// A conversation as it is on disk; `row` empty: it does not exist.
 struct conv_snapshot {
   std::optional<conversation_row> row;
-  std::vector<member_row> members; // all, in name order
+  std::vector<member_row> members; // in name order
 };
 
+/// Answers all members, unless `uses_channel` is true.
 struct read_conversation {
   conv_id conv;
   bool only_few = false; // leaves out the members if the group is large
+  /// With a channel: the members among `users`, who are sorted, or else a page.
+  std::vector<user_id> users{};
+  std::string after{};
+  std::uint32_t limit = 0;
 };
 
 /// Answers frame::history_page. errc::conv_not_found: also if the user is not
@@ -115,7 +120,7 @@ struct read_members {
   std::vector<user_id> among{}; // only these, sorted; empty: everybody
 
   [[nodiscard]] static std::size_t limit() noexcept {
-    return limits::members_max;
+    return limits::people_list_max;
   }
 };
 

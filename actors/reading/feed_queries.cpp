@@ -36,6 +36,8 @@ std::optional<frame::event> load_event(storage::state_store& store,
       break;
     case feed_kind::conv_removed:
       return frame::conv_removed_event{conv_id{row.name}};
+    case feed_kind::conv_joined:
+      return frame::conv_joined_event{conv_id{row.name}, row.from, row.members};
     case feed_kind::user_changed:
       if (auto user = store.user(user_id{row.name}))
         return frame::user_changed_event{std::move(*user)};

@@ -150,8 +150,22 @@ caf::error refuse_removed_user(const user_removal& removal) {
                            + fate);
 }
 
+frame::reply make_token_reply(storage::state_store& store,
+                              const check_token& request, user_row user) {
+  frame::user_reply reply{std::move(user)};
+  if (request.lists_groups)
+    for (auto& group : store.positions(
+           shard_of(request.user),
+           {storage::data_table::large_group, request.user.value() + '\0'}, {},
+           limits::subscribed_groups_max))
+      reply.large_groups.emplace_back(std::move(group));
+  return frame::reply{std::move(reply)};
+}
+
 caf::result<frame::reply> judge_token(storage::state_store& store,
                                       const check_token& request) {
+  if (request.is_key)
+    return make_token_reply(store, request, {});
   const auto row = store.credentials(request.user);
   if (!row)
     return caf::make_error(errc::user_not_found);
@@ -165,7 +179,7 @@ caf::result<frame::reply> judge_token(storage::state_store& store,
   if (!row->tokens.allows(request.token))
     return refuse_ended_token(user, request.token);
   user.data.clear(); // not for the user
-  return frame::reply{frame::user_reply{std::move(user)}};
+  return make_token_reply(store, request, std::move(user));
 }
 
 class reader_state {
@@ -180,9 +194,7 @@ public:
 
   reader_actor::behavior_type make_behavior() {
     return {
-      [this](const read_conversation& query) {
-        return load_conversation(*state_, query);
-      },
+      [this](const read_conversation& query) { return read_snapshot(query); },
       [this](const read_history& query) {
         return in_turn<frame::reply>(query, answer_history);
       },
@@ -273,6 +285,14 @@ private:
       return floor_->lacks(shard_of(conv_of(query)));
     else
       return floor_->lacks(shard_of(query.user));
+  }
+
+  /// Checks afterwards, because a replica that has ended lacks rows.
+  caf::result<conv_snapshot> read_snapshot(const read_conversation& query) {
+    auto found = load_conversation(*state_, query);
+    if (floor_->lacks(shard_of(query.conv)))
+      return caf::make_error(errc::unavailable);
+    return found;
   }
 
   // -- clients' pages ---------------------------------------------------------

@@ -5,6 +5,7 @@
 #include "actors/reading/page_budget.hpp"
 #include "actors/reading/partial_answers.hpp"
 #include "model/ids.hpp"
+#include "model/large_groups.hpp"
 #include "model/limits.hpp"
 #include "model/limits/directory.hpp"
 #include "model/rights/moderation.hpp"
@@ -30,10 +31,19 @@ conv_snapshot load_conversation(storage::state_store& store,
                                 const read_conversation& query) {
   conv_snapshot out;
   out.row = store.conversation(query.conv);
-  if (out.row
-      && !(query.only_few
-           && out.row->member_count > limits::small_group_members_max))
-    out.members = store.members(query.conv, "", limits::members_max);
+  if (!out.row)
+    return out;
+  if (!uses_channel(*out.row)) {
+    if (!query.only_few
+        || out.row->member_count <= limits::small_group_members_max)
+      out.members = store.members(query.conv, "", limits::members_max.before);
+  } else if (query.limit > 0) {
+    out.members = store.members(query.conv, query.after, query.limit);
+  } else {
+    for (const auto& user : query.users)
+      if (auto member = store.member(query.conv, user))
+        out.members.push_back(std::move(*member));
+  }
   return out;
 }
 
@@ -135,8 +145,9 @@ std::vector<user_id> load_members(storage::state_store& store,
           found.insert(user);
       continue;
     }
-    members += row->member_count;
-    for (auto& one : store.members(conv, "", limits::members_max))
+    members
+      += std::min<std::size_t>(row->member_count, limits::people_list_max);
+    for (auto& one : store.members(conv, "", limits::people_list_max))
       if (found.size() < query.limit()
           && (among.empty() || std::ranges::binary_search(among, one.user)))
         found.insert(std::move(one.user));

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -34,6 +35,10 @@ public:
     auto& head = heads_[frame.conv];
     head.seq = std::max(head.seq, frame.seq);
     merge(head.users, broadcast.users);
+    if (const auto& group = broadcast.group;
+        group
+        && (!head.group || head.group->last_removal < group->last_removal))
+      head.group = group_audience{group->last_removal};
     return true;
   }
 
@@ -45,7 +50,9 @@ public:
     for (auto& [conv, head] : heads_) {
       const frame::heads_event event{{{conv, head.seq}}};
       auto late = ordered_frame(event, conv, head.seq);
-      result.push_back({std::move(head.users), {std::move(late)}, {}});
+      result.push_back({.users = std::move(head.users),
+                        .content = {std::move(late)},
+                        .group = head.group});
     }
     heads_.clear();
     return result;
@@ -57,6 +64,7 @@ private:
   struct head {
     message_seq seq;
     users_ptr users;
+    std::optional<group_audience> group;
   };
 
   static void merge(users_ptr& into, const users_ptr& more) {

@@ -50,6 +50,20 @@ profile_frame(const frame::profile& profile) {
           net::topic_of("profile", {}, profile.user.value())};
 }
 
+/// A frame for all members. A group that uses its channel needs no `members`.
+[[nodiscard]] inline fan_out
+frame_for_members(const conversation_row& conv,
+                  const std::vector<member_row>& members,
+                  net::outgoing content) {
+  auto users = std::make_shared<std::vector<user_id>>();
+  for (const auto& member : members)
+    users->push_back(member.user);
+  fan_out frame{.users = std::move(users), .content = {std::move(content)}};
+  if (uses_channel(conv))
+    frame.group = group_audience{conv.last_removal};
+  return frame;
+}
+
 /// An empty frame for nobody, which only wakes readers of the event feed. It
 /// names a conversation, so that a slow link may drop it.
 [[nodiscard]] inline fan_out feed_wake_up() {

@@ -29,15 +29,12 @@ task<> tell_heads(takeover job, std::vector<conv_id> convs) {
     const auto found = AWAIT(job.read(read_conversation{convs.back()}));
     if (!found.row)
       continue;
-    auto users = std::make_shared<std::vector<user_id>>();
-    for (const auto& member : found.members)
-      users->push_back(member.user);
     const auto& row = *found.row;
     const frame::heads_event event{{{row.conv, row.head}}};
-    auto out = ordered_frame(event, row.conv, row.head);
-    send_to_users(
-      job.self, job.actors,
-      fan_out{std::move(users), {std::move(out)}, {}, 0, job.leadership});
+    auto heads = frame_for_members(row, found.members,
+                                   ordered_frame(event, row.conv, row.head));
+    heads.by = job.leadership;
+    send_to_users(job.self, job.actors, heads);
   }
 }
 

@@ -138,7 +138,7 @@ void hub::on_room(field_reader& in) {
   const auto room = in.text("room", limits::conv_bytes_max);
   frame::conv_added_event event;
   event.members
-    = in.users("users", limits::members_max, field_reader::need::required);
+    = in.users("users", limits::people_list_max, field_reader::need::required);
   event.conv.title
     = in.opaque("title", limits::title_bytes_max, field_reader::need::optional);
   event.conv.creator = in.user("owner");

@@ -324,6 +324,13 @@ export class CaucusClient extends Commands {
     return this.known((await super.create(options)).conv);
   }
 
+  async addMembers(conv, members) {
+    const answer = await super.addMembers(conv, members);
+    if (answer.changed && !answer.seq) // in a large group, no entry raises `members`
+      this.#inbox.loadRow(conv).catch(() => {});
+    return answer;
+  }
+
   async join(conv) {
     await this.persist("conv.join", { conv });
     return this.known(conv);

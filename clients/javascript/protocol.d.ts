@@ -185,6 +185,8 @@ export interface ConvMemberRemovedEvent {
   /** A user's id. Case matters. `.` and `..` are not allowed. */
   from: string;
   members: string[];
+  /** How many members stay, if the group had more than 100. */
+  remaining?: number;
 }
 
 /** What a member may do in a group. */
@@ -597,8 +599,20 @@ export interface MsgAppendedEvent {
   text: string;
 }
 
+/** A large group has new members. */
+export interface ConvJoinedEvent {
+  ev: "conv.joined";
+  /** A position in the event feed. Events that come from there have it, others do not. */
+  cursor?: string;
+  /** A conversation's id, opaque to clients. */
+  conv: string;
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  from: string;
+  members: string[];
+}
+
 /** Any event. `ev` says which one. */
-export type Event<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageClosedEvent<B> | MarkEvent | RightsChangedEvent | PresenceEvent | TypingEvent | ConvAddedEvent | HeadsEvent | ResyncEvent | GoawayEvent | ErrorEvent | ConvRemovedEvent | PresenceBatchEvent | UserChangedEvent | ConvPreferencesEvent | BlockEvent | ProfileEvent | ConvExpiredEvent | MsgAppendedEvent;
+export type Event<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageClosedEvent<B> | MarkEvent | RightsChangedEvent | PresenceEvent | TypingEvent | ConvAddedEvent | HeadsEvent | ResyncEvent | GoawayEvent | ErrorEvent | ConvRemovedEvent | PresenceBatchEvent | UserChangedEvent | ConvPreferencesEvent | BlockEvent | ProfileEvent | ConvExpiredEvent | MsgAppendedEvent | ConvJoinedEvent;
 
 /** The status that a user chooses. Others see `invisible` as `offline`. */
 export type OwnStatus = "online" | "away" | "busy" | "invisible";
@@ -960,7 +974,7 @@ export interface Entered {
   conv: string;
   /** False if there was nothing to change. */
   changed: boolean;
-  /** An entry's position in its conversation's log. */
+  /** Absent, like `id` and `ts`, if nothing has changed or people have come into a large group. */
   seq?: number;
   /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
   id?: string;
@@ -2837,7 +2851,7 @@ export interface WebhookRewindFields {
 }
 
 /** The events that the feed can have. */
-export type EventOfFeed<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageClosedEvent<B> | MarkEvent | PresenceEvent | TypingEvent | ConvAddedEvent | ConvRemovedEvent | UserChangedEvent;
+export type EventOfFeed<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageClosedEvent<B> | MarkEvent | PresenceEvent | TypingEvent | ConvAddedEvent | ConvRemovedEvent | UserChangedEvent | ConvJoinedEvent;
 
 /** name -> [fields, answer] */
 export interface Commands<B = Body> {
@@ -2944,6 +2958,7 @@ export interface Events<B = Body> {
   "profile": ProfileEvent;
   "conv.expired": ConvExpiredEvent;
   "msg.appended": MsgAppendedEvent;
+  "conv.joined": ConvJoinedEvent;
 }
 
 /** The methods of both CaucusClient and CaucusServer. */

@@ -75,7 +75,6 @@ void publisher::receive(node_id from, const set_subscription& change) {
   const auto i = cache_.find(change.name);
   if (i == cache_.end())
     return;
-  ++shared_.version;
   std::erase(i->second.subscribers, from);
   if (change.is_on)
     i->second.subscribers.push_back(from);
@@ -117,7 +116,6 @@ void publisher::find_unlisted() {
     if (const auto i = announced_.find(peer);
         i == announced_.end() || i->second != registry_)
       unlisted_.push_back(peer);
-  ++shared_.version;
 }
 
 // -- forgetting ---------------------------------------------------------------
@@ -126,7 +124,6 @@ void publisher::forget_all() {
   for (const auto& [number, names] : std::exchange(sent_, {}))
     shared_.finished.push_back(number);
   cache_.clear();
-  ++shared_.version;
   if (registry_)
     shared_.tray.send(registry_->node, shard_, forget_channels{});
 }
@@ -138,7 +135,6 @@ void publisher::sweep() {
       unused.push_back(name);
   for (const auto& name : unused)
     cache_.erase(name);
-  ++shared_.version;
   if (!unused.empty())
     shared_.tray.send(registry_->node, shard_,
                       forget_channels{std::move(unused)});

@@ -23,8 +23,6 @@ public:
     std::uint64_t last_number = 0;
     /// Lookups that were answered, or never will be.
     std::vector<std::uint64_t> finished{};
-    /// Rises whenever `find` may give another result than before.
-    std::uint64_t version = 0;
   };
 
   publisher(context& shared, shard_id shard) : shared_(shared), shard_(shard) {}

@@ -40,24 +40,24 @@ void pubsub_node::unsubscribe(const std::vector<channel>& names) {
 // -- publishing ---------------------------------------------------------------
 
 route pubsub_node::find_route(const audience& receivers) {
-  const auto& [users, others] = receivers;
-  if (!users)
-    return find_uncached({}, others);
-  if (users->size() <= limits::small_group_members_max || !others.empty())
-    return find_uncached(*users, others);
-  if (std::exchange(lists_version_, publishers_.version) != publishers_.version)
-    lists_.clear();
-  if (const auto i = lists_.find(users); i != lists_.end())
-    return {i->second};
-  auto found = find_uncached(*users, others);
-  if (found.lookup == 0 && lists_.size() < limits::cached_lists_max)
-    lists_.emplace(users, found.nodes);
+  const auto& [users, others, joined] = receivers;
+  auto found
+    = users ? find_subscribers(*users, others) : find_subscribers({}, others);
+  auto& nodes = found.nodes;
+  if (!joined.empty() && !nodes.empty())
+    joining_.front()[joined].insert(nodes.begin(), nodes.end());
+  for (const auto& name : others)
+    for (const auto& recent : joining_)
+      if (const auto i = recent.find(name); i != recent.end())
+        for (const auto node : i->second)
+          if (peers_.contains(node) && !std::ranges::binary_search(nodes, node))
+            nodes.insert(std::ranges::lower_bound(nodes, node), node);
   return found;
 }
 
-/// Stops as soon as all peers get the frame, as they do in most large groups.
-route pubsub_node::find_uncached(const std::vector<user_id>& users,
-                                 const std::vector<channel>& others) {
+/// Stops as soon as all peers get the frame.
+route pubsub_node::find_subscribers(const std::vector<user_id>& users,
+                                    const std::vector<channel>& others) {
   route found;
   std::vector<const channel*> unknown;
   const auto reaches_all = [&](const channel& name) {
@@ -119,7 +119,7 @@ void pubsub_node::link_down(node_id peer, mono_ms now) {
 
 void pubsub_node::sweep(mono_ms now) {
   shards_[next_swept_++ % shards_.size()].cache.sweep();
-  lists_.clear(); // it keeps the lists alive
+  joining_.back() = std::exchange(joining_.front(), {});
   std::erase_if(down_since_, [&](const auto& down) {
     if (now - down.second < in_ms(limits::registry_forget_time))
       return false;

@@ -7,15 +7,18 @@
 #include "cluster/pubsub/subscriber.hpp"
 #include "model/time.hpp"
 
+#include <array>
 #include <memory>
 
 namespace caucus::cluster {
 
 /// The channels of one frame.
 struct audience {
-  /// The list must never change: its pointer identifies it. May be null.
-  std::shared_ptr<const std::vector<user_id>> users{};
+  std::shared_ptr<const std::vector<user_id>> users{}; // may be null
   std::vector<channel> others{};
+  /// The nodes that get this frame will subscribe to this channel. They get its
+  /// frames in the meantime. Empty: none.
+  channel joined{};
 };
 
 /// The peers that get a frame.
@@ -82,8 +85,8 @@ private:
     std::optional<registry_id> in_use{};
   };
 
-  route find_uncached(const std::vector<user_id>& users,
-                      const std::vector<channel>& others);
+  route find_subscribers(const std::vector<user_id>& users,
+                         const std::vector<channel>& others);
   void choose_registry(shard_parts& shard);
   shard_parts& parts_of(const channel& name);
 
@@ -97,9 +100,9 @@ private:
   std::size_t next_swept_ = 0;
   /// The channels of each request that are not confirmed yet.
   std::map<subscription_ticket, std::size_t> open_tickets_;
-  /// The nodes of large lists, as of `lists_version_`.
-  std::map<decltype(audience::users), std::vector<node_id>> lists_;
-  std::uint64_t lists_version_ = 0;
+  /// See `audience::joined`: the nodes since the last sweep, and the one
+  /// before.
+  std::array<std::map<channel, std::set<node_id>>, 2> joining_;
 };
 
 } // namespace caucus::cluster

@@ -429,6 +429,8 @@ channels:
         $ref: "#/components/messages/event.conv.expired"
       event.msg.appended:
         $ref: "#/components/messages/event.msg.appended"
+      event.conv.joined:
+        $ref: "#/components/messages/event.conv.joined"
 operations:
   events:
     action: send
@@ -463,6 +465,7 @@ operations:
       - $ref: "#/channels/client/messages/event.profile"
       - $ref: "#/channels/client/messages/event.conv.expired"
       - $ref: "#/channels/client/messages/event.msg.appended"
+      - $ref: "#/channels/client/messages/event.conv.joined"
   hello:
     action: receive
     channel:
@@ -2469,7 +2472,7 @@ components:
         $ref: "#/components/schemas/MessagePinnedEvent"
     event.conv.member_added:
       summary: Members were added.
-      description: If the only member is `from`, that user joined.
+      description: If the only member is `from`, that user joined. A group that has more than 100 members gets no such entry.
       payload:
         $ref: "#/components/schemas/ConvMemberAddedEvent"
     event.conv.member_removed:
@@ -2572,6 +2575,11 @@ components:
       description: Only the new text. After a gap in the offsets, call `msg.get`.
       payload:
         $ref: "#/components/schemas/MsgAppendedEvent"
+    event.conv.joined:
+      summary: A large group has new members.
+      description: Only in the event feed. Replaces `conv.member_added` in a group that has more than 100 members.
+      payload:
+        $ref: "#/components/schemas/ConvJoinedEvent"
   schemas:
     About:
       type: string
@@ -3203,6 +3211,29 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Entered"
+    ConvJoinedEvent:
+      type: object
+      description: A large group has new members.
+      required:
+        - ev
+        - conv
+        - from
+        - members
+      properties:
+        ev:
+          type: string
+          const: conv.joined
+        cursor:
+          $ref: "#/components/schemas/Cursor"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        from:
+          $ref: "#/components/schemas/UserId"
+        members:
+          type: array
+          minItems: 1
+          items:
+            $ref: "#/components/schemas/UserId"
     ConvLeaveCommand:
       type: object
       description: Leaves a group.
@@ -3361,6 +3392,10 @@ components:
           minItems: 1
           items:
             $ref: "#/components/schemas/UserId"
+        remaining:
+          type: integer
+          minimum: 0
+          description: How many members stay, if the group had more than 100.
     ConvMembersCommand:
       type: object
       description: Reads a page of a conversation's members.
@@ -3955,32 +3990,11 @@ components:
           description: False if there was nothing to change.
         seq:
           $ref: "#/components/schemas/Seq"
+          description: Absent, like `id` and `ts`, if nothing has changed or people have come into a large group.
         id:
           $ref: "#/components/schemas/Id"
         ts:
           $ref: "#/components/schemas/Time"
-      allOf:
-        - if:
-            required:
-              - changed
-            properties:
-              changed:
-                enum:
-                  - true
-          then:
-            required:
-              - seq
-              - id
-              - ts
-          else:
-            not:
-              anyOf:
-                - required:
-                    - seq
-                - required:
-                    - id
-                - required:
-                    - ts
     Entry:
       description: "A row of `messages`. Without `ev`, it is a message as it is now. With `ev`, it is another entry: that event again."
       oneOf:
@@ -4161,6 +4175,7 @@ components:
         - $ref: "#/components/schemas/ProfileEvent"
         - $ref: "#/components/schemas/ConvExpiredEvent"
         - $ref: "#/components/schemas/MsgAppendedEvent"
+        - $ref: "#/components/schemas/ConvJoinedEvent"
     EventListCommand:
       type: object
       description: Returns a page of the event feed.

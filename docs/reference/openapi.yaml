@@ -4175,6 +4175,29 @@ components:
           $ref: "#/components/schemas/As"
         conv:
           $ref: "#/components/schemas/ConvId"
+    ConvJoinedEvent:
+      type: object
+      description: A large group has new members.
+      required:
+        - ev
+        - conv
+        - from
+        - members
+      properties:
+        ev:
+          type: string
+          const: conv.joined
+        cursor:
+          $ref: "#/components/schemas/Cursor"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        from:
+          $ref: "#/components/schemas/UserId"
+        members:
+          type: array
+          minItems: 1
+          items:
+            $ref: "#/components/schemas/UserId"
     ConvLeaveCommand:
       type: object
       description: Leaves a group.
@@ -4313,6 +4336,11 @@ components:
           minItems: 1
           items:
             $ref: "#/components/schemas/UserId"
+        remaining:
+          type: integer
+          minimum: 0
+          description: How many members stay, if the group had more than 100.
+          format: int64
     ConvMembersCommand:
       type: object
       description: Reads a page of a conversation's members.
@@ -4807,6 +4835,7 @@ components:
           description: False if there was nothing to change.
         seq:
           $ref: "#/components/schemas/Seq"
+          description: Absent, like `id` and `ts`, if nothing has changed or people have come into a large group.
         id:
           $ref: "#/components/schemas/Id"
         ts:
@@ -4895,6 +4924,11 @@ components:
           minItems: 1
           items:
             $ref: "#/components/schemas/UserId"
+        remaining:
+          type: integer
+          minimum: 0
+          description: How many members stay, if the group had more than 100.
+          format: int64
         role:
           $ref: "#/components/schemas/MemberRole"
         title:
@@ -5063,6 +5097,7 @@ components:
         - $ref: "#/components/schemas/ProfileEvent"
         - $ref: "#/components/schemas/ConvExpiredEvent"
         - $ref: "#/components/schemas/MsgAppendedEvent"
+        - $ref: "#/components/schemas/ConvJoinedEvent"
       discriminator:
         propertyName: ev
         mapping:
@@ -5093,6 +5128,7 @@ components:
           profile: "#/components/schemas/ProfileEvent"
           conv.expired: "#/components/schemas/ConvExpiredEvent"
           msg.appended: "#/components/schemas/MsgAppendedEvent"
+          conv.joined: "#/components/schemas/ConvJoinedEvent"
     EventListCommand:
       type: object
       description: Returns a page of the event feed.

@@ -97,7 +97,8 @@ void describe_entry(auto& d, entry_header header, const pin_entry& pin) {
 void describe_entry(auto& d, entry_header header,
                     const members_added_entry& added) {
   d.event("conv.member_added", "Members were added.",
-          "If the only member is `from`, that user joined.");
+          "If the only member is `from`, that user joined. A group that has "
+          "more than 100 members gets no such entry.");
   d.include(header);
   d.required("members", added.users, api::list(1));
 }
@@ -108,6 +109,8 @@ void describe_entry(auto& d, entry_header header,
           "The removed people get this event too.");
   d.include(header);
   d.required("members", removed.users, api::list(1));
+  d.optional("remaining", removed.remaining,
+             "How many members stay, if the group had more than 100.");
 }
 
 void describe_entry(auto& d, entry_header header, const mute_entry& mute) {
@@ -168,6 +171,7 @@ void describe_entry_events(auto take) {
 
 /// What readers of the event feed may ask for, beside the entries.
 inline constexpr std::array other_feed_events{
-  "conv.added", "conv.removed", "user.changed", "mark", "typing", "presence"};
+  "conv.added", "conv.joined", "conv.removed", "user.changed",
+  "mark",       "typing",      "presence"};
 
 } // namespace caucus

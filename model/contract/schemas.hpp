@@ -128,7 +128,7 @@ inline constexpr schema open{.about
 inline constexpr auto role
   = by_type.named("MemberRole", "What a member may do in a group.");
 inline constexpr auto members
-  = list(0, limits::members_max, errc::too_many_members);
+  = list(0, limits::people_list_max, errc::too_many_members);
 inline constexpr auto people_change = list(1, limits::people_change_max);
 inline constexpr auto data
   = json_object(limits::data_bytes_max)

@@ -36,6 +36,14 @@ inline constexpr std::size_t people_per_unit = 200;
 inline constexpr std::size_t bytes_per_unit = 8 * 1024; // written
 inline constexpr std::size_t read_bytes_per_unit = 32 * 1024;
 
+/// For a frame to a conversation. The price has a ceiling, because absent
+/// members cause no work, and the group's pace bounds the work for the others.
+[[nodiscard]] constexpr std::size_t
+fan_out_units(std::size_t members) noexcept {
+  constexpr std::size_t units_max = 25;
+  return std::min(members / people_per_unit, units_max);
+}
+
 /// A row with its key, plus the row that remembers its `cid`.
 inline constexpr std::size_t row_bytes = 200;
 /// A member's row in the group, plus one in the member's own list.

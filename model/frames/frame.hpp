@@ -142,6 +142,21 @@ struct conv_removed_event {
   }
 };
 
+struct conv_joined_event {
+  conv_id conv;
+  user_id from;
+  std::vector<user_id> members;
+
+  void describe(auto& d) const {
+    d.event("conv.joined", "A large group has new members.",
+            "Only in the event feed. Replaces `conv.member_added` in a group "
+            "that has more than 100 members.");
+    d.required("conv", conv);
+    d.required("from", from);
+    d.required("members", members, api::list(1));
+  }
+};
+
 struct user_changed_event {
   user_row row;
 
@@ -221,11 +236,11 @@ struct conv_expired_event {
   }
 };
 
-using event = large_variant<
-  std::variant<entry_event, mark_event, rights_event, presence_event,
-               typing_event, conv_added_event, heads_event, resync_event,
-               goaway_event, error_event, conv_removed_event,
-               presence_batch_event, user_changed_event, preferences_event,
-               block_event, profile_event, conv_expired_event, appended_event>>;
+using event = large_variant<std::variant<
+  entry_event, mark_event, rights_event, presence_event, typing_event,
+  conv_added_event, heads_event, resync_event, goaway_event, error_event,
+  conv_removed_event, presence_batch_event, user_changed_event,
+  preferences_event, block_event, profile_event, conv_expired_event,
+  appended_event, conv_joined_event>>;
 
 } // namespace caucus::frame

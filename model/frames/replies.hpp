@@ -30,7 +30,7 @@ struct announced_limits {
     d.required("cid_bytes", limits::cid_bytes_max);
     d.required("title_bytes", limits::title_bytes_max);
     d.required("mentions", limits::mentions_max);
-    d.required("members", limits::members_max);
+    d.required("members", limits::members_max.after);
     d.required("since", limits::since_max);
     d.required("contacts", limits::contacts_max);
     d.required("watches", limits::watches_max);
@@ -147,26 +147,29 @@ struct msg_sent {
 };
 
 /// The answer to a command that adds an entry other than a message. `seq` 0:
-/// there was nothing to change.
+/// it has added none.
 struct entry_made {
   static constexpr unsigned wire_id = 8;
 
   conv_id conv;
   message_seq seq;
   message_id id;
-  unix_ms ts = 0; // 0: the id's time
+  unix_ms ts = 0;         // 0: the id's time
+  bool has_joins = false; // a large group has new members, but no entry
 
   void describe(auto& d) const {
     d.object("Entered",
              "The answer to a command that adds an entry to the conversation.");
-    const bool changed = seq != message_seq{};
+    const bool has_entry = seq != message_seq{};
     d.required("conv", conv);
-    d.required("changed", changed, "False if there was nothing to change.");
-    d.optional("seq", seq);
-    d.optional("id", api::when(changed, id));
-    d.optional("ts", api::when(changed, snowflake::display_time(id, ts)),
+    d.required("changed", has_entry || has_joins,
+               "False if there was nothing to change.");
+    d.optional("seq", seq,
+               "Absent, like `id` and `ts`, if nothing has changed or people "
+               "have come into a large group.");
+    d.optional("id", api::when(has_entry, id));
+    d.optional("ts", api::when(has_entry, snowflake::display_time(id, ts)),
                api::time);
-    d.present_if("changed", {"true"}, {"seq", "id", "ts"});
   }
 };
 
@@ -442,7 +445,8 @@ struct user_reply {
   static constexpr unsigned wire_id = 14;
 
   user_row row;
-  bool created = false; // by this `user.put`
+  bool created = false;                // by this `user.put`
+  std::vector<conv_id> large_groups{}; // only for `check_token`
 
   void describe(auto& d) const {
     d.object("UserInfo", "The answer to a command about one user.");

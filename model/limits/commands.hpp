@@ -1,6 +1,8 @@
 // Limits of what one command may contain and return.
 #pragma once
 
+#include "support/version_marks.hpp"
+
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -39,14 +41,19 @@ inline constexpr std::size_t reaction_users_max = 500;
 /// Pinned messages of one conversation. Beyond: `too_large`.
 inline constexpr std::size_t pins_max = 50;
 /// People in one group. Beyond: `too_many_members`.
-inline constexpr std::size_t members_max = 5000;
-/// Above this a group is large: no read receipts, presence in batches.
-inline constexpr std::size_t small_group_members_max = 100;
-/// New members of a large group who are kept in a second list, and frames sent
-/// to both lists. Beyond: the group makes one new list of everybody.
-inline constexpr std::size_t latecomers_max = 100;
-/// Large groups whose sessions a relay remembers. Beyond: it looks again later.
-inline constexpr std::size_t relay_groups_max = 64;
+inline constexpr changed_limit members_max{5000, 3, 100'000};
+/// People whom one command or query lists. Beyond: `too_many_members`.
+inline constexpr std::size_t people_list_max = 5000;
+/// Members whom a frame names. Beyond: apply gives the group a channel.
+inline constexpr changed_limit named_members_max{0, 3, 100};
+/// Above this a group is large: no read receipts, and no notices of joins.
+inline constexpr std::size_t small_group_members_max = named_members_max.after;
+/// Large groups that a new session subscribes to. Only a back end can add a
+/// user to so many. Beyond: the session gets the others' entries only by
+/// `sync`.
+inline constexpr std::size_t subscribed_groups_max = 20'000;
+/// Users whose membership a relay checks with one read. Beyond: another read.
+inline constexpr std::size_t roster_read_max = 512;
 /// Conversations in the `since` of one `hello` or `sync`.
 inline constexpr std::size_t since_max = 1000;
 

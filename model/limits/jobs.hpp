@@ -9,8 +9,8 @@
 
 namespace caucus::limits {
 
-/// Entries of a deleted conversation that one step deletes. Apply reads it, so
-/// all nodes must have the same value.
+/// Entries or members of a deleted conversation that one step deletes. Apply
+/// reads it, so all nodes must have the same value.
 inline constexpr std::uint64_t job_step_entries = 1000;
 /// Reactions to deleted messages that one step empties. Beyond: another step.
 inline constexpr changed_limit job_step_reactions{0, 3, 256};

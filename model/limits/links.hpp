@@ -33,9 +33,6 @@ inline constexpr std::size_t link_small_answer_bytes = 4 * 1024;
 inline constexpr std::size_t link_heads_max = 4096;
 /// Requests to one peer without an answer. Beyond: `unavailable`.
 inline constexpr std::size_t link_requests_max = 16 * 1024;
-/// Member lists of large groups that both ends of a link keep, so that a frame
-/// need not repeat them. Beyond: the oldest one is sent again.
-inline constexpr std::size_t link_lists_max = 64;
 inline constexpr auto link_ping_interval = 500ms;
 /// Silence after which a peer counts as dead.
 inline constexpr auto link_timeout = 3s;

@@ -11,9 +11,6 @@ using namespace std::chrono_literals;
 /// Channels of one shard whose subscribers a node remembers. Beyond: it forgets
 /// them all, and asks again for those that it needs.
 inline constexpr std::size_t cached_channels_max = 16 * 1024;
-/// Member lists of large groups whose nodes are remembered. Beyond: each frame
-/// looks its members up.
-inline constexpr std::size_t cached_lists_max = 256;
 /// A node cleans one shard's cache at this interval. So it forgets a channel
 /// one to two minutes after its last frame.
 inline constexpr auto channel_sweep_interval = 1s;

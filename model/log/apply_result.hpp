@@ -24,8 +24,9 @@ struct written_rows {
   /// Absent after marks and ordinary messages, which are too frequent to copy
   /// it. An entry's own `seq` and `id` say where the head is.
   std::optional<conversation_row> row{};
-  std::vector<member_row> members{}; // new or changed, in name order
-  std::vector<user_id> removed{};    // in name order
+  /// New or changed, in name order. All, if a large group has become small.
+  std::vector<member_row> members{};
+  std::vector<user_id> removed{}; // in name order
 
   bool operator==(const written_rows&) const = default;
 };

@@ -78,9 +78,22 @@ struct blank_reactions_job {
   bool operator==(const blank_reactions_job&) const = default;
 };
 
+/// Deletes the members of a deleted conversation, and takes it off their lists.
+struct delete_members_job {
+  static constexpr unsigned wire_id = 9;
+  static constexpr version_number added_in = 3;
+  static constexpr std::string_view name = "members.delete";
+
+  conv_id conv{};
+  message_seq version{}; // for the lists
+  std::string after{};   // the last member who was deleted
+
+  bool operator==(const delete_members_job&) const = default;
+};
+
 struct job_row {
   std::variant<delete_entries_job, purge_job, directory_job, release_files_job,
-               blank_reactions_job>
+               blank_reactions_job, delete_members_job>
     work{};
   unix_ms started_ms = 0;
   /// The job ends when `done` reaches `total`. Its kind chooses the unit.

@@ -3,6 +3,7 @@
 // Also deletes finished rows of the outbox, and old rows of the event feed.
 #include "model/conv_rules.hpp"
 #include "model/ids.hpp"
+#include "model/large_groups.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
@@ -68,7 +69,7 @@ bool is_silenced(const conversation_row& group, const add_people& command,
 
 struct conversation_commands : state_machine {
   apply_result on(const create_conversation& command) {
-    if (command.members.size() > limits::members_max)
+    if (command.members.size() > limits::members_max.in(version_))
       return {.error = errc::too_many_members};
     if (!well_formed(command))
       return {.error = errc::bad_request};
@@ -105,9 +106,17 @@ struct conversation_commands : state_machine {
 
   apply_result put_conversation(const conversation_row& row,
                                 const create_conversation& command) {
+    if (version_ >= delete_members_job::added_in
+        && view_.exists(keys_.former(row.conv))
+        && !list_members(row.conv, {}, 1).empty())
+      return refused(errc::unavailable,
+                     "a group with this id is still being deleted");
     view_.put(keys_.conversation(command.conv), row);
     note_event(feed_kind::conv_added, command.conv.value(), {}, command.now_ms);
     continue_former(command.conv);
+    if (auto* group = view_.conversation(keys_, row.conv);
+        group != nullptr && lacks_channel(row))
+      open_channel(*group, command.now_ms); // it has no members yet
     index_group(command.conv);
     auto result = put_members(command);
     if (auto* changes = std::get_if<written_rows>(&result.content))
@@ -204,8 +213,6 @@ struct conversation_commands : state_machine {
     return {.fresh = true};
   }
 
-  /// Takes the conversation off its members' lists, with the deletion's seq as
-  /// the version.
   apply_result on(const delete_conversation& command) {
     if (!command.privileged)
       return {.error = errc::forbidden};
@@ -213,15 +220,7 @@ struct conversation_commands : state_machine {
     if (conv == nullptr)
       return {.error = errc::conv_not_found};
     const message_seq end{conv->row.head.value() + 1};
-    std::vector<outbox_row> memberships;
-    const auto members = keys_.member(command.conv);
-    for (const auto& key : view_.keys_in(members, end_of(members)))
-      memberships.push_back(
-        {.user = user_id{std::string{rest_of(key, members)}},
-         .work = membership_row{.conv = command.conv,
-                                .kind = conv->row.kind,
-                                .version = end,
-                                .gone = true}});
+    const auto outbox_before = newest_outbox_row();
     view_.put(keys_.former(command.conv), former_row{end, conv->row.last_id});
     note_event(feed_kind::conv_removed, command.conv.value(), {},
                command.now_ms);
@@ -229,7 +228,7 @@ struct conversation_commands : state_machine {
     view_.erase(*conv);
     cascade(gone_conversation{row, command.now_ms});
     return {.fresh = true,
-            .outbox_rows = put_outbox(std::move(memberships)),
+            .outbox_rows = outbox_rows_after(outbox_before),
             .feed_only = true};
   }
 
@@ -251,15 +250,42 @@ struct conversation_commands : state_machine {
       verdict = use_invite(command, time_of_entry(command));
     if (verdict.error != errc::none)
       return verdict;
-    auto members = add_members(command, at);
+    const bool has_notice = !uses_channel(at.conv->row);
+    auto members = add_members(command, at, has_notice);
     if (members.empty())
       return {};
     index_group(command.conv);
     const auto users = users_in(members);
-    return with_memberships(
-      put_entry(at, entry_of(command, members_added_entry{users}),
-                {.members = std::move(members)}),
-      users, adder_of(command));
+    const auto now_ms = time_of_entry(command);
+    const auto relisted
+      = lacks_channel(at.conv->row) ? open_channel(*at.conv, now_ms, users) : 0;
+    auto result
+      = has_notice
+          ? put_entry(at, entry_of(command, members_added_entry{users}),
+                      {.members = std::move(members)})
+          : note_joins(command, *at.conv, std::move(members));
+    result.outbox_rows
+      = relisted
+        + put_memberships(
+          users, joined_membership(at.conv->row, now_ms, adder_of(command)));
+    return result;
+  }
+
+  /// Only back ends hear who has come into a large group.
+  apply_result note_joins(const add_people& command,
+                          apply_view::cached_conversation& group,
+                          std::vector<member_row> members) {
+    group.row.changed_at = stamp(); // `sync` brings the number of members
+    view_.changed(group);
+    const auto now_ms = time_of_entry(command);
+    put_event({.kind = feed_kind::conv_joined,
+               .name = command.conv.value(),
+               .at_ms = now_ms,
+               .log_seconds = log_seconds(now_ms),
+               .from = command.from,
+               .members = users_in(members)});
+    return {.fresh = true,
+            .content = written_rows{group.row, std::move(members)}};
   }
 
   apply_result on(const remove_people& command) {
@@ -273,28 +299,26 @@ struct conversation_commands : state_machine {
       return refused(errc::not_member,
                      "This group has no record of this person. To keep them "
                      "out, mute them first, and then remove them.");
+    auto& row = at.conv->row;
+    const bool was_large = uses_channel(row);
     const auto users = remove_members(command, at);
     if (users.empty())
       return {};
-    if (auto& row = at.conv->row; has_sanctions() && is_abandoned(row))
+    if (has_sanctions() && is_abandoned(row))
       row.open = row.listed = false;
+    if (row.has_channel)
+      row.last_removal = next_seq(row.head);
     index_group(command.conv);
-    return with_memberships(
-      put_entry(at, entry_of(command, members_removed_entry{users}),
-                {.removed = users}),
-      users, {});
-  }
-
-  /// Adds the outbox rows that bring the entry of `result` to the users' lists.
-  apply_result with_memberships(apply_result result,
-                                const std::vector<user_id>& users,
-                                const user_id& adder) {
-    const auto& [entry, changes] = *result.as<entry_result>();
-    const auto row = membership_after(changes.row->conv, entry, adder);
-    std::vector<outbox_row> memberships;
-    for (const auto& user : users)
-      memberships.push_back({.user = user, .work = row});
-    result.outbox_rows = put_outbox(std::move(memberships));
+    written_rows changes{.removed = users};
+    if (was_large && !uses_channel(row))
+      for (const auto& user : list_members(row.conv, {}, row.member_count))
+        if (const auto* member = view_.member(keys_, row.conv, user))
+          changes.members.push_back(member->row);
+    const members_removed_entry removal{users,
+                                        was_large ? row.member_count : 0};
+    auto result = put_entry(at, entry_of(command, removal), std::move(changes));
+    result.outbox_rows = put_memberships(
+      users, ended_membership(row.conv, result.as<entry_result>()->entry));
     return result;
   }
 
@@ -315,7 +339,7 @@ struct conversation_commands : state_machine {
           return view_.member(keys_, command.conv, user) == nullptr;
         });
     if (at.conv->row.member_count + static_cast<std::size_t>(fresh)
-        > limits::members_max)
+        > limits::members_max.in(version_))
       return {.error = errc::too_many_members};
     return {};
   }
@@ -411,14 +435,15 @@ struct conversation_commands : state_machine {
 
   /// New members have nothing unread.
   std::vector<member_row> add_members(const add_people& command,
-                                      const context& at) {
+                                      const context& at, bool has_notice) {
     auto& row = at.conv->row;
     const message_seq next{row.head.value() + 1};
+    const auto head = has_notice ? next : row.head;
     std::vector<member_row> fresh;
     for (const auto& user : command.users) {
       if (view_.member(keys_, command.conv, user) != nullptr)
         continue;
-      member_row member{.user = user, .delivered = next, .read = next};
+      member_row member{.user = user, .delivered = head, .read = head};
       member.read_ordinal = row.ordinal;
       member.muted_until_ms = note_arrival(row, command, user);
       if (policy_of(row).history == history_mode::joined)

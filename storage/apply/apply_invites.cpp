@@ -33,7 +33,7 @@ struct invite_commands : state_machine {
       return refused(errc::forbidden, describe(state));
     if (invite.has_group()
         && view_.conversation(keys_, invite.conv)->row.member_count
-             >= limits::members_max)
+             >= limits::members_max.in(version_))
       return {.error = errc::too_many_members};
     invite.uses += invite.is_reserved_for(user) ? 0 : 1;
     return {};

@@ -28,6 +28,29 @@ struct job_commands : state_machine {
     note_removed_text(job.started_ms);
   }
 
+  void step(delete_members_job& work, job_row& job, bool /*is_first*/) {
+    const std::size_t limit = version_ < delete_members_job::added_in
+                                ? limits::members_max.in(version_)
+                                : limits::job_step_entries;
+    auto users = list_members(work.conv, work.after, limit + 1);
+    const bool has_more = users.size() > limit;
+    if (has_more)
+      users.pop_back();
+    put_memberships(users, {.conv = work.conv,
+                            .kind = is_direct(work.conv) ? conv_kind::direct
+                                                         : conv_kind::group,
+                            .version = work.version,
+                            .gone = true});
+    if (!users.empty()) {
+      work.after = users.back().value();
+      const auto prefix = keys_.member(work.conv);
+      view_.erase_range(prefix + users.front().value(),
+                        prefix + work.after + '\0');
+    }
+    job.done += users.size();
+    job.total = has_more ? std::max(job.total, job.done + 1) : job.done;
+  }
+
   void step(directory_job& work, job_row& job, bool /*is_first*/) {
     index_older_rows(work, job);
   }
@@ -70,6 +93,7 @@ struct job_commands : state_machine {
     if (read_jobs().size() == 0)
       return {};
     const auto key = keys_.job(read_jobs().finished + 1);
+    const auto outbox_before = newest_outbox_row();
     job_row job;
     // A repair may have removed the row.
     if (view_.read(key, job) && !take_step(job, true)) {
@@ -80,7 +104,7 @@ struct job_commands : state_machine {
       ++queue.finished;
       view_.put(keys_.job_queue(), queue);
     }
-    return {.fresh = true};
+    return {.fresh = true, .outbox_rows = outbox_rows_after(outbox_before)};
   }
 
   apply_result on(const start_purge& command) {

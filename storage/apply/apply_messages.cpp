@@ -187,6 +187,10 @@ struct message_commands : state_machine {
     if (sender != nullptr)
       mark_own(*sender, entry, changes);
     note_mentions(command.conv, entry, command.mentions, true);
+    if (lacks_channel(conv.row)) { // a large group of rc.1
+      outbox_rows += open_channel(conv, time_of_entry(command));
+      changes.row = conv.row;
+    }
     // The pusher tells the shard of each member who can be reached.
     const bool wakes_pusher
       = conv.row.reachable > 0 && !command.stream

@@ -4,6 +4,7 @@
 #include "storage/format/records.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace caucus::storage {
 
@@ -14,6 +15,11 @@ namespace {
 unix_ms seen_after(unix_ms before, unix_ms now) {
   constexpr unix_ms late_max = 60'000; // how long a command may be under way
   return before - now > late_max ? now : std::max(before, now);
+}
+
+bool replaces(const membership_row& row, const membership_row& before) {
+  return std::pair{row.version, row.has_channel}
+         > std::pair{before.version, before.has_channel};
 }
 
 struct user_commands : state_machine {
@@ -94,12 +100,16 @@ struct user_commands : state_machine {
     membership_row before;
     const bool is_listed = view_.read(listed_key, before);
     const bool had_left = !is_listed && view_.read(left_key, before);
-    if ((is_listed || had_left) && before.version >= membership.version)
+    if ((is_listed || had_left) && !replaces(membership, before))
       return {.content = kept_result{before.version}};
     user_row account{.user = user};
     const bool has_account = view_.read(keys_.user(user), account);
     if (takes_no_rows(account) && !is_listed)
       return {};
+    if (membership.has_channel)
+      view_.put(keys_.large_group(user, membership.conv), large_group_row{});
+    else if (before.has_channel)
+      view_.erase(keys_.large_group(user, membership.conv));
     if (membership.gone ? is_listed : had_left)
       view_.erase(membership.gone ? listed_key : left_key);
     auto counted
@@ -127,9 +137,14 @@ struct user_commands : state_machine {
     auto& counts = row.conversations;
     if (before != nullptr)
       add_to_counts(user, *before, -1, counts);
-    if (before != nullptr && membership.kind == conv_kind::direct)
-      membership.adder
-        = before->adder; // the first message renews the creator's membership
+    const bool has_grown
+      = before != nullptr && membership.has_channel && !before->has_channel;
+    if (has_grown)
+      membership.since_ms = before->since_ms;
+    // The first message renews the membership of a direct one's creator.
+    if (has_grown
+        || (before != nullptr && membership.kind == conv_kind::direct))
+      membership.adder = before->adder;
     else if (counts.own < limits::own_conversations_max
              && view_.exists(keys_.contact(user, membership.adder)))
       membership.adder = user;

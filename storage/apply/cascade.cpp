@@ -70,7 +70,15 @@ struct owner_cascade : state_machine {
 
   // -- `by_handler`, for a conversation ---------------------------------------
   // A new conversation with this id could meet the old one's rows. So only rows
-  // with a seq in their key may be left to a job.
+  // with a seq in their key may be left to a job, and the members, for whom a
+  // new conversation waits.
+
+  void on(rows_of<data_table::member>, const gone_conversation& gone) {
+    start_job(
+      {.work = delete_members_job{gone.row.conv, next_seq(gone.row.head)},
+       .started_ms = gone.now_ms,
+       .total = gone.row.member_count});
+  }
 
   void on(rows_of<data_table::message>, const gone_conversation& gone) {
     const auto start = previous_seq(gone.row.first_seq);

@@ -2,6 +2,7 @@
 // these functions share.
 #include "storage/apply/state_machine.hpp"
 
+#include "model/conv_rules.hpp"
 #include "model/limits.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
@@ -136,6 +137,51 @@ std::uint32_t state_machine::put_outbox(std::vector<outbox_row> rows) {
   }
   view_.put(keys_.counters(), counters);
   return static_cast<std::uint32_t>(rows.size());
+}
+
+std::uint64_t state_machine::newest_outbox_row() {
+  shard_counters counters;
+  view_.read(keys_.counters(), counters); // absent: zero
+  return counters.outbox_last;
+}
+
+std::uint32_t state_machine::put_memberships(const std::vector<user_id>& users,
+                                             const membership_row& membership) {
+  std::vector<outbox_row> rows;
+  for (const auto& user : users)
+    rows.push_back({.user = user, .work = membership});
+  return put_outbox(std::move(rows));
+}
+
+std::vector<user_id> state_machine::list_members(const conv_id& conv,
+                                                 const std::string& after,
+                                                 std::size_t limit) {
+  const auto prefix = keys_.member(conv);
+  std::vector<user_id> users;
+  for (const auto& key :
+       view_.keys_in(prefix + after + '\0', end_of(prefix), limit))
+    users.emplace_back(std::string{rest_of(key, prefix)});
+  return users;
+}
+
+bool state_machine::lacks_channel(const conversation_row& conv) const {
+  const auto limit = limits::named_members_max.in(version_);
+  return !conv.has_channel && limit > 0 && conv.member_count > limit;
+}
+
+std::uint32_t
+state_machine::open_channel(apply_view::cached_conversation& group,
+                            unix_ms now_ms,
+                            const std::vector<user_id>& newcomers) {
+  auto& row = group.row;
+  row.has_channel = true;
+  row.last_removal = row.head; // a deleted group may have had this id
+  view_.changed(group);
+  auto users = list_members(row.conv, {}, row.member_count);
+  std::erase_if(users, [&newcomers](const user_id& user) {
+    return std::ranges::binary_search(newcomers, user);
+  });
+  return put_memberships(users, joined_membership(row, now_ms, {}));
 }
 
 std::uint32_t

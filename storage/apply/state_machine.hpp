@@ -173,6 +173,13 @@ protected:
 
   /// Numbers the rows and stores them. Returns how many there are.
   std::uint32_t put_outbox(std::vector<outbox_row> rows);
+  std::uint64_t newest_outbox_row();
+  std::uint32_t outbox_rows_after(std::uint64_t row) {
+    return static_cast<std::uint32_t>(newest_outbox_row() - row);
+  }
+  /// Brings `membership` to these users' lists, through the outbox.
+  std::uint32_t put_memberships(const std::vector<user_id>& users,
+                                const membership_row& membership);
   /// Tells `conv`, or all of the user's conversations, whether pushes reach the
   /// user.
   std::uint32_t put_reach(const user_id& user, const conv_id& conv, bool on) {
@@ -187,6 +194,17 @@ protected:
   std::uint32_t put_unpushed(const apply_view::cached_conversation& conv,
                              const conv_entry& message, message_seq after,
                              message_seq close = {});
+
+  /// The names after `after`, in their order.
+  std::vector<user_id> list_members(const conv_id& conv,
+                                    const std::string& after,
+                                    std::size_t limit);
+  [[nodiscard]] bool lacks_channel(const conversation_row& conv) const;
+  /// Gives a group its channel, and notes that in the lists of its members,
+  /// except the sorted `newcomers`. Returns the number of outbox rows.
+  std::uint32_t open_channel(apply_view::cached_conversation& group,
+                             unix_ms now_ms,
+                             const std::vector<user_id>& newcomers = {});
 
   /// Whether `conv` is direct, and one of its people blocks the other.
   bool has_block(const conv_id& conv);

@@ -138,6 +138,11 @@ struct online_row {};
 /// Empty, because the key already says who is whose contact.
 struct contact_row {};
 
+/// A user's membership has `has_channel`. The key says everything.
+struct large_group_row {
+  static constexpr version_number added_in = 3;
+};
+
 /// Empty, because the key already says who blocks whom.
 struct block_row {};
 

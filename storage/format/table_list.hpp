@@ -23,7 +23,7 @@ CAUCUS_TABLE(25, former, former_row, (conv_id conv),
 CAUCUS_TABLE(55, expiring_group, expiring_group_row, (conv_id conv),
   .conversation = erased)
 CAUCUS_TABLE(3, member, member_row, (conv_id conv, user_id user),
-  .conversation = erased,
+  .conversation = by_handler,
   .deleted_message = by_handler,
   .person = by_sweep.except("in direct conversations, and in `mentioned_by`"),
   .purge = purged::when_erased)
@@ -92,6 +92,9 @@ CAUCUS_TABLE(10, online, online_row, (user_id user),
 CAUCUS_TABLE(9, user_conversation, membership_row, (user_id user, conv_id conv),
   .conversation = with(data_table::member),
   .person = with(data_table::member).except("direct ones, and as `adder`"))
+CAUCUS_TABLE(82, large_group, large_group_row, (user_id user, conv_id conv),
+  .conversation = with(data_table::user_conversation),
+  .person = with(data_table::user_conversation))
 CAUCUS_TABLE(30, left_conversation, membership_row,
   (user_id user, conv_id conv),
   .conversation = kept("its version stops late commands"),

@@ -4,7 +4,6 @@
 #include "actors/cluster/link/link_items.hpp"
 #include "actors/cluster/link/link_session.hpp"
 #include "actors/cluster/link/link_target.hpp"
-#include "actors/cluster/link/list_slots.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/backoff.hpp"
@@ -161,25 +160,17 @@ private:
           || message.match_elements<link_forward>())
         return;
       if (message.match_elements<fan_out>()
-          && !message.get_as<fan_out>(0).leaves) {
+          && !message.get_as<fan_out>(0).leaves
+          && !message.get_as<fan_out>(0).joins) {
         must_resync_ |= !heads_.dropped(message.get_as<fan_out>(0));
         return;
       }
       // All else is sent even without credit: changes of sessions, of leaders
-      // and of people who left a group must not get lost while the link is up.
+      // and of a group's members must not get lost while the link is up.
     }
-    auto item = message;
-    std::uint16_t list = 0;
-    if (message.match_elements<fan_out>()
-        && message.get_as<fan_out>(0).is_for_large_group()) {
-      auto frame = lists_sent_.shorten(message.get_as<fan_out>(0));
-      list = frame.list;
-      item = caf::make_message(std::move(frame));
-    }
-    if (const auto bytes = add_item(link_item_kind::post, 0, item); bytes != 0)
+    if (const auto bytes = add_item(link_item_kind::post, 0, message);
+        bytes != 0)
       count_item(bytes);
-    else
-      lists_sent_.unsent(list);
   }
 
   void count_item(std::size_t bytes) {
@@ -325,10 +316,7 @@ private:
     }
   }
 
-  void hand_on_post(caf::message& message) {
-    if (message.match_elements<fan_out>()
-        && !lists_got_.restore(message.get_mutable_as<fan_out>(0)))
-      return down("a list of members never came");
+  void hand_on_post(const caf::message& message) {
     const auto to = target_of(deps_.services->actors, message);
     if (to.one)
       post_shared(self_, to.one, message);
@@ -503,8 +491,6 @@ private:
     writer_ = {};
     heads_ = {};
     must_resync_ = false;
-    lists_sent_ = {};
-    lists_got_ = {};
     floor_told_.clear();
     const auto left = requests_.take_all();
     for (const auto& each : left.sent)
@@ -695,8 +681,6 @@ private:
   link_items_writer writer_;
   dropped_frames heads_;
   bool must_resync_ = false; // heads cannot replace all dropped frames
-  list_slots_out lists_sent_;
-  list_slots_in lists_got_;
   told_positions floor_told_;
   bool flush_due_ = false;
 };

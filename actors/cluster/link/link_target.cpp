@@ -46,6 +46,7 @@ link_target to_actor_of_node(const actor_registry& actors,
     case caf::type_id_v<read_summaries>:
     case caf::type_id_v<read_sync>:
     case caf::type_id_v<read_members>:
+    case caf::type_id_v<read_conversation>:
     case caf::type_id_v<read_feed>:
     case caf::type_id_v<read_credentials>:
     case caf::type_id_v<check_token>: return to(actors.reader());

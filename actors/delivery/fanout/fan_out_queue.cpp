@@ -5,22 +5,18 @@
 
 namespace caucus {
 
-namespace {
-
 std::size_t memory_of(const fan_out& frame) {
-  // The list of a large group is shared by all of its frames.
-  const auto names = frame.is_for_large_group() ? 0 : frame.users->size();
   return sizeof frame + frame.content.outgoing.frame->size()
-         + names * sizeof(user_id);
+         + frame.users->size() * sizeof(user_id);
 }
-
-} // namespace
 
 bool fan_out_queue::push(fan_out frame, mono_ms now) {
   const auto conv = frame.content.outgoing.conv;
   const auto [position, is_new] = flows_.try_emplace(conv, flow{conv, now});
+  const auto people
+    = frame.group ? limits::members_max.after : frame.users->size();
   if (is_new)
-    turns_.emplace(rank{virtual_time_, frame.users->size()}, &position->second);
+    turns_.emplace(rank{virtual_time_, people}, &position->second);
   add(position->second, {std::move(frame), now});
   if (bytes_ <= limits::fan_out_bytes_max)
     return true;

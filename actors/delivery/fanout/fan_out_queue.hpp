@@ -13,6 +13,9 @@
 
 namespace caucus {
 
+/// The bytes that a waiting frame keeps alive.
+[[nodiscard]] std::size_t memory_of(const fan_out& frame);
+
 /// Each conversation has a queue, and all get the same number of deliveries. So
 /// a frame for 3,000 sessions costs as much as 1,500 frames for a pair, and a
 /// conversation that was quiet comes first. This is start-time fair queuing

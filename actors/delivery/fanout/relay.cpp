@@ -2,13 +2,14 @@
 #include "actors/delivery/fanout/relay.hpp"
 
 #include "actors/delivery/fanout/fan_out_queue.hpp"
+#include "actors/delivery/fanout/group_channels.hpp"
 #include "actors/delivery/fanout/group_watches.hpp"
-#include "actors/delivery/fanout/local_members.hpp"
 #include "actors/delivery/fanout/recent_revocations.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/mailbox.hpp"
 #include "actors/services/event_frames.hpp"
+#include "actors/services/requests.hpp"
 #include "cluster/pubsub/channel.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
@@ -18,6 +19,7 @@
 #include <chrono>
 #include <iterator>
 #include <map>
+#include <set>
 #include <unordered_map>
 #include <unordered_set>
 
@@ -100,7 +102,7 @@ private:
     i->second.session = session.session;
     i->second.since = mono_now(self_);
     by_user_[session.user].push_back(conn);
-    members_.came(session.user, conn);
+    end_arrival(i->second);
     if (const auto* rule = revoked_.find(session.user))
       self_->send(conn, revoke_sessions{session.user, *rule});
     i->second.quiet = session.quiet;
@@ -127,6 +129,8 @@ private:
   // While the thread keeps up, a frame is delivered at once.
 
   void on_fan_out(const fan_out& broadcast) {
+    if (broadcast.joins)
+      add_to_channel(broadcast);
     if (is_outdated(broadcast.by))
       return;
     // A relaxed load, because it runs for each frame. It is enough: the frame
@@ -135,9 +139,13 @@ private:
         = services_->status.feed_awaited.load(std::memory_order_relaxed);
         awaited != 0)
       tell_feed(broadcast, awaited);
-    if (broadcast.users->empty() && !broadcast.is_about_user()
-        && !broadcast.is_for_watchers())
+    if (broadcast.users->empty() && !broadcast.group
+        && !broadcast.is_about_user() && !broadcast.is_for_watchers())
       return;
+    groups_.admit(broadcast);
+  }
+
+  void deliver_or_queue(const fan_out& broadcast) {
     // Presence never waits: an old status could follow a newer answer, or make
     // an invisible user's session visible again.
     const bool was_spent = budget_.is_spent();
@@ -169,6 +177,20 @@ private:
     }
   }
 
+  void each_receiver(const fan_out& broadcast, auto visit) const {
+    for (const auto& user : *broadcast.users)
+      if (user != broadcast.except)
+        visit(user);
+    if (!broadcast.group)
+      return;
+    if (const auto* roster
+        = groups_.find_roster(broadcast.content.outgoing.conv))
+      roster->each_member(*broadcast.group, [&](const user_id& user) {
+        if (!std::ranges::binary_search(*broadcast.users, user))
+          visit(user);
+      });
+  }
+
   /// Returns the frame's cost: the sessions that it has reached, plus one.
   std::size_t deliver(const fan_out& broadcast, mono_ms waited) {
     services_->metrics.frames.delay_ms.add(static_cast<std::uint64_t>(waited));
@@ -182,17 +204,8 @@ private:
           post_shared(self_, conn, msg);
       cost += sessions.size();
     };
-    if (broadcast.is_for_large_group()) {
-      // Not `sessions_of`: most members are absent, and null skips them faster.
-      post_to(members_.of(broadcast.users, [this](const user_id& user) {
-        const auto found = by_user_.find(user);
-        return found == by_user_.end() ? nullptr : &found->second;
-      }));
-    } else {
-      for (const auto& user : *broadcast.users)
-        if (user != broadcast.except)
-          post_to(sessions_of(user));
-    }
+    each_receiver(broadcast,
+                  [&](const user_id& user) { post_to(sessions_of(user)); });
     if (broadcast.arrived_ms > 0 && cost > 1)
       count_deliveries(broadcast.arrived_ms, cost - 1);
     if (broadcast.leaves)
@@ -354,9 +367,10 @@ private:
                               + caf::to_string(down.reason));
     unwatch(i->second.handle);
     group_watches_.drop_all(down.source.id());
+    forget(i->second);
+    end_arrival(i->second);
     i->second.expected = {};
     update_channels(i->second);
-    forget(i->second);
     clients_.erase(i);
     if (!clients_.empty())
       return;
@@ -378,7 +392,6 @@ private:
     std::erase(i->second, gone.handle);
     if (i->second.empty())
       by_user_.erase(i);
-    members_.went(gone.user, gone.handle);
     by_shard_[shard_of(gone.user).value()].erase(gone.handle.id());
     if (!gone.quiet)
       self_->send(
@@ -427,8 +440,56 @@ private:
     const auto i = clients_.find(conn.id());
     if (i == clients_.end())
       return {}; // the connection has ended
+    if (!request.large_groups.empty())
+      return add_to_channels(request);
+    end_arrival(i->second); // of a `hello` that has failed
     i->second.expected = request.user;
+    arriving_.emplace(request.user, conn.id());
     return update_channels(i->second);
+  }
+
+  // -- the channels of large groups -------------------------------------------
+
+  [[nodiscard]] bool is_connected(const user_id& user) const {
+    const auto i = arriving_.lower_bound({user, 0});
+    return by_user_.contains(user)
+           || (i != arriving_.end() && i->first == user);
+  }
+
+  /// Call it when a session begins, and when a connection ends.
+  void end_arrival(const client& own) {
+    arriving_.erase({own.expected, own.handle.id()});
+    if (!is_connected(own.expected))
+      groups_.remove_user(own.expected);
+  }
+
+  caf::result<void> add_to_channels(const expect_session& request) {
+    std::optional<message_seq> heard;
+    if (by_user_.contains(request.user))
+      heard.emplace(); // a running session may have missed any entry
+    std::vector<task<>> subscriptions;
+    for (const auto& conv : request.large_groups)
+      subscriptions.push_back(groups_.add_users(conv, {request.user}, heard));
+    auto promise = self_->make_response_promise<void>();
+    // The broker fails only when the node stops.
+    when_all_ended(std::move(subscriptions))
+      .then([promise](const auto&) mutable { promise.deliver(); });
+    return promise;
+  }
+
+  /// Only a frame of the conversation's actor has a term. The outbox may come
+  /// long after the join.
+  void add_to_channel(const fan_out& broadcast) {
+    std::vector<user_id> users;
+    for (const auto& user : *broadcast.users)
+      if (is_connected(user))
+        users.push_back(user);
+    const auto& frame = broadcast.content.outgoing;
+    const bool is_timely
+      = broadcast.by.term != log_term{} && !is_outdated(broadcast.by);
+    const auto heard = is_timely ? frame.seq : message_seq{};
+    if (!users.empty())
+      groups_.add_users(frame.conv, std::move(users), heard).detach();
   }
 
   // -- watching the presence of others ----------------------------------------
@@ -566,7 +627,12 @@ private:
   turn_budget budget_;
   std::unordered_map<caf::actor_id, client> clients_;
   std::unordered_map<user_id, std::vector<connection_actor>> by_user_;
-  local_members<connection_actor> members_;
+  /// Connections between `expect_session` and `session_up`.
+  std::set<std::pair<user_id, caf::actor_id>> arriving_;
+  group_channels groups_{
+    self_, services_->actors,
+    [this](const fan_out& frame) { deliver_or_queue(frame); },
+    [this] { on_resync(); }};
   /// Connections with a session, by the shard of their user.
   std::array<std::unordered_set<caf::actor_id>, limits::shard_count> by_shard_;
   /// Whom each connection watches, and by which connections a user is watched.

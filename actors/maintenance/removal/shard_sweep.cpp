@@ -118,7 +118,7 @@ void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
 /// Muted members come last.
 /// Returns nobody yet if it has added to `work.candidates`.
 std::optional<user_id> shard_sweep::find_heir(sweep_work& work) const {
-  auto members = store_->members(conv_, {}, limits::members_max);
+  auto members = store_->members(conv_, {}, limits::members_max.after);
   work.rows += members.size();
   std::erase_if(members, [this](const member_row& member) {
     return member.role == member_role::owner || people_.contains(member.user);

@@ -2,6 +2,7 @@
 #include "actors/maintenance/retention/expiry_scan.hpp"
 #include "actors/maintenance/retention/report_scan.hpp"
 #include "actors/maintenance/shard_task.hpp"
+#include "actors/services/event_frames.hpp"
 #include "model/limits/files.hpp"
 #include "net/protocol/frame_codec.hpp"
 
@@ -48,15 +49,17 @@ private:
   }
 
   void tell_members(const expire_entries& command) {
-    auto users = std::make_shared<std::vector<user_id>>();
-    for (auto& member : store_.members(command.conv, {}, limits::members_max))
-      users->push_back(std::move(member.user));
-    const net::outgoing event{
-      std::make_shared<const std::string>(net::encode_event(
-        frame::conv_expired_event{command.conv, command.first_seq})),
-      net::traffic::message, command.conv, previous_seq(command.first_seq)};
+    const auto row = store_.conversation(command.conv);
+    if (!row)
+      return;
+    std::vector<member_row> members;
+    if (!uses_channel(*row))
+      members = store_.members(command.conv, {}, limits::members_max.before);
+    const auto event = ordered_frame(
+      frame::conv_expired_event{command.conv, command.first_seq}, command.conv,
+      previous_seq(command.first_seq));
     send_to_users(self_, services_.actors,
-                  {.users = users, .content = {event}});
+                  frame_for_members(*row, members, event));
   }
 
   std::array<std::optional<expiry_scan>, limits::shard_count> scans_{};

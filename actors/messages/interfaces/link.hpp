@@ -36,6 +36,7 @@ using link_actor = caf::typed_actor<
   caf::result<std::vector<user_row>>(read_users),
   caf::result<list_part>(read_list),
   caf::result<std::vector<user_id>>(read_members),
+  caf::result<conv_snapshot>(read_conversation),
   caf::result<feed_part>(read_feed),
   caf::result<storage::credentials_row>(read_credentials),
   caf::result<frame::reply>(check_token),

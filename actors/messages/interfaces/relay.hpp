@@ -15,7 +15,8 @@ namespace caucus {
 using relay_actor = caf::typed_actor<
   // A new connection, before its `hello`, so that go_away reaches it too.
   caf::result<void>(caf::open_atom, connection_actor),
-  // Subscribes to the user's channel, until the connection ends.
+  // Subscribes to the user's channel and large groups, until the connection
+  // ends.
   caf::result<void>(expect_session, connection_actor),
   // The connection's user is known: from now on it gets the user's frames.
   // Tells the user's shard about the session.

@@ -34,6 +34,8 @@ using router_actor = caf::typed_actor<
   caf::result<std::vector<frame::conv_summary>>(read_summaries),
   caf::result<sync_rows>(read_sync),
   caf::result<std::vector<user_id>>(read_members),
+  // To a reader on the node that leads the conversation's shard.
+  caf::result<conv_snapshot>(read_conversation),
   // Asks all shards for their events. Answers a frame::event_page.
   caf::result<frame::reply>(list_events),
   // To the node that leads the control group.

@@ -341,8 +341,10 @@ private:
         = std::make_shared<const std::vector<user_id>>(std::move(users));
       ask_reader(read_conversation{conv, true})
         .then([this, whom](const auto& found) {
-          if (found) // otherwise the client learns it from `sync`
+          if (found)
             tell_added(*found, whom);
+          else // the users' sessions must still subscribe to a large group
+            resync_all_clients(self_, services_->actors);
         });
     }
   }
@@ -374,7 +376,9 @@ private:
     const auto frame
       = ordered_frame(added_event(conv), conv.row->conv, conv.row->head);
     send_to_users(self_, services_->actors,
-                  fan_out{std::move(users), {frame}, {}});
+                  {.users = std::move(users),
+                   .content = {frame},
+                   .joins = conv.row->has_channel});
   }
 
   // -- who can be reached by push ---------------------------------------------

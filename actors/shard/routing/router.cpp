@@ -87,6 +87,10 @@ public:
       },
       [this](const read_sync& query) { return scatter_gather_.ask(query); },
       [this](const read_members& query) { return scatter_gather_.ask(query); },
+      [this](const read_conversation& query) {
+        return forward_to_leader<conv_snapshot>(query, shard_of(query.conv),
+                                                reader_here());
+      },
       [this](const list_events& query) { return feed_.read(query); },
       [this](const webhook_call& call) {
         return forward_to_leader<webhook_answer>(

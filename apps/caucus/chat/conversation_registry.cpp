@@ -51,7 +51,9 @@ void conversation::follow(const entry& one, const std::string& me) {
     --unread;
   if (one.kind == entry_kind::member_added)
     about.members += one.members.size();
-  if (one.kind == entry_kind::member_removed)
+  if (one.remaining > 0)
+    about.members = one.remaining;
+  else if (one.kind == entry_kind::member_removed)
     about.members -= std::min<std::uint64_t>(about.members, one.members.size());
   if (one.kind == entry_kind::updated && one.role.empty())
     about.title = one.title;

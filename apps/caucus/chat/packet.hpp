@@ -62,7 +62,8 @@ struct entry {
   bool on = false;
   // -- changes of the group
   std::vector<std::string> members{};
-  std::string role{}; // empty: title and open changed
+  std::uint64_t remaining = 0; // members of a large group, after a removal
+  std::string role{};          // empty: title and open changed
   std::string title{};
   bool open = false;
   std::int64_t until = 0; // the end of a mute; 0: it was ended

@@ -104,10 +104,10 @@ room_plan plan_room(const old_room& room, const people_directory& people,
     = listed.size() - only_active(listed).size();
   auto members = choose_members(room, people);
   const auto owners = choose_owners(room, members);
-  if (members.size() > limits::members_max) {
+  if (members.size() > limits::members_max.after) {
     plan.members_left_out["members of " + plan.conv + ", which is full"]
-      = members.size() - limits::members_max;
-    members.resize(limits::members_max);
+      = members.size() - limits::members_max.after;
+    members.resize(limits::members_max.after);
   }
   for (const auto* person : members)
     plan.members.push_back(person->user);

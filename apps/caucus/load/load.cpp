@@ -55,7 +55,7 @@ std::string complete_talk(load_options& options) {
   if (options.members < 2)
     return "--members must be at least 2";
   options.members = std::min(options.members, options.connections);
-  return options.users > limits::members_max
+  return options.users > limits::people_list_max
            ? "--users is more than the limit for a group"
            : "";
 }

@@ -207,7 +207,7 @@ export class Conversation {
         this.members += entry.members.length;
         break;
       case "conv.member_removed":
-        this.members -= entry.members.length;
+        this.members = entry.remaining ?? this.members - entry.members.length;
         break;
       case "conv.updated":
         this.avatar = (entry.avatar ?? this.avatar) || null;

@@ -17,7 +17,7 @@ struct fixture : connection_fixture {
       std::string(32, 'k'), nullptr, nullptr, keys);
     conn_services = shared;
     script.on_check = [](const check_token&) -> caf::result<frame::reply> {
-      return caf::make_error(errc::unavailable); // no shard is asked
+      return caf::make_error(errc::unavailable); // no shard answers
     };
   }
 
@@ -49,14 +49,14 @@ TEST_CASE_FIXTURE(fixture, "a key opens a session without any shard") {
   const auto told = greet(conn, "ck_one");
   CHECK(has(told, R"("user":"shop")"));
   CHECK(has(told, R"("token_s":60)"));
-  CHECK(script.checks.empty());
+  CHECK(std::ranges::all_of(script.checks, &check_token::is_key));
   CHECK(script.ups.empty());
   say(conn, R"({"op":"conv.delete","rid":2,"conv":"g:1"})");
   REQUIRE(script.conv_calls.size() == 1);
   CHECK(script.conv_calls[0].privileged);
   tell(relay, resync_clients{});
   run();
-  CHECK(script.checks.empty());
+  CHECK(std::ranges::all_of(script.checks, &check_token::is_key));
   CHECK_FALSE(out->closed);
 }
 

@@ -11,10 +11,11 @@ namespace {
 
 conversation_cache group_of(std::size_t count, std::uint64_t head = 0) {
   conversation_row row{.conv = conv_id{"g:1"}, .head = message_seq{head}};
+  row.member_count = static_cast<std::uint32_t>(count);
   std::vector<member_row> members;
   for (std::size_t i = 0; i < count; ++i)
     members.push_back({.user = user_id{"u" + std::to_string(1000 + i)}});
-  return {std::move(row), std::move(members)};
+  return {std::move(row), members};
 }
 
 const user_id first{"u1000"};
@@ -60,54 +61,6 @@ TEST_CASE("an issued id stays below the floor even if its message fails") {
   log.issued(message_id{50});
   log.issued(message_id{40});
   CHECK(log.floor() == message_id{50});
-}
-
-namespace {
-
-/// The users `from` to `to` are new members.
-written_rows joined(int from, int to) {
-  written_rows changes;
-  for (int i = from; i < to; ++i)
-    changes.members.push_back({user_id{"u" + std::to_string(1000 + i)}});
-  return changes;
-}
-
-std::size_t people_in(const std::vector<conversation_cache::people>& audience) {
-  std::size_t count = 0;
-  for (const auto& list : audience)
-    count += list->size();
-  return count;
-}
-
-} // namespace
-
-TEST_CASE("new members of a large group get their own list, and the long list "
-          "is kept") {
-  const int size = limits::small_group_members_max + 1;
-  const int max = limits::latecomers_max;
-  auto log = group_of(size);
-  const auto list = log.everyone();
-  log.update(joined(size, size + max));
-  CHECK(log.everyone() == list);
-  CHECK(people_in(log.audience()) == std::size_t(size + max));
-  log.update(joined(size + max, size + max + 1));
-  CHECK(log.everyone() != list); // too many have joined
-  CHECK(log.audience().size() == 1);
-  CHECK(people_in(log.audience()) == std::size_t(size + max + 1));
-}
-
-TEST_CASE("the lists are merged after many frames, or when a member leaves") {
-  const int size = limits::small_group_members_max + 1;
-  auto log = group_of(size);
-  log.update(joined(size, size + 1));
-  for (std::size_t i = 0; i < limits::latecomers_max; ++i)
-    REQUIRE(log.audience().size() == 2);
-  CHECK(log.audience().size() == 1);
-  CHECK(log.everyone()->size() == std::size_t(size + 1));
-  log.update(joined(size + 1, size + 2));
-  log.update(written_rows{.removed = {first}});
-  CHECK(log.audience().size() == 1);
-  CHECK(people_in(log.audience()) == std::size_t(size + 1));
 }
 
 } // namespace conversation_cache_test

@@ -115,7 +115,7 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(with_people, "the size of a group is limited") {
   std::vector<std::string> many;
-  for (std::size_t i = 0; i < limits::members_max; ++i)
+  for (std::size_t i = 0; i < limits::people_list_max; ++i)
     many.push_back("u" + std::to_string(i));
   CHECK(error_of(ask_conv("ann", group, of(conv_kind::group, many)))
         == errc::too_many_members);

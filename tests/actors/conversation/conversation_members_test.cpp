@@ -160,6 +160,22 @@ TEST_CASE_FIXTURE(
   CHECK(bob_as_seen_by("ann") == 1);
 }
 
+TEST_CASE_FIXTURE(with_rooms,
+                  "frames name the members only while they are few") {
+  const auto last_frame = [this](const char* user) {
+    forget();
+    REQUIRE(error_of(ask_conv(user, hub, message(hub, "c"))) == errc::none);
+    return events("message").at(0);
+  };
+  CHECK(last_frame("u1001").users->empty());
+  CHECK(last_frame("u1002").group.has_value());
+  CHECK(read("ann", hub, 1) == errc::conv_not_found);
+  CHECK(error_of(ask_conv("u1001", hub, frame::conv_leave{hub})) == errc::none);
+  CHECK(read("u1001", hub, 1) == errc::conv_not_found);
+  CHECK(events("conv.added").empty());
+  CHECK(last_frame("u1003").users->size() == limits::small_group_members_max);
+}
+
 TEST_CASE_FIXTURE(with_rooms, "members of a large group are listed in pages") {
   std::string after;
   std::size_t seen = 0;

@@ -243,23 +243,24 @@ TEST_CASE_FIXTURE(fixture, "a conversation is returned with all its members") {
   CHECK_FALSE(none->row);
 }
 
-TEST_CASE_FIXTURE(fixture, "the members of a large group can be left out") {
+TEST_CASE_FIXTURE(fixture,
+                  "of a large group, only the wanted members are read") {
   std::vector<user_id> crowd;
   for (std::size_t i = 0; i <= limits::small_group_members_max; ++i)
     crowd.push_back(user_id{"u" + std::to_string(1000 + i)});
   const conv_id pair{"d:ann:bob"};
   fill.converse(tea, crowd);
   fill.converse(pair, {ann, bob});
-  const auto members_of = [this](const conv_id& conv, bool only_few) {
-    const auto got
-      = ask<conv_snapshot>(reader, read_conversation{conv, only_few});
+  const auto members_of = [this](const read_conversation& query) {
+    const auto got = ask<conv_snapshot>(reader, query);
     REQUIRE(got);
     CHECK(got->row);
     return got->members.size();
   };
-  CHECK(members_of(tea, false) == crowd.size());
-  CHECK(members_of(tea, true) == 0);
-  CHECK(members_of(pair, true) == 2);
+  CHECK(members_of({tea}) == 0);
+  CHECK(members_of({.conv = tea, .users = {ann, crowd[7]}}) == 1);
+  CHECK(members_of({.conv = tea, .after = "u1090", .limit = 20}) == 10);
+  CHECK(members_of({pair, true}) == 2);
 }
 
 TEST_CASE_FIXTURE(

@@ -110,4 +110,20 @@ TEST_CASE_FIXTURE(one_node, "a registry forgets a node that stays away") {
   CHECK(node.count().listed == 0);
 }
 
+TEST_CASE_FIXTURE(
+  one_node,
+  "a node that is told of a join gets the group's frames for a moment") {
+  const auto group = members_channel(conv_id{"g:1"});
+  node.receive({leader, here, shard_of_channel("ann"), registry_notice{2, {}}});
+  (void)node.find_route({.others = {"ann", group}});
+  answer_lookups();
+  const auto nodes = [&] { return node.find_route({.others = {group}}).nodes; };
+  REQUIRE(nodes() == std::vector{other});
+  (void)node.find_route({.others = {"ann"}, .joined = group});
+  node.sweep(0);
+  CHECK(nodes() == std::vector{leader, other});
+  node.sweep(0);
+  CHECK(nodes() == std::vector{other});
+}
+
 } // namespace held_frames_test

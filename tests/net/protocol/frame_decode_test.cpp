@@ -315,7 +315,7 @@ TEST_CASE("every limit of a command is checked") {
   CHECK(refused(send("c", body + "b", "")).code == errc::too_large);
   CHECK(refused(send("c", "", max + ",\"u\"")).code == errc::bad_request);
 
-  auto members = repeated("\"u\"", limits::members_max + 1);
+  auto members = repeated("\"u\"", limits::people_list_max + 1);
   CHECK(refused(R"({"op":"conv.create","kind":"group","members":[)" + members
                 + "]}")
           .code

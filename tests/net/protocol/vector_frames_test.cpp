@@ -95,7 +95,8 @@ entry_content content(const json& from) {
   if (ev == "conv.member_muted")
     return mute_entry{users(from["members"]).at(0), from.at("until")};
   if (ev == "conv.member_removed")
-    return members_removed_entry{users(from["members"])};
+    return members_removed_entry{users(from["members"]),
+                                 from.value("remaining", 0U)};
   if (ev == "conv.updated" && from.contains("role"))
     return roles_entry{users(from["members"]), role(from)};
   if (ev == "conv.updated")
@@ -276,6 +277,10 @@ frame::event event_of(const json& from) {
     return conv_added(from);
   if (ev == "conv.removed")
     return frame::conv_removed_event{conv(from)};
+  if (ev == "conv.joined")
+    return frame::conv_joined_event{conv_id{from.at("conv").get<std::string>()},
+                                    user_id{from.at("from").get<std::string>()},
+                                    users(from["members"])};
   if (ev == "user.changed")
     return frame::user_changed_event{user_of(from)};
   if (from.at("ev") == "profile")

@@ -9,7 +9,7 @@ import { Crowd } from "../lib/traffic/crowd.mjs";
 import { Node } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
-const SIZE = 4999; // with the creator, this is limits::members_max
+const SIZE = 4999; // with the creator, this is limits::people_list_max
 const SECONDS = 4; // how long each attack lasts
 // ms; a machine without other work needs a twentieth of it. Without a limit, the
 // groups that the first attack wants would be more than a minute of work.

@@ -8,7 +8,7 @@ import { Crowd } from "../lib/traffic/crowd.mjs";
 import { Node } from "../lib/node.mjs";
 import { parallel, rest } from "../lib/wait.mjs";
 
-const SIZE = 5000; // limits::members_max
+const SIZE = 5000;
 const CREATED = 2500; // members in conv.create; the others come later
 const JOINING = 200; // members who join by themselves; the others are added
 const ADDED = 100; // members in one conv.add: limits::people_change_max
@@ -57,10 +57,9 @@ test("the group is created, and members are added or join", async () => {
     owner.ask("conv.create", { kind: "group", open: true,
       members: names.slice(0, CREATED) })));
   const added = names.slice(CREATED, SIZE - JOINING);
-  let last;
   await timed(`conv.add of ${added.length}, ${ADDED} at a time`, async () => {
     for (let i = 0; i < added.length; i += ADDED)
-      last = await owner.ask("conv.add",
+      await owner.ask("conv.add",
         { conv, members: added.slice(i, i + ADDED) });
   });
   await timed(`conv.join by ${JOINING}`, () => parallel(names.slice(-JOINING), 10,
@@ -72,8 +71,8 @@ test("the group is created, and members are added or join", async () => {
     }));
   const { members, head } = await owner.ask("conv.info", { conv });
   assert.equal(members, SIZE);
-  assert(last.seq < head);
-  await heard(head);
+  assert.equal(head, 0, "a large group gets no notices of joins");
+  await Promise.all(clients.map((c) => c.event("the group", (e) => e.ev === "conv.added")));
 });
 
 test("every member who is online gets every message in order", async () => {

@@ -200,6 +200,9 @@ test("a message that is sent right after the answer to hello arrives as a frame"
       const user = await createUser("newcomer");
       const conv = i % 2 ? await createGroup([ann.user, user]) : large;
       if (conv === large) await service("PUT", `conversations/${conv}/members/${user}`);
+      // A session finds its large groups in the user's list.
+      await until("the group in the user's list", async () => (await backEnd(others[0],
+        mint(bystander, user).token)("GET", "sync")).conversations.length === 1);
       await ann.send(conv, "before the session");
       tap.take();
       const newcomer = await open(bystander, user);

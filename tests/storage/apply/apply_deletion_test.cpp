@@ -133,18 +133,6 @@ TEST_CASE_FIXTURE(club, "a new conversation continues the numbers of the "
   CHECK(work(works()).as<membership_row>()->version == message_seq{9});
 }
 
-TEST_CASE("a deletion writes one outbox row for each of the most members") {
-  test::machine_fixture shard{shard_of(group)};
-  create_conversation creation{group, conv_kind::group, user_id{"u0"}, "", {},
-                               7};
-  for (std::size_t i = 0; i < limits::members_max; ++i)
-    creation.members.emplace_back("u" + std::to_string(i));
-  creation.members = sorted_unique(std::move(creation.members));
-  shard.run(creation);
-  CHECK(shard.run(delete_conversation{group, bot, true}).outbox_rows
-        == limits::members_max);
-}
-
 TEST_CASE("a direct conversation can be deleted and begun again") {
   const user_id cat{"cat"};
   const auto direct = direct_conv_id(ann, cat);

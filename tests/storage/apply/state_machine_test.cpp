@@ -209,7 +209,7 @@ TEST_CASE_FIXTURE(of_group, "an invalid group is refused completely") {
   nobody.members.clear();
   CHECK(run(nobody).error == errc::bad_request);
   auto crowd = create_group;
-  crowd.members.resize(limits::members_max + 1, ann);
+  crowd.members.resize(limits::members_max.after + 1, ann);
   CHECK(run(crowd).error == errc::too_many_members);
   CHECK(rows.committed.empty());
 }

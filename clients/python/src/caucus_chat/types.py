@@ -196,6 +196,7 @@ ConvMemberRemovedEvent = TypedDict("ConvMemberRemovedEvent", {
     "ts": int,
     "from": str,
     "members": list[str],
+    "remaining": NotRequired[int],
 })
 """Members were removed.
 
@@ -205,7 +206,8 @@ do not.
 `seq`: An entry's position in its conversation's log.
 `id`: A 64-bit number as a decimal string. That of a message rises with `seq`.
 `ts`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
-`from`: A user's id. Case matters. `.` and `..` are not allowed."""
+`from`: A user's id. Case matters. `.` and `..` are not allowed.
+`remaining`: How many members stay, if the group had more than 100."""
 
 MemberRole = Literal["owner", "admin", "member"]
 """What a member may do in a group."""
@@ -668,7 +670,21 @@ do not.
 `seq`: An entry's position in its conversation's log.
 `offset`: In bytes of UTF-8."""
 
-Event = Union[MessageEvent, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageClosedEvent, MarkEvent, RightsChangedEvent, PresenceEvent, TypingEvent, ConvAddedEvent, HeadsEvent, ResyncEvent, GoawayEvent, ErrorEvent, ConvRemovedEvent, PresenceBatchEvent, UserChangedEvent, ConvPreferencesEvent, BlockEvent, ProfileEvent, ConvExpiredEvent, MsgAppendedEvent]
+ConvJoinedEvent = TypedDict("ConvJoinedEvent", {
+    "ev": Literal["conv.joined"],
+    "cursor": NotRequired[str],
+    "conv": str,
+    "from": str,
+    "members": list[str],
+})
+"""A large group has new members.
+
+`cursor`: A position in the event feed. Events that come from there have it, others
+do not.
+`conv`: A conversation's id, opaque to clients.
+`from`: A user's id. Case matters. `.` and `..` are not allowed."""
+
+Event = Union[MessageEvent, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageClosedEvent, MarkEvent, RightsChangedEvent, PresenceEvent, TypingEvent, ConvAddedEvent, HeadsEvent, ResyncEvent, GoawayEvent, ErrorEvent, ConvRemovedEvent, PresenceBatchEvent, UserChangedEvent, ConvPreferencesEvent, BlockEvent, ProfileEvent, ConvExpiredEvent, MsgAppendedEvent, ConvJoinedEvent]
 """Any event. `ev` says which one."""
 
 OwnStatus = Literal["online", "away", "busy", "invisible"]
@@ -1027,7 +1043,8 @@ Entered = TypedDict("Entered", {
 
 `conv`: A conversation's id, opaque to clients.
 `changed`: False if there was nothing to change.
-`seq`: An entry's position in its conversation's log.
+`seq`: Absent, like `id` and `ts`, if nothing has changed or people have come into a
+large group.
 `id`: A 64-bit number as a decimal string. That of a message rises with `seq`.
 `ts`: Milliseconds since 1970-01-01 UTC."""
 

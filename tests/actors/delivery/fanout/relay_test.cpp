@@ -248,35 +248,4 @@ TEST_CASE_FIXTURE(connection_fixture,
   CHECK(late->closed == net::close_code::going_away);
 }
 
-TEST_CASE_FIXTURE(connection_fixture,
-                  "frames of a large group reach its current members only") {
-  std::vector<user_id> users;
-  for (std::size_t i = 0; i <= limits::small_group_members_max; ++i)
-    users.push_back(user_id{"u" + std::to_string(1000 + i)});
-  fan_out broadcast;
-  broadcast.users = std::make_shared<const std::vector<user_id>>(users);
-  broadcast.content.outgoing.frame = std::make_shared<const std::string>("{}");
-  broadcast.content.outgoing.conv = conv_id{"g:1"};
-  REQUIRE(broadcast.is_for_large_group());
-  const auto hears = [&](fake_sink& box) {
-    box.take();
-    tell(relay, broadcast);
-    run();
-    return box.take().size();
-  };
-  auto first = enter("u1001", out);
-  auto other = std::make_shared<fake_sink>();
-  auto stranger = enter("eve", other);
-  CHECK(hears(*out) == 1);
-  CHECK(hears(*other) == 0);
-  auto second_box = std::make_shared<fake_sink>();
-  auto second = enter("u1001", second_box);
-  CHECK(hears(*out) == 1);
-  CHECK(hears(*second_box) == 1);
-  tell(first, socket_closed{});
-  run();
-  CHECK(hears(*out) == 0);
-  CHECK(hears(*second_box) == 1);
-}
-
 } // namespace relay_test

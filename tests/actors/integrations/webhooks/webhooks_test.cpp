@@ -51,6 +51,7 @@ public:
       [](const read_summaries&) { return std::vector<frame::conv_summary>{}; },
       [](const read_sync&) { return sync_rows{}; },
       test::no_read_members,
+      test::no_conversation,
       [this](const list_events& query) { return events(query.request); },
       test::no_webhooks,
       test::no_credentials,

@@ -176,6 +176,9 @@ struct full_tables : node_tables {
                                               .members = {alice, bruno},
                                               .now_ms = now,
                                               .adder = alice});
+    run(shard_of(alice),
+        put_membership{alice,
+                       {.conv = group, .adder = alice, .has_channel = true}});
     run(shard_of(left), set_roles{left, alice, {bruno}, member_role::owner});
     run(shard_of(left), remove_people{left, alice, {alice}});
     run(shard, update_conversation{

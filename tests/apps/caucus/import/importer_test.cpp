@@ -169,10 +169,8 @@ TEST_CASE_FIXTURE(with_node, "a channel of 5001 people gets its messages") {
   auto summary = run(from);
   CHECK(summary.is_complete());
   CHECK(history("a:tea") == texts{"ann: hi"});
-  CHECK(tea().members.size() == (deactivated > 0 ? 3000 : 5000));
+  CHECK(tea().members.size() == (deactivated > 0 ? 3000 : 5001));
   CHECK(tea().members.contains("u999") == (deactivated == 0));
-  CHECK(summary.extras_left_out["members of a:tea, which is full"]
-        == (deactivated > 0 ? 0 : 1));
   refuse("conv.put", 2);
   conversations.clear();
   CHECK_FALSE(run(from).is_complete());

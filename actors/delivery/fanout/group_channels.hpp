@@ -1,0 +1,72 @@
+// The part of a relay that finds the receivers of a large group's frames
+// (docs/internals/decisions/0101-large-groups.md).
+#pragma once
+
+#include "actors/delivery/fanout/group_roster.hpp"
+#include "actors/runtime/actor_scoped.hpp"
+#include "actors/runtime/task.hpp"
+#include "actors/services/actor_registry.hpp"
+
+#include <deque>
+#include <functional>
+#include <set>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace caucus {
+
+/// Has a roster and a subscription for each large group of the relay's users.
+/// Holds a group's frames back, in their order, while it checks the roster.
+class group_channels : actor_scoped {
+public:
+  /// `pass_on` gets each frame that may be delivered. `resync` is called if
+  /// clients may have missed some.
+  group_channels(caf::scheduled_actor* self, const actor_registry& actors,
+                 std::function<void(const fan_out&)> pass_on,
+                 std::function<void()> resync)
+    : self_(self), actors_(actors), pass_on_(std::move(pass_on)),
+      resync_(std::move(resync)) {}
+
+  /// Ends when the group's frames reach this node. Users who are new here then
+  /// get `heads` if there are entries after `heard`. Empty: they will sync.
+  /// `users` must not be empty.
+  task<> add_users(conv_id conv, std::vector<user_id> users,
+                   std::optional<message_seq> heard);
+  /// Call it when the user's last connection has ended.
+  void remove_user(const user_id& user);
+
+  /// Takes any frame. Most go to `pass_on` at once.
+  void admit(const fan_out& frame);
+  /// Null: no user here is in this group.
+  [[nodiscard]] const group_roster* find_roster(const conv_id& conv) const;
+
+private:
+  struct local_group {
+    group_roster roster;
+    bool is_checking = false; // until then the group stays in `groups_`
+    std::deque<fan_out> held;
+    std::size_t covered = 0; // how many of them wait only for this check
+  };
+
+  task<conv_snapshot> read_group(conv_id conv, std::vector<user_id> users);
+  task<> tell_head(conv_id conv, std::vector<user_id> users, message_seq heard);
+  task<> release_frames(conv_id conv);
+  task<> check_users(conv_id conv, std::vector<user_id> users);
+  fan_out take_frame(local_group& group);
+  void drop_frames(local_group& group);
+  void remove_member(const conv_id& conv, const user_id& user);
+  void close_if_unused(const conv_id& conv);
+  void unsubscribe(const conv_id& conv);
+
+  caf::scheduled_actor* self_;
+  const actor_registry& actors_;
+  std::function<void(const fan_out&)> pass_on_;
+  std::function<void()> resync_;
+  std::unordered_map<conv_id, local_group> groups_;
+  std::set<std::pair<user_id, conv_id>> by_user_;
+  /// Beyond limits::fan_out_bytes_max, all held frames are dropped.
+  std::size_t held_bytes_ = 0;
+};
+
+} // namespace caucus

@@ -1,0 +1,97 @@
+// Knows which users of one I/O thread are members of a large group.
+#pragma once
+
+#include "model/large_groups.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <unordered_map>
+#include <vector>
+
+namespace caucus {
+
+/// Anybody may be a candidate. Only a check, which reads the group's rows,
+/// makes a member. A frame must wait for a check of those who are in doubt when
+/// it arrives. Plain class.
+class group_roster {
+public:
+  /// Returns whether the user is new here.
+  bool add_candidate(const user_id& user) {
+    doubted_.insert(user);
+    return users_.try_emplace(user).second;
+  }
+
+  void remove(const user_id& user) {
+    doubted_.erase(user);
+    users_.erase(user);
+  }
+
+  void doubt(const std::vector<user_id>& users) {
+    for (const auto& user : users)
+      if (users_.contains(user))
+        doubted_.insert(user);
+  }
+
+  /// Call it for each frame. After a missed removal, everybody is in doubt.
+  void note_frame(const group_audience& group,
+                  const std::vector<user_id>& named) {
+    if (group.last_removal <= last_removal_)
+      return;
+    if (group.earlier_removal == last_removal_)
+      doubt(named);
+    else
+      for (const auto& entry : users_)
+        doubted_.insert(entry.first);
+    last_removal_ = group.last_removal;
+  }
+
+  /// Returns the users in doubt, sorted. If the check fails, `doubt` them
+  /// again.
+  [[nodiscard]] std::vector<user_id> begin_check() {
+    std::vector<user_id> users{doubted_.begin(), doubted_.end()};
+    doubted_.clear();
+    return users;
+  }
+
+  /// `members` is sorted. Returns the users whom the caller should remove:
+  /// not those who may have joined since the check began.
+  [[nodiscard]] std::vector<user_id>
+  finish_check(const std::vector<user_id>& asked,
+               const std::vector<member_row>& members) {
+    std::vector<user_id> strangers;
+    for (const auto& user : asked) {
+      const auto known = users_.find(user);
+      if (known == users_.end())
+        continue;
+      const auto row
+        = std::ranges::lower_bound(members, user, {}, &member_row::user);
+      known->second.reset();
+      if (row != members.end() && row->user == user)
+        known->second = row->first_seq;
+      else if (!doubted_.contains(user))
+        strangers.push_back(user);
+    }
+    return strangers;
+  }
+
+  void each_member(const group_audience& group, auto visit) const {
+    for (const auto& [user, first_seq] : users_)
+      if (first_seq && group.includes(*first_seq))
+        visit(user);
+  }
+
+  [[nodiscard]] bool has_doubts() const noexcept { return !doubted_.empty(); }
+  [[nodiscard]] bool empty() const noexcept { return users_.empty(); }
+  [[nodiscard]] message_seq last_removal() const noexcept {
+    return last_removal_;
+  }
+
+private:
+  /// Each member's `first_seq`. Empty: only a candidate.
+  std::unordered_map<user_id, std::optional<message_seq>> users_;
+  std::set<user_id> doubted_;
+  message_seq last_removal_;
+};
+
+} // namespace caucus
