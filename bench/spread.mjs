@@ -5,13 +5,13 @@
 // Usage: node spread.mjs RESULTS NODES SECONDS SHAPE...
 // A SHAPE is `idle`, or PAIRSxBYTES such as 128x1000. Each one prints a line,
 // and writes RESULTS/spread-SHAPE-NODES.json.
-import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Client } from "../tests/process/lib/client.mjs";
 import { Cluster } from "../tests/process/lib/cluster.mjs";
 import { figures } from "../tests/process/lib/traffic/chatters.mjs";
 import { Crowd } from "../tests/process/lib/traffic/crowd.mjs";
+import { linkBytes } from "../tests/process/lib/traffic/link_bytes.mjs";
 import { Random } from "../tests/process/lib/traffic/random.mjs";
 import { parallel, rest, until } from "../tests/process/lib/wait.mjs";
 
@@ -23,19 +23,6 @@ const random = new Random(1); // every run places the people in the same way
 const crowd = new Crowd();
 let cluster;
 
-/// The bytes that the nodes have sent each other, as TCP counts them. Both ends
-/// of each socket are on this machine, and each counts what it sends.
-function linkBytes() {
-  const filter = cluster.nodes.map(({ args }) => {
-    const port = args[args.indexOf("--cluster-listen") + 1].split(":")[1];
-    return `sport = :${port} or dport = :${port}`;
-  }).join(" or ");
-  const text = execFileSync("ss", ["-tinH", "state", "established", `( ${filter} )`],
-    { encoding: "utf8" });
-  return [...text.matchAll(/\bbytes_sent:(\d+)/g)]
-    .reduce((sum, [, bytes]) => sum + Number(bytes), 0);
-}
-
 function serverCpuUs() {
   return cluster.nodes.reduce((sum, { pid }) => {
     const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1].split(" ");
@@ -45,12 +32,12 @@ function serverCpuUs() {
 
 /// Returns what the nodes and this process have used while `work` ran.
 async function measure(work) {
-  const [bytes, cpu, own] = [linkBytes(), serverCpuUs(), process.cpuUsage()];
+  const [bytes, cpu, own] = [linkBytes(cluster), serverCpuUs(), process.cpuUsage()];
   const began = performance.now();
   await work();
   const us = (performance.now() - began) * 1000;
   const { user, system } = process.cpuUsage(own);
-  return { us, cpuUs: serverCpuUs() - cpu, bytes: linkBytes() - bytes,
+  return { us, cpuUs: serverCpuUs() - cpu, bytes: linkBytes(cluster) - bytes,
     ownShare: (user + system) / us };
 }
 

@@ -152,6 +152,19 @@ def spread(run):
                       "bytes", 7000)
 
 
+def large_groups(run):
+    for members, online in ((20_000, 5_000), (100_000, 10_000)):
+        part, name = f"group-{members}", f"Group of {members:,}"
+        yield at_least(f"{name}: got every message across kill -9",
+                       run.get(part, "got_every_message"), "people", online)
+        yield by_ratio(f"{name}, six online: bytes between nodes per send",
+                       run.get(part, "link_bytes_per_send", "large"), "bytes",
+                       "a group of six",
+                       run.get(part, "link_bytes_per_send", "six"), most=2)
+        yield at_most(f"{name}: longest wait of a quiet pair",
+                      run.get(part, "quiet_pair_max_ms"), "ms", 1000)
+
+
 def overload(run):
     for shape, name in (("pairs", "32 pairs"), ("room", "a room of 3,000")):
         part = f"overload-{shape}-3"
@@ -208,7 +221,7 @@ def all_figures(run):
     """Yields all figures of a full run, and the measured ones of a partial
     run."""
     for part in (fan_out, sends, peers_durable, idle, cluster, killed, growth,
-                 actors, replication, spread, overload):
+                 actors, replication, spread, large_groups, overload):
         for figure in part(run):
             if run.whole or figure.value is not None:
                 yield figure

@@ -52,6 +52,7 @@ if [ "${1:-}" = --full ]; then
   part "one node" "$root/scripts/bench/load.sh" "$root/build/release" full
   part "clusters" "$root/scripts/bench/cluster.sh" "$root/build/release" full
   part "people on all nodes" "$root/scripts/bench/spread.sh" "$root/build/release" full
+  part "large groups" "$root/scripts/bench/large_group.sh"
   part "overload" "$root/scripts/bench/overload.sh"
   part "peers" "$root/scripts/bench/peers.sh"
   part "a node that is full" "$root/scripts/bench/growth.sh"
