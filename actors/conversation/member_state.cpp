@@ -151,8 +151,12 @@ void member_state::send_preferences(const user_id& user) {
                                    row.unread, row.conv.head},
           context_.ephemeral("preferences", user));
       },
-      [](const caf::error&) {
-        // The node is overloaded. The next `sync` has the change.
+      [this, user](const caf::error&) {
+        // The node is overloaded. This makes the user's clients sync.
+        context_.send_event(
+          {std::make_shared<const std::vector<user_id>>(1, user)},
+          frame::heads_event{{{context_.conv, message_seq{}}}},
+          context_.ephemeral("preferences", user));
       });
 }
 

@@ -197,7 +197,7 @@ public:
     conv = seen_by(std::move(*conv), *self);
     return has_changes(*conv, *self, known)
            && add_row(summarize(store_, std::move(*conv), *self, membership),
-                      known);
+                      *self, known);
   }
 
 private:
@@ -224,10 +224,14 @@ private:
     return known;
   }
 
-  /// Large groups have no read receipts.
+  /// As with the event `mark`, only authors are told. Others ask when they
+  /// look.
   [[nodiscard]] bool has_new_marks(const conversation_row& conv,
+                                   const member_row& self,
                                    const known_state& known) const {
-    return has_cursor() && conv.member_count <= limits::small_group_members_max
+    return has_cursor()
+           && (conv.kind == conv_kind::direct
+               || self.last_sent != message_seq{})
            && conv.marked_at > known.position.value_or(log_index{});
   }
 
@@ -241,7 +245,7 @@ private:
     if (!known.position)
       return has_cursor() || !known.seq;
     return std::max(conv.changed_at, self.changed_at) > *known.position
-           || has_new_marks(conv, known);
+           || has_new_marks(conv, self, known);
   }
 
   /// The conversation's head when the log ended at `position`. Stamps rise with
@@ -261,14 +265,15 @@ private:
     return message_seq{low};
   }
 
-  bool add_row(frame::conv_summary summary, const known_state& known) {
+  bool add_row(frame::conv_summary summary, const member_row& self,
+               const known_state& known) {
     // Without its messages, but with room for all other fields.
     frame::sync_row row{.summary = std::move(summary),
                         .messages = {},
                         .changed = std::vector<conv_entry>{}};
     const auto& conv = row.summary.conv;
     row.range = {next_seq(conv.head), conv.head};
-    row.marks_changed = has_new_marks(conv, known);
+    row.marks_changed = has_new_marks(conv, self, known);
     // If the client knows more than the head, an older backup was restored.
     const bool is_named
       = known.seq && *known.seq <= conv.head && !is_former(conv, *known.seq);

@@ -399,6 +399,7 @@ struct message_commands : state_machine {
     view_.changed(*at.self);
     if (auto& conv = at.conv->row;
         shown_marks(row) != shown_before
+        && conv.member_count <= limits::named_members_max.in(version_)
         && std::exchange(conv.marked_at, stamp()) != stamp())
       view_.changed(*at.conv);
     return {.fresh = true, .content = written_rows{.members = {row}}};

@@ -256,10 +256,11 @@ struct world : test::chat_cluster {
     for (const auto& own : devices)
       for (const auto& conv : groups)
         check(own, conv);
-    sync_all(); // only authors hear of the marks of others
+    sync_all(); // not every mark is an event for every author
     for (const auto& own : devices)
       for (const auto& [conv, seen] : own.known)
-        REQUIRE(seen.marks == marks_in(conv));
+        if (tables(conv).member(conv, own.user)->last_sent != message_seq{})
+          REQUIRE(seen.marks == marks_in(conv));
     rows = 0;
     sync_all();
     REQUIRE(rows == 0);
