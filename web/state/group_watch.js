@@ -19,8 +19,9 @@ export class GroupWatch {
     this.#client = client;
     this.#onStarted = onStarted;
     this.#timers = timers;
-    for (const name of ["ready", "heads"]) // a resync also ends the watch
-      client.on(name, () => this.#start());
+    client.on("ready", () => this.#start());
+    // Without heads, it stands for `resync`, which ends the watch.
+    client.on("heads", ({ heads }) => Object.keys(heads).length === 0 && this.#start());
   }
 
   /** The open group, or null. */

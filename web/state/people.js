@@ -1,6 +1,7 @@
 // What the page knows about people: their presence, the members of
 // conversations and how far they have read, and who is typing.
 
+import { isLargeGroup } from "../client/conversation.js";
 import { Emitter } from "../client/emitter.js";
 import { isMessage } from "../client/entries.js";
 import { realTimers } from "../client/timers.js";
@@ -58,8 +59,8 @@ export class People extends Emitter {
     client.on("typing", event => this.#onTyping(event));
     client.on("removed", ({ conv }) => this.#members.delete(conv));
     client.on("restarted", ({ conv }) => this.#forgetMarks(conv));
-    for (const name of ["ready", "heads"])
-      client.on(name, () => this.#presence.doubt());
+    client.on("ready", () => this.#presence.doubt());
+    client.on("heads", () => this.#presence.doubtSoon());
     client.on("state", ({ state }) => {
       if (state === "connecting" && !client.knows("presence.get"))
         this.#presence.clear();
@@ -228,6 +229,10 @@ export class People extends Emitter {
     if (isNew)
       this.profiles.doubt(needsWatch);
     this.#presence.doubt([...this.membersOf(conv)?.keys() ?? []].filter(needsWatch));
+    if (isNew && this.membersOf(conv) && isLargeGroup(this.#client.conversations.get(conv))) {
+      this.#stale.add(conv); // no entry says who has joined
+      this.loadMembers(conv).catch(() => {}); // the next entry tries again
+    }
   }
 
   #onEntries({ conversation: { conv }, entries }) {

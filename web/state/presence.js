@@ -4,6 +4,7 @@
 /** The node's limit for `presence.get`. */
 const BATCH_MAX = 100;
 const RETRY_MS = 2000;
+const SPREAD_MS = 10_000;
 /** How much of a row is up to date, or has been asked for. */
 const [NOTHING, STATUS, LAST_SEEN] = [0, 1, 2];
 
@@ -16,6 +17,7 @@ export class Presence {
   #entries = new Map();
   #wanted = new Set();
   #isLoading = false;
+  #doubtTimer = null;
 
   constructor(client, { timers, onChange }) {
     this.#client = client;
@@ -40,6 +42,15 @@ export class Presence {
     for (const user of users)
       this.#entries.set(user, { row: this.get(user), fresh: NOTHING });
     this.#onChange();
+  }
+
+  /** The same after a random wait, for an event that thousands get at once. */
+  doubtSoon() {
+    this.#doubtTimer ??= this.#timers.set(() => {
+      this.#doubtTimer = null;
+      this.doubt();
+    }, Math.random() * SPREAD_MS);
+    this.#doubtTimer.unref?.(); // tests run this in Node, which must not wait for it
   }
 
   clear() {

@@ -741,8 +741,11 @@ void client::take_batch(const packet& packet) {
       || group->about.members > limits::small_group_members_max)
     return;
   for (const auto& person : packet.people) {
-    registry_.people[person.user] = person.status;
+    const bool is_new
+      = registry_.people.insert_or_assign(person.user, person.status).second;
     watcher_.presence_changed(person.user);
+    if (is_new) // no partner, so it would be out of date after the watch
+      registry_.people.erase(person.user);
   }
 }
 
