@@ -184,6 +184,13 @@ private:
     }
   }
 
+  /// A waiting read mark of another device must not undo this.
+  void on(const conv_call& call, const frame::mark_unread& request,
+          const reply_promise& promise) {
+    marks_.propose_batch();
+    members_.on(call, request, promise);
+  }
+
   void on(const conv_call& call, const frame::msg_close& request,
           const reply_promise& promise) {
     auto command = make_command(call, request);

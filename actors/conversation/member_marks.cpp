@@ -68,6 +68,8 @@ void member_marks::propose_when_due() {
 }
 
 void member_marks::propose_batch() {
+  if (waiting_.empty())
+    return;
   pause_ends_ = mono_now(context_.self)
                 + mark_pause_ms(context_.cached->row().member_count);
   const auto marks = std::make_shared<const batch>(std::exchange(waiting_, {}));

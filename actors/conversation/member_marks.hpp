@@ -19,6 +19,8 @@ public:
           const reply_promise& promise);
   void on(const conv_call& call, const frame::mark_read& request,
           const reply_promise& promise);
+  /// Proposes the waiting marks now, if there are any.
+  void propose_batch();
 
 private:
   struct waiting_mark {
@@ -32,7 +34,6 @@ private:
                 const reply_promise& promise);
   [[nodiscard]] mono_ms wait_ms() const;
   void propose_when_due();
-  void propose_batch();
   void finish_batch(const batch& marks, const apply_result& result);
   void announce_batch(const batch& marks, const written_rows& changes);
   void send_mark(const member_row& reader, session_id except);

@@ -106,4 +106,13 @@ TEST_CASE_FIXTURE(with_readers,
   CHECK(!told[1].is_live_event());
 }
 
+TEST_CASE_FIXTURE(with_readers,
+                  "`mark.unread` does not overtake a waiting mark") {
+  make_room(5);
+  read("u1", 1);
+  read("u2", 1);
+  REQUIRE(ask_conv("u2", room, frame::mark_unread{room, message_seq{1}}));
+  CHECK(answers->size() == 2);
+}
+
 } // namespace member_marks_test

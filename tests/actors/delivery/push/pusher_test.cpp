@@ -162,7 +162,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "in a large group, the push for a member who "
     run_at(home, advance_mark{hub, present->back().user, {}, message_seq{1}});
   }
   SUBCASE("the member leaves much later") {
-    advance(limits::push_patience);
+    advance(limits::push_patience + limits::held_push_recheck);
   }
   present->pop_back();
   advance(limits::held_push_recheck);
