@@ -7,6 +7,7 @@
 #include "actors/services/blocks.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/requests.hpp"
+#include "actors/services/retries.hpp"
 #include "actors/shard/outbox/outbox_sweep.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
@@ -336,17 +337,24 @@ private:
   // -- telling users ----------------------------------------------------------
 
   void tell_fresh(led_shard& shard) {
-    for (auto& [conv, users] : std::exchange(shard.fresh, {})) {
-      auto whom
-        = std::make_shared<const std::vector<user_id>>(std::move(users));
-      ask_reader(read_conversation{conv, true})
-        .then([this, whom](const auto& found) {
-          if (found)
-            tell_added(*found, whom);
-          else // the users' sessions must still subscribe to a large group
-            resync_all_clients(self_, services_->actors);
-        });
+    for (auto& [conv, users] : std::exchange(shard.fresh, {}))
+      tell_newcomers(conv, std::move(users)).detach();
+  }
+
+  /// Sessions need this frame, or a `resync`, to subscribe to a large group.
+  task<> tell_newcomers(conv_id conv, std::vector<user_id> users) {
+    const read_conversation query{conv, true};
+    auto found = AWAIT_RESULT(ask_reader(query));
+    if (!found) { // another node leads now
+      const retry_policy policy{mono_now(self_)};
+      found = AWAIT_RESULT(
+        ask_with_retries(self_, services_->actors.router, query, policy));
     }
+    if (found)
+      tell_added(
+        *found, std::make_shared<const std::vector<user_id>>(std::move(users)));
+    else
+      resync_all_clients(self_, services_->actors);
   }
 
   /// Tells the user even if the list was up to date: the node that updated it
