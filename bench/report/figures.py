@@ -217,11 +217,19 @@ def actors(run):
                    500_000, "without TLS", run.actor("link_plain/4096"))
 
 
+def real_clients(run):
+    for nodes, people in run.curve("day", "users"):
+        yield Figure(f"people online for each core, {nodes} node(s)", people, "")
+    for row in run.get("attention", "rows") or []:
+        yield at_most(row["name"], row["value"], row["unit"], row["max"])
+
+
 def all_figures(run):
     """Yields all figures of a full run, and the measured ones of a partial
     run."""
-    for part in (fan_out, sends, peers_durable, idle, cluster, killed, growth,
-                 actors, replication, spread, large_groups, overload):
+    for part in (real_clients, fan_out, sends, peers_durable, idle, cluster,
+                 killed, growth, actors, replication, spread, large_groups,
+                 overload):
         for figure in part(run):
             if run.whole or figure.value is not None:
                 yield figure

@@ -49,6 +49,7 @@ if [ "${1:-}" = --full ]; then
   part "actors" "$bench" --benchmark_min_time=0.2 --benchmark_out_format=json \
     --benchmark_out="$CAUCUS_BENCH_RESULTS/actors.json"
   part "the day" "$root/scripts/bench/day.sh"
+  part "marks, reconnects and logins" "$root/scripts/bench/attention.sh"
   part "one node" "$root/scripts/bench/load.sh" "$root/build/release" full
   part "clusters" "$root/scripts/bench/cluster.sh" "$root/build/release" full
   part "people on all nodes" "$root/scripts/bench/spread.sh" "$root/build/release" full

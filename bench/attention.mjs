@@ -1,0 +1,48 @@
+// Counts what marks, reconnects and logins cost with the real JavaScript client, and
+// fails if a count is above its limit. The process tests count the same in small.
+//
+// Usage: node attention.mjs RESULTS
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { countMessageMarks } from "../tests/process/lib/costs/marks.mjs";
+import { countLoginPresence } from "../tests/process/lib/costs/presence.mjs";
+import { countReconnect } from "../tests/process/lib/costs/resume.mjs";
+import { Node } from "../tests/process/lib/node.mjs";
+
+const rows = [];
+
+/// Each count gets a new node, because some include all that the node does.
+async function measure(count, sizes) {
+  const node = await Node.start(
+    { args: ["--commands-per-second", "0", "--user-commands-per-second", "0"] });
+  return count(node, sizes).finally(() => node.remove());
+}
+
+function addRow(name, value, unit, max) {
+  const isMet = value <= max;
+  rows.push({ name, value, unit, max });
+  console.log(`${name}: ${Number(value.toFixed(1))} ${unit}, at most ${max}${isMet ? "" : ": MISSED"}`);
+  if (!isMet) process.exitCode = 1;
+}
+
+// Half the people get half the limits, so that the cost is linear.
+for (const people of [50, 100]) {
+  const readers = people / 5;
+  const { events, bytes } = await measure(countMessageMarks, { people, readers, spreadMs: 1000 });
+  addRow(`a message to ${people} people, ${readers} read it`, events, "events", 4 * people);
+  addRow(`a message to ${people} people, traffic`, bytes / 1000, "KB", people / 2);
+}
+
+const large = await measure(countMessageMarks, { people: 1000, readers: 200, spreadMs: 3000 });
+addRow("a message to 1000 people, 200 read it", large.logEntries, "log entries", 10);
+addRow("a message to 1000 people, mark.delivered", large.deliveredMarks, "commands", 0);
+
+for (const conversations of [300, 3000]) {
+  const { reconnect } = await measure(countReconnect, { conversations });
+  addRow(`a reconnect with ${conversations} unchanged conversations`, reconnect.bytes / 1000, "KB", 4);
+}
+
+const login = await measure(countLoginPresence, { people: 1000, groupsEach: 10, groupSize: 50 });
+addRow("presence for each of 1000 logins, in ten groups of 50", login.events, "events", 40);
+
+writeFileSync(join(process.argv[2], "attention.json"), JSON.stringify({ rows }));
