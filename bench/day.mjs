@@ -15,6 +15,8 @@ import { binary } from "../tests/process/lib/node.mjs";
 import { parallel, rest } from "../tests/process/lib/wait.mjs";
 
 const P99_MAX_US = 100_000;
+/// A run also fails if pages, searches and reconnects are slower than this.
+const ANSWER_P99_MAX_US = 1_000_000;
 const COMPANY = 300; // habits::company_size
 /// The search ends when the bounds are this close, or one company apart.
 const PRECISION = 0.12;
@@ -24,7 +26,7 @@ const PEOPLE_MAX = COMPANY * Math.floor(Math.min(25_000,
 
 const { positionals: [results], values: options } = parseArgs({ allowPositionals: true, options: {
   nodes: { type: "string", default: "1,3" }, users: { type: "string", default: "1800" },
-  seconds: { type: "string", default: "20" }, minutes: { type: "string" } } });
+  seconds: { type: "string", default: "90" }, minutes: { type: "string" } } });
 
 const cores = /Cpus_allowed_list:\s*(.*)/.exec(readFileSync("/proc/self/status"))[1].split(/\D/);
 assert(cores.length > 1, "this benchmark needs two cores");
@@ -66,7 +68,8 @@ async function findCapacity(server) {
   let failed = Infinity;
   for (let users = Number(options.users); users > 0; users = chooseSize(best, failed)) {
     const report = await runDay(server, users, options.seconds);
-    if (report?.good && report.delivery.p99_us <= P99_MAX_US) best = report;
+    if (report?.good && report.delivery.p99_us <= P99_MAX_US
+      && report.errand.p99_us <= ANSWER_P99_MAX_US) best = report;
     else failed = users;
   }
   assert(best, "even the smallest run was too slow");

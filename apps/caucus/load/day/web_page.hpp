@@ -51,8 +51,7 @@ public:
   web_page(const web_page&) = delete;
   web_page& operator=(const web_page&) = delete;
 
-  // -- what the person does
-  // -----------------------------------------------------
+  // -- what the person does ---------------------------------------------------
 
   /// Connects, and resumes unless the page is new or was closed.
   void connect();
@@ -67,8 +66,7 @@ public:
   void scroll();
   void search(const std::string& word);
 
-  // -- what the node does
-  // -------------------------------------------------------
+  // -- what the node does -----------------------------------------------------
 
   void on_open();
   void on_event(const frame_item& event);

@@ -19,14 +19,17 @@ export class HeadlessPage {
     this.store.on("change", () => this.#draw());
   }
 
-  /// Looks up the names that the sidebar and the timeline show, and reads.
+  /// Looks up the people that the sidebar, the header and the timeline show, and reads.
   #draw() {
     const { store } = this;
     store.profiles.bareNameOf(store.me);
     for (const conversation of store.sorted()) {
       store.titleOf(conversation);
+      store.presenceOf(conversation.peer);
       if (conversation.last) store.profiles.authorOf(conversation.last);
     }
+    store.presenceOf(store.current?.peer, { withLastSeen: true });
+    for (const user of store.membersOf(store.openConv)?.keys() ?? []) store.presenceOf(user);
     for (const line of store.current?.log.lines ?? []) store.profiles.authorOf(line);
     if (store.isPrepared(store.openConv)) store.markSeen();
   }
