@@ -7,6 +7,7 @@ import { once } from "node:events";
 import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
+import { realTimers } from "../../../clients/javascript/client/timers.js";
 import { addKey } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { Node, binary } from "../lib/node.mjs";
@@ -17,13 +18,14 @@ import { until } from "../lib/wait.mjs";
 
 const PEOPLE = 101; // the smallest company with a large group
 const CONVERSATIONS = 11; // of each person
+const CHECKPOINT_MS = 30_000;
 const [REAL, GENERATED] = ["real", "generated"].map((prefix) => `${prefix}-c${PEOPLE}`);
 // @ stands for the company.
 const [DIRECT, SMALL, LARGE] = ["d:@-000:@-001", "a:@-4-0", "a:@-300-0"];
 
 /// Each step is an action of person 0 or 1, and the commands to wait for.
 const STORY = {
-  "the first visit": [["0 connect", "0 contact.list"], ["1 connect", "1 contact.list"]],
+  "the first visit": [["0 connect", "0 mark.delivered"], ["1 connect", "1 mark.delivered"]],
   "writing to one person": [[`0 open ${DIRECT}`, "0 msg.history"], ["0 type", "0 typing"],
     ["0 send hello", "1 mark.delivered"]],
   "reading": [[`1 open ${DIRECT}`, "1 mark.read"], ["1 type", "1 typing"],
@@ -34,7 +36,9 @@ const STORY = {
     ["0 type", "0 typing"], ["0 send news", "1 mark.read"]],
   "scrolling": [["0 scroll", "0 msg.history"]],
   "searching": [["0 search tea", "0 msg.search"]],
-  "a second look": [[`0 open ${DIRECT}`, "0 conv.pins"]],
+  "a checkpoint": [["0 wait", "0 sync"]],
+  "a second look": [[`0 open ${SMALL}`, "0 conv.pins"], [`0 open ${LARGE}`, "0 conv.pins"],
+    [`0 open ${DIRECT}`, "0 conv.pins"]],
   "a reconnect": [["1 disconnect", "1 closed"], ["0 type", "0 typing"],
     ["0 send missed", "0 msg.send"], ["1 connect", "1 mark.delivered"]],
   "a later visit": [["1 close", "1 closed"], ["1 connect", "1 msg.history"]],
@@ -58,13 +62,25 @@ async function createCompany(key, prefix) {
   }
 }
 
+/// Its long timers stand still, however slow the test is. `wait` ends the one of the checkpoint.
+function makePage(user) {
+  let checkpoint;
+  const set = (task, ms) => {
+    if (ms === CHECKPOINT_MS) checkpoint = task;
+    return realTimers.set(ms < CHECKPOINT_MS ? task : () => {}, ms);
+  };
+  const page = new HeadlessPage(tap.ws, mint(node, user).token,
+    { random: () => 0, timers: { ...realTimers, set } });
+  return Object.assign(page, { wait: () => checkpoint() });
+}
+
 before(async () => {
   node = await Node.start({ args: ["--user-commands-per-second", "0"] });
   tap = await ClientTap.start(node);
   const key = await addKey(node, "day");
   await Promise.all(["real", "generated"].map((prefix) => createCompany(key, prefix)));
   generator = startGenerator(tap.ws, key, "generated");
-  pages = [0, 1].map((person) => new HeadlessPage(tap.ws, mint(node, `${REAL}-00${person}`).token));
+  pages = [0, 1].map((person) => makePage(`${REAL}-00${person}`));
 });
 
 after(async () => {
@@ -76,19 +92,15 @@ after(async () => {
 
 /// Sorts the keys, and hides the values that must differ.
 function canonical(key, value) {
-  if (["rid", "token", "device", "agent", "cid"].includes(key)) return "*";
+  if (["rid", "token", "device", "agent", "cid", "cursor"].includes(key)) return "*";
   return value?.constructor === Object ? Object.fromEntries(Object.entries(value).sort()) : value;
 }
 
-/// Timing decides which names share a request, and whether a mark is repeated.
-/// So each name and each mark counts once for a connection.
-function linesOf({ commands, isClosed }) {
-  const lines = commands.flatMap(({ op, ...fields }) =>
-    (op === "profile.get" ? fields.users : [fields])
-      .map((part) => `${op} ${JSON.stringify(part, canonical)}`));
-  return lines.filter((line, i) => !/^(profile|mark)\./.test(line) || lines.indexOf(line) === i)
-    .concat(isClosed ? ["closed"] : []);
-}
+/// Each user of a batch gets a line, because their order does not matter.
+const linesOf = ({ commands, isClosed }) => commands
+  .flatMap(({ op, users = [undefined], ...fields }) =>
+    users.map((user) => `${op} ${JSON.stringify({ user, ...fields }, canonical)}`))
+  .concat(isClosed ? ["closed"] : []);
 
 /// Everything that the people of a company have sent so far.
 const commandsOf = (company) => tap.sessions.filter(({ user }) => user?.startsWith(company))

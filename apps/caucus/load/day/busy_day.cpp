@@ -68,9 +68,7 @@ void busy_day::stop() {
 }
 
 bool busy_day::is_quiet() const {
-  return std::ranges::all_of(pages_, [](const web_page& page) {
-    return page.is_idle() && page.count_missing() == 0;
-  });
+  return std::ranges::all_of(pages_, &web_page::is_settled);
 }
 
 void busy_day::count_losses() {
@@ -193,6 +191,8 @@ void busy_day::perform_line(const std::string& line) {
     return page.disconnect();
   if (verb == "close")
     return page.close();
+  if (verb == "wait")
+    return page.skip_wait();
   if (verb == "type")
     return page.type();
   if (verb == "send")

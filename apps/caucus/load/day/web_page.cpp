@@ -15,16 +15,21 @@ namespace {
 
 // The constants of the JavaScript client and the page.
 constexpr std::uint64_t screen_lines = 50;
-constexpr std::size_t names_batch_max = 100;
-constexpr std::size_t unwatched_members_max = 100;
+constexpr std::size_t small_group_members_max = 100;
+constexpr auto delivered_mark_wait = std::chrono::milliseconds{250};
+constexpr auto pause_between_marks = std::chrono::seconds{1};
+constexpr std::ptrdiff_t touched_chats_max = 4;
+constexpr double checkpoint_seconds = 30;
+constexpr double sync_soon_seconds = 0.5;
+constexpr double name_life_seconds = 600;
 constexpr auto hole_patience = std::chrono::milliseconds{250};
 
 std::string conv_field_of(const web_page::chat& shown) {
   return R"(,"conv":")" + shown.room->conv + '"';
 }
 
-bool needs_watch(const web_page::chat& shown) {
-  return shown.room->members.size() > unwatched_members_max;
+bool is_large_chat(const web_page::chat& shown) {
+  return shown.room->members.size() > small_group_members_max;
 }
 
 /// Calls `take` with each object of the first list behind `key`.
@@ -44,14 +49,33 @@ void begin_chat_at(web_page::chat& shown, std::uint64_t seq) {
 
 web_page::web_page(load_context& run, client& session, company& firm,
                    std::size_t person)
-  : run_(run), session_(session), firm_(firm), me_(person) {
+  : run_(run), session_(session), firm_(firm), me_(person),
+    random_(std::random_device{}()) {
   for (auto& room : firm.rooms)
     if (std::ranges::binary_search(room.members, person))
       chats_.push_back({.room = &room});
+  for (const auto& each : chats_)
+    if (each.room->is_direct())
+      partners_.set(each.room->members[each.room->members[0] == me_ ? 1 : 0]);
+  // Real pages were not all opened in the same minute.
+  names_expire_
+    = loop::clock::now()
+      + span_of(name_life_seconds * static_cast<double>(firm.size - person)
+                / static_cast<double>(firm.size));
 }
 
 bool web_page::is_idle() const {
-  return is_online_ && session_.unanswered() == 0;
+  std::size_t marks = 0;
+  for (const auto& each : chats_)
+    marks += each.delivered.in_flight + each.read.in_flight;
+  return is_online_ && session_.unanswered() == marks;
+}
+
+bool web_page::is_settled() const {
+  return is_online_ && session_.unanswered() == 0 && count_missing() == 0
+         && std::ranges::none_of(chats_, [](const chat& each) {
+              return each.delivered.is_owed || each.read.is_owed;
+            });
 }
 
 std::uint64_t web_page::count_missing() const {
@@ -92,14 +116,22 @@ void web_page::connect() {
 
 void web_page::disconnect() {
   session_.cut();
-  is_online_ = is_loading_names_ = false;
-  for (auto& each : chats_)
+  is_online_ = is_catching_up_ = false;
+  names_.end_request();
+  presence_.end_request();
+  for (auto& each : chats_) {
     each.is_loading = each.is_filling = false;
+    for (auto* mark : {&each.delivered, &each.read})
+      mark->is_owed |= std::exchange(mark->in_flight, 0) > 0;
+  }
 }
 
 void web_page::close() {
   disconnect();
-  resumes_ = false;
+  cursor_.clear();
+  names_ = {};
+  presence_ = {};
+  has_contacts_ = has_pins_ = was_watched_ = false;
   for (auto& each : chats_)
     each = {.room = each.room};
 }
@@ -108,9 +140,10 @@ void web_page::open(std::size_t index) {
   const auto* before = std::exchange(current_, &chats_.at(index));
   if (before == current_ || !is_online_)
     return;
-  if (before && needs_watch(*before))
+  has_pins_ = was_watched_ = false;
+  if (before && !before->room->is_direct())
     ask("presence.unwatch", conv_field_of(*before));
-  enter_current();
+  watch_current();
   draw();
 }
 
@@ -145,74 +178,123 @@ void web_page::search(const std::string& word) {
   ask("msg.search", R"(,"text":")" + word + '"');
 }
 
+void web_page::skip_wait() {
+  if (sync_due_ != loop::clock::time_point::max())
+    catch_up();
+}
+
 // -- the client ---------------------------------------------------------------
 
 void web_page::on_open() {
   const auto fields
     = fmt::format(R"(,"token":"{}","device":"load","agent":"caucus load")",
                   run_.accounts[session_.number].token);
-  if (resumes_)
-    ask("hello", fields + since_field());
-  else
-    ask("hello", fields, [this](std::string_view) { load_list(); });
+  ask("hello", fields, [this](std::string_view) { catch_up(); });
 }
 
 void web_page::on_event(const frame_item& event) {
   const auto name = string_after(event.text, R"("ev")");
+  if (name == "presence")
+    return presence_.take(firm_, event.text);
+  if (name == "presence.batch")
+    return take_presence(event.text);
+  if (name == "heads" || name == "resync")
+    return take_gap(event.text);
+  if (name == "error")
+    return run_.count_error(event);
+  auto* const shown = name == "typing" ? nullptr : find_chat(event.text);
+  if (!shown)
+    return;
+  touch(*shown);
   if (name == "message") {
-    if (auto* shown = find_chat(event.text)) {
-      take_message(*shown, event.text, true);
-      confirm(*shown);
-      draw();
-    }
-  } else if (name == "sync") {
-    take_sync(event.text);
-  } else if (name == "resync") {
-    sync("");
-  } else if (name == "heads") {
-    ++run_.report.totals.heads;
-    for (auto& each : chats_) {
-      each.head = std::max(
-        each.head, number_after(event.text, '"' + each.room->conv + '"'));
-      fill_hole(each);
-    }
-  } else if (name == "conv.added") {
-    if (const auto* shown = find_chat(event.text); shown && !shown->is_known)
-      load_row(*shown);
-  } else if (name == "error") {
-    run_.count_error(event);
+    take_message(*shown, event.text, true);
+    confirm(*shown);
+    draw();
+  } else if (name == "conv.added" && !shown->is_known) {
+    load_row(*shown);
   }
 }
 
-std::string web_page::since_field() const {
-  std::vector<std::string> heads;
-  for (const auto& each : chats_)
-    heads.push_back(fmt::format(R"("{}":{})", each.room->conv, each.seen));
-  return fmt::format(R"(,"since":{{{}}})", fmt::join(heads, ","));
+/// The node has left out events. The real page spreads this work over time.
+void web_page::take_gap(std::string_view event) {
+  ++run_.report.totals.heads;
+  plan_sync(0,
+            std::max(sync_soon_seconds,
+                     static_cast<double>(number_after(event, R"("within_ms")"))
+                       / 1000));
+  names_.doubt(~people_set{});
+  if (is_online_)
+    on_ready();
 }
 
-void web_page::sync(std::string_view after) {
-  auto fields = since_field();
+void web_page::touch(chat& shown) {
+  if (!cursor_.empty() && !std::exchange(shown.is_touched, true)
+      && std::ranges::count_if(chats_, &chat::is_touched)
+           == touched_chats_max + 1)
+    plan_sync(checkpoint_seconds, 2 * checkpoint_seconds);
+}
+
+/// Keeps an earlier plan.
+void web_page::plan_sync(double min_seconds, double max_seconds) {
+  const auto due = loop::clock::now()
+                   + span_of(std::uniform_real_distribution<>{
+                     min_seconds, max_seconds}(random_));
+  sync_due_ = std::min(sync_due_, due);
+  if (!run_.options.scripted)
+    run_.loop.at(due, [this, due] {
+      // After the run, checkpoints would keep a crowd from ever being quiet.
+      if (is_online_ && sync_due_ == due
+          && (due < run_.to || count_missing() > 0))
+        catch_up();
+    });
+}
+
+void web_page::catch_up() {
+  if (std::exchange(is_catching_up_, true))
+    return;
+  sync_due_ = loop::clock::time_point::max();
+  if (cursor_.empty())
+    return ask("conv.list", R"(,"order":"recent","limit":100)",
+               [this](std::string_view page) {
+                 take_changes(page);
+                 end_catch_up();
+               });
+  std::vector<std::string> heads;
+  for (auto& each : chats_)
+    if (std::exchange(each.is_touched, false))
+      heads.push_back(fmt::format(R"("{}":{})", each.room->conv, each.seen));
+  sync(heads.empty() ? ""
+                     : fmt::format(R"(,"since":{{{}}})", fmt::join(heads, ",")),
+       "");
+}
+
+void web_page::sync(const std::string& since, std::string_view after) {
+  auto fields = fmt::format(R"(,"cursor":"{}"{})", cursor_, since);
   if (!after.empty())
     fields += fmt::format(R"(,"after":"{}")", after);
-  ask("sync", fields, [this](std::string_view page) { take_sync(page); });
+  ask("sync", fields, [this, since](std::string_view page) {
+    take_changes(page);
+    if (const auto next = string_after(page, R"("next")"); !next.empty())
+      sync(since, next);
+    else
+      end_catch_up();
+  });
 }
 
-void web_page::take_sync(std::string_view page) {
+void web_page::take_changes(std::string_view page) {
   for_each_object(page, R"("conversations")",
                   [this](std::string_view row) { take_row(row); });
-  if (const auto next = string_after(page, R"("next")"); !next.empty())
-    return sync(next);
-  on_ready();
-  load_list(); // for the marks
+  cursor_ = string_after(page, R"("cursor")");
+  if (value_after(page, R"("partial")").starts_with("true"))
+    ++run_.report.totals.errors["partial"];
 }
 
-void web_page::load_list() {
-  ask("conv.list", R"(,"limit":100)", [this](std::string_view page) {
-    for_each_object(page, R"("conversations")",
-                    [this](std::string_view row) { take_row(row); });
+void web_page::end_catch_up() {
+  is_catching_up_ = false;
+  if (!std::exchange(is_online_, true))
     on_ready();
-  });
+  if (sync_due_ <= loop::clock::now())
+    catch_up();
 }
 
 void web_page::load_row(const chat& shown) {
@@ -231,13 +313,11 @@ void web_page::take_row(std::string_view row) {
   if (!shown.is_known)
     shown.unread = number_after(row, R"("unread")");
   begin_chat_at(shown, head);
-  if (shown.read > read)
-    tell_mark("mark.read", shown, shown.read);
-  if (shown.delivered > std::max(shown.read, delivered))
-    tell_mark("mark.delivered", shown, shown.delivered);
+  if (value_after(row, R"("marks_changed")").starts_with("true"))
+    shown.has_members = false;
   shown.head = std::max(shown.head, head);
-  shown.read = std::max(shown.read, read);
-  shown.delivered = std::max({shown.delivered, delivered, read});
+  shown.read.seq = std::max(shown.read.seq, read);
+  shown.delivered.seq = std::max({shown.delivered.seq, delivered, read});
   // The time that a person was away is not the node's delay.
   for_each_object(row, R"("messages")", [&](std::string_view message) {
     take_message(shown, message, is_online_);
@@ -278,9 +358,9 @@ void web_page::take_entry(chat& shown, std::uint64_t seq, std::size_t author) {
     shown.last_author = author;
   }
   if (author == me_) { // a sender has read everything before the message
-    shown.read = std::max(shown.read, seq);
+    shown.read.seq = std::max(shown.read.seq, seq);
     shown.unread = 0;
-  } else if (seq > shown.read) {
+  } else if (seq > shown.read.seq) {
     ++shown.unread;
   }
 }
@@ -308,83 +388,118 @@ void web_page::fill_hole(chat& shown) {
 /// Acts on new entries: loads those before them, and says that they arrived.
 void web_page::confirm(chat& shown) {
   fill_hole(shown);
-  if (shown.last_author == me_ || shown.last <= shown.delivered)
-    return;
-  shown.delivered = shown.last;
-  tell_mark("mark.delivered", shown, shown.last);
+  if (shown.last_author != me_ && shown.last > shown.delivered.seq
+      && !is_large_chat(shown))
+    owe_mark(shown, shown.delivered);
 }
 
-void web_page::tell_mark(std::string_view op, const chat& shown,
-                         std::uint64_t seq) {
-  session_.tell(op, fmt::format(R"({},"seq":{})", conv_field_of(shown), seq));
+/// Raises a mark to the newest message.
+void web_page::owe_mark(chat& shown, own_mark& mark) {
+  mark.seq = shown.last;
+  if (std::exchange(mark.is_owed, true))
+    return;
+  if (const auto now = loop::clock::now();
+      &mark == &shown.delivered && mark.paused_until <= now)
+    mark.paused_until = now + delivered_mark_wait;
+  send_mark(shown, mark);
+}
+
+void web_page::send_mark(chat& shown, own_mark& mark) {
+  if (!mark.is_owed || !is_online_)
+    return;
+  const auto now = loop::clock::now();
+  if (now < mark.paused_until)
+    return run_.loop.at(mark.paused_until,
+                        [this, &shown, &mark] { send_mark(shown, mark); });
+  mark.is_owed = false;
+  const auto is_read = &mark == &shown.read;
+  if (!is_read && mark.seq <= shown.read.seq)
+    return;
+  mark.paused_until = now + pause_between_marks;
+  ++mark.in_flight;
+  // Not timed, because the node delays marks on purpose.
+  session_.ask(is_read ? "mark.read" : "mark.delivered",
+               fmt::format(R"({},"seq":{})", conv_field_of(shown), mark.seq),
+               [this, &shown, &mark](const frame_item& answer) {
+                 --mark.in_flight;
+                 if (answer.type == frame_item::kind::failure)
+                   run_.count_error(answer);
+                 touch(shown);
+               });
 }
 
 // -- the page -----------------------------------------------------------------
 
 void web_page::on_ready() {
-  if (std::exchange(is_online_, true))
-    return;
-  resumes_ = true;
-  named_.reset();
+  presence_.doubt(~people_set{});
+  ask("block.list", R"(,"limit":100)");
+  if (!std::exchange(has_contacts_, true))
+    ask("contact.list", R"(,"limit":100)");
+  watch_current();
   for (auto& each : chats_) {
-    each.has_members = false;
-    if (each.has_rights)
-      ask("conv.info", conv_field_of(each));
+    send_mark(each, each.read);
+    send_mark(each, each.delivered);
     fill_hole(each);
   }
-  ask("block.list", R"(,"limit":100)");
-  ask("contact.list", R"(,"limit":100)");
-  if (current_)
-    enter_current();
-  draw();
 }
 
-void web_page::enter_current() {
-  auto& shown = *current_;
-  ask("conv.pins",
-      fmt::format(R"({},"seen":{})", conv_field_of(shown), shown.head));
-  if (needs_watch(shown))
-    ask("presence.watch", conv_field_of(shown),
-        [this, &shown](std::string_view) {
-          named_.reset();
-          shown.has_members = false;
-        });
+void web_page::watch_current() {
+  is_watching_ = false;
+  if (!current_ || current_->room->is_direct())
+    return;
+  ask("presence.watch", conv_field_of(*current_),
+      [this, shown = current_](std::string_view) {
+        if (shown != current_)
+          return;
+        is_watching_ = true;
+        const auto others = (~partners_).reset(me_);
+        presence_.doubt(shown->members & others);
+        if (std::exchange(was_watched_, true))
+          return;
+        names_.doubt(others);
+        if (is_large_chat(*shown) && shown->members.any())
+          shown->has_members = false;
+      });
 }
 
 /// Asks for everything that the screen lacks.
 void web_page::draw() {
   if (!is_online_)
     return;
+  if (const auto now = loop::clock::now(); now >= names_expire_) {
+    names_.doubt(~people_set{});
+    names_expire_ = now + span_of(name_life_seconds);
+  }
   if (current_ && current_->is_known)
     prepare(*current_);
-  wanted_.set(me_);
+  auto sidebar = partners_;
   for (const auto& each : chats_)
-    if (each.room->is_direct())
-      wanted_.set(each.room->members[0]).set(each.room->members[1]);
-    else if (each.last > 0)
-      wanted_.set(each.last_author);
-  load_names();
+    if (each.last > 0)
+      sidebar.set(each.last_author);
+  names_.want(sidebar.set(me_));
+  presence_.want(partners_, false);
+  load_people();
 }
 
 void web_page::prepare(chat& shown) {
+  if (!std::exchange(has_pins_, true))
+    ask("conv.pins",
+        fmt::format(R"({},"seen":{})", conv_field_of(shown), shown.head));
   if (shown.base > 0 && shown.seen - shown.base < screen_lines) {
     load_older(shown,
                std::clamp(shown.unread + 10, screen_lines, 2 * screen_lines));
   } else if (shown.unread > 0) {
     shown.unread = 0;
-    shown.read = shown.last;
-    tell_mark("mark.read", shown, shown.last);
+    owe_mark(shown, shown.read);
   }
   if (!std::exchange(shown.has_members, true))
-    ask("conv.members", conv_field_of(shown) + R"(,"limit":100)",
-        [this](std::string_view page) {
-          for_each_object(page, R"("members")", [this](std::string_view row) {
-            wanted_.set(firm_.person_of(string_after(row, R"("user")")));
-          });
-        });
+    load_members(shown);
   if (!std::exchange(shown.has_rights, true))
     ask("conv.info", conv_field_of(shown));
-  wanted_ |= shown.authors;
+  names_.want(shown.authors);
+  if (is_watching_ || shown.room->is_direct())
+    presence_.want(people_set{shown.members}.reset(me_),
+                   shown.room->is_direct());
 }
 
 void web_page::load_older(chat& shown, std::uint64_t limit) {
@@ -402,20 +517,31 @@ void web_page::load_older(chat& shown, std::uint64_t limit) {
       });
 }
 
-void web_page::load_names() {
-  wanted_ &= ~named_;
-  wanted_.reset(firm_.size);
-  if (wanted_.none() || std::exchange(is_loading_names_, true))
-    return;
-  std::vector<std::string> users;
-  for (std::size_t i = 0; i < firm_.size && users.size() < names_batch_max; ++i)
-    if (wanted_[i]) {
-      users.push_back(firm_.user_of(i));
-      named_.set(i);
-    }
-  ask("profile.get",
-      fmt::format(R"(,"users":["{}"])", fmt::join(users, R"(",")")),
-      [this](std::string_view) { is_loading_names_ = false; });
+void web_page::load_members(chat& shown) {
+  ask("conv.members", conv_field_of(shown) + R"(,"limit":100)",
+      [this, &shown](std::string_view page) {
+        for_each_object(page, R"("members")", [&](std::string_view row) {
+          shown.members.set(firm_.person_of(string_after(row, R"("user")")));
+          presence_.take(firm_, row);
+        });
+        names_.want(shown.members);
+      });
+}
+
+void web_page::load_people() {
+  if (const auto fields = names_.begin_request(firm_); !fields.empty())
+    ask("profile.get", fields,
+        [this](std::string_view) { names_.end_request(); });
+  if (const auto fields = presence_.begin_request(firm_); !fields.empty())
+    ask("presence.get", fields, [this](std::string_view answer) {
+      presence_.end_request();
+      take_presence(answer);
+    });
+}
+
+void web_page::take_presence(std::string_view object) {
+  for_each_object(object, R"("presence")",
+                  [this](std::string_view row) { presence_.take(firm_, row); });
 }
 
 } // namespace caucus::cli

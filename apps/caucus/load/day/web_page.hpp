@@ -5,11 +5,12 @@
 
 #include "apps/caucus/load/context.hpp"
 #include "apps/caucus/load/day/company.hpp"
+#include "apps/caucus/load/day/known_people.hpp"
 
-#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <random>
 #include <set>
 #include <string>
 #include <string_view>
@@ -21,8 +22,13 @@ namespace caucus::cli {
 /// callbacks point to it, so it must stay in its place.
 class web_page {
 public:
-  /// People of the company. The bit behind the last person is for strangers.
-  using people = std::bitset<habits::company_size + 1>;
+  /// How far the person has received or read.
+  struct own_mark {
+    std::uint64_t seq = 0;
+    loop::clock::time_point paused_until{};
+    std::size_t in_flight = 0;
+    bool is_owed = false;
+  };
 
   /// What the page knows about one conversation.
   struct chat {
@@ -34,11 +40,13 @@ public:
     std::set<std::uint64_t> held{}; // entries behind a hole
     std::uint64_t last = 0;         // the newest message
     std::size_t last_author = 0;
-    people authors{};
-    std::uint64_t delivered = 0;
-    std::uint64_t read = 0;
+    people_set authors{};
+    people_set members{}; // the first page
+    own_mark delivered{};
+    own_mark read{};
     std::uint64_t unread = 0;
     bool is_known = false;
+    bool is_touched = false; // has changed since the cursor
     bool is_loading = false;
     bool is_filling = false;
     bool has_members = false;
@@ -65,6 +73,9 @@ public:
   void send(const std::string& text, loop::clock::time_point due);
   void scroll();
   void search(const std::string& word);
+  /// Runs the planned `sync` now, if there is one. In a scripted run, it waits
+  /// for this call.
+  void skip_wait();
 
   // -- what the node does -----------------------------------------------------
 
@@ -72,8 +83,10 @@ public:
   void on_event(const frame_item& event);
 
   [[nodiscard]] const std::vector<chat>& chats() const { return chats_; }
-  /// Whether it is online and waits for no answer.
+  /// Whether it is online and waits for no answer, except to marks.
   [[nodiscard]] bool is_idle() const;
+  /// Whether it has all messages and answers, and owes no mark.
+  [[nodiscard]] bool is_settled() const;
   /// How many acknowledged messages it lacks.
   [[nodiscard]] std::uint64_t count_missing() const;
 
@@ -84,25 +97,31 @@ private:
   [[nodiscard]] chat* find_chat(std::string_view object);
 
   // As in clients/javascript/.
-  [[nodiscard]] std::string since_field() const;
-  void sync(std::string_view after);
-  void take_sync(std::string_view page);
-  void load_list();
+  void take_gap(std::string_view event);
+  void touch(chat& shown);
+  void plan_sync(double min_seconds, double max_seconds);
+  void catch_up();
+  void sync(const std::string& since, std::string_view after);
+  void take_changes(std::string_view page);
+  void end_catch_up();
   void load_row(const chat& shown);
   void take_row(std::string_view row);
   void take_message(chat& shown, std::string_view message, bool is_timed);
   void take_entry(chat& shown, std::uint64_t seq, std::size_t author);
   void fill_hole(chat& shown);
   void confirm(chat& shown);
-  void tell_mark(std::string_view op, const chat& shown, std::uint64_t seq);
+  void owe_mark(chat& shown, own_mark& mark);
+  void send_mark(chat& shown, own_mark& mark);
 
   // As in web/.
   void on_ready();
-  void enter_current();
+  void watch_current();
   void draw();
   void prepare(chat& shown);
   void load_older(chat& shown, std::uint64_t limit);
-  void load_names();
+  void load_members(chat& shown);
+  void load_people();
+  void take_presence(std::string_view object);
 
   load_context& run_;
   client& session_;
@@ -110,11 +129,20 @@ private:
   std::size_t me_;
   std::vector<chat> chats_;
   chat* current_ = nullptr;
-  people named_;  // their profiles are loaded, or under way
-  people wanted_; // their profiles are needed
-  bool is_loading_names_ = false;
+  std::minstd_rand random_;
+  std::string cursor_;
+  loop::clock::time_point sync_due_ = loop::clock::time_point::max();
+  people_set partners_; // of direct conversations
+  known_names names_;
+  loop::clock::time_point names_expire_;
+  known_presence presence_;
   bool is_online_ = false;
-  bool resumes_ = false;
+  bool is_catching_up_ = false;
+  bool has_contacts_ = false;
+  // About the open conversation.
+  bool has_pins_ = false;
+  bool is_watching_ = false;
+  bool was_watched_ = false;
 };
 
 } // namespace caucus::cli

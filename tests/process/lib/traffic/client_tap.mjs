@@ -1,4 +1,5 @@
-// A WebSocket proxy that records what clients and a node say to each other.
+// A WebSocket proxy that records what clients and a node say to each other. It
+// passes on one command at a time, so that the answers always have the same order.
 import { once } from "node:events";
 import WebSocket, { WebSocketServer } from "ws";
 import { freePort } from "../node.mjs";
@@ -23,18 +24,20 @@ export class ClientTap {
   }
 
   #relay(client, node) {
-    const session = { commands: [], isClosed: false, unanswered: new Set() };
+    const session = { commands: [], isClosed: false, unanswered: new Map() };
     this.sessions.push(session);
-    const opened = new Promise((resolve) => node.once("open", resolve));
+    let turn = new Promise((resolve) => node.once("open", resolve));
     client.on("message", (data) => {
       for (const command of itemsOf(data)) {
         session.commands.push(command);
-        if (command.rid) session.unanswered.add(command.rid);
+        const answered = command.rid
+          && new Promise((resolve) => session.unanswered.set(command.rid, resolve));
+        turn = turn.then(() => node.send(JSON.stringify(command))).then(() => answered);
       }
-      opened.then(() => node.send(String(data)));
     });
     node.on("message", (data) => {
       for (const { re, ok } of itemsOf(data)) {
+        session.unanswered.get(re)?.();
         session.unanswered.delete(re);
         session.user ??= ok?.user;
       }

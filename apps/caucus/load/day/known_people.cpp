@@ -1,0 +1,75 @@
+// Decides whose name and presence a page of the scenario `day` asks for.
+#include "apps/caucus/load/day/known_people.hpp"
+
+#include "apps/caucus/load/frames.hpp"
+
+#include <fmt/format.h>
+
+#include <cstddef>
+#include <utility>
+#include <vector>
+
+namespace caucus::cli {
+
+namespace {
+
+/// Returns the field `users` with one batch of `chosen`, which leaves `wanted`.
+std::string take_users_field(const company& firm, people_set chosen,
+                             people_set& wanted) {
+  constexpr std::size_t batch_max = 100;
+  std::vector<std::string> users;
+  for (std::size_t i = 0; i < firm.size && users.size() < batch_max; ++i)
+    if (chosen[i]) {
+      users.push_back(firm.user_of(i));
+      wanted.reset(i);
+    }
+  return fmt::format(R"(,"users":["{}"])", fmt::join(users, R"(",")"));
+}
+
+} // namespace
+
+void known_names::want(const people_set& people) {
+  wanted_ |= people & ~fresh_;
+  fresh_ |= people;
+}
+
+std::string known_names::begin_request(const company& firm) {
+  if (wanted_.reset(firm.size).none() || std::exchange(is_loading_, true))
+    return {};
+  return take_users_field(firm, wanted_, wanted_);
+}
+
+void known_presence::want(const people_set& people, bool with_last_seen) {
+  const auto whole = people & ~(with_last_seen ? online_ : online_ | offline_);
+  wanted_ |= (people & ~fresh_status_) | (whole & ~fresh_last_seen_);
+  fresh_status_ |= people;
+  fresh_last_seen_ |= whole;
+}
+
+void known_presence::doubt(const people_set& people) {
+  fresh_status_ &= ~people;
+  fresh_last_seen_ &= ~people;
+}
+
+void known_presence::take(const company& firm, std::string_view row) {
+  const auto person = firm.person_of(string_after(row, R"("user")"));
+  const auto is_online = string_after(row, R"("status")") == "online";
+  online_.set(person, is_online);
+  offline_.set(person, !is_online);
+  fresh_status_.set(person);
+  fresh_last_seen_.set(person);
+  wanted_.reset(person);
+}
+
+std::string known_presence::begin_request(const company& firm) {
+  if (wanted_.reset(firm.size).none() || std::exchange(is_loading_, true))
+    return {};
+  const auto to_confirm = wanted_ & ~fresh_last_seen_;
+  if (const auto chosen = to_confirm & online_; chosen.any())
+    return take_users_field(firm, chosen, wanted_) + R"(,"unless":"online")";
+  if (const auto chosen = to_confirm & offline_; chosen.any())
+    return take_users_field(firm, chosen, wanted_) + R"(,"unless":"offline")";
+  return take_users_field(firm, wanted_, wanted_);
+}
+
+} // namespace caucus::cli

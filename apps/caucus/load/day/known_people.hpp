@@ -1,0 +1,53 @@
+// Decides whose name and presence a page of the scenario `day` asks for, as
+// profiles.js and presence.js in web/state/ do.
+#pragma once
+
+#include "apps/caucus/load/day/company.hpp"
+#include "apps/caucus/load/day/habits.hpp"
+
+#include <bitset>
+#include <string>
+#include <string_view>
+
+namespace caucus::cli {
+
+/// People of one company. The bit behind the last person is for strangers.
+using people_set = std::bitset<habits::company_size + 1>;
+
+class known_names {
+public:
+  void want(const people_set& people);
+  void doubt(const people_set& people) { fresh_ &= ~people; }
+
+  /// The fields of the next `profile.get`. Empty if nothing is wanted, or a
+  /// request is under way.
+  [[nodiscard]] std::string begin_request(const company& firm);
+  void end_request() { is_loading_ = false; }
+
+private:
+  people_set fresh_; // loaded, under way or wanted
+  people_set wanted_;
+  bool is_loading_ = false;
+};
+
+class known_presence {
+public:
+  void want(const people_set& people, bool with_last_seen);
+  void doubt(const people_set& people);
+  /// Takes an object with `user` and `status`.
+  void take(const company& firm, std::string_view row);
+
+  /// As in known_names, for `presence.get`.
+  [[nodiscard]] std::string begin_request(const company& firm);
+  void end_request() { is_loading_ = false; }
+
+private:
+  people_set online_;
+  people_set offline_;
+  people_set fresh_status_;
+  people_set fresh_last_seen_;
+  people_set wanted_;
+  bool is_loading_ = false;
+};
+
+} // namespace caucus::cli
