@@ -164,9 +164,9 @@ public:
   }
 
 private:
-  /// A command without an answer yet.
   enum class mark_kind { delivered, read };
 
+  /// A command without an answer yet.
   struct request {
     std::string unsent{}; // empty: sent
     answer then{};
