@@ -115,7 +115,7 @@ class Reading(unittest.IsolatedAsyncioTestCase):
 
     async def test_catches_up_once_although_the_head_has_not_moved(self) -> None:
         for expected in (["éa"], []):
-            self.inbox.take({"ev": "heads"})
+            self.inbox.catch_up()
             self.assertEqual(await self.read(), expected)
 
     async def test_loads_a_message_that_did_not_fit_into_sync(self) -> None:

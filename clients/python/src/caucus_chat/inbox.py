@@ -20,7 +20,7 @@ _TOUCHED_MAX = 4
 """Only `sync` moves the cursor. If more conversations than this have changed, a
 checkpoint moves it, so that the next connection need not repeat them."""
 _CHECKPOINT_S = 30.0
-_PARTIAL_S = 1.0
+_SOON_S = 0.5
 
 
 def _text_of(body: dict[str, Any]) -> str:
@@ -69,8 +69,10 @@ class Inbox:
 
     def take(self, event: dict[str, Any]) -> None:
         """Takes an event from the node."""
-        if event["ev"] == "heads" or self._raw.qsize() >= _RAW_MAX:
+        if self._raw.qsize() >= _RAW_MAX:
             self.catch_up()
+        elif event["ev"] == "heads":
+            self._plan_sync(_SOON_S)
         elif event["ev"] == "resync":
             # All clients of the node get this at once.
             within: Any = event.get("within_ms", 0)
@@ -171,8 +173,13 @@ class Inbox:
                 self._seen[conv] = head
 
     def _plan_sync(self, seconds: float) -> None:
-        """Waits up to twice as long, unless a `sync` is planned already."""
-        self._timer = self._timer or asyncio.get_running_loop().call_later(
+        """Waits up to twice as long, unless a `sync` is planned before then."""
+        loop = asyncio.get_running_loop()
+        if self._timer and self._timer.when() <= loop.time() + 2 * seconds:
+            return
+        if self._timer:
+            self._timer.cancel()
+        self._timer = loop.call_later(
             seconds * (1 + random.random()), self._raw.put_nowait, None)
 
     async def _sync(self) -> None:
@@ -200,7 +207,7 @@ class Inbox:
             for row in page["conversations"]:
                 await self._take_row(row)
             if page.get("partial"):
-                self._plan_sync(_PARTIAL_S)
+                self._plan_sync(_SOON_S)
             cursor, after = page.get("cursor"), page.get("next", "")
             if not after:
                 self._cursor = cursor
