@@ -74,13 +74,15 @@ describe("the examples in tests/vectors", () => {
     const optional = new Set(["mentions", "hook", "edited", "reactions", "last",
       "next", "gone", "url", "members", "body", "presence", "data", "is_new",
       "cursor", "imported", "origin", "changed", "pinned", "notify", "until", "then",
-      "unread_from", "mentioned", "reply_to", "thread", "reply_number", "replies", "removal"]);
+      "unread_from", "mentioned", "reply_to", "thread", "reply_number", "replies", "removal",
+      "remaining"]);
     const ofInvites = ["code", "conv", "title", "expires", "max_uses"];
     const optionalIn = {
       "hello": ["role", "may_invite", "operator", "password_reset", "by"],
       "invite.create": ofInvites, "invite.list": ofInvites, "invite.accept": ["conv"],
       "user.remove": ["removal"], "account.remove": ["removal"],
       "hook.create": ["path"],
+      "sync": ["partial"],
       "msg.search": ["incomplete"],
       "file.begin": ["expires"], "file.info": ["expires"], "file.list": ["conv", "seq", "name"],
       "msg.get": ["files", "width", "height", "preview"],

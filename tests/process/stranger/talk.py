@@ -63,6 +63,8 @@ async def marks(writer, reader, conv, head):
 
 
 async def typing(writer, reader, conv):
+    if conv.startswith("g:"):  # only those who have a group open see typing
+        await reader.call("presence.watch", conv=conv)
     for on in (True, False):
         since = len(reader.events)
         await writer.call("typing", conv=conv, on=on)
