@@ -107,7 +107,9 @@ describe("the examples in tests/vectors", () => {
             node[key] = typeof had[key] === "boolean" ? 1 : true;
           }));
           const less = fault(key, () => { delete node[key]; });
-          if (!optional.has(key) && !optionalIn[op]?.includes(key)) refused(less);
+          // A join into a large group is a change without an entry.
+          const isOfEntry = had.changed === true && ["seq", "id", "ts"].includes(key);
+          if (!optional.has(key) && !optionalIn[op]?.includes(key) && !isOfEntry) refused(less);
           else if (!less.found) ++lacking;
         }
       }
