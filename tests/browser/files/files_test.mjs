@@ -28,8 +28,8 @@ async function hold(page, url, isHeld = () => true) {
 withClub("files", ["--max-file", "2MB"], club => {
   const benOverHttp = () => new CaucusServer({ url: club.base, key: club.sessions.ben.token });
 
-  async function openGroup() {
-    const conv = await club.group("ann", "Hiking", ["ben"], true);
+  async function openGroup(owner = "ann", member = "ben") {
+    const conv = await club.group(owner, "Hiking", [member], true);
     const ann = await club.visit("ann", `#/c/${encodeURIComponent(conv)}`);
     await ann.page.locator("#composer").waitFor();
     return { conv, ann, page: ann.page };
@@ -43,7 +43,7 @@ withClub("files", ["--max-file", "2MB"], club => {
   }
 
   it("a former member deletes a file under Your files", async () => {
-    const { conv, ann, page } = await openGroup();
+    const { conv, ann, page } = await openGroup("ben", "ann");
     await page.locator("input[type=file][multiple]").first().setInputFiles(pdf("route.pdf", 2000));
     await ann.write("");
     await page.locator(".tick.sent").waitFor();

@@ -106,7 +106,7 @@ test("a former member can free a file, but only with the right to delete", async
 
 test("people list their own files in pages, also those in groups that they have left", async () => {
   const ask = (op, fields) => shop.ask(op, { as: "lea", ...fields });
-  await shop.ask("user.put", { user: "lea" });
+  await shop.ask("user.put", { user: "lea", restricted: false });
   assert.deepEqual(await ask("file.list"), { files: [] });
   const files = [];
   for (const conv of ["a:one", "a:two", "a:three"]) {
