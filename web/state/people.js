@@ -252,6 +252,8 @@ export class People extends Emitter {
   }
 
   #onPeople(conv, { ev, members, role, seq, until }) {
+    if (members && this.#loadingMembers.has(conv)) // the page may be older
+      this.#stale.add(conv);
     const known = this.#members.get(conv);
     if (!known || !members)
       return;
@@ -268,6 +270,8 @@ export class People extends Emitter {
   }
 
   #onMark({ conv, user, delivered, read }) {
+    if (!this.#members.has(conv) && this.#loadingMembers.has(conv)) // likewise
+      this.#stale.add(conv);
     const marks = this.membersOf(conv)?.get(user);
     if (!marks)
       return;

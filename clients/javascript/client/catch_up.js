@@ -215,7 +215,8 @@ export class CatchUp {
     let after;
     do {
       const heads = this.#inbox.heads();
-      const since = touched.filter(conv => conversations.has(conv))
+      // The row of a named conversation lacks `last`, which an unknown one needs.
+      const since = touched.filter(conv => conversations.get(conv)?.unknown === false)
         .map(conv => [conv, conversations.get(conv).log.seen]);
       const page = await round.connection.request("sync", {
         cursor: this.#cursor, after, ...(since.length > 0 && { since: Object.fromEntries(since) }),

@@ -40,6 +40,8 @@ export class Conversation {
   /** How far the user has read and received. These marks only rise. */
   read = 0;
   delivered = 0;
+  /** A read mark that was given up without an answer. The next row replaces it. */
+  lostRead = null;
   /** {level, until?, then?}, or null if all messages notify. See `levelAt`. */
   notify = null;
   /** The seq from which the user has marked messages as unread, or null. */
@@ -90,7 +92,7 @@ export class Conversation {
 
   /** Whether `unread` may be wrong until the node sends a new row. */
   get wantsRow() {
-    return this.#unsure && !this.#readIsHeld;
+    return (this.#unsure && !this.#readIsHeld) || this.lostRead !== null;
   }
 
   /** The known messages after `read` that mention the client's user: [{seq,
@@ -141,9 +143,13 @@ export class Conversation {
       this.avatar = row.avatar || null;
       this.#asOf = row.head;
     }
-    if (row.last && row.last.seq >= (this.#listed?.seq ?? 0))
-      this.#listed = isOpen(row.last) && row.last.seq === this.#listed?.seq
-        ? changed(this.#listed, row.last) : row.last;
+    const last = row.last ?? row.messages?.findLast(isMessage);
+    if (last && last.seq >= (this.#listed?.seq ?? 0))
+      this.#listed = isOpen(last) && last.seq === this.#listed?.seq
+        ? changed(this.#listed, last) : last;
+    if (this.lostRead === this.read)
+      this.read = this.delivered = 0;
+    this.lostRead = null;
     this.unknown = false;
     // Notices may have overtaken the first row.
     for (const [notice, me] of this.#early.splice(0))

@@ -29,10 +29,11 @@ export class Inbox {
   #emit;
   #holes;
   #streams;
+  /** conv -> {promise, isStale, wasAdded}: the requests for rows. */
   #asked = new Map();
 
   /** `emit(name, detail)`: for the events that caucus.js lists.
-   * `onMarked(conv)`: the node has stored a mark, for which it sends no event. */
+   * `onMarked(conv)`: the node may have stored a mark, for which it sends no event. */
   constructor({ socket, outbox, timers, random, emit, onMarked, longestHole }) {
     this.#socket = socket;
     this.#outbox = outbox;
@@ -40,10 +41,10 @@ export class Inbox {
     this.#emit = emit;
     this.marks = new Marks({
       socket, timers, random,
-      onStored: (one, kind) => {
+      onDone: (one, kind) => {
         onMarked(one.conv);
         if (kind === "read" && one.wantsRow)
-          this.loadRow(one.conv).catch(() => {});
+          this.#reloadRow(one.conv);
       },
     });
     this.#streams = new StreamReader({
@@ -92,31 +93,42 @@ export class Inbox {
       this.#emit("restarted", restored);
   }
 
-  /** A row that is on its way may be older than what has just come: asks again. */
-  #doubtRow(conv) {
-    this.#asked.get(conv)?.catch(() => {}).then(() => this.loadRow(conv)).catch(() => {});
+  /** An answer that is on its way may be older than what has just come. */
+  #doubtRow(conv, doubt = { isStale: true }) {
+    Object.assign(this.#asked.get(conv) ?? {}, doubt);
+  }
+
+  /** Asks for a row that is newer than this moment. */
+  #reloadRow(conv) {
+    this.#doubtRow(conv);
+    this.loadRow(conv).catch(() => {});
   }
 
   /** Loads the row of a conversation. Returns the Conversation. */
   loadRow(conv) {
-    if (!this.#asked.has(conv))
-      this.#asked.set(conv, this.#askRow(conv)
-        .finally(() => this.#asked.delete(conv)));
-    return this.#asked.get(conv);
+    const asked = this.#asked.get(conv) ?? {};
+    this.#asked.set(conv, asked);
+    return asked.promise ??= this.#askRow(conv, asked);
   }
 
-  async #askRow(conv) {
-    try {
-      this.takeRow(await this.#socket.request("conv.info", { conv }));
-    } catch (error) {
-      if (!error.retry)
-        this.#remove(conv);
-      else if (this.#socket.online)
-        this.#timers.set(() => this.loadRow(conv).catch(() => {}),
-                         error.retry_after_ms || ROW_RETRY_MS);
-      throw error;
+  async #askRow(conv, asked) {
+    let row, error;
+    do {
+      asked.isStale = asked.wasAdded = false;
+      [row, error] = await this.#socket.request("conv.info", { conv })
+        .then(answer => [answer], failure => [null, failure]);
+    } while (!error?.retry && (asked.isStale || (error && asked.wasAdded)));
+    this.#asked.delete(conv);
+    if (row) {
+      this.takeRow(row);
+      return this.conversations.get(conv);
     }
-    return this.conversations.get(conv);
+    if (!error.retry)
+      this.drop(conv);
+    else if (this.#socket.online)
+      this.#timers.set(() => this.loadRow(conv).catch(() => {}),
+                       error.retry_after_ms || ROW_RETRY_MS);
+    throw error;
   }
 
   /** Takes a row of `conv.list`, `conv.info` or `sync`. `isFirst`: the client
@@ -144,6 +156,7 @@ export class Inbox {
 
   /** This event usually comes twice and may be out of date: ask for the row. */
   takeAdded({ conv }) {
+    this.#doubtRow(conv, { wasAdded: true });
     if (this.conversations.get(conv)?.unknown ?? true)
       this.loadRow(conv).catch(() => {});
   }
@@ -155,16 +168,12 @@ export class Inbox {
       return;
     this.#takeFirstSeq(one, event);
     if (one.wantsRow && one.firstUnread < event.first_seq)
-      this.loadRow(one.conv).catch(() => {});
+      this.#reloadRow(one.conv);
   }
 
   /** Removes a conversation that the user is no longer in. */
   drop(conv) {
     this.#doubtRow(conv);
-    this.#remove(conv);
-  }
-
-  #remove(conv) {
     const one = this.conversations.get(conv);
     if (!one)
       return;
@@ -238,7 +247,7 @@ export class Inbox {
     if (!one.raiseMarks(marks))
       return;
     if (one.wantsRow)
-      this.loadRow(one.conv).catch(() => {});
+      this.#reloadRow(one.conv);
     this.#emit("conversation", one);
   }
 
@@ -267,7 +276,7 @@ export class Inbox {
       one.followPage(page);
     this.#announce(one, joined, older);
     if (one.wantsRow && one.log.seen > seen)
-      this.loadRow(one.conv).catch(() => {});
+      this.#reloadRow(one.conv);
   }
 
   /** Takes the `first_seq` of a row or a page. Older entries will never come,

@@ -13,19 +13,19 @@ export class Marks {
   #socket;
   #timers;
   #random;
-  #onStored;
+  #onDone;
   /** key -> {conversation, kind, tries}: the marks that must still be sent. */
   #owed = new Map();
   /** key -> timer: no such mark leaves before the timer ends. */
   #pauses = new Map();
   #inFlight = 0;
 
-  /** `onStored(conversation, kind)`: the node has stored a mark. */
-  constructor({ socket, timers, random, onStored }) {
+  /** `onDone(conversation, kind)`: the node has stored a mark, or it was given up. */
+  constructor({ socket, timers, random, onDone }) {
     this.#socket = socket;
     this.#timers = timers;
     this.#random = random;
-    this.#onStored = onStored;
+    this.#onDone = onDone;
   }
 
   /** The conversation's mark has risen. `kind`: "read" or "delivered". */
@@ -92,8 +92,10 @@ export class Marks {
       this.#owed.set(key, { conversation, kind, tries: tries + 1 });
       if (this.#socket.online)
         this.#pause(key, retryWaitMs(error, tries, this.#random));
-    } else if (!error) {
-      this.#onStored(conversation, kind);
+    } else if (!error || error.retry) {
+      if (error && kind === "read")
+        conversation.lostRead = seq;
+      this.#onDone(conversation, kind);
     }
     this.sendDue();
   }

@@ -90,6 +90,17 @@ it("a level that overtakes an older row holds in the end", async () => {
   assert.deepEqual(client.conversations.get("c").notify, { level: "nothing" });
 });
 
+it("a refusal that is older than a new membership does not end it", async () => {
+  const node = new FakeNode();
+  const { client } = await connected(node);
+  answerOnce(node, "conv.info", () => {
+    node.addConversation("c", 0);
+    node.tell({ ev: "conv.added", conv: "c" });
+    return { err: { code: "conv_not_found" } };
+  });
+  assert.equal((await client.known("c")).conv, "c");
+});
+
 it("asks again after a partial answer", async () => {
   const node = oneConversation(1);
   const partial = ({ cursor }) => ({ ok: { conversations: [], cursor, partial: true } });
