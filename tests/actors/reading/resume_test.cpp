@@ -47,6 +47,7 @@ struct world : test::chat_cluster {
       commit(shard_id{i}, create_user{users.back(), "name", "hash", 1});
       devices.insert(devices.end(), 2, device{users.back()});
     }
+    advance(1s);
     for (int i = 0; groups.size() < 2 * shard_count; ++i)
       if (const conv_id group{"a:" + std::to_string(i)};
           shard_of(group).value() == groups.size() % shard_count) {
@@ -69,12 +70,8 @@ struct world : test::chat_cluster {
   }
 
   void create(const conv_id& group) {
-    commit(shard_of(group), create_conversation{.conv = group,
-                                                .kind = conv_kind::group,
-                                                .creator = users[0],
-                                                .members = sorted_unique(users),
-                                                .now_ms = 1,
-                                                .privileged = true});
+    const frame::conv_create request{conv_kind::group, users, ""};
+    call("", conv_call{group, users[0], {}, request, {}, false, true});
   }
 
   /// The answer goes to `answers`.
@@ -119,7 +116,7 @@ struct world : test::chat_cluster {
       case 7: return act(user, frame::conv_add{conv, {user}}, true);
       case 8:
         if (below(3) == 0)
-          commit(shard_of(conv), delete_conversation{conv, user, true, 1});
+          act(user, frame::conv_delete{conv}, true);
         return;
       default: return act(user, frame::msg_send{conv, cid, body, {}});
     }
@@ -240,7 +237,8 @@ struct world : test::chat_cluster {
     if (!self)
       return;
     const auto& seen = own.known.at(conv);
-    REQUIRE(seen.row.conv.head == tables(conv).conversation(conv)->head);
+    REQUIRE(seen.row.conv.head.value()
+            == tables(conv).conversation(conv)->head.value());
     REQUIRE(seen.row.delivered == self->delivered);
     REQUIRE(seen.row.read == self->read);
     REQUIRE(seen.row.notify == self->notify);
