@@ -90,7 +90,10 @@ void member_state::on(const conv_call& call, const frame::conv_info&,
         return context_.refuse(promise,
                                errc::conv_not_found); // the user has left
       rows.front().rights = rights;
-      if (!is_member)
+      // This answer is no page, so hundreds may be under way.
+      if (!is_member
+          || net::encoded_size(rows.front())
+               > limits::short_answer_bytes_max / 2)
         rows.front().last.reset();
       context_.finish(promise, std::move(rows.front()));
     });

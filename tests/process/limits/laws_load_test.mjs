@@ -210,7 +210,7 @@ test("law 1: no answer is larger than 1 MiB, and none cuts a link", async () => 
   for (const command of commands) {
     const answer = await run(command, await prepare(command), other);
     const bytes = JSON.stringify(answer).length;
-    assert(bytes <= (command.isPaged || command.op === "hello" ? 1 << 20 : 8 << 10),
+    assert(bytes <= (command.isPaged ? 1 << 20 : 8 << 10),
       `${command.name}: ${bytes} bytes`);
   }
   for (const op of ["sync", "conv.list"]) {
