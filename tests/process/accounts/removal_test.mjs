@@ -40,7 +40,7 @@ async function fillAccount() {
   await ann.ask("profile.set", { name: word(erased, "name"), about: word(erased, "about") });
   await shop.ask("user.put", { user: "ann", data: { note: word(erased, "data") } });
   await ann.ask("push.register", { device: "phone", kind: "webhook",
-    url: "http://127.0.0.1:9/", secret: word(erased, "device") });
+    url: `http://127.0.0.1:9/${word(erased, "device")}`, secret: "is stored encrypted anyway" });
   await ann.ask("invite.create", { conv: group });
   await ann.ask("contact.add", { user: "bob" });
   await bob.ask("contact.add", { user: "ann" });
