@@ -121,7 +121,8 @@ void add_load_shape(CLI::App& load, load_options& into) {
 void add_day_options(CLI::App& load, load_options& into) {
   load
     .add_option("--key", into.key,
-                "day: key of a service, from `caucus admin key add`")
+                "Key of a service, from `caucus admin key add`, that makes the "
+                "accounts without passwords. day needs it")
     ->envname("CAUCUS_KEY");
   load
     .add_option("--speed", into.speed,

@@ -441,7 +441,9 @@ void run_day(load_context& run, const std::string& prefix) {
 
 void run_plan(load_context& run, const std::string& prefix) {
   const auto& options = run.options;
-  run.accounts = make_accounts(run.target, prefix, options.users, setup_max);
+  run.accounts = options.key.empty()
+                   ? make_accounts(run.target, prefix, options.users, setup_max)
+                   : make_accounts_with_key(run, prefix);
   run.report.sessions.begin = usage_of(options.server);
   run.crowd.add(run.accounts, run.plan.user_of_session);
   progress meter{"sessions"};

@@ -74,15 +74,19 @@ public:
     await_answers();
   }
 
-  void add_accounts(const company& firm, std::vector<account>& accounts) {
-    for (std::size_t person = 0; person < firm.size; ++person) {
-      const auto index = accounts.size();
-      accounts.push_back({.user = firm.user_of(person), .token = ""});
-      insist("user.token", R"(,"user":")" + accounts.back().user + '"',
-             [&accounts, index](const frame_item& answer) {
-               accounts[index].token = string_after(answer.text, R"("token")");
+  void create_users(const std::vector<account>& accounts) {
+    for (const auto& each : accounts)
+      insist("user.put",
+             fmt::format(R"(,"user":"{}","restricted":false)", each.user));
+    await_answers();
+  }
+
+  void add_tokens(std::vector<account>& accounts) {
+    for (auto& each : accounts)
+      insist("user.token", R"(,"user":")" + each.user + '"',
+             [&each](const frame_item& answer) {
+               each.token = string_after(answer.text, R"("token")");
              });
-    }
     await_answers();
   }
 
@@ -183,9 +187,22 @@ std::vector<account> create_companies(load_context& run,
   std::vector<account> accounts;
   for (const auto& firm : companies) {
     founder.create(firm);
-    founder.add_accounts(firm, accounts);
+    for (std::size_t person = 0; person < firm.size; ++person)
+      accounts.push_back({.user = firm.user_of(person), .token = ""});
     meter.show(accounts.size(), run.options.users);
   }
+  founder.add_tokens(accounts);
+  return accounts;
+}
+
+std::vector<account> make_accounts_with_key(load_context& run,
+                                            const std::string& prefix) {
+  std::vector<account> accounts;
+  for (std::size_t i = 0; i < run.options.users; ++i)
+    accounts.push_back({.user = fmt::format("{}-{}", prefix, i), .token = ""});
+  company_founder founder{run};
+  founder.create_users(accounts);
+  founder.add_tokens(accounts);
   return accounts;
 }
 

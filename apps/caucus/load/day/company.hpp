@@ -49,4 +49,8 @@ create_companies(load_context& run, const std::vector<company>& companies);
 /// Returns habits::text_bytes of words.
 [[nodiscard]] std::string random_sentence(std::mt19937& random);
 
+/// Like `make_accounts`, but without passwords, which take long to hash.
+[[nodiscard]] std::vector<account>
+make_accounts_with_key(load_context& run, const std::string& prefix);
+
 } // namespace caucus::cli
