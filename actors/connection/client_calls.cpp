@@ -106,7 +106,6 @@ void client_calls::begin(std::string key, call call) {
 }
 
 void client_calls::wake() {
-  tick_at_.reset();
   answer_held(mono_now(client_.self));
   make_due(calls_.wake(mono_now(client_.self)));
   arm_tick();
@@ -132,7 +131,15 @@ bool client_calls::fits_window(ticket id) const {
 
 void client_calls::count_sent() {
   ++sent_;
-  ++*client_.services->calls_sent;
+  if (++*client_.services->calls_sent >= limits::thread_calls_max)
+    client_.node().status.overload.report(mono_now(client_.self));
+}
+
+std::size_t client_calls::count_unanswered() const {
+  auto count = sent_;
+  for (const auto& [conv, ids] : delayed_)
+    count += ids.size();
+  return count;
 }
 
 void client_calls::count_outcome(ticket id) {
@@ -291,13 +298,8 @@ void client_calls::arm_tick() {
   auto due = calls_.due();
   if (!held_.empty())
     due = std::min(due.value_or(held_.begin()->first), held_.begin()->first);
-  if (!due || (tick_at_ && *tick_at_ <= *due))
-    return;
-  tick_at_ = due;
-  const auto wait = std::max<mono_ms>(*due - mono_now(client_.self), 1);
-  client_.self->send(client_.services->relay,
-                     wake_me{static_cast<std::uint32_t>(wait)},
-                     connection_actor{client_.self});
+  if (due)
+    client_.arm_tick(*due);
 }
 
 } // namespace caucus

@@ -84,6 +84,9 @@ public:
   /// Whether a call to `conv` has stayed for limits::call_wait_max.
   [[nodiscard]] bool is_behind(const conv_id& conv);
 
+  /// The calls that are in the window, or wait for room there.
+  [[nodiscard]] std::size_t count_unanswered() const;
+
   /// Call this at a tick: retries become due.
   void wake();
 
@@ -99,8 +102,6 @@ private:
               const caf::error& why);
   void answer_held(mono_ms now);
   void make_due(const tickets& ids);
-
-  /// Uses the relay's timer, which all connections of the thread share.
   void arm_tick();
 
   client_context& client_;
@@ -113,7 +114,6 @@ private:
   std::size_t sent_ = 0; // calls to conversations without an outcome
   /// Errors that wait for a fixed time after the command. Key: when to send.
   std::multimap<mono_ms, std::pair<call, caf::error>> held_;
-  std::optional<mono_ms> tick_at_;
   cancel_token cancel_token_; // created for the first page
 };
 

@@ -36,10 +36,22 @@ void client_commands::answer(command_ref ref, const frame::reply& reply) {
   const auto bytes = text.size();
   if (ref.rid)
     client_.push(std::move(text));
+  client_.throttle.on_success();
   end_command(ref, errc::none, bytes);
 }
 
+/// A quota names its own time to wait. `rate_limited` without one comes from a
+/// busy conversation, which may be on another node.
+bool client_commands::is_due_to_overload(const frame::failure& why) const {
+  if (why.code == errc::rate_limited && why.retry_after_ms == 0)
+    return true;
+  return (why.code == errc::rate_limited || why.code == errc::unavailable
+          || why.code == errc::too_many_in_flight)
+         && client_.is_node_overloaded();
+}
+
 void client_commands::fail(command_ref ref, frame::failure why) {
+  const bool is_overload = is_due_to_overload(why);
   if (why.text.empty())
     why.text = describe(why.code);
   if (why.code == errc::overloaded)
@@ -50,6 +62,10 @@ void client_commands::fail(command_ref ref, frame::failure why) {
                                        in_ms(limits::unavailable_wait_max)};
     why.retry_after_ms = static_cast<std::uint32_t>(wait(client_.rng));
   }
+  if (is_overload
+      && client_.throttle.on_refusal(in_ms(ref.since), why.retry_after_ms,
+                                     mono_now(client_.self)))
+    ++client_.node().metrics.frames.read_pauses;
   client_.push(net::encode_failure(ref.rid, why));
   end_command(ref, why.code, 0);
 }

@@ -66,6 +66,7 @@ public:
   }
 
 private:
+  [[nodiscard]] bool is_due_to_overload(const frame::failure& why) const;
   void end_command(command_ref ref, errc code, std::size_t answer_bytes);
 
   client_context& client_;

@@ -8,6 +8,15 @@
 
 namespace caucus {
 
+void client_context::arm_tick(mono_ms due) {
+  if (tick_at && *tick_at <= due)
+    return;
+  tick_at = due;
+  const auto wait = std::max<mono_ms>(due - in_ms(now()), 1);
+  self->send(services->relay, wake_me{static_cast<std::uint32_t>(wait)},
+             connection_actor{self});
+}
+
 void client_context::push(std::string text) {
   if (out)
     out->push({std::make_shared<const std::string>(std::move(text)),

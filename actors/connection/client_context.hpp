@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/connection/connection.hpp"
+#include "actors/connection/read_throttle.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/fresh_seed.hpp"
 #include "model/limits.hpp"
@@ -27,6 +28,14 @@ struct client_context {
   [[nodiscard]] bool is_program() const noexcept {
     return has_key || role == user_role::service;
   }
+
+  [[nodiscard]] bool is_node_overloaded() const {
+    return node().status.overload.is_active(in_ms(now()));
+  }
+
+  /// Asks for a tick at `due`, unless an earlier one is coming. Uses the
+  /// relay's timer, which all connections of the thread share.
+  void arm_tick(mono_ms due);
 
   /// Sends an answer or an event of the session itself to the client.
   void push(std::string text);
@@ -58,6 +67,8 @@ struct client_context {
   key_list provenance{};
   rate_bucket bucket{};      // commands of this connection
   user_quotas::pass quota{}; // empty before hello
+  read_throttle throttle{};
+  std::optional<mono_ms> tick_at{};
   std::minstd_rand rng{fresh_seed()};
   std::optional<user_rights> rights{};
   /// Only without `find`: the conversations that were used last. The user's own

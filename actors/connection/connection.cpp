@@ -56,6 +56,7 @@ public:
       [this](const delivery& delivery) { on_delivery(delivery); },
       [this](const go_away& request) { on_go_away(request); },
       [this](caf::tick_atom) {
+        client_.tick_at.reset();
         calls_.wake();
         advance();
       },
@@ -93,6 +94,23 @@ private:
         charge_site(input.text.size() / items.size());
       advance();
     }
+    ++frames_handled_;
+    limit_reading();
+  }
+
+  /// A busy socket is read again only after its connection's next turn. A quiet
+  /// one has credit left, so it is read at once.
+  void limit_reading() {
+    if (!client_.out)
+      return;
+    const auto now = mono_now(client_.self);
+    const auto& throttle = client_.throttle;
+    client_.out->set_read_limit(
+      frames_handled_
+      + throttle.credit(calls_.count_unanswered(),
+                        client_.node().status.overload.is_active(now), now));
+    if (now < throttle.pause_ends())
+      client_.arm_tick(throttle.pause_ends());
   }
 
   /// A refusal does not stop a client from sending more. A site's debt does.
@@ -133,6 +151,7 @@ private:
     while (client_.out
            && (send_due_calls() || start_next_command() || run_released())) {
     }
+    limit_reading();
     // A part of the price comes with the answer. Hanging up must not avoid it.
     if (!client_.out
         && (requests_ == 0 || client_.is_program()
@@ -484,6 +503,13 @@ private:
     session_.on_renew(ref, request);
   }
 
+  /// Typing is the first work that an overloaded node leaves out.
+  void on(command_ref ref, const person& by, frame::typing_set& request) {
+    if (request.on && client_.is_node_overloaded())
+      return commands_.answer(ref, frame::done{});
+    calls_.call_conversation(ref, by, request.conv, request);
+  }
+
   /// Encrypts the secret of a webhook. The row of another kind of device is not
   /// enough to send it a push.
   void on(command_ref ref, const person& by, frame::push_register& request) {
@@ -623,6 +649,7 @@ private:
   client_calls calls_{client_, commands_};
   client_session session_{client_, commands_, calls_};
   std::shared_ptr<const std::vector<user_id>> watched_; // sorted; null: nobody
+  std::uint64_t frames_handled_ = 0;
   std::uint32_t requests_ = 0; // sent to the router, and without an answer
   std::uint32_t bad_frames_ = 0;
   std::uint32_t anonymous_commands_ = 0;

@@ -43,6 +43,9 @@ void member_marks::add_mark(const conv_call& call, mark_pair wanted,
   context_.start_deadline(promise);
   advance_mark mark{context_.conv, call.user, tried.delivered,
                     tried.read,    hidden,    clears_unread};
+  if (const auto now = mono_now(context_.self);
+      waiting_.empty() && context_.services->status.overload.is_lasting(now))
+    pause_ends_ = now + in_ms(limits::mark_pause_max);
   waiting_.push_back({std::move(mark), call.session, promise});
   propose_when_due();
 }

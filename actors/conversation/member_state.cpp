@@ -112,6 +112,7 @@ void member_state::on(const conv_call& call, const frame::typing_set& request,
   const auto now = mono_now(context_.self);
   if (is_hidden(call) || !usable_rights(call).has(right::send)
       || context_.pacer.wait_ms(now) != 0
+      || (request.on && context_.services->status.overload.is_active(now))
       || !(cached.is_small() || typing_.admit(call.user, request.on, now)))
     return;
   auto outgoing = context_.ephemeral("typing", call.user);

@@ -187,8 +187,8 @@ struct fan_out {
     added_field{&fan_out::except_session, 3},
     added_field{&fan_out::is_public, 3}};
 
-  /// Typing, and the presence of others: an overloaded node may drop these
-  /// first. Not a user's own status, and not the event that a block causes.
+  /// Typing, and the presence of others: a full queue may drop these.
+  /// Not a user's own status, and not the event that a block causes.
   [[nodiscard]] bool is_expendable() const noexcept {
     return is_typing || (is_about_user() && !about.is_profile);
   }
@@ -303,6 +303,8 @@ struct presence_changed {
   presence_status chosen = presence_status::offline;
   bool gone = false;
   std::uint64_t handled = 0;
+  /// Others were not told, because of overload. Asks for a flush after it.
+  bool is_postponed = false;
 };
 
 /// The shard's outbox has rows, or its feed has events that no client is sent.

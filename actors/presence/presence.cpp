@@ -2,6 +2,7 @@
 #include "actors/presence/presence.hpp"
 
 #include "actors/presence/presence_logic.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/requests.hpp"
 #include "model/limits.hpp"
@@ -150,7 +151,7 @@ private:
     save();   // so that a crash does not lose the last-seen time
     report(); // before others are told: if they ask the shard, it must agree
     if (must_announce())
-      refresh();
+      refresh_or_postpone();
   }
 
   void on_down(const session_down& session) {
@@ -165,7 +166,7 @@ private:
     leaving_ = true;
     if (logic_.expire(services_->now())) {
       report();
-      refresh();
+      refresh_or_postpone();
       save();
     }
     leave_if_done();
@@ -194,8 +195,21 @@ private:
            || announced_own_ != logic_.own().status;
   }
 
+  /// Under overload, others do not hear who comes and goes. They get the newest
+  /// status afterwards, so that nobody keeps a wrong one.
+  void refresh_or_postpone() {
+    if (!services_->status.overload.is_active(mono_now(self_)))
+      return refresh();
+    announce_own();
+    if (!std::exchange(is_postponed_, true))
+      self_->send(shard_, presence_changed{.row = logic_.shown(),
+                                           .chosen = logic_.own().status,
+                                           .is_postponed = true});
+  }
+
   void repeat_status() {
     ++handled_;
+    is_postponed_ = false;
     if (logic_.may_repeat(services_->now()))
       announced_.reset();
     if (logic_.has_sessions())
@@ -212,6 +226,10 @@ private:
                      .content = {presence_frame(shown)},
                      .by = origin_,
                      .about = {shown, receivers.groups, receivers.hidden}});
+    announce_own();
+  }
+
+  void announce_own() {
     const auto own = logic_.own();
     if (std::exchange(announced_own_, own.status) != own.status)
       tell_own_sessions(own);
@@ -260,7 +278,7 @@ private:
   }
 
   void leave_if_done() {
-    if (leaving_ && !loading_ && !saving_)
+    if (leaving_ && !loading_ && !saving_ && !is_postponed_)
       self_->send(shard_, presence_changed{logic_.shown(), logic_.own().status,
                                            true, handled_});
   }
@@ -343,6 +361,7 @@ private:
   bool saved_online_;                            // on disk
   std::unique_ptr<delivery> new_profile_;        // not announced yet
   bool loading_ = false;
+  bool is_postponed_ = false;
   std::uint32_t price_ = 0; // of `refresh`, as far as the user's list is known
   /// The status proposed last. `offline`: what is on disk is unknown.
   presence_status wanted_ = presence_status::online;

@@ -47,6 +47,8 @@ struct frame_counts {
   /// Commands that had to wait because of overload, or were refused.
   std::atomic<std::uint64_t> sends_delayed{0};
   std::atomic<std::uint64_t> sends_refused{0};
+  /// Pauses in reading clients that ignore `retry_after_ms`.
+  std::atomic<std::uint64_t> read_pauses{0};
   std::atomic<std::uint64_t> appends{0};
   std::atomic<std::uint64_t> silent_streams{0};
 };

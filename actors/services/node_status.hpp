@@ -1,6 +1,7 @@
 // What actors publish about the state of their node.
 #pragma once
 
+#include "actors/services/overload_signal.hpp"
 #include "actors/services/read_floor.hpp"
 #include "cluster/disk_judge.hpp"
 
@@ -50,6 +51,8 @@ struct node_status {
   std::atomic<unsigned> feed_awaited{0};
 
   read_floor reads; // whether histories can be read from this node's own tables
+
+  overload_signal overload;
 
   /// How much room the disk of this node has. The disk guard updates it.
   std::atomic<disk_room> room{disk_room::enough};

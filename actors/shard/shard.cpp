@@ -307,7 +307,7 @@ private:
   /// Waits for the sessions of all nodes, because a presence actor without any
   /// takes its user offline.
   void repeat_presence(mono_ms now) {
-    if (!untold_.empty())
+    if (!untold_.empty() || services_->status.overload.is_active(now))
       return;
     for (auto left = limits::presence_gone_per_tick;
          left > 0 && !to_repeat_.empty(); --left) {
@@ -397,7 +397,11 @@ private:
 
   void on_presence_changed(const presence_changed& change) {
     const auto id = sender_id();
-    if (!users_.changed(id, change.row, change.chosen) || !change.gone)
+    if (!users_.changed(id, change.row, change.chosen))
+      return;
+    if (change.is_postponed)
+      to_repeat_.insert(change.row.user);
+    if (!change.gone)
       return;
     const caf::strong_actor_ptr child = self_->current_sender();
     if (!users_.release(id, change.handled))

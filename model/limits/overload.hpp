@@ -9,6 +9,23 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
+/// A node counts as overloaded for this long after a window of calls was full,
+/// or a relay had more frames than fit into a turn.
+inline constexpr auto overload_hold_time = 1s;
+
+// -- one socket --------------------------------------------------------------
+
+/// Messages that it reads before its connection has handled them. Under
+/// overload it is one, unless the client waits for no answer. Beyond: they stay
+/// in the socket.
+inline constexpr std::size_t read_ahead_messages = 16;
+/// A command that comes this soon after a refusal was probably on its way.
+inline constexpr auto refusal_grace_time = 100ms;
+/// A client that ignores `retry_after_ms` is not read for that time. Each
+/// further refusal adds to the pause, because a message may hold many commands.
+inline constexpr auto read_pause_per_refusal = 50ms;
+inline constexpr auto read_pause_max = 5s;
+
 // -- the connections of one I/O thread ---------------------------------------
 
 /// Their calls to conversations without an answer. Beyond: a connection has one

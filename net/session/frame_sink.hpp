@@ -71,6 +71,10 @@ public:
   /// Makes the client's site pay for input that its user has not paid for.
   virtual void charge_site(std::size_t /*bytes*/) {}
 
+  /// Stops reading once `session_events::on_message` was called `messages`
+  /// times in all. A read that has begun goes on. At first there is no limit.
+  virtual void set_read_limit(std::uint64_t /*messages*/) {}
+
   /// False: the session ends after its commands, and waits for no event.
   [[nodiscard]] virtual bool wants_events() const noexcept { return true; }
 

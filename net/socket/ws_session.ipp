@@ -27,6 +27,8 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <cstdint>
+#include <limits>
 #include <memory>
 #include <span>
 #include <string>
@@ -109,6 +111,12 @@ public:
   void charge_site(std::size_t bytes) override {
     if (phase_ != phase::closed)
       meter().add(bytes);
+  }
+
+  void set_read_limit(std::uint64_t messages) override {
+    read_limit_ = messages;
+    if (phase_ == phase::open)
+      resume_reading();
   }
 
   [[nodiscard]] std::size_t waiting_bytes() const noexcept override {
@@ -218,12 +226,11 @@ private:
     // Binary JSON must not be accepted, so replace it by invalid CBOR.
     if (cbor_ && !is_cbor_frame(message))
       message = "\xBF";
+    ++messages_read_;
     owner_->on_message(message);
     // Free the large buffer, because the session may be idle now.
     std::string{}.swap(large_);
-    if (phase_ == phase::open
-        && queue_.waiting_bytes() > limits::write_queue_pause_bytes) {
-      // The client sends but does not read: leave its commands in the socket.
+    if (must_pause(limits::write_queue_pause_bytes)) {
       paused_ = true;
       timer_.paused(true);
       return;
@@ -231,10 +238,16 @@ private:
     read();
   }
 
+  /// Commands stay in the socket if the owner wants no more, or if the client
+  /// sends but does not read.
+  [[nodiscard]] bool must_pause(std::size_t waiting_bytes_max) const {
+    return phase_ == phase::open
+           && (messages_read_ >= read_limit_
+               || queue_.waiting_bytes() > waiting_bytes_max);
+  }
+
   void resume_reading() {
-    if (!paused_
-        || (phase_ == phase::open
-            && queue_.waiting_bytes() > limits::write_queue_pause_bytes / 2))
+    if (!paused_ || must_pause(limits::write_queue_pause_bytes / 2))
       return;
     paused_ = false;
     timer_.paused(false);
@@ -411,13 +424,15 @@ private:
   session_timer timer_;
   std::string large_;      // a message that is too long for `first_`
   std::size_t filled_ = 0; // bytes of the message read so far
+  std::uint64_t messages_read_ = 0;
+  std::uint64_t read_limit_ = std::numeric_limits<std::uint64_t>::max();
   mono_ms free_ping_at_ = 0;
   phase phase_ = phase::open;
   close_code close_code_ = close_code::internal;
   bool cbor_ = false; // messages are binary
   bool dirty_ = false;
   bool pinging_ = false;
-  bool paused_ = false;     // does not read: too many replies wait
+  bool paused_ = false;     // see `must_pause`
   bool overflowed_ = false; // `flush` must end the session: `push` cannot
   bool close_sent_ = false;
   std::array<char, 128> first_; // large enough for most messages

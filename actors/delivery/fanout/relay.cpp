@@ -169,6 +169,8 @@ private:
       queue_.serve_next([this, now](const auto& next) {
         return deliver(next.frame, now - next.since);
       });
+    if (!queue_.empty())
+      services_->status.overload.report(now);
     for (auto& report : queue_.take_reports(now))
       self_->send(services_->actors.router, std::move(report));
     if (budget_.is_spent()) {

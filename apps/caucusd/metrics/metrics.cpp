@@ -162,7 +162,10 @@ void append_frame_metrics(std::string& out, const frame_counts& counts) {
            counts.silent_streams},
           {"caucus_sends_refused_total",
            "Commands that got rate_limited because of overload.",
-           counts.sends_refused}});
+           counts.sends_refused},
+          {"caucus_read_pauses_total",
+           "Pauses in reading clients that ignore retry_after_ms.",
+           counts.read_pauses}});
   append_histogram(out, "caucus_fan_out_delay_seconds",
                    "Time that a frame waited for its conversation's turn.",
                    counts.delay_ms, ms_as_seconds);

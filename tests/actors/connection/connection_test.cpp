@@ -324,6 +324,8 @@ TEST_CASE_FIXTURE(connection_fixture,
   CHECK(calls.size() == 2);
   advance(limits::call_wait_max + 1ms);
   say(busy, R"({"op":"typing","conv":"g:2","on":true})");
+  CHECK(calls.size() == 2); // typing is dropped
+  say(busy, R"({"op":"conv.leave","conv":"g:2"})");
   CHECK(calls.size() == 3); // another conversation does not wait
   send(busy, "4");
   const auto refusals = out->take();
@@ -336,6 +338,23 @@ TEST_CASE_FIXTURE(connection_fixture,
   }
   CHECK(calls.size() == 4);
   CHECK(*conn_services->calls_sent == limits::thread_calls_max);
+}
+
+TEST_CASE_FIXTURE(
+  connection_fixture,
+  "a client that ignores retry_after_ms is not read for a time") {
+  const auto conn = enter("alice", out);
+  script.on_conv = [](const conv_call&) -> caf::result<frame::reply> {
+    return caf::make_error(errc::rate_limited);
+  };
+  constexpr auto command = R"({"op":"conv.leave","conv":"g:1"})";
+  say(conn, command);
+  CHECK(out->read_limit == 2 + limits::read_ahead_messages);
+  advance(limits::refusal_grace_time);
+  say(conn, command);
+  CHECK(out->read_limit == 3);
+  advance(limits::unavailable_wait_max);
+  CHECK(out->read_limit == 4);
 }
 
 } // namespace connection_test

@@ -115,4 +115,19 @@ TEST_CASE_FIXTURE(with_readers,
   CHECK(answers->size() == 2);
 }
 
+TEST_CASE_FIXTURE(with_readers,
+                  "overload drops typing first, and delays marks if it lasts") {
+  make_room(3);
+  overload_for(std::chrono::milliseconds{limits::overload_hold_time} / 2);
+  REQUIRE(ask_conv("u1", room, frame::typing_set{room, true}));
+  CHECK(events("typing").empty());
+  read("u1", 1);
+  CHECK(answers->size() == 1);
+  overload_for(limits::overload_hold_time);
+  read("u2", 1);
+  CHECK(answers->size() == 1);
+  overload_for(limits::mark_pause_max);
+  CHECK(answers->size() == 2);
+}
+
 } // namespace member_marks_test

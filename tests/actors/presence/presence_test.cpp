@@ -386,4 +386,21 @@ TEST_CASE_FIXTURE(with_friends,
   CHECK(heard_by("bob", "ann") == list{"online"});
 }
 
+TEST_CASE_FIXTURE(with_friends,
+                  "under overload, friends get only the status after it") {
+  up("bob", 1);
+  forget();
+  overload_for(1s);
+  up("ann", 2);
+  down("bob", 1);
+  overload_for(60s);
+  CHECK(heard_by("bob", "ann").empty());
+  CHECK(heard_by("ann", "bob").empty());
+  const auto with_bob = system().registry().running();
+  advance(6s);
+  CHECK(heard_by("bob", "ann") == list{"online"});
+  CHECK(heard_by("ann", "bob") == list{"offline"});
+  CHECK(system().registry().running() == with_bob - 1);
+}
+
 } // namespace presence_test

@@ -122,6 +122,21 @@ TEST_CASE("reading pauses while the client does not read its answers") {
   CHECK(rig.received.size() == 2);
 }
 
+TEST_CASE("messages beyond the owner's limit stay in the socket") {
+  session_rig rig;
+  rig.connect();
+  rig.owner->out->set_read_limit(1);
+  for (const auto* text : {"a", "b", "c"})
+    rig.send(text);
+  CHECK(rig.owner->messages.size() == 1);
+  rig.owner->out->set_read_limit(2);
+  rig.run();
+  CHECK(rig.owner->messages == std::vector<std::string>{"a", "b"});
+  rig.owner->out->close(close_code::going_away);
+  rig.run();
+  CHECK(rig.owner->code == close_code::going_away);
+}
+
 TEST_CASE("a binary frame closes with 1003") {
   session_rig rig;
   rig.connect();

@@ -1,0 +1,43 @@
+// Tests how far a client's socket may be read.
+#include "actors/connection/read_throttle.hpp"
+
+#include <doctest/doctest.h>
+
+namespace read_throttle_test {
+
+using namespace caucus;
+
+TEST_CASE("under overload, only quiet sockets are read ahead") {
+  const read_throttle throttle;
+  CHECK(throttle.credit(9, false, 0) == limits::read_ahead_messages);
+  CHECK(throttle.credit(0, true, 0) == limits::read_ahead_messages);
+  CHECK(throttle.credit(1, true, 0) == 1);
+}
+
+TEST_CASE("a client that waits as it was told is never paused") {
+  read_throttle throttle;
+  CHECK_FALSE(throttle.on_refusal(1000, 800, 1000));
+  CHECK_FALSE(throttle.on_refusal(1050, 800, 1300)); // was on its way
+  CHECK_FALSE(throttle.on_refusal(1800, 800, 1800));
+  CHECK(throttle.credit(0, false, 1800) == limits::read_ahead_messages);
+}
+
+TEST_CASE("after a bounded pause, each success allows one more call") {
+  read_throttle throttle;
+  throttle.on_refusal(1000, 800, 1000);
+  CHECK(throttle.on_refusal(1200, 800, 1200));
+  CHECK(throttle.credit(0, false, 1800) == 0);
+  for (int i = 0; i < 1000; ++i)
+    throttle.on_refusal(1200, 800, 1200);
+  const auto end = 1200 + in_ms(limits::read_pause_max);
+  CHECK(throttle.pause_ends() == end);
+  CHECK(throttle.credit(0, false, end) == 1);
+  CHECK(throttle.credit(1, false, end) == 0);
+  throttle.on_success();
+  CHECK(throttle.credit(1, false, end) == 1);
+  for (std::size_t i = 0; i < limits::in_flight_max; ++i)
+    throttle.on_success();
+  CHECK(throttle.credit(1, false, end) == limits::read_ahead_messages);
+}
+
+} // namespace read_throttle_test
