@@ -2,17 +2,16 @@
 // take at most 100 ms. All nodes share one core, and the generator has another.
 // scripts/bench/day.sh runs it, and explains the options.
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { addKey } from "../tests/process/lib/back_end.mjs";
 import { adminAt } from "../tests/process/lib/caucus.mjs";
 import { Client } from "../tests/process/lib/client.mjs";
 import { Cluster } from "../tests/process/lib/cluster.mjs";
-import { binary } from "../tests/process/lib/node.mjs";
-import { parallel, rest } from "../tests/process/lib/wait.mjs";
+import { parallel } from "../tests/process/lib/wait.mjs";
+import { Generator, UNLIMITED } from "./generator.mjs";
 
 const P99_MAX_US = 100_000;
 /// A run also fails if pages, searches and reconnects are slower than this.
@@ -32,25 +31,8 @@ const cores = /Cpus_allowed_list:\s*(.*)/.exec(readFileSync("/proc/self/status")
 assert(cores.length > 1, "this benchmark needs two cores");
 const save = (name, report) => writeFileSync(join(results, `${name}.json`), JSON.stringify(report));
 
-/// Returns the report of `caucus load`, or null if the people could not come online.
-/// Later runs reuse the people of earlier ones.
-async function runDay({ nodes, key }, users, seconds, onOnline = () => {}) {
-  const file = join(nodes[0].data, "day.json");
-  rmSync(file, { force: true });
-  const load = spawn("taskset", ["-c", cores[0], join(dirname(binary), "caucus"), "load",
-    "--scenario", "day", "--users", users, "--seconds", seconds, "--key", key,
-    "--user-prefix", "day", "--json", file,
-    ...nodes.flatMap(({ ws, pid }) => ["--url", ws, "--server-pid", pid])],
-  { stdio: ["ignore", "inherit", "pipe"] });
-  let said = "";
-  load.stderr.on("data", (text) => {
-    said = (said + text).slice(-300);
-    if (text.includes("acknowledged")) onOnline();
-  });
-  const [code] = await once(load, "close");
-  if (code !== 0) console.log(said);
-  return existsSync(file) ? JSON.parse(readFileSync(file)) : null;
-}
+const startDay = (generator, users, seconds) =>
+  generator.start("--scenario", "day", "--users", users, "--seconds", seconds);
 
 /// The next number of people to try, or 0 at the end. `best` is the report of the
 /// largest run that passed, and `failed` the size of the smallest that did not.
@@ -63,17 +45,17 @@ function chooseSize(best, failed) {
   return Math.min(PEOPLE_MAX, Math.max(passed + COMPANY, COMPANY * Math.round(guess / COMPANY)));
 }
 
-async function findCapacity(server) {
+async function findCapacity(generator) {
   let best = null;
   let failed = Infinity;
   for (let users = Number(options.users); users > 0; users = chooseSize(best, failed)) {
-    const report = await runDay(server, users, options.seconds);
+    const report = await startDay(generator, users, options.seconds).report;
     if (report?.good && report.delivery.p99_us <= P99_MAX_US
       && report.errand.p99_us <= ANSWER_P99_MAX_US) best = report;
     else failed = users;
   }
   assert(best, "even the smallest run was too slow");
-  const count = server.nodes.length;
+  const count = generator.nodes.length;
   console.log(`\n${count} node(s): ${best.users} people online for each core (${failed < Infinity
     ? `${failed} are too many` : "the generator can open no more sessions"})\n`);
   save(`day-${count}`, { ...best, too_many: failed });
@@ -81,7 +63,7 @@ async function findCapacity(server) {
 
 /// Writes messages all over the shards. Returns a function that deletes and purges them.
 async function preparePurge({ nodes: [node], key }) {
-  const client = await Client.open(node, { user: "day", token: key });
+  const client = await Client.open(node, { user: "load", token: key });
   const messages = await parallel(Array.from({ length: 100 }), 8, async (_, i) => {
     const { conv } = await client.ask("conv.put", { conv: `a:purged-${i}` });
     return { conv, seq: (await client.send(conv, "a secret")).seq };
@@ -94,19 +76,20 @@ async function preparePurge({ nodes: [node], key }) {
 }
 
 /// One long run with a purge in the middle.
-async function recordTimeline(server) {
+async function recordTimeline(generator) {
   const seconds = 60 * options.minutes;
-  const purge = await preparePurge(server);
-  const purgeLater = async () => {
-    await rest(seconds * 500);
+  const purge = await preparePurge(generator);
+  const day = startDay(generator, options.users, seconds);
+  const purged = day.begun.then(async () => {
+    await Promise.race([sleep(seconds * 500, null, { ref: false }), day.report]);
     const began = Date.now();
     await purge();
     return [seconds / 2, seconds / 2 + (Date.now() - began) / 1000];
-  };
-  let purged;
-  const report = await runDay(server, options.users, seconds, () => { purged ??= purgeLater(); });
+  });
+  purged.catch(() => {}); // awaited below
+  const report = await day.report;
   assert(report, "the people did not come online");
-  const nodes = server.nodes.length;
+  const nodes = generator.nodes.length;
   save(`long-day-${nodes}`, { ...report, nodes, purge_s: await purged });
   assert(report.good, "the run had errors or losses");
 }
@@ -116,12 +99,11 @@ for (const count of options.nodes.split(",")) {
   try {
     for (let i = 0; i < count; ++i)
       await cluster.launch({ begins: i === 0, wrap: ["taskset", "-c", cores.at(-1)],
-        // One service creates all people.
-        args: ["--commands-per-second", "0", "--user-commands-per-second", "0"] });
+        args: UNLIMITED });
     await cluster.ready();
     await cluster.leadersPlaced();
-    const server = { nodes: cluster.nodes, key: await addKey(cluster.nodes[0], "day") };
-    await (options.minutes ? recordTimeline : findCapacity)(server);
+    const generator = await Generator.of(cluster.nodes, { wrap: ["taskset", "-c", cores[0]] });
+    await (options.minutes ? recordTimeline : findCapacity)(generator);
   } finally {
     await cluster.remove();
   }

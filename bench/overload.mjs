@@ -1,58 +1,97 @@
-// Measures one node that is offered more than it can deliver, by senders who
-// ignore `rate_limited`. A quiet pair chats beside them. scripts/bench/overload.sh
-// runs it.
+// Measures a quiet pair beside overload. Fails if the pair is refused, or if its
+// wait grows. scripts/bench/overload.sh runs it.
 //
-// Usage: node overload.mjs RESULTS SECONDS SHAPE TIMES...
-// SHAPE is `pairs` or `room`. The first run finds the node's capacity. Each
-// further one offers TIMES that much, and writes RESULTS/overload-SHAPE-TIMES.json.
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { Node, binary } from "../tests/process/lib/node.mjs";
-import { Chatters } from "../tests/process/lib/traffic/chatters.mjs";
+// Usage: node overload.mjs RESULTS SECONDS SHAPE...
+// A SHAPE is in `SHAPES`, or `failover`. Each writes RESULTS/overload-SHAPE.json.
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Cluster } from "../tests/process/lib/cluster.mjs";
+import { Node } from "../tests/process/lib/node.mjs";
+import { Chatters, figures } from "../tests/process/lib/traffic/chatters.mjs";
+import { parallel, rest, until } from "../tests/process/lib/wait.mjs";
+import { Generator, UNLIMITED } from "./generator.mjs";
 
+/// Senders who ignore `rate_limited`. The window finds their node's capacity.
 const SHAPES = {
-  pairs: { window: 1024, options: ["--connections", "2000", "--users", "64"] },
-  room: { window: 128,
-    options: ["--scenario", "fanout", "--connections", "3000", "--members", "3000"] },
+  pairs: { window: 1024, options: ["--connections", 2000, "--users", 64] },
+  room: { window: 128, options: ["--scenario", "fanout", "--connections", 3000, "--members", 3000] },
+  commands: { window: 1024, options: ["--connections", 2000, "--users", 2000] },
 };
+const TIMES_CAPACITY = 3;
+const FAILOVER_PEOPLE = 9000;
+/// The last third of a run may be so much slower than the first. With a queue
+/// that grows steadily, it is five times as slow.
+const GROWTH_MAX = 2;
+const NOISE_MS = 50;
 
-const [results, seconds, shape, ...factors] = process.argv.slice(2);
+const [results, seconds, ...shapes] = process.argv.slice(2);
 
-/// Loads a new node. Returns the generator's report, with the quiet pair's times
-/// and with what the node's memory has grown by in the second half.
-async function measure(...pace) {
-  const node = await Node.start({ args: ["--connections-per-user", "0",
-    "--commands-per-second", "0", "--user-commands-per-second", "0"] });
-  const file = join(results, "overload.tmp");
+/// Returns the times of the pair from now on, and its median in each third.
+async function timePair(pair) {
+  const thirds = [];
+  for (let i = 0; i < 3; ++i) {
+    const from = pair.times.length;
+    await rest(seconds * 1000 / 3);
+    thirds.push(pair.times.slice(from));
+  }
+  const from = pair.times.length;
+  await pair.end();
+  thirds[2].push(...pair.times.slice(from));
+  return { ...figures(thirds.flat()), thirds: thirds.map((times) => figures(times).p50) };
+}
+
+async function loadNewNode(options) {
+  const node = await Node.start({ args: UNLIMITED });
   try {
     const pair = await Chatters.begin(node, ...await node.accounts("ann", "bob"));
-    const load = spawn(join(dirname(binary), "caucus"), ["load", "--url",
-      node.http.replace("http", "ws"), "--seconds", seconds, "--json", file,
-      ...SHAPES[shape].options, ...pace], { stdio: ["ignore", "ignore", "pipe"] });
-    const memory = []; // at each line of progress
-    load.stderr.on("data", (text) => {
-      if (text.includes("acknowledged")) memory.push(node.rss());
-    });
-    await once(load, "close");
-    const { acks_per_s, deliveries_per_s, errors } = JSON.parse(readFileSync(file));
-    return { acks_per_s, deliveries_per_s, refusals: errors, quiet_ms: await pair.end(),
-      rss_growth_bytes: memory.at(-1) - memory[memory.length >> 1] };
+    const load = (await Generator.of([node])).start("--seconds", seconds, ...options);
+    await load.begun;
+    const quiet_ms = await timePair(pair);
+    const rss_bytes = node.rss();
+    const { acks_per_s, deliveries_per_s, errors } = await load.report;
+    return { acks_per_s, deliveries_per_s, refusals: errors, quiet_ms, rss_bytes };
   } finally {
-    rmSync(file, { force: true });
     await node.remove();
   }
 }
 
-const peak = await measure("--window", `${SHAPES[shape].window}`);
-for (const factor of factors) {
-  const rate = Math.round(factor * peak.acks_per_s);
-  const result = { ...await measure("--rate", `${rate}`),
+async function flood({ window, options }) {
+  const peak = await loadNewNode([...options, "--window", window]);
+  return { ...await loadNewNode([...options, "--rate", TIMES_CAPACITY * peak.acks_per_s]),
     peak_deliveries_per_s: peak.deliveries_per_s };
-  console.log(`${shape}, ${factor} times the capacity (${rate} sends a second): ${
-    Math.round(result.deliveries_per_s)} of ${Math.round(peak.deliveries_per_s)
-  } deliveries a second; the quiet pair waited ${result.quiet_ms.max} ms at most; ${
-    result.rss_growth_bytes >> 20} MiB more memory; ${JSON.stringify(result.refusals)}`);
-  writeFileSync(join(results, `overload-${shape}-${factor}.json`), JSON.stringify(result));
+}
+
+/// One of three nodes dies during the day, and its people return at once.
+async function failOver() {
+  const cluster = await Cluster.start(3, { args: UNLIMITED });
+  const [survivor, , victim] = cluster.nodes;
+  const countConnections = async () => (await parallel(cluster.alive, 3, async (node) =>
+    Number(/^caucus_connections (\d+)/m.exec(await node.metrics())[1]))).reduce((a, b) => a + b);
+  let load;
+  try {
+    await cluster.leadersPlaced();
+    const users = await survivor.accounts("ann", "bob");
+    load = (await Generator.of(cluster.nodes, { measured: [] })).start("--scenario", "day",
+      "--users", FAILOVER_PEOPLE, "--seconds", 3600);
+    await load.begun;
+    const pair = await Chatters.begin(survivor, ...users);
+    await victim.kill();
+    const quiet_ms = await timePair(pair);
+    await until("the people to be back", // a few are always away
+      async () => await countConnections() > 0.95 * FAILOVER_PEOPLE);
+    return { quiet_ms };
+  } finally {
+    await load?.stop();
+    await cluster.remove();
+  }
+}
+
+for (const shape of shapes) {
+  const result = await (shape === "failover" ? failOver() : flood(SHAPES[shape]));
+  const { max, thirds } = result.quiet_ms;
+  console.log(`${shape}: the quiet pair waited ${max} ms at most, and ${
+    thirds.join(", ")} ms in the median of each third\n`);
+  writeFileSync(join(results, `overload-${shape}.json`), JSON.stringify(result));
+  assert(thirds[2] <= GROWTH_MAX * thirds[0] + NOISE_MS, "the quiet pair's wait grows");
 }

@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# Offers one node three times what it can deliver (figure F12): first in 32 pairs
-# with 2,000 sessions, then in one room of 3,000. Takes two minutes.
+# Measures a quiet pair beside overload (figure F12). One node is offered three
+# times its capacity: in 32 `pairs` with 2,000 sessions, in a `room` of 3,000, and
+# by the `commands` of 1,000 pairs. In `failover`, a dead node's people return.
 #
-# Usage: overload.sh [BUILD_DIR]       (default: build/release)
+# Usage: overload.sh [BUILD_DIR [SHAPE]...]       (default: build/release, all)
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
 . "$root/scripts/bench/javascript.sh"
 
-for shape in pairs room; do
-  run_benchmark overload 20 "$shape" 3
-done
+shapes=("${@:2}")
+[ "${#shapes[@]}" != 0 ] || shapes=(pairs room commands failover)
+run_benchmark overload 15 "${shapes[@]}"

@@ -53,6 +53,7 @@ if [ "${1:-}" = --full ]; then
   part "one node" "$root/scripts/bench/load.sh" "$root/build/release" full
   part "clusters" "$root/scripts/bench/cluster.sh" "$root/build/release" full
   part "people on all nodes" "$root/scripts/bench/spread.sh" "$root/build/release" full
+  part "many quiet conversations" "$root/scripts/bench/pairs.sh"
   part "large groups" "$root/scripts/bench/large_group.sh"
   part "overload" "$root/scripts/bench/overload.sh"
   part "peers" "$root/scripts/bench/peers.sh"

@@ -128,6 +128,8 @@ void client::on_frame(std::string_view frame) {
 }
 
 void client::on_closed(const closing& how) {
+  if (crowd_.reconnect)
+    return crowd_.reconnect(*this);
   crowd_.lose(how.why);
 }
 

@@ -117,6 +117,9 @@ public:
   std::function<void(const client&, const frame_item&)> on_event;
   /// If set, it says `hello` on each new socket. Then do not use `open`.
   std::function<void(const client&)> greet;
+  /// If set, it takes over a session that has closed, and `lost` does not count
+  /// it.
+  std::function<void(const client&)> reconnect;
 
 private:
   friend class client;

@@ -17,6 +17,8 @@ namespace {
 
 /// As in web/views/composer.js.
 constexpr double typing_repeat_seconds = 3;
+/// Unlike real clients, a dead node's people all return at once.
+constexpr auto reconnect_pause = std::chrono::milliseconds{100};
 constexpr auto input_poll_interval = std::chrono::milliseconds{10};
 
 } // namespace
@@ -57,12 +59,18 @@ void busy_day::connect_all() {
 
 void busy_day::start() {
   is_running_ = true;
+  run_.crowd.reconnect = [this](const client& session) {
+    ++run_.report.totals.errors["connection_lost"];
+    pages_[session.number].disconnect();
+    return_at(loop::clock::now() + reconnect_pause, session.number);
+  };
   for (const auto& habit : habits::rates)
     schedule(habit, loop::clock::now());
 }
 
 void busy_day::stop() {
   is_running_ = false;
+  run_.crowd.reconnect = {};
   for (const auto person : std::exchange(away_, {}))
     pages_[person].connect();
 }
