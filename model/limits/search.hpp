@@ -29,7 +29,7 @@ inline constexpr std::uint32_t search_units_max = 20'000;
 inline constexpr std::size_t search_lookup_pages_max = 4000;
 
 /// How long changes gather before they are indexed, unless a search needs them.
-inline constexpr std::chrono::milliseconds index_interval{1000};
+inline constexpr std::chrono::milliseconds index_interval{5000};
 /// Short messages in one transaction of an index. A search may wait for one.
 inline constexpr std::size_t index_step_messages = 1000;
 /// Short messages that a search indexes first. Beyond: `incomplete`.
@@ -38,7 +38,7 @@ inline constexpr std::size_t search_catch_up_messages = 5000;
 /// index checks all of the shard's conversations.
 inline constexpr std::size_t changed_conversations_max = 4096;
 /// Rounds that an index rests after it has failed twice in a row.
-inline constexpr unsigned index_retry_rounds = 60;
+inline constexpr unsigned index_retry_rounds = 12;
 /// Messages in a part of an index, which a purge rebuilds as a whole. Beyond:
 /// new blocks go to another part, and the blocks of this one still grow.
 inline constexpr std::int64_t index_part_messages = 8192;
