@@ -26,6 +26,7 @@
 #include "actors/replica/disk_writers.hpp"
 #include "actors/replica/replica.hpp"
 #include "actors/replica/snapshot_transfer.hpp"
+#include "actors/runtime/scheduler.hpp"
 #include "actors/search/indexer.hpp"
 #include "actors/sequencer/sequencer.hpp"
 #include "actors/services/event_writer.hpp"
@@ -75,8 +76,7 @@ caf::actor_system_config& configure(caf::actor_system_config& cfg,
                                     const config& settings,
                                     const remoting_options& remoting,
                                     std::string& problem) {
-  // The default, "stealing", takes seconds for a fan-out to 50,000 actors.
-  cfg.set("caf.scheduler.policy", "sharing");
+  load_scheduler(cfg);
   cfg.set("caf.scheduler.max-threads", settings.worker_threads);
   cfg.set("caf.scheduler.max-throughput", limits::actor_messages_per_turn);
   // Not connections: a clock and three counters would add to each delivery.
