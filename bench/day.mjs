@@ -25,7 +25,8 @@ const PEOPLE_MAX = COMPANY * Math.floor(Math.min(25_000,
 
 const { positionals: [results], values: options } = parseArgs({ allowPositionals: true, options: {
   nodes: { type: "string", default: "1,3" }, users: { type: "string", default: "1800" },
-  seconds: { type: "string", default: "90" }, minutes: { type: "string" } } });
+  seconds: { type: "string", default: "60" }, runs: { type: "string", default: "3" },
+  minutes: { type: "string" } } });
 
 const cores = /Cpus_allowed_list:\s*(.*)/.exec(readFileSync("/proc/self/status"))[1].split(/\D/);
 assert(cores.length > 1, "this benchmark needs two cores");
@@ -40,25 +41,37 @@ function chooseSize(best, failed) {
   const passed = best?.users ?? 0;
   if (failed - passed <= Math.max(COMPANY, PRECISION * passed) || passed >= PEOPLE_MAX) return 0;
   // Waits grow quickly once the core is four fifths busy.
-  const guess = failed < Infinity ? (passed + failed) / 2
-    : passed * Math.min(3, Math.max(1.2, 0.8 / best.server.cpu_share));
-  return Math.min(PEOPLE_MAX, Math.max(passed + COMPANY, COMPANY * Math.round(guess / COMPANY)));
+  const guess = !best ? failed / (1 + PRECISION)
+    : failed < Infinity ? (passed + failed) / 2
+      : passed * Math.min(3, Math.max(1 + PRECISION, 0.8 / best.server.cpu_share));
+  const size = COMPANY * (best ? Math.floor : Math.ceil)(guess / COMPANY);
+  return Math.min(PEOPLE_MAX, failed - COMPANY, Math.max(passed + COMPANY, size));
 }
 
-async function findCapacity(generator) {
+/// Returns the report of the largest attempt that passed.
+async function findCapacity(generator, firstSize) {
   let best = null;
   let failed = Infinity;
-  for (let users = Number(options.users); users > 0; users = chooseSize(best, failed)) {
+  for (let users = firstSize; users > 0; users = chooseSize(best, failed)) {
     const report = await startDay(generator, users, options.seconds).report;
     if (report?.good && report.delivery.p99_us <= P99_MAX_US
       && report.errand.p99_us <= ANSWER_P99_MAX_US) best = report;
     else failed = users;
   }
   assert(best, "even the smallest run was too slow");
-  const count = generator.nodes.length;
-  console.log(`\n${count} node(s): ${best.users} people online for each core (${failed < Infinity
-    ? `${failed} are too many` : "the generator can open no more sessions"})\n`);
-  save(`day-${count}`, { ...best, too_many: failed });
+  console.log(`\n${generator.nodes.length} node(s): ${best.users} people online for each core (${
+    failed < Infinity ? `${failed} are too many` : "the generator can open no more sessions"})\n`);
+  return best;
+}
+
+/// Saves the median run, with the results of all.
+async function recordCapacity(generator) {
+  const runs = [];
+  while (runs.length < options.runs)
+    runs.push(await findCapacity(generator, runs.at(-1)?.users ?? Number(options.users)));
+  runs.sort((a, b) => a.users - b.users);
+  save(`day-${generator.nodes.length}`,
+    { ...runs[runs.length >> 1], runs: runs.map(({ users }) => users) });
 }
 
 /// Writes messages all over the shards. Returns a function that deletes and purges them.
@@ -103,7 +116,7 @@ for (const count of options.nodes.split(",")) {
     await cluster.ready();
     await cluster.leadersPlaced();
     const generator = await Generator.of(cluster.nodes, { wrap: ["taskset", "-c", cores[0]] });
-    await (options.minutes ? recordTimeline : findCapacity)(generator);
+    await (options.minutes ? recordTimeline : recordCapacity)(generator);
   } finally {
     await cluster.remove();
   }

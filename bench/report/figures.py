@@ -165,14 +165,29 @@ def large_groups(run):
                       run.get(part, "quiet_pair_max_ms"), "ms", 1000)
 
 
+def quiet_pairs(run):
+    yield at_most("CPU per send, 3 replicas, 400 pairs, 1,000 /s",
+                  run.get("pairs-400", "server", "cpu_us_per_unit"), "us", 700)
+    yield by_ratio("sends, 3 replicas, 2,000 pairs",
+                   run.get("pairs-2000", "acks_per_s"), "/s", "16 pairs",
+                   run.get("pairs-16", "acks_per_s"), least=0.5)
+
+
 def overload(run):
-    for shape, name in (("pairs", "32 pairs"), ("room", "a room of 3,000")):
-        part = f"overload-{shape}-3"
-        yield at_most(f"F12 longest wait of a quiet pair, overload in {name}",
-                      run.get(part, "quiet_ms", "max"), "ms", 1000)
-        yield by_ratio(f"F12 deliveries, overload in {name}",
-                       run.get(part, "deliveries_per_s"), "/s", "at capacity",
-                       run.get(part, "peak_deliveries_per_s"), least=0.8)
+    for shape, name in (("pairs", "overload in 32 pairs"),
+                        ("room", "overload in a room of 3,000"),
+                        ("commands", "overload in 1,000 pairs"),
+                        ("failover", "a dead node's 3,000 people return")):
+        part = f"overload-{shape}"
+        yield at_most(f"F12 longest wait of a quiet pair, {name}",
+                      run.get(part, "quiet_ms", "max"), "ms", 500)
+        first, _, last = run.get(part, "quiet_ms", "thirds") or (None,) * 3
+        yield Figure(f"   its median in the last third ({shape})", last, "ms",
+                     beside="the first third", limit=first)
+        if shape != "failover":
+            yield by_ratio(f"F12 deliveries, {name}",
+                           run.get(part, "deliveries_per_s"), "/s", "at capacity",
+                           run.get(part, "peak_deliveries_per_s"), least=0.8)
 
 
 def killed(run):
@@ -228,8 +243,8 @@ def all_figures(run):
     """Yields all figures of a full run, and the measured ones of a partial
     run."""
     for part in (real_clients, fan_out, sends, peers_durable, idle, cluster,
-                 killed, growth, actors, replication, spread, large_groups,
-                 overload):
+                 killed, growth, actors, replication, spread, quiet_pairs,
+                 large_groups, overload):
         for figure in part(run):
             if run.whole or figure.value is not None:
                 yield figure

@@ -5,7 +5,8 @@
 # Usage: day.sh [BUILD_DIR [OPTION]...]     (any folder with caucusd and caucus)
 #   --nodes 1,3     the sizes of the clusters
 #   --users 1800    the first number of people to try
-#   --seconds 90    the length of each attempt. Shorter ones miss the clients'
+#   --runs 3        how often to search, on the same nodes
+#   --seconds 60    the length of each attempt. Shorter ones miss the clients'
 #                   checkpoints, and the people who come back
 #   --minutes N     does not search, but runs --users people for so long, with a
 #                   purge in the middle. Draws bench/long-day-NODES.svg
