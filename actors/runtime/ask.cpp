@@ -60,7 +60,7 @@ tasks::state_ptr tasks::send_request(caf::scheduled_actor* self,
 }
 
 /// Waits for the timeout of a request that was never sent. With `run_delayed`,
-/// CAF's clock would own the coroutine, and keep it after the actor's end.
+/// the clock would own the coroutine, and keep it after the actor's end.
 task<> delay(caf::scheduled_actor* self, caf::timespan time) {
   const auto id = self->new_request_id(caf::message_priority::normal);
   AWAIT_RESULT(task<>{expect_answer(self, id, time, tasks::unpack<void>)});
