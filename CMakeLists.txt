@@ -69,6 +69,10 @@ caucus_library(redis PUBLIC caucus_net caucus_auth caucus_web CAF::core
                PRIVATE Boost::headers PkgConfig::hiredis CLI11::CLI11
                        spdlog::spdlog)
 caucus_executable(caucusd node)
+# Sanitizers bring their own allocator (docs/internals/decisions/0102).
+if(NOT CAUCUS_SANITIZE)
+  target_link_libraries(caucusd PRIVATE "${mimalloc_LIBRARY}")
+endif()
 caucus_executable(caucus cli)
 caucus_executable(caucus-redis redis)
 

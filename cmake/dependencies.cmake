@@ -57,6 +57,8 @@ endif()
 target_link_libraries(RocksDB::rocksdb INTERFACE "${rocksdb_LIBRARY}"
                       bz2 lz4 snappy z zstd Threads::Threads)
 
+find_library(mimalloc_LIBRARY mimalloc REQUIRED)
+
 # libunistring has no pkg-config file.
 find_path(unistring_INCLUDE_DIR uninorm.h REQUIRED)
 find_library(unistring_LIBRARY unistring REQUIRED)
