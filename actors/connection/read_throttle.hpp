@@ -20,15 +20,19 @@ public:
   /// Call this when overload has refused a command that came at `arrived`.
   /// True: a pause begins.
   bool on_refusal(mono_ms arrived, mono_ms retry_after, mono_ms now) {
-    const bool was_too_early
-      = arrived >= refused_at_ + in_ms(limits::refusal_grace_time)
-        && arrived < retry_at_;
+    if (is_forgotten(now))
+      early_commands_ = 0;
+    if (arrived >= refused_at_ + in_ms(limits::refusal_grace_time)
+        && arrived < retry_at_)
+      ++early_commands_;
+    const auto retry_at
+      = now + std::max(retry_after, in_ms(limits::unavailable_wait_min));
     if (now >= retry_at_) {
       refused_at_ = now;
-      retry_at_
-        = now + std::max(retry_after, in_ms(limits::unavailable_wait_min));
+      retry_at_ = retry_at;
     }
-    if (!was_too_early && !is_throttled())
+    retry_at_ = std::min(retry_at_, retry_at);
+    if (!is_throttled(now))
       return false;
     window_ = 1;
     const auto end = std::max(pause_ends_, retry_at_)
@@ -37,7 +41,7 @@ public:
              pause_ends_, std::min(end, now + in_ms(limits::read_pause_max)));
   }
 
-  void on_success() { window_ += is_throttled() ? 1 : 0; }
+  void on_success() { ++window_; }
 
   [[nodiscard]] mono_ms pause_ends() const { return pause_ends_; }
 
@@ -45,20 +49,25 @@ public:
   /// to conversations that have no answer.
   [[nodiscard]] std::size_t credit(std::size_t calls, bool is_overloaded,
                                    mono_ms now) const {
-    if (is_throttled())
+    if (is_throttled(now))
       return now >= pause_ends_ && calls < window_ ? 1 : 0;
     return is_overloaded && calls > 0 ? 1 : limits::read_ahead_messages;
   }
 
 private:
-  [[nodiscard]] bool is_throttled() const {
-    return window_ < limits::in_flight_max;
+  [[nodiscard]] bool is_forgotten(mono_ms now) const {
+    return now - refused_at_ >= in_ms(limits::read_throttle_time);
+  }
+
+  [[nodiscard]] bool is_throttled(mono_ms now) const {
+    return early_commands_ > limits::early_commands_max && !is_forgotten(now);
   }
 
   mono_ms refused_at_ = 0;
-  mono_ms retry_at_ = 0;
+  mono_ms retry_at_ = 0; // the earliest time that the client was told since
   mono_ms pause_ends_ = 0;
-  std::size_t window_ = limits::in_flight_max;
+  std::size_t early_commands_ = 0;
+  std::size_t window_ = 0;
 };
 
 } // namespace caucus

@@ -50,7 +50,7 @@ void member_marks::add_mark(const conv_call& call, mark_pair wanted,
   propose_when_due();
 }
 
-/// How much longer the waiting marks gather. Nothing else delays a mark.
+/// How much longer the waiting marks gather.
 mono_ms member_marks::wait_ms() const {
   if (waiting_.size() >= limits::mark_batch_max || !is_upgraded())
     return 0;

@@ -9,7 +9,8 @@
 namespace caucus {
 
 /// Proposes the first mark at once, and those of the following pause together.
-/// Answers each after its commit.
+/// Under lasting overload, the first one waits too. Answers each after its
+/// commit.
 class member_marks {
 public:
   member_marks(conversation_context& context, member_state& members)

@@ -148,10 +148,9 @@ private:
     // Another device may have chosen it since this session's `hello` was read.
     if (!session.again && logic_.own().status != presence_status::online)
       announced_own_.reset();
-    save();   // so that a crash does not lose the last-seen time
     report(); // before others are told: if they ask the shard, it must agree
-    if (must_announce())
-      refresh_or_postpone();
+    if (!postpone_under_overload())
+      save_and_announce();
   }
 
   void on_down(const session_down& session) {
@@ -166,8 +165,8 @@ private:
     leaving_ = true;
     if (logic_.expire(services_->now())) {
       report();
-      refresh_or_postpone();
-      save();
+      if (!postpone_under_overload())
+        save_and_announce();
     }
     leave_if_done();
   }
@@ -195,21 +194,32 @@ private:
            || announced_own_ != logic_.own().status;
   }
 
-  /// Under overload, others do not hear who comes and goes. They get the newest
-  /// status afterwards, so that nobody keeps a wrong one.
-  void refresh_or_postpone() {
-    if (!services_->status.overload.is_active(mono_now(self_)))
-      return refresh();
+  void save_and_announce() {
+    save(); // so that a crash does not lose the last-seen time
+    if (must_announce())
+      refresh();
+  }
+
+  /// True: others get the newest status only when the shard sends a flush. The
+  /// disk keeps the old one too, so that a new leader would announce the
+  /// change.
+  bool postpone_under_overload() {
+    if (announced_ == logic_.shown().status
+        || !services_->status.overload.is_active(mono_now(self_)))
+      return false;
     announce_own();
+    saved_online_.reset();
     if (!std::exchange(is_postponed_, true))
       self_->send(shard_, presence_changed{.row = logic_.shown(),
                                            .chosen = logic_.own().status,
                                            .is_postponed = true});
+    return true;
   }
 
   void repeat_status() {
     ++handled_;
-    is_postponed_ = false;
+    if (std::exchange(is_postponed_, false))
+      return save_and_announce();
     if (logic_.may_repeat(services_->now()))
       announced_.reset();
     if (logic_.has_sessions())
@@ -358,7 +368,7 @@ private:
   presence_status chosen_ = presence_status::offline; // to the shard too
   std::optional<presence_status> announced_;     // to others; empty: unsure
   std::optional<presence_status> announced_own_; // to the user itself
-  bool saved_online_;                            // on disk
+  std::optional<bool> saved_online_;             // on disk; empty: outdated
   std::unique_ptr<delivery> new_profile_;        // not announced yet
   bool loading_ = false;
   bool is_postponed_ = false;

@@ -13,24 +13,30 @@ namespace caucus {
 class overload_signal {
 public:
   void report(mono_ms now) noexcept {
-    if (!is_active(now))
-      began_ = now;
-    ends_ = now + in_ms(limits::overload_hold_time);
+    if (!is_active(now) && now - last_ > in_ms(limits::overload_onset_time))
+      first_ = now;
+    last_ = now;
   }
 
   /// The first stage: typing is dropped, and presence waits.
   [[nodiscard]] bool is_active(mono_ms now) const noexcept {
-    return now < ends_;
+    return has_lasted(in_ms(limits::overload_onset_time), now);
   }
 
   /// The second stage, if the first was not enough: marks wait, too.
   [[nodiscard]] bool is_lasting(mono_ms now) const noexcept {
-    return is_active(now) && now - began_ >= in_ms(limits::overload_hold_time);
+    return has_lasted(in_ms(limits::overload_lasting_time), now);
   }
 
 private:
-  std::atomic<mono_ms> began_{0};
-  std::atomic<mono_ms> ends_{0};
+  [[nodiscard]] bool has_lasted(mono_ms span, mono_ms now) const noexcept {
+    const mono_ms last = last_;
+    return now - last < in_ms(limits::overload_hold_time)
+           && last - first_ >= span;
+  }
+
+  std::atomic<mono_ms> first_{0}; // the times of a series of reports
+  std::atomic<mono_ms> last_{0};
 };
 
 } // namespace caucus

@@ -12,6 +12,7 @@
 #include "actors/shard/missed_changes.hpp"
 #include "actors/shard/user_commands.hpp"
 #include "model/limits.hpp"
+#include "model/limits/overload.hpp"
 
 #include <chrono>
 #include <map>
@@ -245,7 +246,7 @@ private:
     tell_missed_changes(
       self_, services_->actors, services_->now, {shard_, term_},
       [this, term = term_] { return serving_ && term_ == term; },
-      [this](std::set<user_id> users) { to_repeat_ = std::move(users); });
+      [this](std::set<user_id> users) { to_repeat_.merge(users); });
     arm_tick();
   }
 
@@ -307,8 +308,11 @@ private:
   /// Waits for the sessions of all nodes, because a presence actor without any
   /// takes its user offline.
   void repeat_presence(mono_ms now) {
-    if (!untold_.empty() || services_->status.overload.is_active(now))
+    if (!untold_.empty()
+        || (services_->status.overload.is_active(now)
+            && now - repeated_at_ < in_ms(limits::overload_presence_interval)))
       return;
+    repeated_at_ = now;
     for (auto left = limits::presence_gone_per_tick;
          left > 0 && !to_repeat_.empty(); --left) {
       const auto user = to_repeat_.extract(to_repeat_.begin()).value();
@@ -465,6 +469,7 @@ private:
   bool clearing_ = false; // remembered users are going offline
   /// Users whose presence the last leader may not have announced.
   std::set<user_id> to_repeat_;
+  mono_ms repeated_at_ = 0;
   child_table<conv_id, conversation_actor> conversations_;
   presence_table<presence_actor> users_;
   call_deadlines<answer> deadlines_; // of calls that wait for a commit

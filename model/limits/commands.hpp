@@ -54,7 +54,7 @@ inline constexpr std::size_t small_group_members_max = named_members_max.after;
 inline constexpr std::size_t subscribed_groups_max = 20'000;
 /// Users whose membership a relay checks with one read. Beyond: another read.
 inline constexpr std::size_t roster_read_max = 512;
-/// Conversations in the `since` of one `hello` or `sync`.
+/// Conversations in the `since` of one `sync`.
 inline constexpr std::size_t since_max = 1000;
 
 // -- pages: a larger `limit` is lowered to these values -----------------------

@@ -9,9 +9,17 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-/// A node counts as overloaded for this long after a window of calls was full,
-/// or a relay had more frames than fit into a turn.
+// -- the node ----------------------------------------------------------------
+
+/// It is overloaded once a window of calls has been full for this long, or a
+/// relay has had more frames than fit into a turn. Anything shorter is a burst.
+inline constexpr auto overload_onset_time = 300ms;
+/// After this much overload, marks wait.
+inline constexpr auto overload_lasting_time = 1s;
+/// The overload ends this long after its last sign.
 inline constexpr auto overload_hold_time = 1s;
+/// Meanwhile, a shard announces who has come and gone only at this interval.
+inline constexpr auto overload_presence_interval = 10s;
 
 // -- one socket --------------------------------------------------------------
 
@@ -21,10 +29,16 @@ inline constexpr auto overload_hold_time = 1s;
 inline constexpr std::size_t read_ahead_messages = 16;
 /// A command that comes this soon after a refusal was probably on its way.
 inline constexpr auto refusal_grace_time = 100ms;
-/// A client that ignores `retry_after_ms` is not read for that time. Each
-/// further refusal adds to the pause, because a message may hold many commands.
+/// Refused commands that came before `retry_after_ms` had passed. A client may
+/// have a few, because it waits for each conversation by itself. Beyond: it is
+/// not read for that time.
+inline constexpr std::size_t early_commands_max = 8;
+/// Each further refusal adds to the pause, because a message may hold many
+/// commands. After 3 s without an answer, our clients would reconnect.
 inline constexpr auto read_pause_per_refusal = 50ms;
-inline constexpr auto read_pause_max = 5s;
+inline constexpr auto read_pause_max = 2s;
+/// After this long without a refusal, the client is like any other again.
+inline constexpr auto read_throttle_time = 10s;
 
 // -- the connections of one I/O thread ---------------------------------------
 

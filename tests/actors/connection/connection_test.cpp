@@ -320,6 +320,7 @@ TEST_CASE_FIXTURE(connection_fixture,
       };
   send(busy, "1");
   send(busy, "2");
+  advance(limits::overload_onset_time);
   send(quiet, "3");
   CHECK(calls.size() == 2);
   advance(limits::call_wait_max + 1ms);
@@ -351,10 +352,12 @@ TEST_CASE_FIXTURE(
   say(conn, command);
   CHECK(out->read_limit == 2 + limits::read_ahead_messages);
   advance(limits::refusal_grace_time);
-  say(conn, command);
-  CHECK(out->read_limit == 3);
+  for (std::size_t i = 0; i <= limits::early_commands_max; ++i)
+    say(conn, command);
+  const auto read = 3 + limits::early_commands_max;
+  CHECK(out->read_limit == read);
   advance(limits::unavailable_wait_max);
-  CHECK(out->read_limit == 4);
+  CHECK(out->read_limit == read + 1);
 }
 
 } // namespace connection_test

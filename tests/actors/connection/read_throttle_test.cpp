@@ -16,15 +16,18 @@ TEST_CASE("under overload, only quiet sockets are read ahead") {
 
 TEST_CASE("a client that waits as it was told is never paused") {
   read_throttle throttle;
-  CHECK_FALSE(throttle.on_refusal(1000, 800, 1000));
-  CHECK_FALSE(throttle.on_refusal(1050, 800, 1300)); // was on its way
-  CHECK_FALSE(throttle.on_refusal(1800, 800, 1800));
-  CHECK(throttle.credit(0, false, 1800) == limits::read_ahead_messages);
+  for (mono_ms now = 1000; now < 60'000; now += 800) {
+    CHECK_FALSE(throttle.on_refusal(now, 1400, now));
+    CHECK_FALSE(throttle.on_refusal(now + 50, 600, now + 200)); // on its way
+  }
+  CHECK(throttle.credit(0, false, 60'000) == limits::read_ahead_messages);
 }
 
 TEST_CASE("after a bounded pause, each success allows one more call") {
   read_throttle throttle;
   throttle.on_refusal(1000, 800, 1000);
+  for (std::size_t i = 0; i < limits::early_commands_max; ++i)
+    CHECK_FALSE(throttle.on_refusal(1200, 800, 1200));
   CHECK(throttle.on_refusal(1200, 800, 1200));
   CHECK(throttle.credit(0, false, 1800) == 0);
   for (int i = 0; i < 1000; ++i)
@@ -35,9 +38,8 @@ TEST_CASE("after a bounded pause, each success allows one more call") {
   CHECK(throttle.credit(1, false, end) == 0);
   throttle.on_success();
   CHECK(throttle.credit(1, false, end) == 1);
-  for (std::size_t i = 0; i < limits::in_flight_max; ++i)
-    throttle.on_success();
-  CHECK(throttle.credit(1, false, end) == limits::read_ahead_messages);
+  CHECK(throttle.credit(9, false, end + in_ms(limits::read_throttle_time))
+        == limits::read_ahead_messages);
 }
 
 } // namespace read_throttle_test

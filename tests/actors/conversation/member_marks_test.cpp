@@ -118,12 +118,12 @@ TEST_CASE_FIXTURE(with_readers,
 TEST_CASE_FIXTURE(with_readers,
                   "overload drops typing first, and delays marks if it lasts") {
   make_room(3);
-  overload_for(std::chrono::milliseconds{limits::overload_hold_time} / 2);
+  overload_for(2 * limits::overload_onset_time);
   REQUIRE(ask_conv("u1", room, frame::typing_set{room, true}));
   CHECK(events("typing").empty());
   read("u1", 1);
   CHECK(answers->size() == 1);
-  overload_for(limits::overload_hold_time);
+  overload_for(limits::overload_lasting_time);
   read("u2", 1);
   CHECK(answers->size() == 1);
   overload_for(limits::mark_pause_max);

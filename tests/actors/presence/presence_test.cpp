@@ -387,20 +387,46 @@ TEST_CASE_FIXTURE(with_friends,
 }
 
 TEST_CASE_FIXTURE(with_friends,
-                  "under overload, friends get only the status after it") {
+                  "under overload, friends get the status later") {
   up("bob", 1);
   forget();
   overload_for(1s);
   up("ann", 2);
   down("bob", 1);
-  overload_for(60s);
+  overload_for(5s);
   CHECK(heard_by("bob", "ann").empty());
   CHECK(heard_by("ann", "bob").empty());
+  CHECK(disk->logged<set_last_seen>().size() == 1); // a new leader would tell
   const auto with_bob = system().registry().running();
-  advance(6s);
+  SUBCASE("it ends") {
+    advance(6s);
+  }
+  SUBCASE("it goes on") {
+    overload_for(limits::overload_presence_interval);
+  }
+  CHECK(disk->logged<set_last_seen>().size() == 3);
   CHECK(heard_by("bob", "ann") == list{"online"});
   CHECK(heard_by("ann", "bob") == list{"offline"});
   CHECK(system().registry().running() == with_bob - 1);
+}
+
+TEST_CASE_FIXTURE(with_friends, "overload reveals no invisible user's login") {
+  up("ann", 1);
+  choose("ann", presence_status::invisible);
+  forget();
+  overload_for(1s);
+  up("ann", 2);
+  advance(6s);
+  CHECK(heard_by("bob", "ann").empty());
+}
+
+TEST_CASE_FIXTURE(with_friends, "a burst each second delays no presence") {
+  for (int i = 0; i < 5; ++i) {
+    advance(800ms);
+    overload_for(200ms);
+  }
+  up("ann", 1);
+  CHECK(heard_by("bob", "ann") == list{"online"});
 }
 
 } // namespace presence_test
