@@ -138,7 +138,8 @@ reply_task run_in_connection(command_context context,
   files_query wanted{.viewer = owner};
   for (const auto& row : charged.files)
     wanted.ids.push_back(row.file.id);
-  auto page = std::get<frame::file_page>(AWAIT(context.call_list({wanted})));
+  auto second = AWAIT(context.call_list({wanted}));
+  auto& page = std::get<frame::file_page>(second);
   // Both lists are sorted by id, so they share their cursors.
   if (page.next.empty())
     page.next = charged.next;
