@@ -22,7 +22,34 @@ bool is_mark(const frame::op& op) {
   return frame::declaration_of(op).overlap == overlaps::with_later_commands;
 }
 
+/// Null unless the call is for a conversation.
+const frame::op* conversation_op(const client_calls::call& call) {
+  return call.message.match_elements<conv_call>()
+           ? &call.message.get_as<conv_call>(0).op
+           : nullptr;
+}
+
+/// All calls but those of somebody who writes: logins, reads, marks and so on.
+bool needs_admission(const client_calls::call& call) {
+  const auto* op = conversation_op(call);
+  if (op == nullptr)
+    return true;
+  const auto overlap = frame::declaration_of(*op).overlap;
+  return overlap != overlaps::with_sends && overlap != overlaps::with_appends;
+}
+
+bool keeps_lease(const client_calls::call& call) {
+  const auto* op = conversation_op(call);
+  return needs_admission(call) && (op == nullptr || !is_mark(*op));
+}
+
 } // namespace
+
+client_calls::~client_calls() {
+  *client_.services->calls_sent -= sent_;
+  client_.services->admission->cancel(waiter_);
+  return_lease();
+}
 
 void client_calls::call_conversation(command_ref ref, const person& by,
                                      conv_id conv, frame::op op,
@@ -106,6 +133,7 @@ void client_calls::begin(std::string key, call call) {
 }
 
 void client_calls::wake() {
+  client_.services->admission->admit_waiting(mono_now(client_.self));
   answer_held(mono_now(client_.self));
   make_due(calls_.wake(mono_now(client_.self)));
   arm_tick();
@@ -143,14 +171,67 @@ std::size_t client_calls::count_unanswered() const {
 }
 
 void client_calls::count_outcome(ticket id) {
+  leased_calls_ -= keeps_lease(calls_.call(id)) ? 1 : 0;
   if (conversation_of(id) != nullptr) {
     --sent_;
     --*client_.services->calls_sent;
   }
 }
 
+void client_calls::return_lease() {
+  if (const auto held = std::exchange(lease_, std::nullopt))
+    client_.services->admission->leave(*held, mono_now(client_.self));
+}
+
+/// Afterwards, the connection either has a lease or waits for one.
+void client_calls::ask_for_admission() {
+  const auto now = mono_now(client_.self);
+  if (lease_ && now < lease_->ends)
+    return;
+  return_lease();
+  auto& queue = *client_.services->admission;
+  const auto user = client_.user.value().empty()
+                      ? client_.self->id()
+                      : stable_hash(client_.user.value());
+  lease_ = queue.try_enter(user, now);
+  if (lease_)
+    return;
+  // The queue has no timer of its own to notice that leases have ended.
+  const auto wake_after_lease = [this] {
+    caf::anon_send(client_.services->relay,
+                   wake_me{std::uint32_t{in_ms(limits::admission_lease)}},
+                   connection_actor{client_.self});
+  };
+  wake_after_lease();
+  ++client_.node().metrics.frames.sends_delayed;
+  waiter_ = queue.wait(user, [=, this](admission_queue::lease granted) {
+    lease_ = granted;
+    if (const auto time = mono_now(client_.self);
+        time - now >= in_ms(limits::call_wait_max))
+      client_.node().status.overload.report(time);
+    caf::anon_send(connection_actor{client_.self}, caf::tick_atom_v);
+    wake_after_lease();
+  });
+}
+
+/// The due calls, without those that must wait for the admission queue.
+client_calls::tickets client_calls::take_admitted() {
+  auto admitted = lease_ ? std::exchange(unadmitted_, {}) : tickets{};
+  for (const auto id : std::exchange(due_, {})) {
+    const bool can_wait = needs_admission(calls_.call(id));
+    if (can_wait && unadmitted_.empty())
+      ask_for_admission();
+    (can_wait && !lease_ ? unadmitted_ : admitted).push_back(id);
+  }
+  for (const auto id : admitted)
+    leased_calls_ += keeps_lease(calls_.call(id)) ? 1 : 0;
+  if (leased_calls_ == 0)
+    return_lease();
+  return admitted;
+}
+
 client_calls::tickets client_calls::take_due() {
-  auto due = std::exchange(due_, {});
+  auto due = take_admitted();
   std::erase_if(due, [this](ticket id) {
     const auto* conv = conversation_of(id);
     if (conv == nullptr)

@@ -41,7 +41,7 @@ public:
     : client_(client), commands_(commands) {}
   client_calls(const client_calls&) = delete;
   client_calls& operator=(const client_calls&) = delete;
-  ~client_calls() { *client_.services->calls_sent -= sent_; }
+  ~client_calls();
 
   /// Readers skip the pages of a client that has left.
   void cancel_reads() { cancel_token_.leave(); }
@@ -91,6 +91,9 @@ public:
   void wake();
 
 private:
+  [[nodiscard]] tickets take_admitted();
+  void ask_for_admission();
+  void return_lease();
   [[nodiscard]] const conv_id* conversation_of(ticket id);
   [[nodiscard]] bool fits_window(ticket id) const;
   [[nodiscard]] std::optional<ticket> take_delayed();
@@ -112,6 +115,10 @@ private:
   /// Calls that are due, but do not fit into limits::thread_calls_max.
   std::map<conv_id, std::set<ticket>> delayed_;
   std::size_t sent_ = 0; // calls to conversations without an outcome
+  tickets unadmitted_;   // due, but they wait for the admission queue
+  admission_queue::ticket waiter_ = 0;
+  std::optional<admission_queue::lease> lease_;
+  std::size_t leased_calls_ = 0; // they keep the lease until their outcome
   /// Errors that wait for a fixed time after the command. Key: when to send.
   std::multimap<mono_ms, std::pair<call, caf::error>> held_;
   cancel_token cancel_token_; // created for the first page

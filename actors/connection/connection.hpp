@@ -1,6 +1,7 @@
 // Starts the actor of one client's connection.
 #pragma once
 
+#include "actors/connection/admission_queue.hpp"
 #include "actors/runtime/pinned.hpp"
 #include "actors/services/services.hpp"
 #include "auth/token.hpp"
@@ -39,6 +40,9 @@ struct connection_services {
     = std::make_shared<user_quotas>(net::quota{});
   /// Counts towards limits::thread_calls_max. Only for the I/O thread.
   std::shared_ptr<std::size_t> calls_sent = std::make_shared<std::size_t>();
+  /// Only for the I/O thread.
+  std::shared_ptr<admission_queue> admission
+    = std::make_shared<admission_queue>();
 };
 
 /// Starts the actor of a new socket, on the socket's I/O thread.

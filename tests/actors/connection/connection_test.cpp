@@ -360,4 +360,31 @@ TEST_CASE_FIXTURE(
   CHECK(out->read_limit == read + 1);
 }
 
+TEST_CASE_FIXTURE(connection_fixture,
+                  "a message goes before the other calls of a crowd") {
+  constexpr auto slots = limits::admitted_users_max;
+  std::vector<caf::typed_response_promise<frame::reply>> calls;
+  script.on_conv_late = [&calls](auto to) { calls.push_back(std::move(to)); };
+  const auto twin = enter("u0", out);
+  std::vector<connection_actor> crowd;
+  for (std::size_t i = 0; i < 3 * slots; ++i)
+    crowd.push_back(
+      enter(("u" + std::to_string(i)).c_str(), std::make_shared<fake_sink>()));
+  constexpr auto read = R"({"op":"conv.info","conv":"g:1"})";
+  say(twin, read); // shares the slot of its user
+  for (const auto& conn : crowd)
+    say(conn, read);
+  CHECK(calls.size() == slots + 1);
+  say(crowd.back(), R"({"op":"msg.send","conv":"g:2","body":{},"cid":"1"})");
+  CHECK(calls.size() == slots + 2);
+  tell(crowd[slots], socket_closed{}); // gives up its place
+  run();
+  calls[2].deliver(frame::reply{frame::done{}});
+  run();
+  CHECK(script.conv_calls.back().user.value()
+        == "u" + std::to_string(slots + 1));
+  advance(2 * limits::admission_lease); // nobody else answers
+  CHECK(calls.size() == 3 * slots + 1);
+}
+
 } // namespace connection_test
