@@ -134,7 +134,6 @@ async function overload(from, to, { users, senders }) {
     const memory = [from, to].map((node) => node.rss());
     await rest(halfMs);
     const growth = Math.max(...[from, to].map((node, i) => node.rss() - memory[i]));
-    await until("a refusal of the heavy sender", () => heavy.refusals.length > 0);
     const { backlogMs, refusals } = heavy;
     await Promise.all(parts.splice(0).map((part) => part.stop()));
     return { quiet: await pair.end(), backlogMs, growth, refusals };
@@ -159,6 +158,7 @@ async function expectFairness(t, from, to, shape) {
   } ms; memory: ${growth >> 20} MiB more; ${refusals.length} refusals`);
   assert(quiet.max < slowness(to) * QUIET_MS, `the quiet pair waited ${quiet.max} ms`);
   assert(growth < GROWTH, `memory grew by ${growth >> 20} MiB`);
+  assert(refusals.length > 0, "the heavy sender was never refused");
   for (const { code, retry, retryAfterMs } of refusals)
     assert.deepEqual([code, retry, retryAfterMs > 0], ["rate_limited", true, true]);
   for (const name of ["sends_delayed_total", "sends_refused_total",
