@@ -71,6 +71,7 @@ export class PeopleSearch {
   }
 
   async #ask(query) {
+    const takeRows = this.#store.profiles.expectRows();
     // After an error, known people and exact ids still work.
     const answer = await this.#store.client.searchUsers(
       { text: query.text || undefined, conv: query.conv }).catch(() => null);
@@ -78,7 +79,7 @@ export class PeopleSearch {
       return;
     query.answer = answer;
     this.#found = answer.profiles.map(({ user }) => user);
-    this.#store.profiles.take(answer.profiles);
+    takeRows(answer.profiles);
     this.#redraw();
   }
 }

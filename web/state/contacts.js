@@ -10,11 +10,11 @@ export class Contacts {
   #handlers;
   #loading = null;
 
-  /** `onRow(row)`: a contact's presence; `onChange()`: the list has
+  /** `expectRows`: as that of `Presence`; `onChange()`: the list has
    * changed. */
-  constructor(client, { onRow, onChange }) {
+  constructor(client, { expectRows, onChange }) {
     this.#client = client;
-    this.#handlers = { onRow, onChange };
+    this.#handlers = { expectRows, onChange };
   }
 
   get loaded() {
@@ -39,18 +39,18 @@ export class Contacts {
     const names = [];
     let after;
     do {
+      const takeRows = this.#handlers.expectRows();
       const page = await this.#client.contacts({ limit: PAGE, after });
-      for (const row of page.contacts) {
-        names.push(row.user);
-        this.#handlers.onRow(row);
-      }
+      takeRows(page.contacts);
+      names.push(...page.contacts.map(({ user }) => user));
       after = page.next;
     } while (after !== undefined);
     this.#set(names);
   }
 
   async add(user) {
-    this.#handlers.onRow(await this.#client.addContact(user));
+    const takeRows = this.#handlers.expectRows();
+    takeRows([await this.#client.addContact(user)]);
     await this.#change(names => [...new Set([...names, user])]);
   }
 

@@ -42,9 +42,9 @@ export class People extends Emitter {
     codesLoaded.then(() => this.changed());
     this.#presence = new Presence(
       client, { timers: realTimers, onChange: () => this.changed() });
-    const onRow = row => this.#presence.take(row);
+    const onRow = row => this.#presence.takeEvent(row);
     this.contacts = new Contacts(
-      client, { onRow, onChange: () => this.changed() });
+      client, { expectRows: () => this.#presence.expectRows(), onChange: () => this.changed() });
     this.groupWatch = new GroupWatch(client, {
       onStarted: (conv, isNew) => this.#onWatchStarted(conv, isNew), timers: realTimers });
     for (const name of ["ready", "rights.changed"])
@@ -163,7 +163,7 @@ export class People extends Emitter {
     this.#loadingMembers.add(conv);
     this.#stale.delete(conv);
     try {
-      const page = await this.#client.members(conv, { limit: MEMBERS_PAGE });
+      const page = await this.#loadPage(conv);
       const before = this.membersOf(conv);
       this.#members.set(conv, { rows: new Map(), next: page.next });
       this.#takePage(conv, page, before);
@@ -179,23 +179,27 @@ export class People extends Emitter {
 
   async loadMoreMembers(conv) {
     const known = this.#members.get(conv);
-    const page = await this.#client.members(
-      conv, { limit: MEMBERS_PAGE, after: known.next });
+    const page = await this.#loadPage(conv, known.next);
     known.next = page.next;
     this.#takePage(conv, page, known.rows);
   }
 
+  async #loadPage(conv, after) {
+    const takeRows = this.#presence.expectRows();
+    const page = await this.#client.members(conv, { limit: MEMBERS_PAGE, after });
+    takeRows(page.members);
+    return page;
+  }
+
   #takePage(conv, page, before) {
     const rows = this.membersOf(conv);
-    for (const { user, role, delivered, read, status, last_seen, muted_until }
-         of page.members) {
+    for (const { user, role, delivered, read, muted_until } of page.members) {
       const known = before?.get(user);
       rows.set(user, {
         role, ...muted_until && { mutedUntil: muted_until },
         delivered: Math.max(delivered ?? 0, known?.delivered ?? 0),
         read: Math.max(read ?? 0, known?.read ?? 0),
       });
-      this.#presence.take({ user, status, last_seen });
     }
     // A silent member may have the same name as one who writes.
     this.profiles.load(page.members.map(({ user }) => user));
@@ -235,7 +239,9 @@ export class People extends Emitter {
     }
   }
 
-  #onEntries({ conversation: { conv }, entries }) {
+  #onEntries({ conversation: { conv, peer }, entries }) {
+    if (peer && entries[0]?.seq === 1) // events about a partner begin only now
+      this.#presence.doubt([peer]);
     for (const entry of entries)
       if (isMessage(entry))
         this.#onMessage(conv, entry);

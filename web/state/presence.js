@@ -12,9 +12,10 @@ export class Presence {
   #client;
   #timers;
   #onChange;
-  /** user -> {row, fresh}. An event replaces the entry, so that an answer which
-   * it has overtaken goes into the old one. */
+  /** user -> {row, fresh, changed}. `changed` is the count of changes at the
+   * user's last event or doubt. */
   #entries = new Map();
+  #changes = 0;
   #wanted = new Set();
   #isLoading = false;
   #doubtTimer = null;
@@ -30,17 +31,32 @@ export class Presence {
     return this.#entries.get(user)?.row;
   }
 
-  /** Takes a row from an event, or from the answer to another command. */
-  take({ user, status, last_seen }) {
-    this.#entries.set(user, { row: { status, last_seen }, fresh: LAST_SEEN });
-    this.#wanted.delete(user);
+  takeEvent(row) {
+    this.#store(row, ++this.#changes);
     this.#onChange();
+  }
+
+  /** Call this before a request whose answer has presence. Returns the function
+   * that takes its rows, except those that an event has overtaken. */
+  expectRows() {
+    const asked = this.#changes;
+    return rows => {
+      for (const row of rows)
+        if ((this.#entries.get(row.user)?.changed ?? 0) <= asked)
+          this.#store(row, asked);
+      this.#onChange();
+    };
+  }
+
+  #store({ user, status, last_seen }, changed) {
+    this.#entries.set(user, { row: { status, last_seen }, fresh: LAST_SEEN, changed });
+    this.#wanted.delete(user);
   }
 
   /** Events about these users may have been missed. Default: about everybody. */
   doubt(users = [...this.#entries.keys()]) {
     for (const user of users)
-      this.#entries.set(user, { row: this.get(user), fresh: NOTHING });
+      this.#entries.set(user, { row: this.get(user), fresh: NOTHING, changed: ++this.#changes });
     this.#onChange();
   }
 
@@ -60,11 +76,11 @@ export class Presence {
 
   /** Loads a user's row soon, unless it is up to date. */
   want(user, withLastSeen) {
-    const { row, fresh = NOTHING } = this.#entries.get(user) ?? {};
+    const { row, fresh = NOTHING, changed } = this.#entries.get(user) ?? {};
     const needed = !row || (withLastSeen && row.status === "offline") ? LAST_SEEN : STATUS;
     if (fresh >= needed || this.#client.state !== "online")
       return;
-    this.#entries.set(user, { row, fresh: needed });
+    this.#entries.set(user, { row, fresh: needed, changed });
     this.#wanted.add(user);
     if (!this.#isLoading)
       queueMicrotask(() => this.#loadWanted());
@@ -90,12 +106,10 @@ export class Presence {
   }
 
   async #load(users, unless) {
-    const asked = new Map(users.map(user => [user, this.#entries.get(user)]));
+    const takeRows = this.expectRows();
     try {
       const { presence } = await this.#client.presence(users, { unless });
-      for (const { user, ...row } of presence)
-        Object.assign(asked.get(user), { row, fresh: LAST_SEEN });
-      this.#onChange();
+      takeRows(presence);
     } catch ({ retry, retry_after_ms = 0 }) {
       if (retry && this.#client.state === "online") // `ready` doubts them anyway
         this.#timers.set(() => this.doubt(users), Math.max(RETRY_MS, retry_after_ms));

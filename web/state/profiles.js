@@ -23,14 +23,13 @@ export class Profiles {
   #client;
   #onChange;
   #timers;
-  /** user -> {name, about, folded} */
+  /** user -> {name, about, folded, changed}. `changed` is a count of changes. */
   #profiles = new Map();
   /** A folded name or id -> the users who have it. */
   #holders = new Map();
   #askedAt = new Map();
   #wanted = new Set();
-  /** Users with an event since the running request, whose answer may be older. */
-  #overtaken = new Set();
+  #changes = 0;
   #loading = null;
   #isPaused = false;
 
@@ -103,13 +102,20 @@ export class Profiles {
     return this.load([user]);
   }
 
-  /** Takes profiles from an answer of the node. */
-  take(profiles) {
+  /** Call this before a request whose answer has profiles. Returns the function
+   * that takes them, except those that a change has overtaken. */
+  expectRows() {
+    const asked = this.#changes;
+    return profiles => this.#store(
+      profiles.filter(({ user }) => (this.#profiles.get(user)?.changed ?? 0) <= asked), asked);
+  }
+
+  #store(profiles, changed) {
     this.#trim();
     for (const { user, name, about, avatar, removed } of profiles) {
       const folded = foldName(name || user);
       this.#forget(user);
-      this.#profiles.set(user, { name, about, avatar, folded, removed });
+      this.#profiles.set(user, { name, about, avatar, folded, removed, changed });
       this.#askedAt.set(user, this.#timers.now());
       for (const key of [folded, foldName(user)])
         this.#holders.set(key, (this.#holders.get(key) ?? new Set()).add(user));
@@ -118,9 +124,7 @@ export class Profiles {
   }
 
   takeChange(profile) {
-    if (this.#loading)
-      this.#overtaken.add(profile.user);
-    this.take([profile]);
+    this.#store([profile], ++this.#changes);
   }
 
   #isFresh(user) {
@@ -142,10 +146,10 @@ export class Profiles {
     while (this.#wanted.size > 0) {
       const users = [...this.#wanted].slice(0, BATCH_MAX);
       users.forEach(user => this.#wanted.delete(user));
-      this.#overtaken.clear();
+      const takeRows = this.expectRows();
       try {
         const { profiles } = await this.#client.profiles(users);
-        this.take(profiles.filter(({ user }) => !this.#overtaken.has(user)));
+        takeRows(profiles);
       } catch (error) { // the ids stay on the screen
         if (error.code === "disconnected")
           users.forEach(user => this.#askedAt.delete(user));

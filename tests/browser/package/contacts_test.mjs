@@ -18,6 +18,25 @@ async function storeOf(node) {
   return { store, timers };
 }
 
+describe("an event about presence survives the older answer to", () => {
+  const row = { user: "ben", status: "offline", last_seen: 5 };
+  for (const [op, ok, ask] of [
+    ["conv.members", { members: [row] }, store => store.loadMembers("c")],
+    ["contact.list", { contacts: [row] }, store => store.contacts.load()],
+    ["contact.add", row, store => store.contacts.add("ben")],
+  ])
+    it(op, async () => {
+      const node = oneConversation();
+      node.contacts.add("ben");
+      const { store } = await storeOf(node);
+      node.intercept = (command, socket) => command.op === op && (
+        socket.say({ ev: "presence", user: "ben", status: "busy" }),
+        socket.say({ re: command.rid, ok }), true);
+      await ask(store);
+      assert.equal(store.presenceOf("ben").status, "busy");
+    });
+});
+
 describe("contacts", () => {
   it("are loaded at the start, page by page, with their presence",
      async () => {
@@ -61,7 +80,7 @@ describe("contacts", () => {
     await Promise.all([loaded, added]);
     assert.deepEqual(store.contacts.names, ["ben", "clara"]);
     node.intercept = () => false;
-    const late = new Contacts(store.client, { onRow() {}, onChange() {} });
+    const late = new Contacts(store.client, { expectRows: () => () => {}, onChange() {} });
     await late.add("dora");
     assert.deepEqual(late.names, ["ben", "clara", "dora"]);
   });

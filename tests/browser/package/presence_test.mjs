@@ -19,7 +19,7 @@ describe("the presence on the screen", () => {
     const { calls, presence } = makeScene();
     ["ann", "bob", "ann"].forEach(user => presence.want(user));
     await settled();
-    presence.take({ user: "bob", status: "busy" });
+    presence.takeEvent({ user: "bob", status: "busy" });
     calls[0].resolve({ presence: calls[0].users.map(user => ({ user, status: "online" })) });
     await settled();
     assert.deepEqual([calls.length, presence.get("ann").status, presence.get("bob").status],
@@ -28,7 +28,7 @@ describe("the presence on the screen", () => {
 
   it("is only confirmed after a reconnect, until `last_seen` is shown", async () => {
     const { calls, presence } = makeScene();
-    presence.take({ user: "ann", status: "offline", last_seen: 5 });
+    presence.takeEvent({ user: "ann", status: "offline", last_seen: 5 });
     presence.doubt();
     for (const withLastSeen of [false, false, true, true]) {
       presence.want("ann", withLastSeen);
