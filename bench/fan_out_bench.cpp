@@ -1,5 +1,6 @@
 // Sends one frame to N connection actors, from the relay's mailbox to N
 // outboxes. The baseline enqueues the same shared message N times.
+#include "actors/runtime/scheduler.hpp"
 #include "bench/io_fixture.hpp"
 
 #include <benchmark/benchmark.h>
@@ -41,7 +42,7 @@ BENCHMARK(fan_out_to_connections)
 /// Actors that do nothing with the frame.
 void bare_enqueue(benchmark::State& state) {
   caf::actor_system_config cfg;
-  cfg.set("caf.scheduler.policy", "sharing");
+  load_scheduler(cfg);
   cfg.set("caf.scheduler.max-threads", 1);
   caf::actor_system sys{cfg};
   std::vector<caf::actor> actors;

@@ -5,6 +5,7 @@
 #include "actors/connection/connection.hpp"
 #include "actors/delivery/fanout/relay.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/runtime/scheduler.hpp"
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
@@ -141,7 +142,7 @@ public:
 
 private:
   static caf::actor_system_config& configure(caf::actor_system_config& cfg) {
-    cfg.set("caf.scheduler.policy", "sharing");
+    load_scheduler(cfg);
     cfg.set("caf.scheduler.max-threads", 1);
     cfg.set("caf.scheduler.max-throughput", 64);
     return cfg;

@@ -1,6 +1,7 @@
 // Sends items of 200 bytes from one node to another over a real link on
 // loopback, with and without TLS. The argument is the number of items sent at
 // once. Both nodes run in this process, so the figures include both ends.
+#include "actors/runtime/scheduler.hpp"
 #include "bench/io_fixture.hpp"
 #include "tests/fixtures/cluster/gate_node.hpp"
 #include "tests/fixtures/cluster/link_nodes.hpp"
@@ -95,7 +96,7 @@ public:
 private:
   struct config : caf::actor_system_config {
     explicit config(const remoting_options& options) {
-      set("caf.scheduler.policy", "sharing");
+      load_scheduler(*this);
       set("caf.scheduler.max-threads", 1);
       set("caf.scheduler.max-throughput", 64);
       problem = configure_remoting(*this, options);

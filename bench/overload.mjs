@@ -1,7 +1,7 @@
 // Measures a quiet pair beside overload. Fails if the pair is refused, or if its
 // wait grows. scripts/bench/overload.sh runs it.
 //
-// Usage: node overload.mjs RESULTS SECONDS SHAPE...
+// Usage: node overload.mjs RESULTS SHAPE...
 // A SHAPE is in `SHAPES`, or `failover`. Each writes RESULTS/overload-SHAPE.json.
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
@@ -19,16 +19,18 @@ const SHAPES = {
   commands: { window: 1024, options: ["--connections", 2000, "--users", 2000] },
 };
 const TIMES_CAPACITY = 3;
+const PEAK_SECONDS = 15;
+const OVERLOAD_SECONDS = 60;
 const FAILOVER_PEOPLE = 9000;
 /// The last third of a run may be so much slower than the first. With a queue
 /// that grows steadily, it is five times as slow.
 const GROWTH_MAX = 2;
 const NOISE_MS = 50;
 
-const [results, seconds, ...shapes] = process.argv.slice(2);
+const [results, ...shapes] = process.argv.slice(2);
 
 /// Returns the times of the pair from now on, and its median in each third.
-async function timePair(pair) {
+async function timePair(pair, seconds) {
   const thirds = [];
   for (let i = 0; i < 3; ++i) {
     const from = pair.times.length;
@@ -41,13 +43,13 @@ async function timePair(pair) {
   return { ...figures(thirds.flat()), thirds: thirds.map((times) => figures(times).p50) };
 }
 
-async function loadNewNode(options) {
+async function loadNewNode(seconds, options) {
   const node = await Node.start({ args: UNLIMITED });
   try {
     const pair = await Chatters.begin(node, ...await node.accounts("ann", "bob"));
     const load = (await Generator.of([node])).start("--seconds", seconds, ...options);
     await load.begun;
-    const quiet_ms = await timePair(pair);
+    const quiet_ms = await timePair(pair, seconds);
     const rss_bytes = node.rss();
     const { acks_per_s, deliveries_per_s, errors } = await load.report;
     return { acks_per_s, deliveries_per_s, refusals: errors, quiet_ms, rss_bytes };
@@ -57,8 +59,9 @@ async function loadNewNode(options) {
 }
 
 async function flood({ window, options }) {
-  const peak = await loadNewNode([...options, "--window", window]);
-  return { ...await loadNewNode([...options, "--rate", TIMES_CAPACITY * peak.acks_per_s]),
+  const peak = await loadNewNode(PEAK_SECONDS, [...options, "--window", window]);
+  const rate = TIMES_CAPACITY * peak.acks_per_s;
+  return { ...await loadNewNode(OVERLOAD_SECONDS, [...options, "--rate", rate]),
     peak_deliveries_per_s: peak.deliveries_per_s };
 }
 
@@ -77,7 +80,7 @@ async function failOver() {
     await load.begun;
     const pair = await Chatters.begin(survivor, ...users);
     await victim.kill();
-    const quiet_ms = await timePair(pair);
+    const quiet_ms = await timePair(pair, OVERLOAD_SECONDS);
     await until("the people to be back", // a few are always away
       async () => await countConnections() > 0.95 * FAILOVER_PEOPLE);
     return { quiet_ms };

@@ -11,4 +11,4 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 
 shapes=("${@:2}")
 [ "${#shapes[@]}" != 0 ] || shapes=(pairs room commands failover)
-run_benchmark overload 15 "${shapes[@]}"
+run_benchmark overload "${shapes[@]}"
