@@ -75,6 +75,10 @@ void client_calls::call_conversation(command_ref ref, const person& by,
                          std::move(then), may_escalate});
 }
 
+void client_calls::admit_as(const user_id& user) {
+  admitted_as_ = stable_hash(user.value());
+}
+
 void client_calls::end_typing() {
   for (auto& call : typing_.take_ends(mono_now(client_.self))) {
     call.hidden |= call.user == client_.user
@@ -190,10 +194,7 @@ void client_calls::ask_for_admission() {
     return;
   return_lease();
   auto& queue = *client_.services->admission;
-  const auto user = client_.user.value().empty()
-                      ? client_.self->id()
-                      : stable_hash(client_.user.value());
-  lease_ = queue.try_enter(user, now);
+  lease_ = queue.try_enter(admitted_as_, now);
   if (lease_)
     return;
   // The queue has no timer of its own to notice that leases have ended.
@@ -204,7 +205,7 @@ void client_calls::ask_for_admission() {
   };
   wake_after_lease();
   ++client_.node().metrics.frames.sends_delayed;
-  waiter_ = queue.wait(user, [=, this](admission_queue::lease granted) {
+  waiter_ = queue.wait(admitted_as_, [=, this](admission_queue::lease granted) {
     lease_ = granted;
     if (const auto time = mono_now(client_.self);
         time - now >= in_ms(limits::call_wait_max))

@@ -43,6 +43,10 @@ public:
   client_calls& operator=(const client_calls&) = delete;
   ~client_calls();
 
+  /// Call this before the first call: it takes this user's slot of the
+  /// admission queue.
+  void admit_as(const user_id& user);
+
   /// Readers skip the pages of a client that has left.
   void cancel_reads() { cancel_token_.leave(); }
   /// Tells others that the session no longer types. Waits for no answer.
@@ -116,6 +120,7 @@ private:
   std::map<conv_id, std::set<ticket>> delayed_;
   std::size_t sent_ = 0; // calls to conversations without an outcome
   tickets unadmitted_;   // due, but they wait for the admission queue
+  admission_queue::user_key admitted_as_ = 0;
   admission_queue::ticket waiter_ = 0;
   std::optional<admission_queue::lease> lease_;
   std::size_t leased_calls_ = 0; // they keep the lease until their outcome

@@ -67,6 +67,7 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   client_.rights.reset();
   denied_.reset();
   client_.has_key = claims.role != user_role::member;
+  calls_.admit_as(claims.user);
   hello_ = std::make_unique<pending_hello>(
     pending_hello{.ref = ref,
                   .user = std::move(claims.user),

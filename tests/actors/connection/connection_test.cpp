@@ -387,4 +387,17 @@ TEST_CASE_FIXTURE(connection_fixture,
   CHECK(calls.size() == 3 * slots + 1);
 }
 
+TEST_CASE_FIXTURE(connection_fixture,
+                  "the hellos of one user hold up nobody else") {
+  script.on_check = [](const check_token&) { // never answers
+    return caf::delegated<frame::reply>{};
+  };
+  std::vector<connection_actor> crowd;
+  for (std::size_t i = 0; i <= limits::admitted_users_max; ++i) {
+    crowd.push_back(connect(std::make_shared<fake_sink>()));
+    say(crowd.back(), hello(i < limits::admitted_users_max ? "eve" : "ann"));
+  }
+  CHECK(script.checks.back().user.value() == "ann");
+}
+
 } // namespace connection_test
