@@ -7,7 +7,7 @@ Usage: python3 bench/report begin FOLDER     notes the state of the machine
        python3 bench/report table FOLDER     prints the tables
        python3 bench/report write FOLDER PAGE.html NUMBERS.json
        python3 bench/report compare BEFORE.json AFTER.json
-       python3 bench/report document NUMBERS.json   updates scaling.md
+       python3 bench/report document NUMBERS.json   updates scaling.md, and the day in README.md
        python3 bench/report readme FOLDER    updates README.md and docs/speed
        python3 bench/report timelines FOLDER TO     draws each long day
 """
@@ -16,7 +16,7 @@ import pathlib
 import sys
 
 from compare import figure_changes, part_changes
-from document import document
+from document import document_files
 from figures import bad_parts
 from page import page
 from readme import readme_files
@@ -62,9 +62,8 @@ def main(arguments):
             run = Run.of_file(json_file)
             if bad := list(bad_parts(run)):
                 sys.exit("scaling.md was not changed, because this run has problems: " + "; ".join(bad))
-            scaling = docs / "internals/scaling.md"
-            text = document(scaling.read_text(), run)
-            scaling.write_text(text)
+            for path, text in document_files(ROOT, run).items():
+                path.write_text(text, "utf-8")
             run.save(docs / "internals/measured.json")
         case ["readme", folder]:
             run = Run.of_folder(folder)

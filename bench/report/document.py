@@ -2,7 +2,7 @@
 import sys
 
 from curves import all_curves
-from figures import number
+from figures import SPREAD_NODES, number
 from plots import exponent
 from tables import figure_rows, peer_rows
 
@@ -34,33 +34,30 @@ def measured(run, *path):
     return value
 
 
-def need_rows(run, users, nodes):
-    """Estimates what USERS cost on about NODES nodes, with the assumptions of
-    scaling.md. NODES is a size that spread.sh measures."""
-    sessions, sends, hearers, storm_s = users / 10, users * 0.0014, 5, 300
+def day_rows(run):
+    yield "", "people online for each core", "all runs", "memory"
+    for name, part in (("one node", "day-1"), ("three nodes", "day-3")):
+        yield (name, f"**{number(measured(run, part, 'users'))}**",
+               " / ".join(map(number, measured(run, part, "runs"))),
+               f"{number(measured(run, part, 'server', 'rss_bytes') / 1e6)} MB")
+
+
+def need_rows(run, users):
+    """Estimates what USERS cost from the day on three nodes, with the
+    assumptions of scaling.md."""
+    online, nodes = users / 10, max(SPREAD_NODES)
     cpu = ("server", "cpu_us_per_unit")
-    memory = measured(run, "idle", "rss_bytes_per_session")
-    pings = measured(run, "idle", *cpu)
-    send = measured(run, "cluster-5-people", *cpu) * hearers
-    send *= (measured(run, f"spread-2000x100-{nodes}", *cpu)
-             / measured(run, "spread-2000x100-5", *cpu))
-    delivery = measured(run, "fanout-1000", *cpu)
-    back = measured(run, "storm", *cpu)
+    people = measured(run, "day-3", "users")
+    memory = measured(run, "day-3", "server", "rss_bytes") / people
+    growth = (measured(run, f"spread-2000x100-{nodes}", *cpu)
+              / measured(run, "spread-2000x100-3", *cpu))
     yield "what", "cost of one", "in all"
-    yield ("idle sessions, memory", f"{number(memory)} bytes",
-           f"{memory * sessions / 2**30:.1f} GiB")
-    rows = (("their pings", pings, "us a second", sessions),
-            ("messages, each with five deliveries and the five marks that it came",
-             send, f"us on {nodes} nodes together", sends),
-            ("waking the sockets that were idle", delivery, "us a delivery",
-             sends * hearers),
-            ("everybody comes back within five minutes", back, "us",
-             sessions / storm_s))
-    for what, cost, unit, times in rows:
-        yield (what, f"{number(cost)} {unit}",
-               f"{cost * times / 1e6:.1f} cores")
-    yield ("all of these", "",
-           f"{sum(cost * times for _, cost, _, times in rows) / 1e6:.0f} cores")
+    yield (f"{number(online)} people online", f"a core for {number(people)}",
+           f"{number(online / people)} cores")
+    yield (f"with the cost of a send on {nodes} nodes instead of 3",
+           f"{growth:.2f} times", f"{number(online / people * growth)} cores")
+    yield ("memory, with the caches of small nodes", f"{number(memory / 1e3)} KB",
+           f"{number(memory * online / 1e9)} GB")
     yield ("disk, three replicas", "200 bytes (the filler's text packs to "
            f"{number(packed(run))})", f"{users * 40 * 200 * 3 / 1e9:,.0f} GB a day")
 
@@ -85,12 +82,20 @@ def with_table(text, heading, rows):
 
 
 def document(text, run):
-    for heading, rows in (("The figures", figure_rows(run)),
+    for heading, rows in (("A day of real clients", day_rows(run)),
+                          ("The figures", figure_rows(run)),
                           ("Other servers in the same room", peers_in_short(run)),
                           ("How cost grows", curve_rows(run)),
                           ("What ten million users need",
-                           need_rows(run, 10e6, 5)),
+                           need_rows(run, 10e6)),
                           ("What a hundred million users need",
-                           need_rows(run, 100e6, 15))):
+                           need_rows(run, 100e6))):
         text = with_table(text, heading, rows)
     return text
+
+
+def document_files(root, run):
+    """Returns {path: new text} for the checkout ROOT."""
+    scaling, readme = root / "docs/internals/scaling.md", root / "README.md"
+    return {scaling: document(scaling.read_text("utf-8"), run),
+            readme: with_table(readme.read_text("utf-8"), "How fast", day_rows(run))}

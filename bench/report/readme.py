@@ -113,5 +113,6 @@ def readme_files(root, run):
     """Returns {path: new text} for the checkout ROOT. Exits if RUN lacks a
     figure."""
     readme = root / "README.md"
-    return {readme: with_table(readme.read_text("utf-8"), "How fast", ratio_rows(run)),
+    return {readme: with_table(readme.read_text("utf-8"), "Beside other servers",
+                               ratio_rows(run)),
             root / "docs/speed/chart.svg": chart(run)}

@@ -9,7 +9,7 @@ import xml.etree.ElementTree as xml
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 
 from compare import figure_changes, part_changes  # noqa: E402
-from document import document, with_table  # noqa: E402
+from document import document_files, with_table  # noqa: E402
 from figures import all_figures, bad_parts  # noqa: E402
 from page import page, plots_of  # noqa: E402
 from plots import decades, exponent, plot  # noqa: E402
@@ -162,10 +162,9 @@ class Report(unittest.TestCase):
             "| kept |\n")
 
     def test_scaling_md_matches_measured_json(self):
-        docs = ROOT / "docs/internals"
-        text = (docs / "scaling.md").read_text()
-        self.assertEqual(document(text, Run.of_file(docs / "measured.json")),
-                         text)
+        run = Run.of_file(ROOT / "docs/internals/measured.json")
+        for path, text in document_files(ROOT, run).items():
+            self.assertEqual(path.read_text("utf-8"), text)
 
     def test_the_readme_and_its_chart_match_their_run(self):
         run = Run.of_file(ROOT / "docs/speed/run.json")

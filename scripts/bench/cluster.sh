@@ -84,13 +84,12 @@ sys.exit(all["unsettled"] != 0 or len(nodes) != count
   done
 }
 
-# Runs one scenario and goes on if it fails. Usage: [scenario=WORD] load NAME
-# OPTIONS...
+# Runs one scenario and goes on if it fails. Usage: load NAME OPTIONS...
 load() {
   local pid watched=()
   for pid in "${nodes[@]}"; do watched+=(--server-pid "$pid"); done
   say "$1: ${*:2}"
-  "$caucus" load --url "ws://127.0.0.1:$port" --scenario "${scenario:-send}" \
+  "$caucus" load --url "ws://127.0.0.1:$port" --scenario send \
     ${watched[@]+"${watched[@]}"} --user-prefix bench "${@:2}" \
     --json "$results/$1.json" || echo "    $1: caucus load reported errors"
 }
@@ -166,9 +165,6 @@ if [ "${2:-}" = full ]; then
   stop_nodes
   for count in 1 2 5; do
     measure "$count"
-    # Groups of six people, as docs/internals/scaling.md assumes.
-    [ "$count" != 5 ] || scenario=groups load cluster-5-people --members 6 \
-      --connections 96 --window 256 --marks --seconds "$seconds"
     stop_nodes
   done
 fi
