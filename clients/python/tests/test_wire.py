@@ -197,6 +197,15 @@ class Order(unittest.IsolatedAsyncioTestCase):
         self.assertEqual([call.args[1] for call in ask.mock_calls[::2]],
                          [{"cursor": "before"}, {"since": {"g": 2}}])
 
+    async def test_a_damaged_cursor_falls_back_to_since_once(self) -> None:
+        ask = mock.AsyncMock(side_effect=CaucusError("bad_request"))
+        inbox = Inbox(ask, {})
+        inbox.start_at([{"conv": "g", "head": 3}], "damaged")
+        inbox.catch_up()
+        await inbox.run()
+        self.assertEqual([call.args[1] for call in ask.mock_calls],
+                         [{"cursor": "damaged"}, {"since": {"g": 3}}])
+
     async def test_passes_on_what_ended_the_events(self) -> None:
         self.inbox.end(CaucusError("bad_token"))
         for _ in range(2):

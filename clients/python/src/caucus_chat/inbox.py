@@ -189,9 +189,12 @@ class Inbox:
         try:
             await self._read_changes()
         except CaucusError as error:
-            if error.code != "cursor_expired":
+            if error.code == "cursor_expired":
+                await self._rewind()
+            elif error.code != "bad_request" or not self._cursor:
                 raise
-            await self._rewind()
+            self._cursor = None
+            await self._read_changes()
         self._touched.clear()
 
     async def _read_changes(self) -> None:
@@ -219,9 +222,7 @@ class Inbox:
         for conv in list(self._seen):
             with contextlib.suppress(CaucusError):  # `sync` says that it is gone
                 self.since[conv] = self._seen[conv] = await self._last_old_seq(conv)
-        self._cursor = None
         self._lengths.clear()
-        await self._read_changes()
 
     async def _last_old_seq(self, conv: str) -> int:
         seq = self._seen[conv]
