@@ -206,6 +206,17 @@ class Order(unittest.IsolatedAsyncioTestCase):
         self.assertEqual([call.args[1] for call in ask.mock_calls],
                          [{"cursor": "damaged"}, {"since": {"g": 3}}])
 
+    async def test_a_direct_conversation_that_began_offline_comes_whole(self) -> None:
+        first, second = ({"conv": "d", "seq": seq} for seq in (1, 2))
+        row = {"conv": "d", "kind": "direct", "head": 2, "first_seq": 1, "from_seq": 2,
+               "messages": [second]}
+        inbox = Inbox(mock.AsyncMock(side_effect=[
+            {"conversations": [row]}, {"messages": [first, second]}]), {})
+        self.addCleanup(asyncio.create_task(inbox.run()).cancel)
+        inbox.start_at([], "before")
+        inbox.catch_up()
+        self.assertEqual((await inbox.next())["seq"], 1)
+
     async def test_passes_on_what_ended_the_events(self) -> None:
         self.inbox.end(CaucusError("bad_token"))
         for _ in range(2):

@@ -250,6 +250,8 @@ class Inbox:
 
     async def _take_row(self, row: dict[str, Any]) -> None:
         conv, head = row["conv"], row["head"]
+        if self._cursor and row.get("kind") == "direct":
+            self._seen.setdefault(conv, 0)  # a new one's row has only the newest messages
         # Unknown, or the operator has restored an older copy: begin with the row.
         if conv not in self._seen or head < self._seen[conv]:
             self._seen[conv] = row["from_seq"] - 1
