@@ -133,6 +133,11 @@ export class Conversation {
     return this.last?.ts ?? this.created;
   }
 
+  /** Whether this one was deleted, and the row is of a new one with its id. */
+  isReplacedBy({ created, first_seq }) {
+    return !this.unknown && created > this.created && first_seq > 1;
+  }
+
   /** Takes over a row of `conv.list`, `conv.info` or `sync`. */
   absorb(row) {
     if (row.head >= this.#asOf || this.unknown) {

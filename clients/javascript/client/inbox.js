@@ -135,6 +135,8 @@ export class Inbox {
    * has nothing of this conversation. */
   takeRow(row, isFirst = false) {
     const { conv, head } = row;
+    if (!isFirst && this.conversations.get(conv)?.isReplacedBy(row))
+      this.drop(conv); // `gone` has it only if `since` has named it
     let one = this.conversations.get(conv);
     if (!one) {
       one = new Conversation(conv, startOf(row), this.me);
