@@ -179,9 +179,15 @@ export class People extends Emitter {
 
   async loadMoreMembers(conv) {
     const known = this.#members.get(conv);
-    const page = await this.#loadPage(conv, known.next);
+    const overtaking = [];
+    const stopListening = this.#client.on("entries", ({ conversation, entries }) =>
+      conversation.conv === conv && overtaking.push(...entries));
+    const page = await this.#loadPage(conv, known.next).finally(stopListening);
+    if (known !== this.#members.get(conv))
+      return; // the list has begun again, or the user has left
     known.next = page.next;
     this.#takePage(conv, page, known.rows);
+    overtaking.forEach(entry => this.#onPeople(conv, entry));
   }
 
   async #loadPage(conv, after) {

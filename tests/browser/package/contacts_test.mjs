@@ -144,3 +144,21 @@ describe("the watch of a group", () => {
     assert.equal(started.length, 3);
   });
 });
+
+/** The entry is made after the next answer, but arrives before it. */
+function overtakeAnswer(node, makeEntry) {
+  node.intercept = () => {
+    node.intercept = () => false;
+    queueMicrotask(() => node.tellEntry(makeEntry()));
+  };
+}
+
+it("a removal survives an older second page of members", async () => {
+  const node = oneConversation();
+  const group = node.addLunchGroup();
+  const { store } = await storeOf(node);
+  await store.loadMembers("g");
+  overtakeAnswer(node, () => group.remove("anna", ["ben"]));
+  await store.loadMoreMembers("g");
+  assert.deepEqual([...store.membersOf("g").keys()], ["anna"]);
+});
