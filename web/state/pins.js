@@ -22,8 +22,11 @@ export class Pins {
     client.on("entries", ({ conversation, entries, changed }) => {
       const isAboutPin = ({ ev, pinned, seq, target = seq }) =>
         ev === "message.pinned" || pinned || this.has(target);
-      if (conversation.conv === this.#conv
-          && [...changed, ...entries].some(isAboutPin))
+      if (conversation.conv !== this.#conv)
+        return;
+      const news = [...changed, ...entries];
+      news.forEach(({ seq, target = seq }) => this.#loading?.changed.add(target));
+      if (news.some(isAboutPin))
         this.#load();
     });
   }
@@ -43,7 +46,7 @@ export class Pins {
   }
 
   async #load() {
-    const loading = {};
+    const loading = { changed: new Set() };
     this.#loading = loading;
     if (this.#conv === null || this.#client.state !== "online")
       return; // `ready` loads them
@@ -60,6 +63,8 @@ export class Pins {
     }
     if (this.#loading !== loading)
       return; // a newer load is under way
+    if (messages.some(({ seq }) => loading.changed.has(seq)))
+      return this.#load(); // the answer may be older than that change
     this.#loading = null;
     this.messages = messages;
     this.#onChange();

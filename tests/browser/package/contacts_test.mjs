@@ -162,3 +162,14 @@ it("a removal survives an older second page of members", async () => {
   await store.loadMoreMembers("g");
   assert.deepEqual([...store.membersOf("g").keys()], ["anna"]);
 });
+
+it("a deletion survives an older list of pins", async () => {
+  const node = oneConversation();
+  const group = node.addLunchGroup();
+  group.pin("anna", 1);
+  const { store } = await storeOf(node);
+  overtakeAnswer(node, () => group.erase("ben", 1));
+  store.pins.open("g");
+  await settled();
+  assert.deepEqual(store.pins.messages, []);
+});
