@@ -217,6 +217,14 @@ class Order(unittest.IsolatedAsyncioTestCase):
         inbox.catch_up()
         self.assertEqual((await inbox.next())["seq"], 1)
 
+    async def test_a_member_who_is_back_gets_no_entry_twice(self) -> None:
+        self.inbox.take({"ev": "conv.removed", "conv": "g"})
+        await self.inbox.next()
+        self.inbox.start_at([{"conv": "h", "head": 7}], None)
+        self.inbox.catch_up()
+        await self.inbox.next()  # `h` is gone
+        self.assertEqual(await self.seqs(1), [4])
+
     async def test_passes_on_what_ended_the_events(self) -> None:
         self.inbox.end(CaucusError("bad_token"))
         for _ in range(2):

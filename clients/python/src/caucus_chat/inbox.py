@@ -14,6 +14,7 @@ _READY_MAX = 1000
 _RAW_MAX = 10_000
 """Events that wait for their order. Beyond it all are dropped, and their entries
 are loaded again."""
+_LEFT_MAX = 1000
 _SINCE_MAX = 1000
 _SINCE_BYTES_MAX = 40 * 1024
 _TOUCHED_MAX = 4
@@ -39,6 +40,7 @@ class Inbox:
                  since: dict[str, int]) -> None:
         self.since = since  # the newest `seq` that the program has, by `conv`
         self._seen = dict(since)  # also of events that wait in `_ready`
+        self._left: dict[str, int] = {}  # the same for conversations that the user has left
         self._cursor: str | None = None  # without one, `sync` names all of `_seen`
         self._touched: set[str] = set()  # conversations with entries since the cursor
         self._newest_ts = 0  # of all entries so far
@@ -122,12 +124,18 @@ class Inbox:
             if self._cursor and len(self._touched) > _TOUCHED_MAX:
                 self._plan_sync(_CHECKPOINT_S)
             return
-        if event["ev"] == "conv.removed":
-            self._seen.pop(conv, None)
+        if event["ev"] == "conv.removed" and conv in self._seen:
+            self._leave(conv)
         await self._put(event)
         if (event["ev"] == "conv.added" and event["kind"] == "direct"
                 and conv not in self._seen):
             await self._begin(conv, 0)
+
+    def _leave(self, conv: str) -> None:
+        """If the user comes back, the row of `sync` repeats old messages."""
+        self._left[conv] = self._seen.pop(conv)
+        if len(self._left) > _LEFT_MAX:
+            del self._left[next(iter(self._left))]
 
     async def _begin(self, conv: str, before: int) -> None:
         """Begins a new conversation behind `before`; a direct one with its first
@@ -205,7 +213,8 @@ class Inbox:
             page = await self._ask("sync", {
                 name: value for name, value in fields.items() if value})
             for conv in page.get("gone", []):
-                if self._seen.pop(conv, None) is not None:
+                if conv in self._seen:
+                    self._leave(conv)
                     await self._put({"ev": "conv.removed", "conv": conv})
             for row in page["conversations"]:
                 await self._take_row(row)
@@ -222,6 +231,7 @@ class Inbox:
         for conv in list(self._seen):
             with contextlib.suppress(CaucusError):  # `sync` says that it is gone
                 self.since[conv] = self._seen[conv] = await self._last_old_seq(conv)
+        self._left.clear()
         self._lengths.clear()
 
     async def _last_old_seq(self, conv: str) -> int:
@@ -254,7 +264,8 @@ class Inbox:
             self._seen.setdefault(conv, 0)  # a new one's row has only the newest messages
         # Unknown, or the operator has restored an older copy: begin with the row.
         if conv not in self._seen or head < self._seen[conv]:
-            self._seen[conv] = row["from_seq"] - 1
+            left_at = self._left.pop(conv, 0)
+            self._seen[conv] = max(row["from_seq"] - 1, left_at if left_at <= head else 0)
         self._seen[conv] = max(self._seen[conv], row["first_seq"] - 1)
         for entry in row["messages"]:
             if entry["seq"] > self._seen[conv] + 1:
