@@ -13,7 +13,7 @@ const NAME_MAX = 64;
 const ABOUT_MAX = 200;
 
 export async function editProfile(store) {
-  const { client, profiles, me } = store;
+  const { profiles, me } = store;
   await profiles.reload(me);
   const inputs = {
     name: h("input", { value: profiles.get(me).name, maxlength: NAME_MAX,
@@ -28,12 +28,12 @@ export async function editProfile(store) {
       .filter(([, input]) => input.value !== input.defaultValue)
       .map(([name, input]) => [name, input.value.trim()]);
     if (changes.length > 0)
-      profiles.takeChange(await client.setProfile(Object.fromEntries(changes)));
+      await profiles.setOwn(Object.fromEntries(changes));
     dialog.close();
   }
   const picture = me && avatarField(store, {
     conv: null, face: personAvatar(me, store), findId: () => profiles.get(me).avatar,
-    save: async avatar => profiles.takeChange(await client.setProfile({ avatar })) });
+    save: avatar => profiles.setOwn({ avatar }) });
   const dialog = showDialog("Your profile", picture, actionForm(
     { button: "Save", action: save },
     field("Your name", inputs.name, me && `Your username stays @${me}.`),

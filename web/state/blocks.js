@@ -58,14 +58,21 @@ export class Blocks {
     this.#onChange();
   }
 
-  async add(user) {
-    await this.#client.block(user);
-    this.#takeChange(user, true);
+  add(user) {
+    return this.#takeAnswer(this.#client.block(user), user, true);
   }
 
-  async remove(user) {
-    await this.#client.unblock(user);
-    this.#takeChange(user, false);
+  remove(user) {
+    return this.#takeAnswer(this.#client.unblock(user), user, false);
+  }
+
+  /** An event that comes before the answer may be newer. */
+  async #takeAnswer(answer, user, on) {
+    let isOvertaken = false;
+    const stopListening = this.#client.on("block", event => isOvertaken ||= event.user === user);
+    await answer.finally(stopListening);
+    if (!isOvertaken)
+      this.#takeChange(user, on);
   }
 
   #takeChange(user, on) {

@@ -37,7 +37,7 @@ export class Profiles {
     this.#client = client;
     this.#onChange = onChange;
     this.#timers = timers;
-    client.on("profile", profile => this.takeChange(profile));
+    client.on("profile", profile => this.#store([profile], ++this.#changes));
     // In a large group, this is the only sign that somebody was removed.
     client.on("entries", ({ entries }) => {
       for (const { ev, from } of entries)
@@ -123,8 +123,10 @@ export class Profiles {
     this.#onChange();
   }
 
-  takeChange(profile) {
-    this.#store([profile], ++this.#changes);
+  /** Changes the user's own profile. */
+  async setOwn(fields) {
+    const takeRows = this.expectRows();
+    takeRows([await this.#client.setProfile(fields)]);
   }
 
   #isFresh(user) {

@@ -173,3 +173,17 @@ it("a deletion survives an older list of pins", async () => {
   await settled();
   assert.deepEqual(store.pins.messages, []);
 });
+
+it("a change from another device survives the answer to an older one", async () => {
+  const node = oneConversation();
+  const { store } = await storeOf(node);
+  node.intercept = ({ op, rid }, socket) => {
+    socket.say(op === "block.add" ? { ev: "block", user: "ben", on: false }
+      : { ev: "profile", user: "anna", name: "New" });
+    socket.say({ re: rid, ok: { user: "anna", name: "Old" } });
+    return true;
+  };
+  await store.blocks.add("ben");
+  await store.profiles.setOwn({ name: "Old" });
+  assert.deepEqual([store.blocks.users, store.profiles.get("anna").name], [[], "New"]);
+});
