@@ -552,9 +552,12 @@ void client::load_changes(const std::string& cursor, const std::string& after) {
     command["cursor"] = cursor;
   if (!after.empty())
     command["after"] = after;
-  ask(command, [this, known](const packet& page) {
-    if (page.refused && page.refused->code == "cursor_expired") {
+  ask(command, [this, known, cursor](const packet& page) {
+    const auto error = page.refused ? page.refused->code : std::string{};
+    const bool has_expired = error == "cursor_expired";
+    if (has_expired)
       watcher_.problem("the server has gone back to a backup");
+    if (has_expired || (error == "bad_request" && !cursor.empty())) {
       registry_.all().clear(); // the same seqs may belong to other entries
       has_list_ = false;
       return catch_up();

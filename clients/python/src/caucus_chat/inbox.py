@@ -15,6 +15,7 @@ _RAW_MAX = 10_000
 """Events that wait for their order. Beyond it all are dropped, and their entries
 are loaded again."""
 _LEFT_MAX = 1000
+"""Conversations that the user has left. Beyond it the oldest is forgotten."""
 _SINCE_MAX = 1000
 _SINCE_BYTES_MAX = 40 * 1024
 _TOUCHED_MAX = 4

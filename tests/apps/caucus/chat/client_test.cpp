@@ -105,7 +105,12 @@ TEST_CASE(
   const auto sync = come_back(rig);
   CHECK(sync["cursor"] == "first");
   CHECK(sync["since"] == json{{"a", 4}});
-  rig.refuse(sync, "cursor_expired", false);
+  SUBCASE("as expired") {
+    rig.refuse(sync, "cursor_expired", false);
+  }
+  SUBCASE("as damaged") {
+    rig.refuse(sync, "bad_request", false);
+  }
   rig.answer(rig.next("conv.list"),
              {{"conversations", json::array({chat_rig::row("a", 9)})}});
   CHECK(rig.user.client().state() == client_state::online);
