@@ -104,6 +104,18 @@ void serve(node& self, const config& settings) {
   spdlog::info("msg=stopped");
 }
 
+void log_limits(const config& settings, std::size_t files,
+                const file_shares& shares) {
+  spdlog::info("msg=file_limit files={} connections_max={} store_files={}",
+               files, shares.connections, shares.store);
+  const auto& sizes = settings.sizes;
+  spdlog::info("msg=resources cores={} memory_mib={} io_threads={} "
+               "worker_threads={} account_threads={} block_cache_mib={}",
+               settings.allowed.cores, settings.allowed.memory_bytes >> 20,
+               sizes.io_threads, sizes.worker_threads, sizes.account_threads,
+               sizes.block_cache_mib);
+}
+
 } // namespace
 
 int run(int argc, const char* const* argv) {
@@ -127,7 +139,8 @@ int run(int argc, const char* const* argv) {
 
   storage::database_options options;
   options.dir = settings.value->data;
-  options.block_cache_bytes = settings.value->block_cache_mib << 20;
+  options.block_cache_bytes = settings.value->sizes.block_cache_mib << 20;
+  options.cache_percent = settings.value->sizes.cache_percent;
   options.open_files_max = shares.store;
   auto opened = storage::database::open(options);
   if (!opened.db)
@@ -146,8 +159,7 @@ int run(int argc, const char* const* argv) {
     spdlog::info("msg=stopped reason=\"{}\"", error);
     return 0;
   }
-  spdlog::info("msg=file_limit files={} connections_max={} store_files={}",
-               files, shares.connections, shares.store);
+  log_limits(*settings.value, files, shares);
   serve(self, *settings.value);
   return 0;
 }

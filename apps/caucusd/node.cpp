@@ -77,7 +77,7 @@ caf::actor_system_config& configure(caf::actor_system_config& cfg,
                                     const remoting_options& remoting,
                                     std::string& problem) {
   load_scheduler(cfg);
-  cfg.set("caf.scheduler.max-threads", settings.worker_threads);
+  cfg.set("caf.scheduler.max-threads", settings.sizes.worker_threads);
   cfg.set("caf.scheduler.max-throughput", limits::actor_messages_per_turn);
   // Not connections: a clock and three counters would add to each delivery.
   cfg.set("caf.metrics-filters.actors.includes",
@@ -184,7 +184,7 @@ node::node(config options, std::unique_ptr<storage::database> db,
       net::server_options{
         options_.host,
         options_.port,
-        options_.io_threads,
+        options_.sizes.io_threads,
         open_files.connections,
         {options_.access.tls_cert.string(), options_.access.tls_key.string()},
         {}, // `obey` sets the limits and origins
@@ -286,7 +286,7 @@ void node::start_disk(unix_ms horizon_ms) {
     return keep(spawn_reader(*system_, &db.state(), &db.log(), die,
                              &services_->status.reads));
   };
-  for (std::size_t i = 0; i < options_.reader_threads; ++i)
+  for (std::size_t i = 0; i < options_.sizes.reader_threads; ++i)
     services_->actors.readers.push_back(new_reader());
   services_->actors.background_reader = new_reader();
   auto keeper = keep(spawn_horizon_keeper(*system_, &db.node(), die));
@@ -388,7 +388,7 @@ void node::start_jobs() {
 
 void node::start_sockets() {
   const auto programs = std::make_shared<user_quotas>(net::quota{});
-  for (std::size_t i = 0; i < options_.io_threads; ++i) {
+  for (std::size_t i = 0; i < options_.sizes.io_threads; ++i) {
     auto& context = server_->context(i);
     units_.push_back(std::make_unique<io_unit>(
       *system_, [&context](std::function<void()> work) {
@@ -418,7 +418,7 @@ void node::start_sockets() {
 
 void node::start_accounts() {
   accounts_deps deps{services_, tokens_, {}};
-  for (std::size_t i = 0; i < options_.account_threads; ++i)
+  for (std::size_t i = 0; i < options_.sizes.account_threads; ++i)
     deps.hashers.push_back(keep(spawn_hasher(*system_)));
   accounts_ = keep(spawn_accounts(*system_, std::move(deps)));
   connection_services clients;

@@ -8,10 +8,11 @@
 
 namespace caucus::storage {
 
-apply_view::apply_view(row_reader reader, key_finder finder)
+apply_view::apply_view(row_reader reader, key_finder finder,
+                       std::size_t cache_percent)
   : reader_(std::move(reader)), finder_(std::move(finder)),
-    conversations_(limits::apply_conversations_max),
-    members_(limits::apply_members_max) {}
+    conversations_(limits::apply_conversations_max * cache_percent / 100),
+    members_(limits::apply_members_max * cache_percent / 100) {}
 
 bool apply_view::get(const std::string& key, std::string& value) {
   if (!error_.empty())

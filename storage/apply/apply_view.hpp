@@ -5,6 +5,7 @@
 #include "storage/apply/row_cache.hpp"
 #include "storage/format/keys.hpp"
 
+#include <cstddef>
 #include <functional>
 #include <map>
 #include <memory_resource>
@@ -44,7 +45,9 @@ public:
   using cached_conversation = row_cache<conversation_row>::entry;
   using cached_member = row_cache<member_row>::entry;
 
-  apply_view(row_reader reader, key_finder finder);
+  /// `cache_percent` scales the caches of rows.
+  apply_view(row_reader reader, key_finder finder,
+             std::size_t cache_percent = 100);
 
   /// Reads a row; false if it is absent or cannot be read.
   template <class Row>

@@ -175,7 +175,8 @@ void open_stores(const database_options& options, rocksdb::Env* env,
   std::shared_ptr<rocksdb::Cache> cache;
   if (options.block_cache_bytes > 0)
     cache = rocksdb::NewLRUCache(options.block_cache_bytes);
-  const auto families = rocks_family_options(cache, filter);
+  const auto families
+    = rocks_family_options(cache, filter, options.cache_percent);
   auto how = rocks_db_options(env, options.open_files_max);
   if (options.read_only) // RocksDB then aborts at work in the background
     how.avoid_unnecessary_blocking_io = false;
@@ -280,6 +281,9 @@ std::string find_version_problem(const std::filesystem::path& dir) {
 // -- opening and closing ------------------------------------------------------
 
 struct database::parts {
+  explicit parts(std::size_t cache_percent)
+    : writer(handles, table, cache_percent) {}
+
   /// Throws a `refusal`.
   void open(const database_options& options, rocksdb::Env* env);
 
@@ -293,7 +297,7 @@ struct database::parts {
   rocks_handles handles;
   log_store log{handles, table, mark};
   state_store state{handles, table};
-  state_writer writer{handles, table};
+  state_writer writer;
   snapshot_store snapshots{handles, table}; // must end before `handles`
   purge_store purges{handles, table, state, snapshots};
   const std::unique_ptr<node_store> node
@@ -303,7 +307,7 @@ struct database::parts {
 database::result database::open(const database_options& options,
                                 rocksdb::Env* env) {
   try {
-    auto opened = std::make_unique<parts>();
+    auto opened = std::make_unique<parts>(options.cache_percent);
     opened->open(options, env);
     return {.db = std::unique_ptr<database>{new database{std::move(opened)}}};
   } catch (const std::exception& e) { // std::filesystem throws too

@@ -1,6 +1,7 @@
 // The node's one RocksDB: all access to the disk. Includes no RocksDB header.
 #pragma once
 
+#include "model/limits/memory.hpp"
 #include "model/time.hpp"
 #include "model/version.hpp"
 #include "storage/rocks/log_store.hpp"
@@ -30,7 +31,10 @@ inline constexpr std::string_view schema_version = "8";
 struct database_options {
   std::filesystem::path dir; // created if missing
   /// Shared by all reads. 0: RocksDB's default.
-  std::size_t block_cache_bytes = 64 * 1024 * 1024;
+  std::size_t block_cache_bytes = limits::block_cache_mib << 20;
+  /// The size of write buffers and of apply's caches, in percent of their
+  /// limits.
+  std::size_t cache_percent = 100;
   /// Limit for open table files. A few dozen other files come on top.
   std::size_t open_files_max = 512;
   /// For tests: keeps everything in memory (RocksDB's MemEnv).

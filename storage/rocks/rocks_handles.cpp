@@ -3,6 +3,7 @@
 #include "storage/rocks/rocks_handles.hpp"
 
 #include "model/limits/jobs.hpp"
+#include "model/limits/memory.hpp"
 #include "storage/rocks/file_rewrite.hpp"
 
 #include <rocksdb/cache.h>
@@ -57,7 +58,6 @@ table_options(const std::shared_ptr<rocksdb::Cache>& cache) {
 
 rocksdb::ColumnFamilyOptions large_family_options() {
   rocksdb::ColumnFamilyOptions options;
-  options.write_buffer_size = 32 * mib;
   options.max_write_buffer_number = 3;
   options.target_file_size_base = limits::table_file_bytes;
   options.max_compaction_bytes = 1600 * mib; // as with files of the usual size
@@ -152,8 +152,13 @@ rocksdb::DBOptions rocks_db_options(rocksdb::Env* env, std::size_t open_files) {
 
 family_options
 rocks_family_options(const std::shared_ptr<rocksdb::Cache>& cache,
-                     const rocksdb::CompactionFilter* filter) {
-  return {raft_options(cache), data_options(cache, filter), node_options()};
+                     const rocksdb::CompactionFilter* filter,
+                     std::size_t cache_percent) {
+  auto raft = raft_options(cache);
+  auto data = data_options(cache, filter);
+  raft.write_buffer_size = data.write_buffer_size
+    = limits::write_buffer_bytes * cache_percent / 100;
+  return {raft, data, node_options()};
 }
 
 rocksdb::Status open_rocks(const rocksdb::DBOptions& options,

@@ -67,10 +67,11 @@ struct rocks_handles {
 using family_options = std::array<rocksdb::ColumnFamilyOptions, 3>;
 
 /// The caller owns `filter`, which must outlive the database. It sees the rows
-/// of the tables.
+/// of the tables. `cache_percent` scales the write buffers.
 [[nodiscard]] family_options
 rocks_family_options(const std::shared_ptr<rocksdb::Cache>& cache,
-                     const rocksdb::CompactionFilter* filter);
+                     const rocksdb::CompactionFilter* filter,
+                     std::size_t cache_percent);
 
 /// `open_files` limits how many table files stay open.
 [[nodiscard]] rocksdb::DBOptions rocks_db_options(rocksdb::Env* env,

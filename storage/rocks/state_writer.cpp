@@ -29,7 +29,8 @@ io_status broken(const apply_request& request, log_index index,
 
 class state_writer::impl {
 public:
-  impl(const rocks_handles& handles, shard_table& table)
+  impl(const rocks_handles& handles, shard_table& table,
+       std::size_t cache_percent)
     : handles_(handles), table_(table),
       view_(
         [this](const std::string& key, std::string& value) {
@@ -46,7 +47,8 @@ public:
                               return keys.size() < limit;
                             })
             .ok();
-        }) {}
+        },
+        cache_percent) {}
 
   io_status apply(std::span<const apply_request> requests,
                   std::vector<std::vector<applied_entry>>& out) {
@@ -170,8 +172,9 @@ private:
   std::uint64_t replacements_seen_ = 0;
 };
 
-state_writer::state_writer(const rocks_handles& handles, shard_table& table)
-  : impl_(std::make_unique<impl>(handles, table)) {}
+state_writer::state_writer(const rocks_handles& handles, shard_table& table,
+                           std::size_t cache_percent)
+  : impl_(std::make_unique<impl>(handles, table, cache_percent)) {}
 
 state_writer::~state_writer() = default;
 

@@ -5,6 +5,7 @@
 #include "model/log/log.hpp"
 #include "storage/rocks/log_store.hpp"
 
+#include <cstddef>
 #include <memory>
 #include <span>
 #include <vector>
@@ -30,7 +31,9 @@ struct applied_entry {
 class state_writer {
 public:
   /// The stores share `table`. It and `handles` must outlive this object.
-  state_writer(const rocks_handles& handles, shard_table& table);
+  /// `cache_percent` scales the caches of rows.
+  state_writer(const rocks_handles& handles, shard_table& table,
+               std::size_t cache_percent = 100);
   ~state_writer();
 
   /// Applies entries of one or more shards. Writes the rows and each shard's

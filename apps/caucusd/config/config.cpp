@@ -17,7 +17,6 @@
 #include <functional>
 #include <iostream>
 #include <string_view>
-#include <thread>
 #include <unistd.h>
 
 namespace caucus::node {
@@ -104,17 +103,18 @@ constexpr std::array<std::string_view, 9> other_envs{
 
 void describe_threads(CLI::App& app, config& c) {
   const auto threads = CLI::Range(std::size_t{0}, std::size_t{256});
-  add(app, "io-threads", c.io_threads,
+  add(app, "io-threads", c.sizes.io_threads,
       "threads that own sockets; 0: half as many as cores")
     ->check(threads);
-  add(app, "worker-threads", c.worker_threads,
+  add(app, "worker-threads", c.sizes.worker_threads,
       "threads that run actors; 0: one for each of the other cores")
     ->check(threads);
-  add(app, "reader-threads", c.reader_threads,
+  add(app, "reader-threads", c.sizes.reader_threads,
       "threads that read from disk; 0: two threads")
     ->check(threads);
-  add(app, "account-threads", c.account_threads,
-      "threads that hash passwords; 0: half as many as cores")
+  add(app, "account-threads", c.sizes.account_threads,
+      "threads that hash passwords; 0: half as many as cores, if the memory "
+      "allows it")
     ->check(threads);
 }
 
@@ -139,9 +139,10 @@ void describe_options(CLI::App& app, config& c) {
     "default: the cluster chooses it")
     ->check(CLI::Range(0, limits::node_count_max - 1));
   describe_threads(app, c);
-  add(app, "block-cache-mib", c.block_cache_mib,
-      "memory that keeps what was read from disk, in MiB")
-    ->check(CLI::Range(std::size_t{1}, std::size_t{1} << 20));
+  add(app, "block-cache-mib", c.sizes.block_cache_mib,
+      "memory that keeps what was read from disk, in MiB; 0: up to 64, as the "
+      "memory allows")
+    ->check(CLI::Range(std::size_t{0}, std::size_t{1} << 20));
   add(app, "min-free", c.min_free,
       "disk space that must stay free, such as 10% or 2G; with less, the node "
       "refuses writes; default: 5% or 2G, whichever is less; 0 uses the whole "
@@ -403,19 +404,6 @@ std::string unknown_env(const CLI::App& app) {
   return result;
 }
 
-void fill_zeros(config& c) {
-  const std::size_t cores = std::max(1U, std::thread::hardware_concurrency());
-  const auto half = std::max<std::size_t>(1, cores / 2);
-  if (c.io_threads == 0)
-    c.io_threads = half;
-  if (c.worker_threads == 0)
-    c.worker_threads = std::max<std::size_t>(1, cores - half);
-  if (c.reader_threads == 0)
-    c.reader_threads = 2;
-  if (c.account_threads == 0)
-    c.account_threads = half;
-}
-
 } // namespace
 
 parsed parse(int argc, const char* const* argv) {
@@ -461,7 +449,8 @@ parsed parse(int argc, const char* const* argv) {
     std::cerr << "caucusd: " << sources->explain(why) << " (see --help)\n";
     return {std::nullopt, usage_error};
   }
-  fill_zeros(out);
+  out.allowed = read_resources();
+  out.sizes = choose_sizing(out.sizes, out.allowed);
   return {std::move(out), 0};
 }
 

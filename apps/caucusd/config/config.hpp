@@ -2,6 +2,8 @@
 // environment overrides the file.
 #pragma once
 
+#include "apps/caucusd/resources/resources.hpp"
+#include "apps/caucusd/resources/sizing.hpp"
 #include "apps/caucusd/settings/setting_input.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
@@ -58,12 +60,8 @@ struct config {
   std::uint16_t port = 8080;
   /// 0 to 1023. Not set: the data folder or the cluster decides.
   std::optional<std::uint16_t> node{};
-  // `parse` replaces 0 by the default for this machine.
-  std::size_t io_threads = 0;
-  std::size_t worker_threads = 0;
-  std::size_t reader_threads = 0;
-  std::size_t account_threads = 0;
-  std::size_t block_cache_mib = 64;
+  resources allowed{}; // no option: `parse` reads it from the system
+  sizing sizes{};
   std::string min_free{}; // see `min_free_of`
   std::string
     files{}; // see storage/files/store_url.hpp; empty: in the data folder

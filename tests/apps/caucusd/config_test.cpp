@@ -55,10 +55,10 @@ TEST_CASE(
   REQUIRE(got.value);
   CHECK(got.value->host == "127.0.0.1");
   CHECK(got.value->port == 8080);
-  CHECK(got.value->io_threads >= 1);
-  CHECK(got.value->worker_threads >= 1);
-  CHECK(got.value->reader_threads >= 1);
-  CHECK(got.value->account_threads >= 1);
+  CHECK(got.value->sizes.io_threads >= 1);
+  CHECK(got.value->sizes.worker_threads >= 1);
+  CHECK(got.value->sizes.reader_threads >= 1);
+  CHECK(got.value->sizes.account_threads >= 1);
 }
 
 TEST_CASE("options are parsed") {
@@ -68,7 +68,7 @@ TEST_CASE("options are parsed") {
   CHECK(got.value->data == "/x/y");
   CHECK(got.value->host == "::1");
   CHECK(got.value->port == 0);
-  CHECK(got.value->io_threads == 3);
+  CHECK(got.value->sizes.io_threads == 3);
   CHECK(got.value->log_level == "warn");
 }
 

@@ -1,0 +1,123 @@
+// Reads the CPU affinity and the limits of cgroups. See cgroups(7) and proc(5).
+#include "apps/caucusd/resources/resources.hpp"
+
+#include "support/text.hpp"
+
+#include <algorithm>
+#include <fstream>
+#include <sched.h>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <unistd.h>
+#include <vector>
+
+namespace caucus::node {
+
+namespace {
+
+using std::filesystem::path;
+
+std::vector<std::string> read_kernel_lines(const path& file) {
+  std::vector<std::string> lines;
+  std::ifstream in{file};
+  for (std::string line; std::getline(in, line);)
+    lines.push_back(line);
+  return lines;
+}
+
+/// The rest of the first line that begins with `prefix`. Empty: there is none.
+std::string read_kernel_value(const path& file, std::string_view prefix = "") {
+  for (const auto& line : read_kernel_lines(file))
+    if (line.starts_with(prefix))
+      return line.substr(prefix.size());
+  return {};
+}
+
+/// mountinfo writes a blank or a backslash as three octal digits: `\040`.
+path unescape_mount_path(std::string_view text) {
+  std::string result{take_part(text, '\\')};
+  while (text.size() >= 3) {
+    result += parse_number<char>(text.substr(0, 3), 8).value_or('?');
+    text.remove_prefix(3);
+    result += take_part(text, '\\');
+  }
+  return result;
+}
+
+/// The folders of a cgroup and of its parents, as far as this mount shows them.
+/// `group` is a line of /proc/self/cgroup, and `mount` one of mountinfo.
+std::vector<path> find_cgroup_folders(std::string_view group,
+                                      std::string_view mount) {
+  take_part(group, ':');
+  const std::string controllers{take_part(group, ':')}; // none in version 2
+  const auto fields = std::string{mount} + ',';
+  const auto has = [&fields](const std::string& text) {
+    return fields.find(text) != std::string::npos;
+  };
+  if (controllers.empty() ? !has(" - cgroup2 ")
+                          : !has(" - cgroup ") || !has(',' + controllers + ','))
+    return {};
+  for (int field = 0; field < 3; ++field)
+    take_part(mount, ' ');
+  // A container often has only its own part of the hierarchy.
+  const auto top = unescape_mount_path(take_part(mount, ' '));
+  std::vector<path> folders{unescape_mount_path(take_part(mount, ' '))};
+  for (const auto& name : path{group}.lexically_relative(top)) {
+    if (name == "..")
+      return {};
+    folders.push_back(folders.back() / name);
+  }
+  return folders;
+}
+
+/// "No limit" is `max` or -1, which `leading_number` reads as 0.
+void apply_cgroup_folder(resources& allowed, const path& folder) {
+  // In version 1, memory.stat also covers the parents that are not mounted.
+  for (const auto& limit : {read_kernel_value(folder / "memory.max"),
+                            read_kernel_value(folder / "memory.high"),
+                            read_kernel_value(folder / "memory.limit_in_bytes"),
+                            read_kernel_value(folder / "memory.stat",
+                                              "hierarchical_memory_limit ")})
+    if (const auto bytes = leading_number(limit); bytes > 0)
+      allowed.memory_bytes = std::min(allowed.memory_bytes, bytes);
+  for (const auto& limit :
+       {read_kernel_value(folder / "cpu.max"),
+        read_kernel_value(folder / "cpu.cfs_quota_us") + ' '
+          + read_kernel_value(folder / "cpu.cfs_period_us")}) {
+    std::string_view rest = limit;
+    const auto quota = leading_number(take_part(rest, ' '));
+    const auto period = leading_number(rest);
+    if (quota > 0 && period > 0)
+      allowed.cores
+        = std::min<std::size_t>(allowed.cores, (quota - 1) / period + 1);
+  }
+}
+
+/// The affinity also reflects a cpuset.
+std::size_t count_allowed_cores() {
+  cpu_set_t cores;
+  if (::sched_getaffinity(0, sizeof cores, &cores) != 0) // over 1,024 cores
+    return std::max(1U, std::thread::hardware_concurrency());
+  return static_cast<std::size_t>(CPU_COUNT(&cores));
+}
+
+} // namespace
+
+resources apply_cgroup_limits(resources machine, const path& root) {
+  const auto mounts = read_kernel_lines(root / "proc/self/mountinfo");
+  for (const auto& group : read_kernel_lines(root / "proc/self/cgroup"))
+    for (const auto& mount : mounts)
+      for (const auto& folder : find_cgroup_folders(group, mount))
+        apply_cgroup_folder(machine, root / folder.relative_path());
+  return machine;
+}
+
+resources read_resources() {
+  const auto memory_bytes
+    = static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES))
+      * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
+  return apply_cgroup_limits({count_allowed_cores(), memory_bytes}, "/");
+}
+
+} // namespace caucus::node
